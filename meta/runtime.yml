@@ -8,6 +8,7 @@ action_groups:
   dsm_node:
     - kmsops.fortanix_dsm.backup_config
     - kmsops.fortanix_dsm.backup_run
+    - kmsops.fortanix_dsm.cluster_copies
     - kmsops.fortanix_dsm.cluster_create
     - kmsops.fortanix_dsm.cluster_info
     - kmsops.fortanix_dsm.cluster_join

@@ -13,10 +13,13 @@ from typing import Any
 import pytest
 import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from copies_world import ClusterCopies
 from module_docs import BASE_RETURNS, COLLECTION, MODULES, ROOT, action_groups, documents, led_to, lines_of_code, source
 from module_run import constructed
-from worlds import WORLDS, CanaryWritten, World
+from worlds import WORLDS as OTHER_WORLDS
+from worlds import CanaryWritten, World
 
+WORLDS = [*OTHER_WORLDS, ClusterCopies]
 SECRET_NAME = re.compile(r"(^|_)(password|passphrase|secret|secrets|api_key|token|secret_settings)$")
 ATTRIBUTES = {"check_mode", "diff_mode", "idempotent", "action_group"}
 
@@ -96,6 +99,7 @@ def test_guards_have_their_action_plugin(name: str) -> None:
     kinds = {
         **dict.fromkeys(("cluster_info", "health_info", "ledger", "report_readiness"), "WitnessAction"),
         **dict.fromkeys(("cluster_join", "cluster_wait_for", "datacenter_label"), "ChangingAction"),
+        "cluster_copies": "WitnessAction",
         "canary": "ApiAction",
         "backup_info": "PlainAction",
         "plan": "ActionBase",

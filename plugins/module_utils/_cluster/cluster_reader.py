@@ -123,7 +123,7 @@ class ClusterReader:
         :param seconds: time limit for one pod
         :returns: the ring, or None and why no database pod could be queried
         """
-        return self._ask_database(pods, prefer_node, "status", nodetool.parse_status, seconds)
+        return self.ask_database(pods, ["status"], nodetool.parse_status, prefer_node, seconds)
 
     def database_up(self) -> bool:
         """Whether the database responds and shows all its nodes as up and normal."""
@@ -145,7 +145,7 @@ class ClusterReader:
         homes = {
             names.spelling(pod.address): pod.node for pod in pods if pod.app == "cassandra" and pod.address and pod.node
         }
-        found, problem = self._ask_database(pods, prefer_node, "describecluster", nodetool.parse_schema_versions)
+        found, problem = self.ask_database(pods, ["describecluster"], nodetool.parse_schema_versions, prefer_node)
         return found and found.named(homes), problem
 
     def with_replication(self, cluster: Cluster, prefer_node: str = "") -> Cluster:
@@ -153,15 +153,15 @@ class ClusterReader:
         if not cluster.ring_known or replication.is_told(cluster):
             return cluster
         pods = [pod for member in cluster.members for pod in member.pods]
-        found, _problem = self._ask_database(pods, prefer_node, "describecluster", nodetool.parse_replication)
+        found, _problem = self.ask_database(pods, ["describecluster"], nodetool.parse_replication, prefer_node)
         return replace(cluster, replication=found or {})
 
-    def _ask_database(
+    def ask_database(
         self,
         pods: t.Iterable[Pod],
-        prefer_node: str,
-        command: str,
+        command: t.Sequence[str],
         parse: t.Callable[[str], _Read],
+        prefer_node: str = "",
         seconds: float = _EXEC_SECONDS,
     ) -> tuple[_Read | None, str | None]:
         """Run nodetool in the first database pod that responds. Return its parsed output, or None and the problem."""
@@ -170,16 +170,7 @@ class ClusterReader:
         problem = "no database pod is ready"
         for pod in candidates:
             try:
-                done = self.kubectl(
-                    "exec",
-                    "-n",
-                    pod.namespace,
-                    pod.name,
-                    "--",
-                    "nodetool",
-                    command,
-                    timeout=seconds,
-                )
+                done = self.kubectl("exec", "-n", pod.namespace, pod.name, "--", "nodetool", *command, timeout=seconds)
                 return parse(done.stdout), None
             except (ClusterUnavailable, Unreadable) as error:
                 problem = f"{pod.name}: {error.message}"

@@ -32,6 +32,9 @@ _EFFECTIVE = re.compile(r"^-- .*\sOwns \(effective\)\s")
 _OWNS = re.compile(r"\s(\d+(?:[.,]\d+)?)\s?%\s")
 _KEYSPACE = re.compile(r"^\s+(?P<name>\w+) -> Replication class: \S+ \{(?P<copies>.*)\}\s*$")
 _COPIES = re.compile(r"([^\s=,{}]+)=(\d+)")
+_STATS_KEYSPACE = re.compile(r"^Keyspace ?: (\w+)\s*$", re.MULTILINE)
+_STATS_TABLE = re.compile(r"^\s+Table(?: \(index\))?: ", re.MULTILINE)
+_STATS_SIZE = re.compile(r"^\s+(?:Space used \(live\)|Memtable data size): (\d+)", re.MULTILINE)
 _SCHEMA_HEADER = re.compile(r"^\s+Schema versions:\s*$")
 _SCHEMA = re.compile(rf"^\s+(?P<version>{_UUID}|UNREACHABLE): \[(?P<addresses>.+)\]\s*$")
 #: Heading of the section after the schema versions, which exists since Cassandra 4.0.
@@ -116,18 +119,37 @@ def parse_schema_versions(text: str) -> SchemaVersions:
     return SchemaVersions(found, unreachable)
 
 
-def parse_replication(text: str) -> dict[str, dict[str, int]]:
+def parse_replication(text: str, also: str = "") -> dict[str, dict[str, int]]:
     """Return the number of copies of each DSM keyspace by data centre, from ``nodetool describecluster``.
 
     The key is "" if the replication ignores data centres. Cassandra before 4.0 does not print the copies.
+
+    :param also: a keyspace of Cassandra itself to include
     """
     lines = filter(None, map(_KEYSPACE.match, text.splitlines()))
     found = {match.group("name"): _COPIES.findall(match.group("copies")) for match in lines}
     return {
         name: {"" if place == "replication_factor" else place: int(number) for place, number in copies}
         for name, copies in found.items()
-        if copies and not name.startswith("system")
+        if copies and (name == also or not name.startswith("system"))
     }
+
+
+def parse_filled(text: str, also: str = "") -> dict[str, bool]:
+    """Return whether a node has data of each DSM keyspace, on disk or in memtables, from ``nodetool tablestats``.
+
+    :param also: a keyspace of Cassandra itself to include
+    :raises Unreadable: the output is cut off, or has a table without sizes
+    """
+    parts = _STATS_KEYSPACE.split(text)
+    found = {}
+    for name, block in zip(parts[1::2], parts[2::2]):
+        sizes = _STATS_SIZE.findall(block)
+        if "\n--------" not in block or len(sizes) != 2 * len(_STATS_TABLE.findall(block)):
+            raise _unreadable(f"sizes of keyspace {name} are missing", "tablestats")
+        if name == also or not name.startswith("system"):
+            found[name] = any(map(int, sizes))
+    return found
 
 
 def _schema_section(text: str) -> list[str]:

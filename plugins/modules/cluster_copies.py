@@ -1,0 +1,187 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: cluster_copies
+short_description: Find out which Fortanix DSM nodes hold the data, and repair their copies
+version_added: 0.3.0
+description:
+  - Runs on a member. For the keyspaces of DSM and C(system_auth), reads how many copies they are configured to have
+    (C(nodetool describecluster)) and which nodes have data of them (C(nodetool tablestats) in each database pod).
+  - The percentage in C(nodetool status) is not used, because it can be 100 for a node that holds nothing.
+  - A node with data may still lack rows. Only O(repair) makes sure that its copy is complete.
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes
+  - kmsops.fortanix_dsm.attributes.node_group
+  - kmsops.fortanix_dsm.kubeconfig
+attributes:
+  diff_mode:
+    support: none
+    details:
+      - The database does not report which rows a repair has copied.
+  idempotent:
+    support: partial
+    details:
+      - With O(repair), every run repairs and reports a change.
+options:
+  repair:
+    description:
+      - First run C(nodetool repair -full -pr) for each keyspace in each database pod, one at a time. This covers every
+        token range once. All nodes must be up.
+      - A repair continues if the connection is lost. A run that finds it still running goes on from there.
+    type: bool
+    default: false
+  timeout:
+    description:
+      - Time to wait for the repair of one keyspace in one pod, in seconds.
+    default: 14400
+"""
+
+EXAMPLES = r"""
+- name: Complete all copies before a node leaves
+  kmsops.fortanix_dsm.cluster_copies:
+    repair: true
+"""
+
+RETURN = r"""
+copies:
+  description: Where the data is. Values that cannot be read are null.
+  returned: success
+  type: dict
+  contains:
+    cluster:
+      description: SHA-256 of the public key of the Kubernetes CA.
+      type: str
+    datacenters:
+      description: The data centre of each node in the database, by its name in Kubernetes.
+      type: dict
+    keyspaces:
+      description:
+        - C(replication) has the configured copies by data centre, or under V(*) for C(SimpleStrategy). Cassandra before
+          4.0 does not report it.
+        - C(holders) are the nodes that are up and have data of the keyspace, on disk or in memory. If it is empty on
+          all of them, all are listed. Null if one of them does not respond.
+      type: dict
+      sample: {"public": {"replication": {"oor": 1, "dc1": 1}, "holders": ["dr1"]}}
+repaired:
+  description: Whether this run has repaired all keyspaces.
+  returned: success
+  type: bool
+"""
+
+import typing as t
+from concurrent.futures import ThreadPoolExecutor
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import nodetool
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_reader import ClusterReader
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Cluster, Pod
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.node import local_fingerprint
+
+#: The only keyspace of Cassandra itself that DSM may depend on: it has the logins to the database.
+LOGINS = "system_auth"
+
+
+def database_pods(cluster: Cluster) -> dict[str, list[Pod]]:
+    """Return the database pods of each node that is up in the ring."""
+    up = [member for member in cluster.members if member.ring and member.ring.up]
+    return {member.name: [pod for pod in member.pods if pod.app == "cassandra"] for member in up}
+
+
+def read_keyspaces(reader: ClusterReader, cluster: Cluster) -> dict[str, t.Any] | None:
+    """Return the replication and the holders of each keyspace, or None if the database names no keyspace."""
+    pods = database_pods(cluster)
+    anywhere = [pod for own in pods.values() for pod in own]
+    named = reader.ask_database(anywhere, ["describecluster"], lambda text: nodetool.parse_replication(text, LOGINS))[0]
+
+    def filled(node: str) -> dict[str, bool]:
+        command = ["tablestats", *sorted(named or ())]
+        return reader.ask_database(pods[node], command, lambda text: nodetool.parse_filled(text, LOGINS))[0] or {}
+
+    with ThreadPoolExecutor() as pool:
+        nodes = dict(zip(pods, pool.map(filled, pods)))
+    keyspaces = {}
+    for name in sorted(set(named or ()).union(*nodes.values())):
+        holders = [node for node, found in nodes.items() if found.get(name)] or list(nodes)
+        keyspaces[name] = {
+            "replication": {place or "*": number for place, number in (named or {}).get(name, {}).items()} or None,
+            "holders": sorted(holders) if all(name in found for found in nodes.values()) else None,
+        }
+    return keyspaces or None
+
+
+def repair_commands(cluster: Cluster, keyspaces: t.Collection[str], kubeconfig: str) -> list[list[str]]:
+    """Return the commands that repair all token ranges. Each node repairs its own, so none may be missing."""
+    pods = database_pods(cluster)
+    missing = [member.name for member in cluster.members if not pods.get(member.name)]
+    if missing or not keyspaces:
+        why = f"it is not up on {', '.join(missing)}" if missing else "it did not name its keyspaces"
+        raise errors.Refused(
+            f"The database was not repaired: {cluster.ring_problem or why}.",
+            "REPAIR_FAILED",
+            "Run the playbook cluster_status. When all nodes are healthy, run this again.",
+        )
+    enter = ["kubectl", f"--kubeconfig={kubeconfig}", "exec", "-n"]
+    return [
+        [*enter, own[0].namespace, own[0].name, "--", "nodetool", "repair", "-full", "-pr", keyspace]
+        for keyspace in keyspaces
+        for own in pods.values()
+    ]
+
+
+def repair(shell: module.Shell, commands: list[list[str]]) -> None:
+    """Run the commands in order. A repair that has already ended does not count: copies may have changed since."""
+    earlier = shell.operations.status("repair")
+    note = (earlier.note if earlier is not None and earlier.running else None) or {}
+    for done in range(note["done"] if note.get("commands") == commands else 0, len(commands)):
+        ended = shell.operations.start_or_attach(
+            "repair",
+            commands[done],
+            timeout=shell.params["timeout"],
+            report_within=0.0,
+            note={"commands": commands, "done": done},
+        )
+        if ended.rc != 0:
+            said = [line for line in ended.output_tail.splitlines() if not line.startswith("\tat ")]
+            raise errors.CommandFailed(
+                f"The repair of keyspace {commands[done][-1]} ended with exit code {ended.rc}, so some copies may "
+                f"lack data: {' '.join(said).strip()[-300:] or 'no output'}",
+                "REPAIR_FAILED",
+                f"Do not remove a node. Run this again when this command succeeds: {' '.join(commands[done])}",
+                rc=ended.rc,
+                output_tail=ended.output_tail,
+            )
+
+
+def body(shell: module.Shell) -> module.Outcome:
+    kubeconfig, wanted = shell.params["kubeconfig"], shell.params["repair"]
+    reader = ClusterReader(shell.runner, kubeconfig)
+    try:
+        cluster = reader.read()
+    except errors.DsmError as error:
+        cluster = Cluster((), False, ring_problem=error.message.rstrip("."))
+    keyspaces = read_keyspaces(reader, cluster)
+    commands = repair_commands(cluster, keyspaces or (), kubeconfig) if wanted else []
+    repairs = wanted and not shell.check_mode
+    if repairs:
+        repair(shell, commands)
+        keyspaces = read_keyspaces(reader, cluster)
+    datacenters = {member.name: member.ring.datacenter if member.ring else None for member in cluster.members}
+    copies = {
+        "cluster": local_fingerprint(kubeconfig),
+        "datacenters": datacenters if cluster.ring_known else None,
+        "keyspaces": keyspaces,
+    }
+    return module.Outcome(wanted, copies=copies, repaired=repairs)
+
+
+def main() -> None:
+    module.run_module(dict(module.kubeconfig_spec(14400.0), repair={"type": "bool", "default": False}), body)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,80 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Module cluster_copies: which nodes hold the data, and the repair."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from copies_world import KEYSPACES, ClusterCopies, in_pod, tablestats
+from worlds import MEMBERS
+
+
+@pytest.fixture
+def world(tmp_path, monkeypatch):
+    return ClusterCopies(tmp_path, monkeypatch)
+
+
+def repairs(world):
+    return [(argv[-1], argv[5]) for _name, argv in world.operations.started]
+
+
+def test_a_node_that_owns_everything_but_has_no_bytes_is_no_holder(world):
+    copies = world.call().result["copies"]
+    assert copies["datacenters"] == dict.fromkeys(MEMBERS, "dc1")
+    assert copies["keyspaces"] == {
+        "dsm": {"replication": {"dc1": 3}, "holders": ["dc1-n1", "dc2-n1"]},
+        "system_auth": {"replication": {"*": 1}, "holders": list(MEMBERS)},
+    }
+
+
+@pytest.mark.parametrize(
+    "answer", [(1, "", "error"), "", tablestats(0, 7)[:15], tablestats(0, 7).replace("Memtable data", "Memory")]
+)
+def test_holders_are_unknown_if_a_node_is_not_understood(world, answer):
+    world.answers[in_pod(1, "tablestats")] = answer
+    assert world.call().result["copies"]["keyspaces"]["dsm"] == {"replication": {"dc1": 3}, "holders": None}
+
+
+def test_an_old_cassandra_tells_only_the_holders(world):
+    world.answers[in_pod(0, "describecluster")] = world.answers[in_pod(0, "describecluster")].replace(KEYSPACES, "")
+    assert world.call().result["copies"]["keyspaces"]["dsm"] == {"replication": None, "holders": ["dc1-n1", "dc2-n1"]}
+
+
+def test_without_a_control_plane_only_a_repair_fails(world):
+    world.answers["kubectl", "get", "nodes"] = (1, "", "etcdserver: request timed out")
+    copies = world.call().result["copies"]
+    assert copies["cluster"] and copies["datacenters"] is copies["keyspaces"] is None
+    assert world.call(repair=True).result["error_code"] == "REPAIR_FAILED"
+
+
+def test_a_node_that_is_down_holds_nothing_and_prevents_the_repair(world):
+    world.answers[in_pod(0, "status")] = world.answers[in_pod(0, "status")].replace("UN  198", "DN  198")
+    assert world.call().result["copies"]["keyspaces"]["dsm"]["holders"] == ["dc1-n1"]
+    assert "not up on dc2-n1" in world.call(repair=True).result["msg"] and not repairs(world)
+
+
+def test_every_keyspace_is_repaired_in_every_pod_and_then_read(world):
+    planned = world.call(check=True, repair=True).result
+    assert planned["changed"] and not planned["repaired"] and not repairs(world)
+    result = world.call(repair=True).result
+    assert result["repaired"] and result["copies"]["keyspaces"]["dsm"]["holders"] == list(MEMBERS)
+    assert repairs(world) == [(name, f"cassandra-{pod}") for name in ("dsm", "system_auth") for pod in range(3)]
+
+
+@pytest.mark.parametrize("rc", [2, None])
+def test_a_failed_repair_stops_and_names_its_command(world, rc):
+    world.operations.ends["repair"] = rc
+    result = world.call(repair=True).result
+    assert result["error_code"] == "REPAIR_FAILED" and len(repairs(world)) == 1
+    assert result["remedy"].endswith("cassandra-0 -- nodetool repair -full -pr dsm")
+
+
+@pytest.mark.parametrize(("running", "started"), [(True, 1), (False, 6)])
+def test_only_a_repair_that_still_runs_is_continued(world, running, started):
+    world.call(repair=True)
+    last = world.operations.records["repair"]
+    world.operations.records["repair"] = replace(last, running=running, note={**last.note, "done": 4})
+    world.operations.started.clear()
+    assert world.call(repair=True).result["repaired"] and len(repairs(world)) == started
