@@ -54,6 +54,7 @@ plugin_routing:
     backup_run: *plain
     backup_ship: *plain
     backup_verify: *plain
+    cluster_copies: *plain
     drill: *plain
     evidence: *plain
     generation_label: *plain

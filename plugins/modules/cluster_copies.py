@@ -26,18 +26,45 @@ attributes:
   idempotent:
     support: partial
     details:
-      - With O(repair), every run repairs and reports a change.
+      - With O(steps) or O(repair), every run reports a change.
 options:
+  steps:
+    description:
+      - Commands that let the keyspaces have O(copies) copies in O(datacenter), and let O(node) fetch its data. See the
+        vendor's FAQ "How to perform Cassandra replication".
+      - They run first, on this host, and continue if the connection is lost. It must be safe to repeat them.
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      name:
+        description: Name of the step in messages.
+        type: str
+        required: true
+      argv:
+        description: The command, as a list of arguments. C({node}), C({datacenter}) and C({copies}) are replaced.
+        type: list
+        elements: str
+        required: true
+  node:
+    description: Name of a node in Kubernetes, for O(steps).
+    type: str
+  datacenter:
+    description: Name of a data centre in the database, for O(steps).
+    type: str
+  copies:
+    description: Number of copies, for O(steps). V(0) gives the data centre up.
+    type: int
   repair:
     description:
-      - First run C(nodetool repair -full -pr) for each keyspace in each database pod, one at a time. This covers every
+      - Run C(nodetool repair -full -pr) for each keyspace in each database pod, one at a time. This covers every
         token range once. All nodes must be up.
       - A repair continues if the connection is lost. A run that finds it still running goes on from there.
     type: bool
     default: false
   timeout:
     description:
-      - Time to wait for the repair of one keyspace in one pod, in seconds.
+      - Time to wait for one step, or for the repair of one keyspace in one pod, in seconds.
     default: 14400
 """
 
@@ -76,7 +103,7 @@ repaired:
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module, runner
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import nodetool
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_reader import ClusterReader
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Cluster, Pod
@@ -84,6 +111,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.node 
 
 #: The only keyspace of Cassandra itself that DSM may depend on: it has the logins to the database.
 LOGINS = "system_auth"
+ARTICLE = "How to perform Cassandra replication"
 
 
 def database_pods(cluster: Cluster) -> dict[str, list[Pod]]:
@@ -133,32 +161,47 @@ def repair_commands(cluster: Cluster, keyspaces: t.Collection[str], kubeconfig: 
     ]
 
 
-def repair(shell: module.Shell, commands: list[list[str]]) -> None:
-    """Run the commands in order. A repair that has already ended does not count: copies may have changed since."""
-    earlier = shell.operations.status("repair")
+def run_all(shell: module.Shell, operation: str, steps: list[tuple[str, list[str]]], code: str) -> None:
+    """Run named commands in order, from the one that still runs. Ended runs do not count: copies may have changed."""
+    commands = [argv for _name, argv in steps]
+    earlier = shell.operations.status(operation)
     note = (earlier.note if earlier is not None and earlier.running else None) or {}
-    for done in range(note["done"] if note.get("commands") == commands else 0, len(commands)):
+    for done in range(note["done"] if note.get("commands") == commands else 0, len(steps)):
+        name, argv = steps[done]
         ended = shell.operations.start_or_attach(
-            "repair",
-            commands[done],
+            operation,
+            argv,
             timeout=shell.params["timeout"],
             report_within=0.0,
+            excludes=("repair", "replicate"),
             note={"commands": commands, "done": done},
         )
         if ended.rc != 0:
-            said = [line for line in ended.output_tail.splitlines() if not line.startswith("\tat ")]
+            said = " ".join(line for line in ended.output_tail.splitlines() if not line.startswith("\tat "))
             raise errors.CommandFailed(
-                f"The repair of keyspace {commands[done][-1]} ended with exit code {ended.rc}, so some copies may "
-                f"lack data: {' '.join(said).strip()[-300:] or 'no output'}",
-                "REPAIR_FAILED",
-                f"Do not remove a node. Run this again when this command succeeds: {' '.join(commands[done])}",
+                f"{name} ended with exit code {ended.rc}, so copies may lack data: {said[-300:] or 'no output'}",
+                code,
+                f"Do not remove a node. Run this again when this command succeeds: {' '.join(argv)}",
                 rc=ended.rc,
                 output_tail=ended.output_tail,
             )
 
 
+def replicate(shell: module.Shell) -> None:
+    """Run the operator's steps. All placeholders are checked before the first one starts."""
+    params = shell.params
+    values = {key: str(params[key]) for key in ("node", "datacenter", "copies") if params[key] is not None}
+    steps = [
+        (f'The step "{step["name"]}"', runner.fill_template(step["argv"], values, name=step["name"], article=ARTICLE))
+        for step in params["steps"]
+    ]
+    if steps and not shell.check_mode:
+        run_all(shell, "replicate", steps, "REPLICATION_FAILED")
+
+
 def body(shell: module.Shell) -> module.Outcome:
     kubeconfig, wanted = shell.params["kubeconfig"], shell.params["repair"]
+    replicate(shell)
     reader = ClusterReader(shell.runner, kubeconfig)
     try:
         cluster = reader.read()
@@ -168,7 +211,7 @@ def body(shell: module.Shell) -> module.Outcome:
     commands = repair_commands(cluster, keyspaces or (), kubeconfig) if wanted else []
     repairs = wanted and not shell.check_mode
     if repairs:
-        repair(shell, commands)
+        run_all(shell, "repair", [(f"The repair of keyspace {argv[-1]}", argv) for argv in commands], "REPAIR_FAILED")
         keyspaces = read_keyspaces(reader, cluster)
     datacenters = {member.name: member.ring.datacenter if member.ring else None for member in cluster.members}
     copies = {
@@ -176,11 +219,20 @@ def body(shell: module.Shell) -> module.Outcome:
         "datacenters": datacenters if cluster.ring_known else None,
         "keyspaces": keyspaces,
     }
-    return module.Outcome(wanted, copies=copies, repaired=repairs)
+    return module.Outcome(wanted or bool(shell.params["steps"]), copies=copies, repaired=repairs)
 
 
 def main() -> None:
-    module.run_module(dict(module.kubeconfig_spec(14400.0), repair={"type": "bool", "default": False}), body)
+    step = {"name": {"type": "str", "required": True}, "argv": {"type": "list", "elements": "str", "required": True}}
+    spec = dict(
+        module.kubeconfig_spec(14400.0),
+        steps={"type": "list", "elements": "dict", "default": [], "options": step},
+        node={"type": "str"},
+        datacenter={"type": "str"},
+        copies={"type": "int"},
+        repair={"type": "bool", "default": False},
+    )
+    module.run_module(spec, body)
 
 
 if __name__ == "__main__":

@@ -99,7 +99,6 @@ def test_guards_have_their_action_plugin(name: str) -> None:
     kinds = {
         **dict.fromkeys(("cluster_info", "health_info", "ledger", "report_readiness"), "WitnessAction"),
         **dict.fromkeys(("cluster_join", "cluster_wait_for", "datacenter_label"), "ChangingAction"),
-        "cluster_copies": "WitnessAction",
         "canary": "ApiAction",
         "backup_info": "PlainAction",
         "plan": "ActionBase",

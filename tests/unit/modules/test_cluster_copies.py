@@ -78,3 +78,14 @@ def test_only_a_repair_that_still_runs_is_continued(world, running, started):
     world.operations.records["repair"] = replace(last, running=running, note={**last.note, "done": 4})
     world.operations.started.clear()
     assert world.call(repair=True).result["repaired"] and len(repairs(world)) == started
+
+
+def test_steps_run_before_the_copies_are_read(world):
+    steps = [{"name": "alter", "argv": ["alter", "{datacenter}={copies}"]}, {"name": "fetch", "argv": ["on", "{node}"]}]
+    world.params.update(steps=steps, node="n 3", datacenter="dc1", copies=0)
+    assert world.call(node=None).result["error_code"] == "TEMPLATE_PLACEHOLDER"
+    assert world.call(check=True).result["changed"] and not world.operations.started
+    assert world.call().result["copies"]["keyspaces"]["dsm"]["holders"] == list(MEMBERS)
+    assert [argv for _name, argv in world.operations.started] == [["alter", "dc1=0"], ["on", "n 3"]]
+    world.operations.ends["replicate"] = 1
+    assert world.call().result["error_code"] == "REPLICATION_FAILED" and len(world.operations.started) == 3
