@@ -9,10 +9,13 @@ It is no task, because Ansible ends a playbook without running another one when 
 
 from __future__ import annotations
 
-import os.path
+import os
 import re
+import shlex
+import signal
 import typing as t
 
+from ansible import context
 from ansible.plugins.callback import CallbackBase
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import summary
@@ -42,6 +45,18 @@ ON_CONTROLLER = (
     "set_stats",
     "validate_argument_spec",
 )
+#: Options of this run that the next one needs to reach the hosts and to open vaults
+REPEATED = {
+    "remote_user": "-u",
+    "private_key_file": "--private-key",
+    "ask_pass": "-k",
+    "become": "--become",
+    "become_ask_pass": "-K",
+    "become_password_file": "--become-password-file",
+    "ask_vault_pass": "--ask-vault-pass",
+    "vault_password_files": "--vault-password-file",
+    "vault_ids": "--vault-id",
+}
 
 
 class CallbackModule(CallbackBase):  # type: ignore[misc]
@@ -54,14 +69,39 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
     def v2_playbook_on_start(self, playbook: t.Any) -> None:
         """A new run begins."""
         name = os.path.splitext(os.path.basename(str(playbook._file_name)))[0]
-        self._run = summary.Run(name)
+        self._run = summary.Run(name, kit="DSM_KIT" in os.environ)
+        self._task = "the start"
+        process, usual = os.getpid(), signal.getsignal(signal.SIGINT)
+
+        def interrupted(number: int, frame: t.Any) -> None:
+            # Ansible calls no callback after Ctrl-C, and its workers inherit this handler. A second one ends the run.
+            signal.signal(signal.SIGINT, signal.SIG_DFL)
+            if os.getpid() == process:
+                told = f"\n{name} was interrupted at: {self._task}\nRun the same command again: it continues.\n"
+                os.write(2, told.encode())
+            t.cast(t.Any, usual)(number, frame)
+
+        if callable(usual):
+            signal.signal(signal.SIGINT, interrupted)
 
     def v2_playbook_on_play_start(self, play: t.Any) -> None:
-        """Whether this is check mode, and what AWX says of the job."""
+        """How the run was started, and what AWX says of the job."""
         given = play.get_variable_manager().extra_vars
         self._run.check = bool(play.check_mode)
         self._run.template = str(given.get("awx_job_template_name") or "")
         self._run.goes_on = "awx_workflow_job_id" in given
+        self._run.inventory = " -i ".join(map(_word, _given("inventory"))) or "inventory"
+        words = [(flag, value) for name, flag in REPEATED.items() for value in _given(name)]
+        words += [("-e", f"{name}={value}") for name, value in given.items() if re.fullmatch(r"dsm_\w+_group", name)]
+        self._run.options = "".join(f" {flag}" if one is True else f" {flag} {_word(one)}" for flag, one in words)
+        groups = play.get_variable_manager()._inventory.get_groups_dict()
+        nodes = groups.get(given.get("dsm_dr_nodes_group") or "dsm_dr_nodes", [])
+        nodes = [one for one in nodes if one in given.values()] or nodes
+        self._run.dr_node = nodes[0] if len(nodes) == 1 else self._run.dr_node
+
+    def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
+        """A task begins."""
+        self._task = str(task.name)
 
     def v2_runner_on_unreachable(self, result: t.Any) -> None:
         """A host could not be reached, even if that is ignored."""
@@ -89,8 +129,11 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
             self._run.shown[f"{name} {host}"] = message if isinstance(message, list) else str(message).split("\n")
             return
         self._note_response(result)
-        if found.get("changed") and _matters(str(result._task.action)):
-            self._run.changes.setdefault(host, []).append(name)
+        if found.get("changed") and not result._task.action.endswith((".ledger", *ON_CONTROLLER)):
+            self._run.touched = True
+            # Changes of a cluster, of backups or of AWX are listed, but not what a run needs for itself.
+            if result._task.action.startswith(("kmsops.fortanix_dsm.", "awx.awx.")):
+                self._run.changes.setdefault(host, []).append(name)
 
     def v2_playbook_on_stats(self, stats: t.Any) -> None:
         """The end of the run."""
@@ -105,9 +148,16 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
             self._run.note_response(host)
 
 
-def _matters(action: str) -> bool:
-    """Whether a change is one of a cluster, of backups or of AWX, and not of what a run needs for itself."""
-    return action.startswith(("kmsops.fortanix_dsm.", "awx.awx.")) and not action.endswith(".ledger")
+def _given(option: str) -> list[t.Any]:
+    """The values of an option on the command line."""
+    value = context.CLIARGS.get(option)
+    return list(filter(None, value if isinstance(value, (list, tuple)) else [value]))
+
+
+def _word(value: str) -> str:
+    """A value as a shell needs it. Ansible has made paths absolute."""
+    here = f"{os.getcwd()}/"
+    return shlex.quote(value[len(here) :] if value.startswith(here) else value)
 
 
 def _host(result: t.Any) -> str:

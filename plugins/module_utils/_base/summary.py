@@ -6,19 +6,24 @@
 
 from __future__ import annotations
 
-import itertools
 import re
 import textwrap
 import typing as t
 from dataclasses import dataclass, field
 
-LINES, COLUMNS = 20, 100
+from .playbooks import COMMAND, HOST, command, prepare, rehearse
+
+#: Lines of one message that are repeated at most, and their width. Commands and addresses are never broken.
+LINES, COLUMNS = 40, 100
+#: How the names of tasks begin whose message comes first in the summary, and whose message is left out
+ANSWER, DETAILS = "Show the result", "Show details"
 #: Next steps after playbooks that have changed something
 _NEXT = {
-    "configure_backup": "run prepare_dr_node, or ship_backups after the next scheduled backup.",
-    "prepare_dr_node": "run rehearse, which restores the backup on the node and proves the keys.",
-    "expand_cluster": "run fail_over with -e dsm_open_service=true, which redirects clients.",
-    "abort_recovery": "run cluster_status. It shows whether the node has to be prepared again.",
+    "configure_backup": f"prepare the DR node, unless that is done: {prepare()}",
+    "prepare_dr_node": f"prove that the backup opens there: {rehearse()}",
+    "expand_cluster": "switch the old production off, then redirect clients: "
+    + command("fail_over", dsm_confirm=HOST, dsm_open_service="true", dsm_accepted_by="YOUR-NAME"),
+    "abort_recovery": f"see whether the node has to be prepared again: {command('cluster_status')}",
     "replace_node": "wipe the broken node before it gets power again, because it would rejoin.",
 }
 #: Parts of SSH's error messages, and their meaning
@@ -34,8 +39,11 @@ _SSH = (
     ("host key verification failed", "unknown SSH host key"),
     ("host identification has changed", "the SSH host key has changed"),
 )
-#: A command that starts a playbook, and the names of templates in AWX that are not those of their playbooks
-_COMMAND = re.compile(r"ansible-playbook -i inventory kmsops\.fortanix_dsm\.(\w+)((?: -e [^\s,]+)*)")
+#: Other text that people copy, which must stay on one line
+_COPIED = re.compile(r"(?<!\S)-e \S+|ssh \S+ sudo \w+|ansible-(?:galaxy|vault)(?: \S+){3}|kubectl [^;]* --overwrite")
+#: A message that begins in capitals comes even before the answer.
+_ALARM = re.compile(r"([A-Z]+ ){2,}[A-Z]+[:,]")
+#: Templates in AWX whose names are not those of their playbooks
 _TEMPLATES = {"fail_over": "restore on the DR node"}
 _PREFIX = re.compile(r"^(Task failed: |Action failed: |Module failed: |Failed to connect to the host via ssh: )+")
 
@@ -49,6 +57,13 @@ class Run:
     #: name of the job template in AWX, and whether a workflow goes on by itself
     template: str = ""
     goes_on: bool = False
+    #: how the run was started: from a recovery kit or with these inventories, and the options that other runs need, too
+    kit: bool = False
+    inventory: str = "inventory"
+    options: str = ""
+    dr_node: str = HOST
+    #: whether any task has changed something, also one that ``changes`` omits
+    touched: bool = False
     #: host that does not respond -> reason
     silent: dict[str, str] = field(default_factory=dict)
     #: hosts that have responded at least once
@@ -70,7 +85,17 @@ def reason(text: str) -> str:
     """Return in a few words why a host could not be reached."""
     lower = text.lower()
     known = next((meaning for said, meaning in _SSH if said in lower), "")
-    return known or plain(text).split("\n")[0][:60]
+    return known or plain(text).split("\n")[0]
+
+
+def access(why: str, hosts: t.Sequence[str]) -> str:
+    """Return what to do about hosts on which no command can be run for this reason."""
+    if "sudo password" in why:
+        return "add -K and enter the password for sudo, or set ansible_become_password in a vault"
+    told = f"start {', '.join(hosts)}, or check ansible_host, the network and SSH"
+    if "denied" in why:
+        told = "check the user (-u) and the SSH key (--private-key)"
+    return f"{told}. To test it: ansible -i inventory -m ping {','.join(hosts)}"
 
 
 def plain(text: str) -> str:
@@ -79,107 +104,81 @@ def plain(text: str) -> str:
 
 
 def lines(run: Run, failed: t.Collection[str]) -> list[str]:
-    """Return the summary.
+    """Return the summary: the answer or the causes of the failure first, then the rest.
 
     :param failed: hosts on which the run has failed
     """
-    begin = [_headline(run, failed), *_changes(run)]
-    causes = [_wrapped(_fit_for(run, cause)) for cause in _causes(run, failed)]
-    silence = list(_silence(run, failed))
-    shown = [] if failed and (causes or silence) else _shown(run)
-    if run.changes and not failed and run.playbook in _NEXT and not run.goes_on:
-        silence += _wrapped(f"Next: {_NEXT[run.playbook]}")
-    room = LINES - len(begin) - len(silence)
-    return [*begin, *_fitting(causes or shown, room), *silence]
-
-
-def _fit_for(run: Run, text: str) -> str:
-    """Return a text with the templates of AWX instead of commands for a shell, if the job has one."""
-
-    def launched(found: re.Match[str]) -> str:
-        name, given = _template(found[1]), found[2].replace(" -e ", " ").strip()
-        return f'launch "{prefix}{name}"{f" with {given}" if given else ""}'
-
-    prefix = run.template[: -len(_template(run.playbook))]
-    return _COMMAND.sub(launched, text) if run.template else text
-
-
-def _template(playbook: str) -> str:
-    return _TEMPLATES.get(playbook, playbook.replace("_", " "))
-
-
-def _fitting(blocks: list[list[str]], room: int) -> list[str]:
-    """Shorten the blocks to ``room`` lines: first cut the last ones to one line each, then omit lines at the end."""
-    for number in range(len(blocks) - 1, 0, -1):
-        if sum(map(len, blocks)) > room:
-            blocks[number] = [_cut(blocks[number])]
-    told = [line for block in blocks for line in block]
-    if len(told) <= room:
-        return told
-    return [*told[: room - 1], f"... {len(told) - room + 1} more lines are in the output above."]
-
-
-def _cut(block: t.Sequence[str]) -> str:
-    """Return the first sentence of a block in one line, with a mark if there was more."""
-    if len(block) == 1:
-        return block[0]
-    begin = " ".join([block[0], *itertools.takewhile(lambda line: line.startswith("  "), block[1:])])
-    return f"{begin} ..." if len(begin) <= COLUMNS - 4 else textwrap.shorten(begin, COLUMNS, placeholder=" ...")
+    alarms = [texts for texts in run.shown.values() if texts and _ALARM.match(texts[0])]
+    answers = [texts for name, texts in run.shown.items() if name.startswith(ANSWER)]
+    others = [texts for name, texts in run.shown.items() if not name.startswith(DETAILS) and not failed]
+    told = [] if answers and not failed and not run.check else [_headline(run, failed)]
+    for texts in (*_causes(run, failed), *alarms, *answers, *others):
+        new = [text for text in texts if text.strip() and text not in told]
+        told += new[:LINES] + ([f"{len(new) - LINES} more lines are in the output above."] if new[LINES:] else [])
+    for tasks, hosts in _alike({host: "; ".join(dict.fromkeys(names)) for host, names in run.changes.items()}):
+        told.append(f"{'Would change' if run.check else 'Changed'} on {', '.join(hosts)}: {tasks}")
+    told += _silence(run, failed)
+    if run.changes and run.playbook in _NEXT and not (failed or run.check or run.goes_on):
+        told.append(f"Next: {_NEXT[run.playbook]}")
+    return [line for text in told for line in _wrapped(run, text)]
 
 
 def _headline(run: Run, failed: t.Collection[str]) -> str:
     end, name = "failed" if failed else "succeeded", run.template or run.playbook
     if run.check:
         return f"{name} {end} in check mode, which changes nothing."
-    return f"{name} {end}.{'' if run.changes else ' Nothing was changed.'}"
+    return f"{name} {end}.{'' if run.touched else ' Nothing was changed.'}"
 
 
-def _changes(run: Run) -> t.Iterator[str]:
-    """Yield one line with the changes of each host. If they do not fit, only the last ones are shown."""
-    for host, tasks in list(run.changes.items())[:4]:
-        names, begin = list(dict.fromkeys(tasks)), f"{'Would change' if run.check else 'Changed'} on {host}: "
-        while len(names) > 1 and len(begin) + len("; ".join(names)) > COLUMNS - 5:
-            del names[0]
-            begin = begin.replace(": ", ": ... ") if "..." not in begin else begin
-        yield textwrap.shorten(begin + "; ".join(names), COLUMNS, placeholder=" ...")
+def _alike(texts: t.Mapping[str, str]) -> list[tuple[str, list[str]]]:
+    """Return each text once, with the hosts that have it."""
+    return [(text, [host for host in texts if texts[host] == text]) for text in dict.fromkeys(texts.values())]
 
 
-def _causes(run: Run, failed: t.Collection[str]) -> list[str]:
-    """Return each cause of failure once, with its hosts if the hosts have different causes."""
-    found: dict[str, list[str]] = {}
-    for host in failed:
-        for text in plain(run.failures.get(host, "")).split("\n"):
-            if text.strip():
-                found.setdefault(text.strip(), []).append(host)
-    several = len({*map(tuple, found.values())}) > 1
-    return [
-        f"{', '.join(hosts)}: {text}" if several and hosts != ["localhost"] else text for text, hosts in found.items()
-    ]
+def _causes(run: Run, failed: t.Collection[str]) -> t.Iterator[list[str]]:
+    """Yield the lines of each cause of failure, with its hosts if the hosts have different causes."""
+    found = _alike({host: plain(run.failures[host]) for host in failed if host in run.failures})
+    for text, hosts in found:
+        where = f"{', '.join(hosts)}: " if len(found) > 1 and hosts != ["localhost"] else ""
+        yield f"{where}{text}".split("\n")
+        if "sudo password" in text and " -K " not in text:
+            yield [f"What to do: {access(text, hosts)}."]
 
 
 def _silence(run: Run, failed: t.Collection[str]) -> t.Iterator[str]:
     """Yield a line with the unreachable hosts for each reason, and what to do."""
-    for why in dict.fromkeys(run.silent.values()):
-        hosts = [host for host, other in run.silent.items() if other == why]
-        yield textwrap.shorten(f"No response from {', '.join(hosts)}: {why}", COLUMNS, placeholder=" ...")
-    if len(run.silent) > 1 and not run.heard:
+    offline = len(run.silent) > 1 and not run.heard and "SSH login denied" not in run.silent.values()
+    for why, hosts in _alike(run.silent):
+        yield f"No response from {', '.join(hosts)}: {why}"
+        lost = [host for host in hosts if host in failed and host not in run.failures]
+        if lost and not offline:
+            yield f"What to do: {access(why, lost)}"
+    if offline:
         yield "What to do: check the network of this controller first, because no host responds."
-    elif lost := [host for host in failed if host in run.silent and host not in run.failures]:
-        yield from _wrapped(f"What to do: start {', '.join(lost)}, or repair the network and SSH. Then run this again.")
 
 
-def _shown(run: Run) -> list[list[str]]:
-    """Return the texts that tasks showed, each once."""
-    told: set[str] = set()
-    blocks = []
-    for texts in run.shown.values():
-        new = [text for text in texts if text.strip() and text not in told]
-        told.update(new)
-        blocks.append([line for text in new for line in _wrapped(_fit_for(run, text))])
-    return [block for block in blocks if block]
+def _wrapped(run: Run, text: str, indent: str = "") -> list[str]:
+    """Break a text into lines. Each command gets a line of its own, so that it can be pasted."""
+    if found := COMMAND.search(text):
+        before, after = text[: found.start()], text[found.end() :].strip()
+        return [*_wrapped(run, before, indent), f"    {_adapted(run, *found.groups())}", *_wrapped(run, after, "  ")]
+    wrapper = textwrap.TextWrapper(COLUMNS, indent, "  ", break_long_words=False, break_on_hyphens=False)
+    glued = _COPIED.sub(lambda copied: copied[0].replace(" ", "\0"), text)
+    return [line.replace("\0", " ") for line in wrapper.wrap(glued)]
 
 
-def _wrapped(text: str) -> list[str]:
-    if len(text) <= COLUMNS:
-        return [text.rstrip()]
-    return textwrap.wrap(text, COLUMNS, subsequent_indent="  ", break_on_hyphens=False)
+def _adapted(run: Run, inventory: str, playbook: str | None, given: str) -> str:
+    """Return a command as it is started where this run was: in a shell, in a recovery kit or in AWX."""
+    given = re.sub(rf"(dsm_confirm|dsm_rehearsal_host)={HOST}\b", lambda found: f"{found[1]}={run.dr_node}", given)
+    inventory = run.inventory if inventory == "inventory" else inventory
+    if not playbook:
+        return f"ansible -i {inventory} {given}{run.options}"
+    if run.template:
+        name = run.template[: -len(_template(run.playbook))] + _template(playbook)
+        return f'launch "{name}"{" with" if given else ""}{given.replace(" -e ", " ")}'
+    start = "./recover.sh " if run.kit else f"ansible-playbook -i {inventory} kmsops.fortanix_dsm."
+    return f"{start}{playbook}{given}{run.options}"
+
+
+def _template(playbook: str) -> str:
+    return _TEMPLATES.get(playbook, playbook.replace("_", " "))

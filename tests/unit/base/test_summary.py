@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import summary
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import playbooks, summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.summary import Run
 
 
@@ -36,40 +36,55 @@ def test_nine_nodes_with_one_cause_are_one_line() -> None:
         "What to do: check the network of this controller first, because no host responds.",
     ]
     run.note_response("dsm9")
-    assert summary.lines(run, ["dsm1"])[-1].startswith("What to do: start dsm1, or repair the network and SSH")
+    assert summary.lines(run, ["dsm1"])[-1] == "    ansible -i inventory -m ping dsm1"
 
 
-def test_each_cause_is_told_once_and_what_follows_on_a_change() -> None:
-    run = Run("expand_cluster", failures={"a": "X: no. What to do: y.", "b": "Task failed: X: no. What to do: y."})
-    assert summary.lines(run, ["a", "b"])[1:] == ["X: no. What to do: y."]
-    run = Run(
-        "expand_cluster", changes={"a": ["Join", "Join", "Label"]}, shown={"plan": ["a: join"], "end": ["a: join"]}
-    )
+def test_a_login_that_fails_names_the_option_that_helps() -> None:
+    denied = summary.lines(Run("x", silent=dict.fromkeys("ab", "SSH login denied"), inventory="a,b,"), ["a", "b"])
+    assert "--private-key" in denied[-2] and denied[-1] == "    ansible -i a,b, -m ping a,b"
+    assert "add -K" in summary.lines(Run("x", failures={"a": "Missing sudo password"}), ["a"])[-1]
+
+
+def test_a_cause_is_told_once_in_its_own_order_and_findings_follow() -> None:
+    cause = "- one\nsee there\n- two\nsee there"
+    run = Run("x", failures={"a": cause, "b": f"Task failed: {cause}"}, shown={"Show the result": ["soft"], "y": ["z"]})
+    assert summary.lines(run, ["a", "b"])[1:] == [*cause.split("\n"), "soft"]
+
+
+def test_only_an_alarm_comes_before_the_answer() -> None:
+    shown = {"plan": ["1. join"], "Show details": ["table"], "Show the result": ["Done."], "x": ["TWO CLUSTERS RUN: a"]}
+    run = Run("prepare_dr_node", changes={"a": ["Join", "Join"], "b": ["Join"]}, shown=shown, dr_node="dr1")
     told = summary.lines(run, [])
-    assert told[:3] == ["expand_cluster succeeded.", "Changed on a: Join; Label", "a: join"]
-    assert told[3].startswith("Next: run fail_over") and len(told) == 4
+    assert told[:4] == ["TWO CLUSTERS RUN: a", "Done.", "1. join", "Changed on a, b: Join"]
+    assert told[-1].endswith(".rehearse -e dsm_rehearsal_host=dr1")
+    run.goes_on = True
+    assert summary.lines(run, []) == told[:4]
 
 
-def test_it_fits_on_a_screen() -> None:
-    words = "a long sentence with-hyphens /and/a/path " * 20
-    run = Run(
-        "x",
-        changes={f"host{number}": [words] * 3 for number in range(9)},
-        silent={f"h{n}" * 9: words for n in range(3)},
-    )
-    run.shown = {str(number): [f"{number} {words}", words] for number in range(12)}
-    for failed in ([], ["host1"]):
-        run.failures = {"host1": "\n".join(f"{number} {words}" for number in range(30))}
-        told = summary.lines(run, failed)
-        assert len(told) == summary.LINES and max(map(len, told)) <= summary.COLUMNS
-        assert any("more lines are in the output above" in line for line in told)
+@pytest.mark.parametrize("copied", ["https://example.com/" + "long-" * 30, "-e dsm_accept=A", "ssh a sudo poweroff"])
+def test_nothing_is_cut_and_what_people_copy_stays_on_one_line(copied: str) -> None:
+    for words in range(60):
+        text = f"{'a ' * words}{copied} and so on."
+        told = summary.lines(Run("x", failures={"a": text}), ["a"])[1:]
+        assert " ".join(told).split() == text.split() and any(copied in line for line in told)
 
 
-def test_a_job_of_awx_names_templates_and_not_commands() -> None:
-    command = "ansible-playbook -i inventory kmsops.fortanix_dsm.fail_over -e dsm_confirm=dr1"
-    run = Run("cluster_status", template="DSM cluster status", shown={"plan": [f"What to do: {command}."]})
-    told = summary.lines(run, [])
-    assert told[0] == "DSM cluster status succeeded. Nothing was changed."
-    assert told[1] == 'What to do: launch "DSM restore on the DR node" with dsm_confirm=dr1.'
-    run = Run("expand_cluster", template="DSM expand cluster", changes={"a": ["Join"]}, goes_on=True)
-    assert not any("Next" in line for line in summary.lines(run, []))
+def test_a_long_table_says_how_much_is_left_out() -> None:
+    run = Run("x", shown={"table": list(map(str, range(summary.LINES + 7)))})
+    assert summary.lines(run, [])[-1] == "7 more lines are in the output above."
+
+
+@pytest.mark.parametrize(
+    ("run", "command"),
+    [
+        (
+            Run("x", inventory="site.ini", options=" -K"),
+            "ansible-playbook -i site.ini kmsops.fortanix_dsm.fail_over -e dsm_confirm=dr1.example -K",
+        ),
+        (Run("x", kit=True), "./recover.sh fail_over -e dsm_confirm=dr1.example"),
+        (Run("x", template="DSM x"), 'launch "DSM restore on the DR node" with dsm_confirm=dr1.example'),
+    ],
+)
+def test_a_command_is_started_as_this_run_was(run: Run, command: str) -> None:
+    run.shown = {"plan": [f"What to do: {playbooks.command('fail_over', dsm_confirm='dr1.example')}. Or wait."]}
+    assert summary.lines(run, [])[1:] == ["What to do:", f"    {command}", "  Or wait."]
