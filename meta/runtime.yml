@@ -42,11 +42,12 @@ action_groups:
     - kmsops.fortanix_dsm.health_info
     - kmsops.fortanix_dsm.read_only_probe
 
-# Their module is read at once where pipelining is enabled. The other modules have an action plugin of their own.
+# All modules but plan share one action plugin.
 plugin_routing:
   modules:
     backup_config: &plain
-      action_plugin: kmsops.fortanix_dsm.backup_info
+      action_plugin: kmsops.fortanix_dsm.cluster_info
+    backup_info: *plain
     backup_part: *plain
     backup_pin: *plain
     backup_prune: *plain
@@ -54,12 +55,23 @@ plugin_routing:
     backup_run: *plain
     backup_ship: *plain
     backup_verify: *plain
+    canary: *plain
     cluster_copies: *plain
+    cluster_create: *plain
+    cluster_join: *plain
+    cluster_remove: *plain
+    cluster_reset: *plain
+    cluster_wait_for: *plain
+    datacenter_label: *plain
     drill: *plain
     evidence: *plain
     generation_label: *plain
+    health_info: *plain
     join_token: *plain
+    ledger: *plain
     read_only_probe: *plain
     report_page: *plain
+    report_readiness: *plain
+    restore: *plain
     source_clean: *plain
     source_hash: *plain

@@ -19,6 +19,8 @@ from module_run import constructed
 from worlds import WORLDS as OTHER_WORLDS
 from worlds import CanaryWritten, World
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.action.cluster_info import GUARDED
+
 WORLDS = [*OTHER_WORLDS, ClusterCopies]
 SECRET_NAME = re.compile(r"(^|_)(password|passphrase|secret|secrets|api_key|token|secret_settings)$")
 ATTRIBUTES = {"check_mode", "diff_mode", "idempotent", "action_group"}
@@ -95,19 +97,9 @@ def test_action_groups_name_modules_that_exist() -> None:
 
 
 def test_guards_have_their_action_plugin(name: str) -> None:
-    takes_testimony = "testimony" in constructed(name)["argument_spec"]
-    kinds = {
-        **dict.fromkeys(("cluster_info", "health_info", "ledger", "report_readiness"), "WitnessAction"),
-        **dict.fromkeys(("cluster_join", "cluster_wait_for", "datacenter_label"), "ChangingAction"),
-        "canary": "ApiAction",
-        "backup_info": "PlainAction",
-        "plan": "ActionBase",
-    }
-    kind = "GuardAction" if takes_testimony else kinds.get(name, "")
-    plugin = ROOT / "plugins" / "action" / f"{name}.py"
-    assert plugin.exists() is bool(kind)
-    assert not kind or f"class ActionModule({kind})" in plugin.read_text()
-    assert led_to(name) == (None if kind else f"{COLLECTION}.backup_info")
+    assert ("testimony" in constructed(name)["argument_spec"]) is (name in GUARDED)
+    own = (ROOT / "plugins" / "action" / f"{name}.py").exists()
+    assert led_to(name) == (None if own else f"{COLLECTION}.cluster_info")
 
 
 def test_a_module_is_thin(name: str) -> None:

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import json
 import multiprocessing
 import stat
 import time
@@ -15,13 +14,11 @@ import fake_node
 import pytest
 from ansible.errors import AnsibleConnectionFailure
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.action import cluster_info as plugins
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import peers
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _testimony
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._testimony import (
     Box,
-    ChangingAction,
-    GuardAction,
-    WitnessAction,
 )
 
 
@@ -37,7 +34,7 @@ def box(tmp_path, clock):
 
 def test_an_empty_box_is_testimony_of_nobody(box):
     taken = box.take()
-    assert (taken["witnesses"], taken["ledger"], taken["nonce"]) == ({}, None, "")
+    assert (taken["witnesses"], taken["ledger"]) == ({}, None)
     assert not Path(box.directory).exists(), "looking leaves no trace"
 
 
@@ -47,7 +44,7 @@ def test_the_newest_word_of_a_host_counts(box, clock):
     box.put("cluster_info", "n1", {"membership": "none"})
     box.put("cluster_info", "n2", {"membership": "member"})
     witnesses = box.take()["witnesses"]
-    assert witnesses["n1"] == {"membership": "none", "testimony_age": 0.0, "outdated": False}
+    assert witnesses["n1"] == {"membership": "none", "outdated": False}
     assert sorted(witnesses) == ["n1", "n2"]
 
 
@@ -73,13 +70,6 @@ def test_what_is_older_than_two_minutes_counts_no_more(box, clock):
 def test_what_comes_from_the_future_counts_not(box, clock):
     box.put("cluster_info", "n1", {})
     clock[0] -= 1
-    assert box.take()["witnesses"] == {}
-
-
-def test_a_word_with_another_nonce_counts_not(box):
-    box.put("cluster_info", "n1", {})
-    (entry,) = Path(box.directory).glob("*.json")
-    entry.write_text(json.dumps(dict(json.loads(entry.read_text()), nonce="of another run")))
     assert box.take()["witnesses"] == {}
 
 
@@ -123,7 +113,7 @@ def _put(directory, host):
     Box(directory).put("cluster_info", host, {"membership": "member"})
 
 
-def test_workers_that_testify_at_once_share_one_nonce(tmp_path):
+def test_workers_that_testify_at_once_are_all_heard(tmp_path):
     directory = str(tmp_path / "box")
     context = multiprocessing.get_context("fork")
     workers = [context.Process(target=_put, args=(directory, f"n{index}")) for index in range(8)]
@@ -151,10 +141,11 @@ class Task:
 def action(monkeypatch, tmp_path):
     """A function that runs an action plugin. It returns the result and the options of each module call."""
     monkeypatch.setattr(_testimony.C, "DEFAULT_LOCAL_TMP", str(tmp_path))
-    monkeypatch.setattr(_testimony.ActionBase, "run", lambda self, tmp=None, task_vars=None: {})
+    monkeypatch.setattr(plugins.ActionBase, "run", lambda self, tmp=None, task_vars=None: {})
 
-    def run(kind, module, task, answer, task_vars=()):
-        plugin = kind.__new__(type("ActionModule", (kind,), {"MODULE": module}))
+    def run(module, task, answer, task_vars=()):
+        plugin = object.__new__(plugins.ActionModule)
+        task.action = f"kmsops.fortanix_dsm.{module}"
         plugin._task = task
         plugin._templar = types.SimpleNamespace(template=lambda value: value)
         seen = []
@@ -171,14 +162,14 @@ def action(monkeypatch, tmp_path):
     return run
 
 
-REUSE = {_testimony.REUSE: 60}
+REUSE = {plugins.REUSE: 60}
 
 
 def test_a_member_is_asked_once_until_a_cluster_changes(action):
     info, asked = {"membership": "member"}, {"kubeconfig": "/etc/kubernetes/admin.conf"}
 
     def ask(arguments, task_vars=REUSE):
-        answer, seen = action(WitnessAction, "cluster_info", Task(arguments, delegate_to="n1"), info, task_vars)
+        answer, seen = action("cluster_info", Task(arguments, delegate_to="n1"), info, task_vars)
         assert answer["membership"] == "member"
         return len(seen)
 
@@ -187,16 +178,16 @@ def test_a_member_is_asked_once_until_a_cluster_changes(action):
     assert ask({"kubeconfig": "/root/admin.conf"}) == 1, "another question"
     assert ask(asked) == 1 and ask(asked) == 0
     assert ask(asked, {}) == 1, "a task of a person always asks"
-    for kind, module in ((GuardAction, "cluster_remove"), (ChangingAction, "cluster_join")):
-        action(kind, module, Task({}), {"changed": True})
+    for module in ("cluster_remove", "cluster_join"):
+        action(module, Task({}), {"changed": True})
         assert ask(asked) == 1 and ask(asked) == 0
-    action(GuardAction, "restore", Task({}, check_mode=True), {"changed": True})
+    action("restore", Task({}, check_mode=True), {"changed": True})
     assert ask(asked) == 0, "check mode changes nothing"
 
 
 def test_a_host_that_was_silent_a_moment_ago_is_not_asked_again(action, monkeypatch):
     def ask(answer, task_vars=REUSE):
-        return action(WitnessAction, "cluster_info", Task({}, delegate_to="n1"), answer, task_vars)
+        return action("cluster_info", Task({}, delegate_to="n1"), answer, task_vars)
 
     silent = AnsibleConnectionFailure("Connection timed out")
     with pytest.raises(AnsibleConnectionFailure, match="timed out"):
@@ -212,8 +203,8 @@ def test_other_members_are_not_asked_where_one_healthy_member_is_enough(action):
     healthy = {"membership": "member", "cluster": {"state": "full"}}
 
     def ask(host, answer, hosts=("n1", "n2", "n3")):
-        task_vars = {**REUSE, _testimony.ONE_OF: list(hosts)}
-        return action(WitnessAction, "cluster_info", Task({}, delegate_to=host), answer, task_vars)
+        task_vars = {**REUSE, plugins.ONE_OF: list(hosts)}
+        return action("cluster_info", Task({}, delegate_to=host), answer, task_vars)
 
     assert len(ask("n1", {"membership": "member", "cluster": {"state": "read_only"}})[1]) == 1
     assert len(ask("n2", healthy)[1]) == 1, "n1 has lost its quorum"
@@ -221,7 +212,7 @@ def test_other_members_are_not_asked_where_one_healthy_member_is_enough(action):
     assert (answer["skipped"], answer["msg"], seen) == (True, "n3 was not queried, because n2 has responded", [])
     assert ask("n2", healthy)[0]["membership"] == "member", "its own recent result is used"
     assert len(ask("n3", healthy, hosts=[])[1]) == 1, "all are asked"
-    action(ChangingAction, "cluster_join", Task({}), {"changed": True})
+    action("cluster_join", Task({}), {"changed": True})
     assert len(ask("n3", healthy)[1]) == 1, "the cluster has changed since"
 
 
@@ -230,16 +221,16 @@ GUARDS = ["cluster_create", "cluster_remove", "cluster_reset", "restore"]
 
 @pytest.mark.parametrize("module", GUARDS)
 def test_a_task_cannot_testify_for_others(action, module):
-    result, seen = action(GuardAction, module, Task({"confirm": "dr1", "testimony": {"witnesses": {}}}), {})
+    result, seen = action(module, Task({"confirm": "dr1", "testimony": {"witnesses": {}}}), {})
     assert (result["failed"], result["error_code"], seen) == (True, "TESTIMONY_GIVEN", [])
 
 
 def test_a_guard_gets_what_was_said_in_this_run(action):
     info = {"membership": "member", "invocation": {"module_args": {}}, "cluster": {"nodes": []}}
-    action(WitnessAction, "cluster_info", Task({}, delegate_to="n1"), info)
-    action(WitnessAction, "cluster_info", Task({}), info)
-    action(WitnessAction, "ledger", Task({}, delegate_to="store"), {"folded": {"members": []}})
-    _result, seen = action(GuardAction, "cluster_reset", Task({"confirm": "dr1"}), {"changed": True})
+    action("cluster_info", Task({}, delegate_to="n1"), info)
+    action("cluster_info", Task({}), info)
+    action("ledger", Task({}, delegate_to="store"), {"folded": {"members": []}})
+    _result, seen = action("cluster_reset", Task({"confirm": "dr1"}), {"changed": True})
     (options,) = seen
     assert options["module_name"] == "kmsops.fortanix_dsm.cluster_reset"
     heard = options["module_args"]["testimony"]
@@ -258,17 +249,20 @@ def test_a_guard_gets_what_was_said_in_this_run(action):
     ],
 )
 def test_who_fails_or_runs_in_the_background_testifies_nothing(action, task, answer):
-    action(WitnessAction, "cluster_info", task, answer)
-    _result, seen = action(GuardAction, "cluster_reset", Task({}), {})
+    action("cluster_info", task, answer)
+    _result, seen = action("cluster_reset", Task({}), {})
     assert seen[0]["module_args"]["testimony"]["witnesses"] == {}
 
 
-@pytest.mark.parametrize("module", [*GUARDS, "cluster_info", "ledger"])
-def test_every_guard_and_every_witness_has_its_action_plugin(module):
-    source = Path(_testimony.__file__).resolve().parents[1] / "action" / f"{module}.py"
-    kind = "GuardAction" if module in GUARDS else "WitnessAction"
-    text = source.read_text()
-    assert f"class ActionModule({kind}):" in text and f'MODULE = "{module}"' in text
+def test_the_event_log_is_read_again_after_another_module_has_worked_on_the_store(action):
+    log, store = {"known": True, "folded": {"generations": []}, "cluster_id": "c"}, {"store": "/srv/dsm-store"}
+
+    def reads():
+        return len(action("ledger", Task({**store, "events": False}), log, REUSE)[1])
+
+    assert (reads(), reads()) == (1, 0)
+    action("backup_verify", Task(store), {"failed": True})
+    assert (reads(), reads()) == (1, 0)
 
 
 def test_a_host_that_may_be_silent_is_skipped_only_by_the_tasks_of_this_collection(action):
@@ -276,7 +270,7 @@ def test_a_host_that_may_be_silent_is_skipped_only_by_the_tasks_of_this_collecti
     silent, task = AnsibleConnectionFailure("ssh: connect to host n1 port 22: Connection refused"), Task({})
     task.delegate_to, task.ignore_unreachable = "n1", True
     with pytest.raises(AnsibleConnectionFailure):
-        action(WitnessAction, "cluster_info", task, silent, {})
-    task.path = f"{_testimony._ROOT}/roles/witnesses/tasks/ask.yml"
-    answer, _seen = action(WitnessAction, "cluster_info", task, silent, {})
+        action("cluster_info", task, silent, {})
+    task.path = f"{plugins._ROOT}/roles/witnesses/tasks/ask.yml"
+    answer, _seen = action("cluster_info", task, silent, {})
     assert (answer["skipped"], answer["no_response"]) == (True, "n1") and answer["msg"] == "no response (SSH refused)"
