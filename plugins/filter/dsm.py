@@ -6,35 +6,6 @@
 
 from __future__ import annotations
 
-DOCUMENTATION = r"""
-name: dsm
-short_description: Decisions of the playbooks of this collection
-version_added: 0.2.0
-author:
-  - The kmsops.fortanix_dsm contributors (@kmsops)
-description:
-  - Only the playbooks and roles of this collection use this filter. Its input and its result can change at any time.
-  - Filters for your own playbooks are P(kmsops.fortanix_dsm.dsm_backup_size#filter) and
-    P(kmsops.fortanix_dsm.dsm_quorum#filter).
-options:
-  _input:
-    description: What the decision is about.
-    type: raw
-    required: true
-"""
-
-EXAMPLES = r"""
-- name: See the playbooks of this collection
-  ansible.builtin.debug:
-    msg: "{{ reasons | kmsops.fortanix_dsm.dsm_sentences }}"
-"""
-
-RETURN = r"""
-_value:
-  description: The decision.
-  type: raw
-"""
-
 import importlib
 import ipaddress
 import os
@@ -367,12 +338,10 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
 }
 
 
-#: Filters for users. They are in ``for_users.py``, because ansible-doc would show the text above for them.
+#: Filters for users, each with a page in this directory. ``__internal.py`` has the others.
 FOR_USERS = ("dsm_backup_size", "dsm_quorum")
 
 
 class FilterModule:
-    """The filters that only playbooks of this collection use, by name."""
-
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
-        return {name: one for name, one in FILTERS.items() if name not in FOR_USERS}
+        return {name: FILTERS[name] for name in FOR_USERS}

@@ -11,7 +11,8 @@ short_description: Start one backup now, or wait for the next scheduled one
 version_added: 0.1.0
 description:
   - Runs on a member. Returns when the snapshot of the backup started and which nodes were members at that time. A DR
-    node can only be relied on to open a backup if its snapshot started while the node was a member [inferred].
+    node can only be relied on to open a backup if its snapshot started while the node was a member. The vendor does
+    not document this.
   - Fortanix does not publish the command that starts a backup. Set it with O(argv). It runs as a detached operation,
     and must not end before the snapshot has started.
   - With O(mode=now), the module first waits until a running scheduled backup has ended. Its snapshot is older, and the
@@ -46,7 +47,7 @@ options:
   scheduled:
     description:
       - Regular expression for the names of the CronJobs and Jobs of scheduled backups. DSM runs backups as Kubernetes
-        cron jobs, but their names are not documented [inferred].
+        cron jobs, but their names are not documented by the vendor.
     type: str
     default: backup
   config:

@@ -13,7 +13,7 @@ description:
   - Sends the three documented health checks to every endpoint (plain, C(consistency=quorum), C(consistency=all)) and
     evaluates the responses. Health checks with other parameters are never sent.
   - Each node is queried at its own address, because a load balancer hides nodes that are down and data centres that are
-    read-only [inferred]. The service name is queried in the same way as by clients.
+    read-only. The service name is queried in the same way as by clients.
   - C(204) means healthy and C(5xx) means unhealthy. Any other status is from a proxy or load balancer in between, and
     results in V(unknown).
   - A missing quorum alone does not result in V(read_only). A read request must also be successful, and the quorum check

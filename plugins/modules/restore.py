@@ -16,7 +16,7 @@ description:
     after them.
   - "Before: the host is the confirmed one and declared for recovery; its cluster is a single node, created by
     M(kmsops.fortanix_dsm.cluster_create), and not production; it is isolated; the copied backup is identical to the one
-    that the store verified; free space is at least three times the size of the backup [inferred]."
+    that the store verified; free space is at least O(free_factor) times the size of the backup."
   - "After: the health check of the service returns C(204) within O(health_timeout). If the certificate of the service
     is not trusted, the module fails with C(API_CERTIFICATE). Correct this and run the module again to continue."
   - A cluster that one of the candidates was already restored to is not changed (C(changed=false)).
@@ -109,7 +109,8 @@ options:
     type: path
     default: /var
   free_factor:
-    description: Required free space on this file system, as a multiple of the size of the backup.
+    description: Required free space on this file system, as a multiple of the size of the backup. The vendor does not
+      document how much a restore needs.
     type: float
     default: 3
   health_timeout:

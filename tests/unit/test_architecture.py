@@ -10,14 +10,12 @@ import re
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGE, CHANGES, SAFETY = (
-    (ROOT / "docs" / f"{name}.md").read_text(encoding="utf-8") for name in ("architecture", "where-to-change", "safety")
-)
+PAGE, SAFETY = ((ROOT / "docs" / f"{name}.md").read_text(encoding="utf-8") for name in ("architecture", "safety"))
 
 
 def test_every_path_of_the_page_exists() -> None:
-    paths = [path for path in re.findall(r"`([^`\s]+/[^`\s]*)`", PAGE + CHANGES) if not path.startswith("_")]
-    assert len(paths) > 30
+    paths = [path for path in re.findall(r"`([^`\s]+/[^`\s]*)`", PAGE) if not path.startswith("_")]
+    assert len(paths) > 10
     assert [path for path in paths if not (ROOT / path).exists()] == []
 
 

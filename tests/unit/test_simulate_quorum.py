@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.filter.for_users import FilterModule
+from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import FilterModule
 
 ROOT = Path(__file__).resolve().parents[2]
 MANUAL = (ROOT / "docs" / "quorum.md").read_text(encoding="utf-8")

@@ -28,7 +28,7 @@ from .restore_rules import ARTICLE, Candidate
 _SECRETS = (
     "Decrypt the newest bundle.cms below secrets/ in the store, and copy the result there with mode 0600: "
     "openssl cms -decrypt -inform PEM -in bundle.cms -recip CERTIFICATE -inkey KEY -out secrets.yaml "
-    "(docs/disaster-runbook.md, 'Without SGX', has all commands)."
+    "(docs/failover.md, 'Without SGX', has all commands)."
 )
 _UNSAFE = re.compile(r"[^a-z0-9_.-]+")
 

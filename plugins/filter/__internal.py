@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The filters that users call in their own playbooks. Each is documented in a YAML file in this directory."""
+"""The filters for the playbooks of this collection. ansible-doc lists no file that begins with two underscores."""
 
 from __future__ import annotations
 
@@ -12,7 +12,5 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import FILTERS, 
 
 
 class FilterModule:
-    """The filters for users, by name."""
-
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
-        return {name: FILTERS[name] for name in FOR_USERS}
+        return {name: one for name, one in FILTERS.items() if name not in FOR_USERS}
