@@ -5,33 +5,24 @@
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
     dsm_if_outdated: follow
-    dsm_needed_groups:
-      - "{{ dsm_nodes_group | default('dsm_nodes', true) }}"
-      - "{{ dsm_dr_nodes_group | default('dsm_dr_nodes', true) }}"
-      - "{{ dsm_store_group | default('dsm_store', true) }}"
+    dsm_needed_groups: "{{ [__dsm_nodes_group, __dsm_dr_nodes_group, __dsm_store_group] }}"
     dsm_needed_variables:
-      dsm_address: ["{{ __dsm_target }}"]
-    dsm_runs_on: ["{{ __dsm_target }}"]
-    __dsm_target: >-
-      {{ hostvars | default({}) | kmsops.fortanix_dsm.dsm_target(
-           groups, dsm_dr_nodes_group | default('dsm_dr_nodes', true), dsm_dr_host | default('', true), dsm_confirm | default('', true)) }}
+      dsm_address: ["{{ __dsm_dr_host }}"]
+    dsm_runs_on: ["{{ __dsm_dr_host }}"]
 
-- name: Gather the cluster state from the production members
-  ansible.builtin.import_playbook: ask_members.yml
+- name: Ask all hosts what they are
+  ansible.builtin.import_playbook: observe.yml
 
 - name: Cancel a recovery after a false alarm
-  hosts: >-
-    {{ hostvars | default({}) | kmsops.fortanix_dsm.dsm_target(
-         groups, dsm_dr_nodes_group | default('dsm_dr_nodes', true), dsm_dr_host | default('', true), dsm_confirm | default('', true)) }}
+  hosts: "{{ __dsm_dr_host }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   tasks:
     - name: Wipe the restored cluster and return its nodes to standby
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.abort_recovery
       vars:
         abort_recovery_members: "{{ hostvars.localhost.__dsm_production.hosts }}"
-        abort_recovery_hosts: >-
-          {{ (groups[dsm_dr_nodes_group | default('dsm_dr_nodes', true)]
-              + groups[dsm_spare_nodes_group | default('dsm_spare_nodes', true)] | default([])) | unique }}
-        abort_recovery_store: "{{ groups[dsm_store_group | default('dsm_store', true)] | first }}"
+        abort_recovery_hosts: "{{ __dsm_standby }}"
+        abort_recovery_store: "{{ __dsm_store }}"

@@ -8,6 +8,7 @@
   hosts: "{{ ['localhost', 'all'] + ([] | kmsops.fortanix_dsm.dsm_sentences) }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   become: false
   tasks:
     - name: Fail if the inventory is incomplete or has production nodes among the DR nodes
@@ -24,10 +25,10 @@
                in_play=ansible_play_hosts_all,
                limit=ansible_limit | default(''),
                runs_on=dsm_runs_on | default([], true),
-               production=dsm_nodes_group | default('dsm_nodes', true),
+               production=__dsm_nodes_group,
                hostvars=hostvars,
                variables=dsm_needed_variables | default({}, true),
-               set_aside=[dsm_dr_nodes_group | default('dsm_dr_nodes', true), dsm_spare_nodes_group | default('dsm_spare_nodes', true)]) }}
+               set_aside=[__dsm_dr_nodes_group, __dsm_spare_nodes_group]) }}
 
     - name: Fail if the selected tags leave nothing to do
       ansible.builtin.fail:
@@ -57,9 +58,12 @@
   hosts: "{{ (dsm_if_outdated is defined) | ternary('localhost:all', 'all:!all') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   tags: always
   vars:
-    __dsm_store: "{{ groups[dsm_store_group | default('dsm_store', true)] | default([]) | first | default('') }}"
+    __dsm_compared: >-
+      {{ __dsm_event_log | kmsops.fortanix_dsm.dsm_production(
+           groups, hostvars, __dsm_node_groups, dsm_if_outdated, __dsm_health | default({}), __dsm_identities | default({})) }}
   tasks:
     - name: Read the event log of the store
       kmsops.fortanix_dsm.ledger:
@@ -80,7 +84,7 @@
     # A replaced production that has power again is a second cluster, and clients may still know its addresses.
     - name: Check whether another cluster runs beside production
       kmsops.fortanix_dsm.health_info:
-        endpoints: "{{ __dsm_clusters }}"
+        endpoints: "{{ __dsm_compared.clusters | map('combine', {'host': dsm_service_name | default('', true)}) | list }}"
         ca_path: >-
           {{ dsm_api_ca | default('', true) | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true))
              | default(omit, true) }}
@@ -88,20 +92,18 @@
       delegate_to: "{{ dsm_api_host | default(dsm_control_host | default('localhost', true), true) }}"
       when:
         - dsm_if_outdated == 'report'
-        - __dsm_clusters | length > 0
+        - __dsm_compared.clusters | length > 0
       run_once: true
       failed_when: false
       ignore_unreachable: true
       ignore_errors: true
-      vars:
-        __dsm_clusters: "{{ __dsm_event_log | kmsops.fortanix_dsm.dsm_clusters(groups, hostvars, dsm_service_name | default('', true)) }}"
       register: __dsm_health
 
     - name: Read which cluster the hosts outside of production hold
       kmsops.fortanix_dsm.cluster_info:
         timeout: 10
-      delegate_to: "{{ __dsm_endpoint.reach }}"
-      loop: "{{ __dsm_event_log | kmsops.fortanix_dsm.dsm_unidentified(__dsm_health, groups) }}"
+      delegate_to: "{{ (__dsm_endpoint.name in groups.all) | ternary(__dsm_endpoint.name, __dsm_endpoint.address) }}"
+      loop: "{{ __dsm_compared.unidentified if __dsm_health.endpoints is defined else [] }}"
       loop_control:
         loop_var: __dsm_endpoint
         label: "{{ __dsm_endpoint.name }}"
@@ -115,14 +117,10 @@
 
     - name: Compare the event log with the inventory
       ansible.builtin.set_fact:
-        __dsm_production: >-
-          {{ __dsm_event_log | kmsops.fortanix_dsm.dsm_production(
-               groups, hostvars,
-               [dsm_nodes_group | default('dsm_nodes', true), dsm_dr_nodes_group | default('dsm_dr_nodes', true),
-                dsm_spare_nodes_group | default('dsm_spare_nodes', true)], dsm_if_outdated,
-               __dsm_health, __dsm_identities) }}
+        __dsm_production: "{{ __dsm_compared }}"
       run_once: true
-      delegate_to: localhost
+      # An inventory may have the controller as 127.0.0.1.
+      delegate_to: "{{ hostvars.localhost.inventory_hostname }}"
       delegate_facts: true
 
     - name: Fail if the inventory has a production that was replaced

@@ -5,25 +5,24 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
-    dsm_needed_groups:
-      - "{{ dsm_nodes_group | default('dsm_nodes', true) }}"
-      - "{{ dsm_store_group | default('dsm_store', true) }}"
+    dsm_needed_groups: "{{ [__dsm_nodes_group, __dsm_store_group] }}"
     dsm_runs_on:
-      - "{{ groups[dsm_store_group | default('dsm_store', true)] | default(['localhost'], true) | first }}"
+      - "{{ groups[__dsm_store_group] | default(['localhost'], true) | first }}"
 
 - name: Ask all hosts what they are
   ansible.builtin.import_playbook: observe.yml
 
 - name: Record that the cluster in the inventory is production
-  hosts: "{{ groups[dsm_store_group | default('dsm_store', true)] | default(['localhost'], true) | first }}"
+  hosts: "{{ groups[__dsm_store_group] | default(['localhost'], true) | first }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   tasks:
     - name: Record the cluster, its nodes and who decided this
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.carry_out
       vars:
-        carry_out_goal: {goal: declare, host: '', hosts: "{{ groups[dsm_nodes_group | default('dsm_nodes', true)] }}"}
+        carry_out_goal: {goal: declare, host: '', hosts: "{{ __dsm_nodes }}"}
         carry_out_preflight:
           checks:
             - refuse: "{{ dsm_attested_by | default('', true) | string | length == 0 }}"

@@ -7,31 +7,22 @@
     dsm_if_outdated: follow
     dsm_needed_groups:
       # One of the groups of spare nodes and DR nodes is enough.
-      - >-
-        {{ (groups[dsm_spare_nodes_group | default('dsm_spare_nodes', true)] | default([]) | length > 0)
-           | ternary(dsm_spare_nodes_group | default('dsm_spare_nodes', true), dsm_dr_nodes_group | default('dsm_dr_nodes', true)) }}
-      - "{{ dsm_store_group | default('dsm_store', true) }}"
+      - "{{ (__dsm_spare_nodes | length > 0) | ternary(__dsm_spare_nodes_group, __dsm_dr_nodes_group) }}"
+      - "{{ __dsm_store_group }}"
     dsm_needed_variables:
-      dsm_address:
-        - "{{ dsm_spare_nodes_group | default('dsm_spare_nodes', true) }}"
-        - "{{ dsm_dr_nodes_group | default('dsm_dr_nodes', true) }}"
-    dsm_runs_on:
-      - "{{ dsm_spare_nodes_group | default('dsm_spare_nodes', true) }}"
-      - "{{ dsm_dr_nodes_group | default('dsm_dr_nodes', true) }}"
+      dsm_address: "{{ [__dsm_spare_nodes_group, __dsm_dr_nodes_group] }}"
+    dsm_runs_on: "{{ [__dsm_spare_nodes_group, __dsm_dr_nodes_group] }}"
 
 - name: Ask all hosts what they are
   ansible.builtin.import_playbook: observe.yml
 
 # Spares come first, so that the other DR nodes keep their own copy of the master key as long as possible.
 - name: Join spare nodes and other DR nodes to the restored cluster, one at a time
-  hosts: "{{ dsm_spare_nodes_group | default('dsm_spare_nodes', true) }}:{{ dsm_dr_nodes_group | default('dsm_dr_nodes', true) }}"
+  hosts: "{{ __dsm_spare_nodes_group }}:{{ __dsm_dr_nodes_group }}"
   serial: 1
   strategy: ansible.builtin.linear
   gather_facts: false
-  vars:
-    __dsm_candidates: >-
-      {{ (groups[dsm_spare_nodes_group | default('dsm_spare_nodes', true)] | default([])
-          + groups[dsm_dr_nodes_group | default('dsm_dr_nodes', true)] | default([])) | unique }}
+  vars_files: [vars/hosts.yml]
   tasks:
     # If a node cannot join, the next one is tried.
     - name: Join the node to the restored cluster
@@ -40,17 +31,18 @@
           ansible.builtin.include_role:
             name: kmsops.fortanix_dsm.expand_cluster
           vars:
-            expand_cluster_candidates: "{{ __dsm_candidates }}"
-            expand_cluster_store: "{{ groups[dsm_store_group | default('dsm_store', true)] | first }}"
+            expand_cluster_candidates: "{{ (__dsm_spare_nodes + __dsm_dr_nodes) | unique }}"
+            expand_cluster_store: "{{ __dsm_store }}"
       rescue:
         - name: Save why the node did not join
           ansible.builtin.set_fact:
             __dsm_expansion_problem: "{{ ansible_failed_result.msg | default('no response') }}"
 
 - name: Check the size of the restored cluster
-  hosts: "{{ dsm_spare_nodes_group | default('dsm_spare_nodes', true) }}:{{ dsm_dr_nodes_group | default('dsm_dr_nodes', true) }}"
+  hosts: "{{ __dsm_spare_nodes_group }}:{{ __dsm_dr_nodes_group }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   tasks:
     - name: Fail if the cluster is too small because nodes could not join
       ansible.builtin.fail:

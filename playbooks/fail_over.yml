@@ -5,27 +5,20 @@
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
     dsm_if_outdated: follow
-    dsm_needed_groups:
-      - "{{ dsm_dr_nodes_group | default('dsm_dr_nodes', true) }}"
-      - "{{ dsm_store_group | default('dsm_store', true) }}"
+    dsm_needed_groups: "{{ [__dsm_dr_nodes_group, __dsm_store_group] }}"
     dsm_needed_variables:
-      dsm_address: ["{{ __dsm_target }}"]
-    dsm_runs_on: ["{{ __dsm_target }}"]
-    __dsm_target: >-
-      {{ hostvars | default({}) | kmsops.fortanix_dsm.dsm_target(
-           groups, dsm_dr_nodes_group | default('dsm_dr_nodes', true), dsm_dr_host | default('', true), dsm_confirm | default('', true)) }}
+      dsm_address: ["{{ __dsm_dr_host }}"]
+    dsm_runs_on: ["{{ __dsm_dr_host }}"]
 
-- name: Gather the cluster state from the production members
-  ansible.builtin.import_playbook: ask_members.yml
+- name: Ask all hosts what they are
+  ansible.builtin.import_playbook: observe.yml
 
 - name: Restore the newest backup on the DR node, and lead clients there with dsm_open_service
-  hosts: >-
-    {{ hostvars | default({}) | kmsops.fortanix_dsm.dsm_target(
-         groups, dsm_dr_nodes_group | default('dsm_dr_nodes', true), dsm_dr_host | default('', true), dsm_confirm | default('', true)) }}
+  hosts: "{{ __dsm_dr_host }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   vars:
-    __dsm_store: "{{ groups[dsm_store_group | default('dsm_store', true)] | first }}"
     __dsm_opens: "{{ dsm_open_service | default(false, true) | bool }}"
   tasks:
     - name: Recover, and sign what was recorded
@@ -34,7 +27,7 @@
           ansible.builtin.include_role:
             name: kmsops.fortanix_dsm.dr_restore
           vars:
-            dr_restore_hosts: "{{ groups[dsm_dr_nodes_group | default('dsm_dr_nodes', true)] }}"
+            dr_restore_hosts: "{{ __dsm_dr_nodes }}"
             dr_restore_store: "{{ __dsm_store }}"
           when: not (__dsm_opens | bool)
 
@@ -90,8 +83,4 @@
         - __dsm_event_log.folded is defined
         - __dsm_now.outdated
       vars:
-        __dsm_now: >-
-          {{ __dsm_event_log | kmsops.fortanix_dsm.dsm_production(
-               groups, hostvars,
-               [dsm_nodes_group | default('dsm_nodes', true), dsm_dr_nodes_group | default('dsm_dr_nodes', true),
-                dsm_spare_nodes_group | default('dsm_spare_nodes', true)], 'report') }}
+        __dsm_now: "{{ __dsm_event_log | kmsops.fortanix_dsm.dsm_production(groups, hostvars, __dsm_node_groups, 'report') }}"

@@ -5,52 +5,43 @@
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
     dsm_if_outdated: refuse
-    dsm_needed_groups:
-      - "{{ dsm_nodes_group | default('dsm_nodes', true) }}"
-      - "{{ dsm_dr_nodes_group | default('dsm_dr_nodes', true) }}"
-      - "{{ dsm_backup_sources_group | default('dsm_backup_sources', true) }}"
-      - "{{ dsm_store_group | default('dsm_store', true) }}"
+    dsm_needed_groups: "{{ [__dsm_nodes_group, __dsm_dr_nodes_group, __dsm_backup_sources_group, __dsm_store_group] }}"
     dsm_needed_variables:
-      dsm_address: ["{{ __dsm_target }}"]
-      dsm_backup_source: ["{{ dsm_backup_sources_group | default('dsm_backup_sources', true) }}"]
-    dsm_runs_on: ["{{ __dsm_target }}"]
-    __dsm_target: >-
-      {{ hostvars | default({}) | kmsops.fortanix_dsm.dsm_target(
-           groups, dsm_dr_nodes_group | default('dsm_dr_nodes', true), dsm_dr_host | default('', true), dsm_confirm | default('', true), false) }}
+      dsm_address: ["{{ __dsm_dr_host }}"]
+      dsm_backup_source: ["{{ __dsm_backup_sources_group }}"]
+    dsm_runs_on: ["{{ __dsm_dr_host }}"]
+    __dsm_first: false
 
 - name: Prepare the store
-  hosts: "{{ dsm_store_group | default('dsm_store', true) }}"
+  hosts: "{{ __dsm_store_group }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   tasks:
     - name: Set up the store and its access to the delivery hosts
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_store
       vars:
-        backup_store_sources: >-
-          {{ groups[dsm_backup_sources_group | default('dsm_backup_sources', true)] | kmsops.fortanix_dsm.dsm_sources(hostvars) }}
+        backup_store_sources: "{{ __dsm_deliveries }}"
 
-- name: Gather the cluster state from the production members
-  ansible.builtin.import_playbook: ask_members.yml
+- name: Ask all hosts what they are
+  ansible.builtin.import_playbook: observe.yml
 
 - name: Prepare the DR nodes, one at a time
-  hosts: >-
-    {{ hostvars | default({}) | kmsops.fortanix_dsm.dsm_target(
-         groups, dsm_dr_nodes_group | default('dsm_dr_nodes', true), dsm_dr_host | default('', true), dsm_confirm | default('', true), false) }}
+  hosts: "{{ __dsm_dr_host }}"
   serial: 1
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
+  vars:
+    __dsm_first: false
   tasks:
     - name: Join the node, take a golden backup, remove and wipe the node
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.dr_node
       vars:
-        dr_node_members: "{{ groups[dsm_nodes_group | default('dsm_nodes', true)] }}"
-        dr_node_hosts: "{{ groups[dsm_dr_nodes_group | default('dsm_dr_nodes', true)] }}"
-        dr_node_standby: >-
-          {{ (groups[dsm_dr_nodes_group | default('dsm_dr_nodes', true)]
-              + groups[dsm_spare_nodes_group | default('dsm_spare_nodes', true)] | default([])) | unique | length }}
-        dr_node_store: "{{ groups[dsm_store_group | default('dsm_store', true)] | first }}"
-        dr_node_store_datacenter: "{{ hostvars[dr_node_store].dsm_datacenter | default('', true) }}"
-        dr_node_backup_sources: >-
-          {{ groups[dsm_backup_sources_group | default('dsm_backup_sources', true)] | kmsops.fortanix_dsm.dsm_sources(hostvars) }}
+        dr_node_members: "{{ __dsm_nodes }}"
+        dr_node_hosts: "{{ __dsm_dr_nodes }}"
+        dr_node_standby: "{{ __dsm_standby | length }}"
+        dr_node_store: "{{ __dsm_store }}"
+        dr_node_backup_sources: "{{ __dsm_deliveries }}"

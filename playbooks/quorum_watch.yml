@@ -6,15 +6,16 @@
   vars:
     dsm_if_outdated: report
     dsm_needed_groups:
-      - "{{ dsm_nodes_group | default('dsm_nodes', true) }}"
-      - "{{ dsm_watch_group | default(dsm_store_group | default('dsm_store', true), true) }}"
+      - "{{ __dsm_nodes_group }}"
+      - "{{ dsm_watch_group | default(__dsm_store_group, true) }}"
     dsm_runs_on:
-      - "{{ dsm_watch_group | default(dsm_store_group | default('dsm_store', true), true) }}"
+      - "{{ dsm_watch_group | default(__dsm_store_group, true) }}"
 
 - name: Watch the quorum of the cluster
-  hosts: "{{ dsm_watch_group | default(dsm_store_group | default('dsm_store', true), true) }}"
+  hosts: "{{ dsm_watch_group | default(__dsm_store_group, true) }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   tasks:
     - name: Install or remove the quorum watcher
       ansible.builtin.include_role:

@@ -62,4 +62,4 @@
         msg: >-
           NOT_ACCEPTED: clients use the recovered cluster, but it makes no backups, because no person accepted it. What to do: launch the
           workflow again, and write who decides.
-      when: dsm_accepted_by | default('', true) | string | trim | length == 0
+      when: dsm_accepted_by | default(dsm_attested_by, true) | default('', true) | string | trim | length == 0

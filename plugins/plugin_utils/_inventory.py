@@ -18,8 +18,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import v
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import status, status_report
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import second_cluster, targets
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.production import Group, who
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import targets
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.production import beside, who
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import (
     check,
     commands,
@@ -291,19 +291,22 @@ def target(
     confirm: str = "",
     first: bool = True,
 ) -> str:
-    """Return the host that a playbook runs on. ``hostvars`` is only read to compare ``confirm`` with node names."""
-    hosts = list(groups.get(group) or ())
-    names = {one: str(hostvars[one].get("dsm_node_name") or "") for one in hosts if confirm and one in hostvars}
-    default = hosts[0] if hosts and first else group
+    """Return what a playbook runs on: the named host, else the confirmed one, else the first one or the group."""
     # Names are often pasted with blanks.
-    return targets.chosen(groups, group, names, str(host or "").strip(), str(confirm or "").strip(), default)
+    hosts, host, confirm = list(groups.get(group) or ()), str(host or "").strip(), str(confirm or "").strip().lower()
+    for one in hosts if confirm and not host else ():
+        if confirm == one.lower() or (
+            one in hostvars and confirm == str(hostvars[one].get("dsm_node_name") or "").lower()
+        ):
+            return one
+    return host or (hosts[0] if hosts and first else group)
 
 
 def identities(
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]], groups: t.Mapping[str, t.Sequence[str]], names: t.Iterable[str]
 ) -> dict[str, list[str]]:
     """Return the other names, addresses and serial numbers of the hosts in some groups."""
-    hosts = {host for group in names for host in groups.get(group) or ()}
+    hosts = dict.fromkeys(host for group in names for host in groups.get(group) or ())
     return {host: identity(hostvars[host]) for host in hosts if host in hostvars}
 
 
@@ -314,26 +317,6 @@ def identity(variables: t.Mapping[str, t.Any]) -> list[str]:
         found.pop("ansible_host", None)
     number = base_names.serial(str(found.pop("dsm_serial", None) or ""))
     return [*([number] if number else []), *(str(one) for one in found.values() if one and str(one) not in _SHARED)]
-
-
-def clusters(
-    log: t.Mapping[str, t.Any],
-    groups: t.Mapping[str, t.Sequence[str]],
-    hostvars: t.Mapping[str, t.Mapping[str, t.Any]],
-    host: str = "",
-) -> list[dict[str, t.Any]]:
-    """Return the nodes of production and of clusters that may run beside it. ``host``: the name in certificates."""
-    events = EventLog(log.get("folded"))
-    found = second_cluster.endpoints(events, identities(hostvars, groups, ["all"])) if events.others() else []
-    return [dict(one, **({"host": host} if host else {})) for one in found]
-
-
-def unidentified(
-    log: t.Mapping[str, t.Any], asked: t.Mapping[str, t.Any], groups: t.Mapping[str, t.Sequence[str]]
-) -> list[dict[str, t.Any]]:
-    """Return the hosts that must say which cluster they hold, and where to reach them. Not all are in the inventory."""
-    found = second_cluster.unidentified(EventLog(log.get("folded")), asked)
-    return [dict(one, reach=one["name"] if one["name"] in groups["all"] else one["address"]) for one in found]
 
 
 def production(
@@ -347,24 +330,21 @@ def production(
 ) -> dict[str, t.Any]:
     """Return which hosts are production now, and whether another cluster runs as well.
 
-    :param names: the groups of production, of DR nodes and of spare nodes
-    :param asked: result of ``health_info`` about :func:`clusters`
-    :param read: results of ``cluster_info`` about :func:`unidentified`
+    :param names: the groups of production, of DR nodes, of spare nodes, and of home nodes if it has another name
+    :param asked: result of ``health_info``, and ``read`` of ``cluster_info``: see :func:`beside`
     """
-    members, *aside = [Group(name, tuple(groups.get(name) or ())) for name in names]
-    hosts = dict.fromkeys(host for group in (members, *aside) for host in group.hosts if log.get("known"))
-    found = who(log, members, aside, {host: identity(hostvars[host]) for host in hosts}, then)
-    events, set_aside = EventLog(log.get("folded")), {host for group in aside for host in group.hosts}
-    second = second_cluster.report(events, asked or {}, (read or {}).get("results") or ())
-    return dict(
-        found,
-        endpoints=found["endpoints"] or endpoints(members.hosts, hostvars),
-        told=[*second["told"], *found["told"]],
-        urgent=second["next"],
-        # DR nodes may hold the cluster of a rehearsal, which the watcher cannot tell from a replaced production.
-        replaced=[
-            one
-            for one in clusters(log, groups, hostvars)
-            if events.is_retired(one["cluster"]) and one["name"] not in set_aside
-        ],
-    )
+    names, events = [*names, "dsm_home_nodes"][:4], EventLog(log.get("folded"))
+    known = identities(hostvars, groups, names) if log.get("known") else {}
+    found = who(log, [(name, groups.get(name) or ()) for name in names], known, then)
+    known = identities(hostvars, groups, ["all"]) if events.others() else {}
+    second = beside(events, known, (asked or {}).get("endpoints") or (), (read or {}).get("results") or ())
+    # DR nodes may hold the cluster of a rehearsal, which the watcher cannot tell from a replaced production.
+    standby = {host for name in names[1:3] for host in groups.get(name) or ()}
+    watched = [one for one in second["clusters"] if events.is_retired(one["cluster"]) and one["name"] not in standby]
+    return {
+        **found,
+        **second,
+        "endpoints": found["endpoints"] or endpoints(found["hosts"], hostvars),
+        "told": [*second["told"], *found["told"]],
+        "replaced": watched,
+    }

@@ -110,6 +110,7 @@ VARIABLES = (
     Variable(
         "dsm_backup_sources_group", "str", "`dsm_backup_sources`", "Group of the hosts that DSM delivers backups to."
     ),
+    Variable("dsm_home_nodes_group", "str", "`dsm_home_nodes`", "Group of the hosts that production returns to."),
     Variable("dsm_store_group", "str", "`dsm_store`", "Group of the backup store."),
     Variable("dsm_second_store_group", "str", "`dsm_second_store`", "Group of the second backup store."),
     # Backups.

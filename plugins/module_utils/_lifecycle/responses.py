@@ -54,12 +54,6 @@ def host_of(result: Result) -> str:
     return str(result.get("__witnesses_member") or "")
 
 
-def fingerprint_of(result: Result) -> str | None:
-    """Fingerprint of the cluster whose state is on a host."""
-    value = result.get("fingerprint") or (result.get("cluster") or {}).get("fingerprint")
-    return str(value) if value else None
-
-
 def address_of(result: Result) -> str:
     """The address of a member that Kubernetes knows."""
     here = spellings((result.get("host") or {}).get("addresses") or ())

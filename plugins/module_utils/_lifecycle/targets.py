@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds the hosts that a playbook runs on, and checks the inventory before any host is changed.
+"""Checks the inventory before any host is changed.
 
 Pure. Ansible skips a play that matches no host, and the job succeeds although nothing was done. A command of the
 operator that contains a fixed host name acts on that host, even if the playbook runs for another one.
@@ -24,31 +24,13 @@ _MEANING = {
     "dsm_address": "set it to the address of the node in the cluster's network; it identifies the node when it is "
     "wiped",
 }
+_HOSTS = {
+    "dsm_nodes": "the nodes of production",
+    "dsm_dr_nodes": "your DR node",
+    "dsm_backup_sources": "the host that DSM delivers backups to",
+    "dsm_store": "your backup store",
+}
 _PLAIN_HOST = re.compile(r"^[A-Za-z0-9_.-]+\Z")
-
-
-def chosen(
-    groups: Groups,
-    group: str,
-    names: t.Mapping[str, str],
-    host: str = "",
-    confirm: str = "",
-    default: str = "",
-) -> str:
-    """The host or the pattern that a playbook runs on.
-
-    :param group: group that the confirmed host must be in
-    :param names: host -> its name in Kubernetes
-    :param host: the host that the operator named; it takes precedence
-    :param confirm: the host name that the operator confirmed
-    :param default: used if neither of them names a host
-    """
-    if host:
-        return host
-    for one in groups.get(group) or ():
-        if confirm and confirm.lower() in (one.lower(), names.get(one, "").lower()):
-            return one
-    return default or group
 
 
 def problems(
@@ -78,12 +60,14 @@ def problems(
     found = Reasons()
     empty = [group for group in needed if not groups.get(group)]
     if empty:
+        remedy = "add -i with your inventory, or write one: ansible-playbook -i NODE, kmsops.fortanix_dsm.discover"
+        if groups.keys() - {"all", "ungrouped"}:
+            added = " and ".join(f"{_HOSTS.get(group, 'hosts')} to {group}" for group in empty)
+            remedy = f"add {added} in the inventory (discover marks the place in hosts.yml as UNKNOWN)"
+            if not groups.keys() >= set(empty):
+                remedy += ". If your groups have other names, set variables such as dsm_store_group"
         found.add(
-            "GROUP_EMPTY",
-            f"the inventory has no host in {', '.join(empty)}, so nothing would be done there",
-            "add the hosts to these groups, or set the variables with the names of your groups (see "
-            "examples/inventory). Without an inventory: ansible-playbook -i NODE, kmsops.fortanix_dsm.discover "
-            "writes one",
+            "GROUP_EMPTY", f"the inventory has no host in {', '.join(empty)}, so nothing would be done there", remedy
         )
     if _PLAIN_HOST.match(host) and host not in groups.get("all", ()) and host not in groups:
         found.add("HOST_UNKNOWN", f"the inventory has no host {host}", "write dsm_dr_host as the inventory spells it")

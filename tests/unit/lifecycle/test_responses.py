@@ -11,6 +11,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle imp
     targets,
     wording,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._inventory import target
 
 
 def answer(host="dc1-n1", *nodes, fingerprint="f", state="full", health=None, ring_known=True, **more):
@@ -75,11 +76,18 @@ GROUPS = {"all": ["p1", "dr1", "dr2", "s1"], "nodes": ["p1"], "dr": ["dr1", "dr2
 
 
 def test_the_host_that_was_named_or_confirmed_is_meant():
-    names = {"dr2": "oor-dsm2"}
-    assert targets.chosen(GROUPS, "dr", names, default="dr1") == "dr1"
-    assert targets.chosen(GROUPS, "dr", names, confirm="OOR-dsm2", default="dr1") == "dr2"
-    assert targets.chosen(GROUPS, "dr", names, confirm="dr2", host="dr1") == "dr1"
-    assert targets.chosen(GROUPS, "dr", names, confirm="p1") == "dr"
+    known = {"dr2": {"dsm_node_name": "oor-dsm2"}}
+    assert target(known, GROUPS, "dr") == "dr1"
+    assert target(known, GROUPS, "dr", confirm="OOR-dsm2") == "dr2"
+    assert target(known, GROUPS, "dr", confirm="dr2", host="dr1") == "dr1"
+    assert target(known, GROUPS, "dr", confirm="p1", first=False) == "dr"
+
+
+def test_discover_is_only_suggested_to_people_without_an_inventory():
+    (without,) = targets.problems({"all": [], "ungrouped": []}, ["dsm_store"])
+    (written,) = targets.problems({**GROUPS, "dsm_store": []}, ["dsm_store"])
+    assert "ansible-playbook" in without.remedy and "ansible-playbook" not in written.remedy
+    assert written.remedy.startswith("add your backup store to dsm_store")
 
 
 INVENTORIES = {

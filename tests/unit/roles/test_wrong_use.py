@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -52,8 +53,9 @@ def groups_of(plays: list[Any]) -> set[str]:
     """The inventory groups that these plays use, by the variables that have their names."""
     # The hosts that are production according to the event log count as the first of these groups.
     text = json.dumps(plays).replace("__dsm_production", "dsm_nodes_group")
+    text = text.replace("__dsm_dr_host", "dsm_dr_nodes").replace("__dsm_deliveries", "dsm_backup_sources")
     names = ("nodes", "dr_nodes", "spare_nodes", "backup_sources", "store", "second_store")
-    return {name for name in names if f"dsm_{name}_group" in text}
+    return {name for name in names if re.search(rf"dsm_{name}(_group)?\b", text)}
 
 
 @pytest.mark.parametrize("path", PLAYBOOKS, ids=lambda path: path.stem)

@@ -15,6 +15,7 @@ ROOT = Path(__file__).resolve().parents[3]
 #: Names in YAML files that begin with ``dsm_`` but are not variables: groups, filters and a file
 OTHERS = {
     *discovery.GROUPS,
+    "dsm_home_nodes",
     "dsm_second_store",
     "dsm_group_vars",
     *FILTERS,

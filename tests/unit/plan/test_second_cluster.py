@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import second_cluster
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.production import beside
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import ledger
 
 OLD, NEW, DRILL = "5" * 64, "7" * 64, "9" * 64
@@ -39,14 +39,14 @@ def log(*events: tuple[str, str, dict[str, Any]]) -> EventLog:
 
 def told(events: EventLog, states: dict[str, str], holds: dict[str, str]) -> str:
     """What is said when these hosts respond, and when they report these fingerprints."""
-    endpoints = second_cluster.endpoints(events, {"rack-a": ["a"]})
+    endpoints = beside(events, {"rack-a": ["a"]}, (), ())["clusters"]
     found = [dict(one, state=states.get(one["name"], "unreachable")) for one in endpoints]
     read = [
         {"__dsm_endpoint": one, "membership": "member", "fingerprint": holds[one["name"]]}
-        for one in second_cluster.unidentified(events, {"endpoints": found})
+        for one in beside(events, {}, found, ())["unidentified"]
         if one["name"] in holds
     ]
-    return " ".join(second_cluster.report(events, {"endpoints": found}, read)["told"])
+    return " ".join(beside(events, {}, found, read)["told"])
 
 
 REPLACED = (FIRST, RESTORED, ACCEPTED)

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.production import Group, who
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.production import who
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import ledger
 
 OLD, NEW = "5" * 64, "7" * 64
@@ -18,21 +18,21 @@ RESTORED = ("restored", {"fingerprint": NEW, "backup": "b1", "drill": False, "ad
 ACCEPTED = ("accepted", {"fingerprint": NEW, "by": "Ada"})
 GROWN = ("expanded", {"addresses": ["203.0.113.21"]})
 BACK = ("accepted", {"fingerprint": OLD, "by": "Ada", "declared": True})
-INVENTORY = Group("dsm_nodes", ("a", "b"))
+INVENTORY = ("dsm_nodes", ("a", "b"))
 
 
 def log(*events, known=True):
     head, chained = None, []
     for kind, data in events:
-        subject = {"restored": "dr1", "expanded": "spare1"}.get(kind, "x")
+        subject = {"joined": "dr1", "restored": "dr1", "expanded": "spare1"}.get(kind, "x")
         head = ledger.make(head, time="2026-02-01T00:00:00Z", run_id="r", kind=kind, subject=subject, data=data)
         chained.append(head)
     return {"known": known, "folded": ledger.fold(chained).as_dict()}
 
 
 def asked(events, production=INVENTORY, then="refuse", names=None):
-    aside = [Group("dsm_dr_nodes", ("dr1", "dr2")), Group("dsm_spare_nodes", ("spare1",))]
-    return who(events, production, aside, names or {"a": [], "b": [], "dr1": [], "dr2": [], "spare1": []}, then)
+    aside = [("dsm_dr_nodes", ("dr1", "dr2")), ("dsm_spare_nodes", ("spare1",)), ("dsm_home_nodes", ())]
+    return who(events, [production, *aside], names or {"a": [], "b": [], "dr1": [], "dr2": [], "spare1": []}, then)
 
 
 AGREE = {
@@ -68,7 +68,7 @@ def test_other_playbooks_go_on_and_say_so():
 
 @pytest.mark.parametrize(("name", "known"), [("rack7", ["DR1."]), ("rack7", ["203.0.113.11"])])
 def test_an_inventory_may_know_the_nodes_under_other_names(name, known):
-    found = asked(log(FIRST, RESTORED, ACCEPTED), Group("dsm_nodes", (name,)), names={name: known})
+    found = asked(log(FIRST, RESTORED, ACCEPTED), ("dsm_nodes", (name,)), names={name: known})
     assert (found["hosts"], found["outdated"]) == ([name], False)
 
 
@@ -82,5 +82,29 @@ def test_an_address_that_every_node_has_identifies_none():
 
 def test_an_inventory_without_production_goes_by_the_event_log():
     """The timers on a store run with such an inventory."""
-    found = asked(log(FIRST, RESTORED, ACCEPTED), Group("dsm_nodes", ()))
+    found = asked(log(FIRST, RESTORED, ACCEPTED), ("dsm_nodes", ()))
     assert (found["hosts"], found["reasons"], len(found["told"])) == (["dr1"], [], 1)
+
+
+def members(*names):
+    return ("observed_members", {"fingerprint": OLD, "members": [{"name": name} for name in names]})
+
+
+def test_during_a_move_the_members_in_all_groups_are_production():
+    found = asked(log(FIRST, members("a", "b", "spare1")))
+    assert (found["hosts"], found["outdated"]) == (["a", "b", "spare1"], False)
+
+
+def test_after_a_move_the_inventory_is_outdated():
+    found = asked(log(FIRST, members("dr1", "spare1")))
+    assert (found["hosts"], found["outdated"]) == (["dr1", "spare1"], True)
+    assert "dsm_home_nodes: a, b" in found["reasons"][0]["remedy"]
+
+
+def test_members_with_unknown_names_are_no_sign_of_a_move():
+    assert not asked(log(members("y", "z", "spare1")))["outdated"]
+
+
+def test_a_node_that_is_being_prepared_is_not_production():
+    joined = ("joined", {"joined_at": "2026-01-01T00:00:00Z"})
+    assert asked(log(FIRST, joined, members("a", "b", "dr1")))["hosts"] == ["a", "b"]

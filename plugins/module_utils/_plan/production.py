@@ -1,0 +1,189 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Compares the inventory with the production that the store remembers, before any host is asked. Pure.
+
+The inventory may still list a production that was replaced or has moved, and a replaced one may have power again.
+"""
+
+from __future__ import annotations
+
+import typing as t
+from collections import Counter
+
+from .._base.names import spelling, spellings
+from .._base.reasons import Reason
+from .._cluster.event_log import EventLog, names_of
+from .identities import Result
+from .observed import remembered
+
+Answer = t.Dict[str, t.Any]
+#: The other names and addresses of each host
+Names = t.Mapping[str, t.Iterable[str]]
+#: What a playbook may do if the inventory is outdated, and what it says then
+_GOING_ON = {
+    "refuse": "",
+    "follow": "This playbook follows the event log.",
+    "report": "The following output is about the current production.",
+}
+
+
+def who(log: Result, groups: t.Sequence[tuple[str, t.Sequence[str]]], names: Names, then: str) -> Answer:
+    """Find the hosts of production. Lists of nodes that only differ do not make an inventory outdated.
+
+    :param log: result of module ``ledger``, empty if there is no store
+    :param groups: name and hosts of the groups of production, DR nodes, spare nodes and home nodes
+    :param then: what the playbook does if the inventory is outdated
+    :returns: the ``hosts``; whether the inventory is ``outdated``, and then the ``endpoints`` of production and
+        ``inventory``, lines with the groups as they should be; ``reasons`` to refuse; ``told`` (sentences)
+    """
+    events, (group, listed), home = EventLog(log.get("folded")), groups[0], groups[-1][0]
+    production = remembered(events.folded, ()).production()
+    nodes = _nodes([one for one in events.members() if one["name"] in production.members], names)
+    serving = [one["name"] for one in nodes if one["name"] in names]
+    record = events.generation(production.cluster)
+    replaced = bool(nodes and (record.get("backup") or record.get("since")))
+    moved = bool(nodes and listed) and len(serving) == len(nodes)
+    if not (replaced or moved) or not set(serving).isdisjoint(listed):
+        # People may add the new production to the group, and leave the former one there.
+        gone = {one["name"] for _cluster, members in events.others() if replaced for one in _nodes(members, names)}
+        hosts = list(dict.fromkeys([*(host for host in listed if host not in gone), *serving]))
+        told = _unread(log) if log else []
+        return {"hosts": hosts, "outdated": False, "endpoints": [], "inventory": [], "reasons": [], "told": told}
+    wanted = {name: [host for host in hosts if host not in serving] for name, hosts in groups}
+    wanted[group], wanted[home] = [one["name"] for one in nodes], [*wanted[home], *listed]
+    lines = [f"{name}: {', '.join(hosts) or 'no host'}" for name, hosts in wanted.items()]
+    former, now = ", ".join(listed) or "no host", ", ".join(wanted[group]) + (_since(record) if replaced else "")
+    reason = Reason(
+        "INVENTORY_OUTDATED",
+        f"production is {now}, and {group} in the inventory has the former production ({former})",
+        f"change the groups of the inventory to {'; '.join(lines)}. If the event log is wrong, run declare_production",
+    )
+    # Some inventories have no production hosts, such as that of a timer on the store, or one written in a disaster.
+    refused, told = then == "refuse" and bool(listed), [f"Production is {now}."]
+    if listed:
+        warning = " Do not start its nodes." if replaced else ""
+        told.append(f"The inventory is outdated: {former} is the former production.{warning} {_GOING_ON[then]}")
+    return {
+        "hosts": serving,
+        "outdated": True,
+        "endpoints": [one for one in nodes if one["address"]],
+        "inventory": [
+            "Change the groups of the inventory now. Until then, playbooks that change production refuse to run.",
+            *lines,
+            *([f"Do not start: {former}. Their cluster would run beside production."] if replaced and listed else []),
+            "Then run quorum_watch, which still watches the former production.",
+            "To change an inventory that discover wrote: ansible-playbook -i inventory kmsops.fortanix_dsm.discover",
+        ],
+        "reasons": [reason.as_dict()] if refused else [],
+        "told": [] if refused else told,
+    }
+
+
+def _nodes(members: t.Sequence[Result], names: Names) -> list[Answer]:
+    """Return the endpoints of recorded nodes, with their names in the inventory if it has them.
+
+    Addresses that several nodes have, such as that of ``docker0``, identify none.
+    """
+    held = Counter(name for one in members for name in names_of(one))
+    spelled = {host: spellings(filter(None, (host, *others))) for host, others in names.items()}
+    found = []
+    for one in members:
+        name, own = str(one["name"]), {each for each in names_of(one) if held[each] == 1}
+        hosts = [host for host, known in spelled.items() if spelling(name) in known]
+        hosts += [host for host, known in spelled.items() if not own.isdisjoint(known)]
+        address = str(next(iter(one.get("addresses") or ()), "")).partition("/")[0]
+        found.append({"name": next(iter(hosts), name), "address": address, "port": 443})
+    return found
+
+
+def _since(record: Result) -> str:
+    when = f" since {record['accepted_at']}" if record.get("accepted_at") else ""
+    return when + (f" (accepted by {record['accepted_by']})" if record.get("accepted_by") else "")
+
+
+def _unread(log: t.Mapping[str, t.Any]) -> list[str]:
+    """Say why the inventory is used if the event log could not be read or is empty; no line otherwise."""
+    if log.get("known"):
+        return []
+    if "known" in log:
+        return ["The store has no events of this cluster yet, so the inventory says which hosts are production."]
+    if log.get("no_response"):
+        return ["The store does not respond, so the inventory says which hosts are production."]
+    if log.get("skipped"):
+        return ["The inventory has no backup store, so the inventory says which hosts are production."]
+    why = str(log.get("msg") or "no response").strip().split("\n", 1)[0]
+    return [f"The event log of the store cannot be read, so the inventory says which hosts are production: {why}"]
+
+
+# -- a second cluster --------------------------------------------------------------------------------------------------
+
+
+def beside(events: EventLog, names: Names, asked: t.Sequence[Result], read: t.Iterable[Result]) -> Answer:
+    """Tell whether a second cluster runs. Its hosts may hold another one by now, so the fingerprint decides.
+
+    :param asked: the ``clusters`` of an earlier call, as ``health_info`` returns them
+    :param read: results of ``cluster_info`` from a loop over the ``unidentified`` of an earlier call
+    :returns: ``clusters``, the endpoints of production and of clusters that may run beside it, if there are such;
+        ``unidentified``, those of the latter that respond; ``told`` (sentences); the ``urgent`` next step
+    """
+    found: dict[str, Answer] = {}
+    # An address that production has now no longer belongs to the other cluster.
+    for cluster, members in [(events.production or "", events.members()), *events.others()]:
+        for node in _nodes(members, names):
+            if node["address"]:
+                found.setdefault(node["address"], {**node, "cluster": cluster})
+    unidentified = [one for one in asked if one["state"] != "unreachable" and one["cluster"] != events.production]
+    reused = {one["__dsm_endpoint"]["address"] for one in read if _holds_another(one)}
+    there = [one for one in unidentified if one["address"] not in reused]
+    works = _writes(one for one in asked if one["cluster"] == events.production)
+    replaced = [one for one in there if events.is_retired(one["cluster"])]
+    told = _replaced(replaced, works) if replaced else _recovery(there) if works and _writes(there) else []
+    clusters = list(found.values()) if any(one["cluster"] != events.production for one in found.values()) else []
+    return {"clusters": clusters, "unidentified": unidentified, "told": told, "urgent": told[1] if told else ""}
+
+
+def _holds_another(result: Result) -> bool:
+    """Whether a host reports that it does not hold the cluster that the event log has there. Silence proves nothing."""
+    recorded = result["__dsm_endpoint"]["cluster"]
+    return result.get("membership") == "none" or result.get("fingerprint") not in (None, recorded)
+
+
+def _writes(hosts: t.Iterable[Result]) -> bool:
+    return any(one["state"] in ("full", "degraded") for one in hosts)
+
+
+def _replaced(hosts: t.Sequence[Result], works: bool) -> list[str]:
+    """Say that hosts of a replaced production respond. ``works``: whether production accepts writes."""
+    runs = _writes(hosts)
+    if works and runs:
+        told = "TWO CLUSTERS RUN: production and the one that it replaced, where some clients may still write"
+    elif runs:
+        told = "THE REPLACED PRODUCTION RUNS, where some clients may still write, and production does not"
+    else:
+        told = "Hosts of the replaced production have power. Its cluster may run again soon"
+    following = f"Switch off {_named(hosts)}. Do not wipe them yet: they may hold data that exists nowhere else."
+    if runs and not works:
+        following = f"Repair production. {following} To go back to them for good, run declare_production instead."
+    commands = [f"ssh {one['address']} sudo poweroff  # {one['name']}" for one in hosts]
+    return [f"{told}.", following, *commands]
+
+
+def _recovery(hosts: t.Sequence[Result]) -> list[str]:
+    """Say that production is back while a recovery waits to be accepted, so that a person has to choose."""
+    return [
+        f"TWO CLUSTERS RUN: production is back, and {_named(hosts)} has a recovery that was not accepted.",
+        (
+            "Choose one of them. If no client has used the recovery, wipe it with abort_recovery. Otherwise switch off "
+            "production, and go on with fail_over."
+        ),
+        (
+            "ansible-playbook -i inventory kmsops.fortanix_dsm.abort_recovery "
+            f"-e dsm_confirm={hosts[0]['name']} -e dsm_attested_by=YOUR-NAME"
+        ),
+    ]
+
+
+def _named(hosts: t.Iterable[Result]) -> str:
+    return ", ".join(f"{one['name']} ({one['address']})" for one in hosts)
