@@ -26,7 +26,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle imp
     responses,
     wording,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import released
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import preflight, released
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import (
     awx,
     backup_size,
@@ -69,11 +69,6 @@ _VARIABLE_OF = {
 }
 #: Collection with the modules for AWX. Only playbook ``awx_setup`` needs it, so it is not a dependency.
 AWX_COLLECTION = "ansible_collections.awx.awx"
-
-
-def awx_complete(wanted: t.Iterable[t.Mapping[str, t.Any]], found: t.Iterable[t.Mapping[str, t.Any]]) -> bool:
-    """Whether AWX has all nodes and links of a workflow."""
-    return awx.complete(wanted, found)
 
 
 def awx_objects(
@@ -275,7 +270,7 @@ def witnesses(
 
 FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "dsm_abort_reasons": released.abort_reasons,
-    "dsm_awx_complete": awx_complete,
+    "dsm_awx_complete": awx.complete,
     "dsm_awx_notification": awx.notification_fields,
     "dsm_awx_objects": awx_objects,
     "dsm_awx_problems": awx_problems,
@@ -308,6 +303,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "dsm_node_state": released.node_state,
     "dsm_nodes": _inventory.dsm_nodes,
     "dsm_or": or_default,
+    "dsm_preflight": preflight.checked,
     "dsm_preparation_reasons": released.preparation_reasons,
     "dsm_preparation_steps": released.preparation_steps,
     "dsm_production": _inventory.production,

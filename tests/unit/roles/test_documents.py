@@ -63,5 +63,8 @@ def test_defaults_are_those_of_the_specification(role: Path) -> None:
 def test_what_a_role_takes_it_uses(role: Path) -> None:
     files = [path for part in ("tasks", "vars", "templates") for path in sorted((role / part).rglob("*.*"))]
     text = "\n".join(path.read_text(encoding="utf-8") for path in files)
+    if role.name == "preflight":  # It passes all its options to this file, which reads them without their prefix.
+        rules = (role.parents[1] / "plugins/module_utils/_plan/preflight.py").read_text(encoding="utf-8")
+        text += rules.replace('given["', " preflight_")
     unused = {name for name in options(role) if not re.search(rf"\b{name}\b", text)} - set(read_elsewhere(role))
     assert [name for name in unused if "Has no effect" not in options(role)[name]["description"]] == []

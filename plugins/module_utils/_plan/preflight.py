@@ -1,0 +1,98 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What a run needs before its first step, such as a confirmation, and warnings about the site. Pure."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from .._base.names import items
+from .._base.reasons import Reason
+from .identities import Result
+from .rules import ENOUGH
+
+
+def checked(options: Result, host: str, python: Result, config: Result) -> dict[str, t.Any]:
+    """Return all ``reasons`` to refuse, those of the calling role last, and the ``warnings``.
+
+    :param options: those of role ``preflight``
+    :param python: result of the command that prints the version of Python
+    :param config: result of module ``stat`` for ``config.yaml``
+    """
+    given = {name[len("preflight_") :]: value for name, value in options.items()}
+    found = (*_software(given, python), *_target(given, host), *_cluster(given, config.get("stat") or {}))
+    others = [*(one for one in given["checks"] if one["refuse"]), *given["reasons"]]
+    return {"reasons": [*(one.as_dict() for one in found), *others], "warnings": list(_warnings(given, host))}
+
+
+def _software(given: Result, python: Result) -> t.Iterator[Reason]:
+    ansible, oldest, needed = given["ansible_version"], given["ansible_minimum"], given["python_minimum"]
+    if _numbers(ansible) < _numbers(oldest):
+        remedy = f"run this with ansible-core {oldest} or newer, for example from a virtual environment"
+        yield Reason("ANSIBLE_TOO_OLD", f"ansible-core {ansible} is older than {oldest}", remedy)
+    if _numbers(ansible) >= [2, 20]:
+        needed = max(needed, "3.9", key=_numbers)
+    # A login may print a greeting first.
+    version = str(python.get("stdout") or "").strip().rpartition("\n")[2]
+    if python.get("rc") != 0:
+        remedy = f"install Python {needed} or newer there, or set ansible_python_interpreter"
+        yield Reason("PYTHON_MISSING", f"no Python was found at {given['python']}", remedy)
+    elif _numbers(version) < _numbers(needed):
+        remedy = "set ansible_python_interpreter to a newer Python (before ansible-core 2.20, Python 3.8 is enough)"
+        yield Reason("PYTHON_TOO_OLD", f"Python {version} is older than {needed}", remedy)
+
+
+def _target(given: Result, host: str) -> t.Iterator[Reason]:
+    name, confirm, allowed = str(given["host_name"]), str(given["confirm"] or ""), items(given["allowed_hosts"])
+    add = f"add -e dsm_confirm={name}"
+    if given["confirm_required"] and not confirm:
+        yield Reason("CONFIRM_MISSING", f"this changes {name} irreversibly and was not confirmed", add)
+    elif given["confirm_required"] and confirm != name:
+        remedy = f"check the target; to continue here, {add}; for {confirm}, also add -e dsm_dr_host={confirm}"
+        yield Reason("CONFIRM_OTHER_HOST", f"the confirmation names {confirm}, but this host is {name}", remedy)
+    if allowed and host not in allowed:
+        told = f"{host} is not declared for this task (declared: {', '.join(allowed)})"
+        remedy = "if this is the right host, add it to the inventory group of the hosts that this task is for"
+        yield Reason("HOST_NOT_DECLARED", told, remedy)
+
+
+def _cluster(given: Result, config: Result) -> t.Iterator[Reason]:
+    version, oldest, path = given["dsm_version"], given["dsm_minimum"], given["config_path"]
+    if version and _numbers(version) < _numbers(oldest):
+        told = f"DSM {version} is older than {oldest}: it does not support disaster recovery"
+        yield Reason("DSM_TOO_OLD", told, f"upgrade DSM to {oldest} or newer first")
+    if path and not config.get("exists"):
+        yield Reason("CONFIG_MISSING", f"{path} does not exist", given["config_remedy"])
+    if path and (config.get("roth") or config.get("woth")):
+        told = f"all users can read {path}, which may contain a password"
+        yield Reason("CONFIG_WORLD_READABLE", told, f"chmod 0600 {path}")
+    if missing := {one["name"]: given["articles"] + one["article"] for one in given["templates"] if not one["value"]}:
+        articles = " and ".join(dict.fromkeys(missing.values()))
+        yield Reason("TEMPLATE_MISSING", f"not set: {', '.join(missing)}", f"read {articles}")
+
+
+def _warnings(given: Result, host: str) -> t.Iterator[str]:
+    nodes = given["production_nodes"]
+    places = {one["datacenter"] for one in nodes if one.get("datacenter")}
+    for who, place in ((host, given["datacenter"]), ("the store", given["store_datacenter"])):
+        if place in places:
+            yield f"{who} is in {place}, like production: one disaster would hit both"
+    if 0 < len(nodes) < ENOUGH:
+        yield f"production has fewer than three nodes ({len(nodes)}): it cannot survive the loss of any"
+    if nodes and not places:
+        yield "no node has a data centre label: without quorum, reads stop too"
+    elif nodes and len(places) < ENOUGH:
+        named = " and ".join(sorted(places))
+        yield f"production is only in {named}: it needs three data centres to survive the loss of one"
+    if 0 <= int(given["standby"]) < ENOUGH:
+        yield (
+            f"a restored cluster needs three nodes to survive the loss of one, but there are only {given['standby']} "
+            "DR and spare nodes. Add hosts to dsm_spare_nodes"
+        )
+
+
+def _numbers(version: t.Any) -> list[int]:
+    return [int(one) for one in re.findall(r"\d+", str(version))]
