@@ -21,6 +21,7 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import pem, summary, texts
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import codes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import responses
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _controller_files, _variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._testimony import Box
@@ -124,8 +125,13 @@ class ActionModule(ActionBase):
             remedy = "Omit testimony, and run cluster_info (and ledger) for the required hosts before this."
             told = f"testimony is collected from the results of this run and cannot be set. {remedy}"
             return dict(Refused(told, "TESTIMONY_GIVEN", remedy).as_result(), failed=True, changed=False)
+        more: Data = {"testimony": self._box.take()} if self._module in GUARDED else {}
+        accepted = self._box.last("plan", "").get("accepted")
+        if accepted and self._is_own() and not self._task.check_mode:
+            # People accept a reason for one host and day, which only the planner can compare. Modules know bare codes.
+            more["accept"] = [*codes(self._task.args.get("accept")), *accepted]
         try:
-            result = self._call(testimony=self._box.take()) if self._module in GUARDED else self._call()
+            result = self._call(**more)
         finally:
             if not self._task.check_mode:
                 self._box.note_change()

@@ -12,6 +12,8 @@ version_added: 0.1.0
 description:
   - Runs on one of the remaining nodes. Refuses unless the remaining nodes that are up have the quorum of the cluster
     size both before and after the removal, and every other node that is down is listed in O(also_dead).
+  - If M(kmsops.fortanix_dsm.plan) has planned this removal next in the same run, the node itself counts for the quorum
+    before the removal while it is up.
   - Do not remove nodes because of a lost quorum. They rejoin automatically when they boot.
   - Completes an interrupted removal, where the node is missing in Kubernetes but still in the database ring, or the
     other way round.

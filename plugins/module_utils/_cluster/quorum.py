@@ -83,9 +83,10 @@ def picture(nodes: t.Iterable[tuple[str | None, bool]]) -> Picture:
     )
 
 
-def survives_removal(size: int, survivors_up: int) -> bool:
+def survives_removal(size: int, survivors_up: int, helps: bool = False) -> bool:
     """Whether one node can leave a cluster of ``size`` nodes when ``survivors_up`` others are up.
 
-    The others need the quorum of the old size to write the removal, and the quorum of the new size afterwards.
+    Writing the removal needs the quorum of the old size, for which the leaving node counts if it ``helps``. Afterwards
+    the others need the quorum of the new size.
     """
-    return survivors_up >= needed(size) and survivors_up >= needed(size - 1)
+    return survivors_up + helps >= needed(size) and survivors_up >= needed(size - 1)

@@ -2,9 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Decides whether a node may be joined, removed, reset, or used to create a cluster.
+"""What a module checks on its host before it joins, removes or resets a node, or creates a cluster. Pure.
 
-Pure. Every function returns all reasons at once; an empty list means yes.
+Playbooks of this collection reset ``because: planned``, so that the rules of ``_plan`` decide. The other causes are for
+playbooks without a plan: the caller states why a reset is safe, and these checks verify that statement. Every function
+returns all reasons at once; an empty list means yes.
 """
 
 from __future__ import annotations
@@ -16,6 +18,7 @@ from dataclasses import dataclass
 from .._base.names import alike, spellings
 from .._base.reasons import Reason, Reasons
 from .._cluster import quorum, versions
+from .._cluster.kubeadm import TOKEN
 from .._cluster.model import Cluster, Member, Party
 from .._cluster.own_membership import MEMBER, UNKNOWN, Probe
 from .._cluster.peers import Testimony
@@ -32,8 +35,6 @@ NO_REMOVAL_WITHOUT_QUORUM = (
 )
 
 _REMOVE_THERE = "Remove it on another member of that cluster first. If this is the wrong host, correct the inventory."
-
-_TOKEN = re.compile(r"^[a-z0-9]{6}\.[a-z0-9]{16}\Z")
 
 
 # -- reset (safety rule "never reset a member") ------------------------------------------------------------------------
@@ -82,13 +83,16 @@ def reset_reasons(because: str, case: ResetCase) -> list[Reason]:
     return table[because](case)
 
 
+def _is_planned(do: str, node: str, heard: Testimony) -> bool:
+    return heard.planned.get("do") == do and alike(str(heard.planned.get("node")), node)
+
+
 def _reset_planned(case: ResetCase) -> list[Reason]:
-    """The planner has decided. Somebody else may have created or joined another cluster here since."""
-    planned = case.testimony.planned
-    if planned.get("do") != "reset" or not alike(str(planned.get("node")), case.subject.name):
+    """The planner has decided. Another run may have created or joined another cluster here since."""
+    if not _is_planned("reset", case.subject.name, case.testimony):
         told = "the last plan in this run does not wipe this host next."
         return Reasons.of("NOT_PLANNED", told, "Run module plan in this play, and carry out its first step.")
-    if case.fingerprint and case.fingerprint != planned.get("what"):
+    if case.fingerprint and case.fingerprint != case.testimony.planned.get("what"):
         told = "the cluster on this host is not the one that was planned to be wiped."
         return Reasons.of("OTHER_CLUSTER", told, "Run the playbook again, which plans anew.")
     return []
@@ -99,8 +103,7 @@ def _reset_removed(case: ResetCase) -> list[Reason]:
     heard = case.testimony
     cluster = _left_cluster(case)
     recorded = heard.log.has_left(spellings((case.subject.name,)))
-    if case.host_role not in SET_ASIDE_ROLES:
-        reasons.append(_role(case.host_role, SET_ASIDE_ROLES))
+    reasons += _role(case.host_role, SET_ASIDE_ROLES)
     silent = _silent_production(case, cluster) if not recorded else []
     if silent:
         reasons.add(
@@ -115,12 +118,7 @@ def _reset_removed(case: ResetCase) -> list[Reason]:
             "STILL_MEMBER", f"this host is a member: {case.membership_why}.", "Remove it on another member first."
         )
     elif case.membership == UNKNOWN:
-        reasons.add(
-            "MEMBERSHIP_UNKNOWN",
-            f"cannot determine whether this host is a cluster member: {case.membership_why}.",
-            "Find out why its control plane neither responds nor refuses connections.",
-            hard=not recorded,
-        )
+        reasons.append(_undetermined(case.membership_why, hard=not recorded))
     if heard.ledger is None:
         reasons.add(
             "LEDGER_MISSING",
@@ -207,8 +205,7 @@ def _common_fingerprint(heard: Testimony) -> str | None:
 
 def _reset_own_trial(case: ResetCase) -> list[Reason]:
     reasons = Reasons()
-    if case.host_role not in TRIAL_ROLES:
-        reasons.append(_role(case.host_role, TRIAL_ROLES))
+    reasons += _role(case.host_role, TRIAL_ROLES)
     marker = case.marker
     if marker is None:
         reasons.add(
@@ -311,8 +308,7 @@ def _reset_retired(case: ResetCase) -> list[Reason]:
     reasons = Reasons()
     ledger, log = case.testimony.ledger, case.testimony.log
     newest = log.newest
-    if case.host_role != "retired":
-        reasons.append(_role(case.host_role, ("retired",)))
+    reasons += _role(case.host_role, ("retired",))
     if ledger is None:
         reasons.add(
             "LEDGER_MISSING",
@@ -358,8 +354,15 @@ def _reset_retired(case: ResetCase) -> list[Reason]:
     return reasons
 
 
-def _role(role: str, allowed: t.Sequence[str]) -> Reason:
-    return Reason(
+def _undetermined(why: str, hard: bool = True) -> Reason:
+    remedy = "Find out why its control plane neither responds nor refuses connections."
+    return Reason("MEMBERSHIP_UNKNOWN", f"cannot determine whether this host is a cluster member: {why}.", remedy, hard)
+
+
+def _role(role: str, allowed: t.Sequence[str]) -> list[Reason]:
+    if role in allowed:
+        return []
+    return Reasons.of(
         "ROLE_FORBIDS",
         f"the inventory declares this host as {role}; this is only done to {', '.join(allowed)} hosts.",
         "Check the inventory groups of this host. Do not change them just to avoid this refusal.",
@@ -391,7 +394,7 @@ def removal_reasons(
             f"{target.name} is the only node of this cluster.",
             "The last node cannot be removed. To end a trial, run cluster_reset with because: own_trial.",
         )
-    elif not quorum.survives_removal(size, len(up)):
+    elif not quorum.survives_removal(size, len(up), target.up(known) and _is_planned("remove", target.name, testimony)):
         reasons.add(
             "QUORUM_LOST",
             f"{len(up)} of the {len(others)} other nodes are up; the quorum of {size} nodes is "
@@ -462,7 +465,7 @@ def join_input_reasons(
     :param members: names and addresses of the cluster's nodes, if they are known
     """
     reasons = Reasons()
-    if token is not None and not _TOKEN.match(token):
+    if token is not None and not TOKEN.match(token):
         reasons.add(
             "TOKEN_MALFORMED",
             "the token is not 6 plus 16 characters of a-z and 0-9 with a dot between.",
@@ -540,8 +543,7 @@ def create_reasons(case: CreateCase) -> list[Reason]:
     reasons = Reasons()
     own_trial = case.marker is not None and case.marker.get("host") == case.subject.name
     same_run = own_trial and (case.marker or {}).get("run_id") == case.run_id
-    if case.host_role not in TRIAL_ROLES:
-        reasons.append(_role(case.host_role, TRIAL_ROLES))
+    reasons += _role(case.host_role, TRIAL_ROLES)
     if case.fingerprint and case.fingerprint == case.testimony.log.production:
         reasons.add("IS_PRODUCTION", "the state on this host belongs to production.", "Check it manually.")
     if case.membership == MEMBER and not same_run:
@@ -552,11 +554,7 @@ def create_reasons(case: CreateCase) -> list[Reason]:
             "this collection, reset it because of own_trial first.",
         )
     elif case.membership == UNKNOWN and not same_run:
-        reasons.add(
-            "MEMBERSHIP_UNKNOWN",
-            f"cannot determine whether this host is a cluster member: {case.membership_why}.",
-            "Find out why its control plane neither responds nor refuses connections.",
-        )
+        reasons.append(_undetermined(case.membership_why))
     if case.state_paths and not same_run and case.membership != MEMBER:
         reasons.add(
             "DATA_PRESENT",

@@ -483,6 +483,14 @@ def test_a_healthy_node_below_the_minimum_is_a_soft_reason():
     assert not reasons[0].hard
 
 
+@pytest.mark.parametrize(
+    ("state", "planned", "expected"), [("up", "n0", []), ("down", "n0", ["QUORUM_LOST"]), ("up", "n9", ["QUORUM_LOST"])]
+)
+def test_a_node_that_is_up_counts_for_its_own_planned_removal(state, planned, expected):
+    heard = Testimony(planned={"do": "remove", "node": planned})
+    assert codes(removal([state, "up"], minimum=1, heard=heard)) == expected
+
+
 def test_another_dead_node_must_be_named():
     assert codes(removal(["down", "down", "up", "up", "up"], here=2)) == ["OTHER_NODE_DOWN"]
     assert removal(["down", "down", "up", "up", "up"], here=2, also_dead=["n1"]) == []
