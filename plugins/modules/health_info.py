@@ -193,12 +193,10 @@ import socket
 from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import Api, ApiError, Endpoint, api_spec
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import Api, Endpoint, api_spec
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.glance import cluster_seen
-
-#: Minimum timeout of the second probe. A login reads the database, which detects a lost quorum after some seconds.
-READ_SECONDS = 8
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.node import resolve
 
 ARGUMENT_SPEC = dict(
     api_spec(),
@@ -244,24 +242,14 @@ def _cluster_seen(shell: Shell) -> dict:
 
 def _service(name: str, port: int) -> list[dict]:
     entry = {"name": name, "host": name, "port": port, "cluster": None, "service": True}
-    try:
-        found = socket.getaddrinfo(name, port, type=socket.SOCK_STREAM)
-    except socket.gaierror:
-        return [dict(entry, address=name)]
-    return [dict(entry, address=address) for address in sorted({str(one[4][0]) for one in found})]
+    return [dict(entry, address=address) for address in resolve(name) or [name]]
 
 
 def _probe(endpoint: dict, params: dict) -> dict:
     address = Endpoint(endpoint["address"], endpoint["port"], endpoint["host"])
-    answers = Api(address, params["ca_path"], params["timeout"], params["ca_pem"]).health_answers()
-    if endpoint["service"]:
-        answers = health.through_balancer(answers)
-    confirmed, confirmed_by, reading = None, None, None
-    if health.wants_second_reading(answers):
-        patient = Api(address, params["ca_path"], max(params["timeout"], READ_SECONDS), params["ca_pem"])
-        confirmed, confirmed_by, reading, again = _second_reading(patient, params["api_key"])
-        answers["quorum"] = health.together([answers["quorum"], *again])
-    verdict = health.classify(answers, confirmed)
+    api = Api(address, params["ca_path"], params["timeout"], params["ca_pem"])
+    verdict, answers, reading = api.state(params["api_key"], endpoint["service"])
+    confirmed_by = "login" if params["api_key"] else "version"
     return {
         "name": endpoint["name"],
         "address": endpoint["address"],
@@ -274,24 +262,6 @@ def _probe(endpoint: dict, params: dict) -> dict:
         "confirmed_by": confirmed_by if verdict.state == "read_only" else None,
         "reading": reading,
     }
-
-
-def _second_reading(api: Api, api_key: str | None) -> tuple[bool, str, str, list]:
-    """Find out whether an endpoint without quorum can still read. Return whether it can, the kind of request that was
-    tried, its result, and the new response to the quorum check if there was one."""
-    kind = "login" if api_key else "version"
-    try:
-        if api_key:
-            api.log_in(api_key=api_key)
-            api.log_out()
-        else:
-            api.version()
-    except ApiError as error:
-        if error.status in (401, 403) or error.kind == "timeout":
-            return False, kind, "late" if error.kind == "timeout" else "refused", []
-        return False, kind, "failed", [api.ask_often("quorum")]
-    quorum = api.ask_often("quorum")
-    return not quorum.healthy, kind, "answered", [quorum]
 
 
 def main() -> None:

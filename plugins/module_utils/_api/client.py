@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import base64
 import contextlib
+import copy
 import http.client
 import json
 import socket
@@ -32,6 +33,8 @@ def api_spec(timeout: float = 10.0) -> dict[str, Any]:
     return {"ca_path": {"type": "path"}, "ca_pem": {"type": "str"}, "timeout": {"type": "float", "default": timeout}}
 
 
+#: Minimum timeout of the second probe. A login reads the database, which detects a lost quorum after some seconds.
+READ_SECONDS = 8
 _LARGEST_BODY = 4 * 1024 * 1024
 
 
@@ -132,9 +135,11 @@ class Api:
                 f"{method} {path.split('?', 1)[0]} was not sent.", "tls", reasons=self._distrust(error)
             ) from error
         except (OSError, http.client.HTTPException) as error:
-            kind = _kind(error)
+            kind, words = next(one[1:] for one in _FAILURES if isinstance(error, one[0]))
+            if kind == "tls" and (detail := getattr(error, "reason", "")):
+                words += f" ({detail})"
             raise ApiError(
-                f"{method} {path.split('?', 1)[0]} on {self.endpoint.label}: {_words(kind, error)}",
+                f"{method} {path.split('?', 1)[0]} on {self.endpoint.label}: {words}",
                 kind,
                 remedy=_REMEDIES.get(
                     kind, "Check that the DSM service is up and that no proxy or firewall is in between."
@@ -249,6 +254,32 @@ class Api:
                 self.request("POST", "/sys/v1/session/terminate")
             self._bearer = None
 
+    def state(
+        self, api_key: str | None = None, balanced: bool = False
+    ) -> tuple[health.Verdict, dict[str, health.Answer], str | None]:
+        """Returns the state, the results of the health checks, and that of a read request if the quorum seems lost."""
+        answers = health.through_balancer(self.health_answers()) if balanced else self.health_answers()
+        if not health.wants_second_reading(answers):
+            return health.classify(answers), answers, None
+        patient = copy.copy(self)
+        patient._timeout = max(self._timeout, READ_SECONDS)
+        reading = patient._read(api_key)
+        if reading in ("answered", "failed"):
+            answers["quorum"] = health.together([answers["quorum"], patient.ask_often("quorum")])
+        return health.classify(answers, reading == "answered"), answers, reading
+
+    def _read(self, api_key: str | None) -> str:
+        """Logs in, or asks for the version. Returns ``answered``, ``late``, ``refused`` or ``failed``."""
+        try:
+            if api_key:
+                self.log_in(api_key)
+                self.log_out()
+            else:
+                self.version()
+        except ApiError as error:
+            return "late" if error.kind == "timeout" else "refused" if error.status in (401, 403) else "failed"
+        return "answered"
+
     def health_answers(self) -> dict[str, health.Answer]:
         """Sends the three health checks *plain*, *quorum* and *all* at once.
 
@@ -336,33 +367,17 @@ def _between(answer: http.client.HTTPResponse) -> str | None:
     return f"{health.PROXY} (Via: {via[:40]})" if via is not None else None
 
 
-def _kind(error: Exception) -> str:
-    if isinstance(error, (ssl.SSLEOFError, ssl.SSLZeroReturnError)):
-        return "reset"
-    if isinstance(error, ssl.SSLError):
-        return "tls"
-    if isinstance(error, (socket.timeout, TimeoutError)):
-        return "timeout"
-    if isinstance(error, ConnectionRefusedError):
-        return "refused"
-    if isinstance(error, socket.gaierror):
-        return "unresolved"
-    if isinstance(error, (ConnectionError, http.client.RemoteDisconnected, http.client.IncompleteRead)):
-        return "reset"
-    if isinstance(error, http.client.HTTPException):
-        return "body"
-    return "no_route"
-
-
-def _words(kind: str, error: Exception) -> str:
-    words = {
-        "tls": "no TLS connection could be made",
-        "timeout": "no response in time",
-        "refused": "the connection was refused",
-        "unresolved": "the name does not resolve",
-        "reset": "the connection broke",
-        "body": "the response is not HTTP",
-        "no_route": "no connection",
-    }[kind]
-    detail = getattr(error, "reason", "") if kind == "tls" else ""
-    return words + (f" ({detail})" if detail else "")
+#: Exceptions, the kind of failure that they mean, and its description. The first match counts.
+_FAILURES: tuple[tuple[Any, str, str], ...] = (
+    (ConnectionRefusedError, "refused", "the connection was refused"),
+    (
+        (ssl.SSLEOFError, ssl.SSLZeroReturnError, ConnectionError, http.client.IncompleteRead),
+        "reset",
+        "the connection broke",
+    ),
+    (ssl.SSLError, "tls", "no TLS connection could be made"),
+    ((socket.timeout, TimeoutError), "timeout", "no response in time"),
+    (socket.gaierror, "unresolved", "the name does not resolve"),
+    (http.client.HTTPException, "body", "the response is not HTTP"),
+    (OSError, "no_route", "no connection"),
+)

@@ -22,7 +22,7 @@ from dataclasses import asdict, replace
 from .._base.errors import DsmError
 from .._base.files import write_atomic
 from . import health, watch_rules
-from .client import Api, ApiError, Endpoint
+from .client import Api, Endpoint
 
 Config = t.Mapping[str, t.Any]
 #: Maximum number of undelivered events that are kept. The oldest ones are dropped.
@@ -44,18 +44,7 @@ def observe(config: Config) -> watch_rules.Observation:
 
 def _state(endpoint: Config, config: Config) -> str:
     address = Endpoint(endpoint["address"], endpoint.get("port", 443), config["host"] or None)
-    api = Api(address, config["ca_path"] or None, config["timeout"])
-    answers = api.health_answers()
-    reads = None
-    if health.wants_second_reading(answers):
-        try:
-            api.version()
-            reads = True
-        except ApiError:
-            reads = False
-        again = api.ask_often("quorum")
-        answers["quorum"], reads = health.together([answers["quorum"], again]), reads and not again.healthy
-    return health.classify(answers, reads).state
+    return Api(address, config["ca_path"] or None, config["timeout"]).state()[0].state
 
 
 def _reaches(reference: str, timeout: float) -> bool:

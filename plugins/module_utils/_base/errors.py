@@ -119,16 +119,3 @@ def _sentence(message: str, reasons: t.Sequence[Reason], accepted: t.Sequence[st
     option = accepting(reasons, accepted)
     accept = f" To accept the soft reasons: {option} (option accept of a module)." if option else ""
     return f"{message} {'; '.join(told)}.{accept}"
-
-
-__all__ = (
-    "CommandFailed",
-    "DsmError",
-    "Reason",
-    "Refused",
-    "TemplateMissing",
-    "TimedOut",
-    "Unreadable",
-    "reasons_of",
-    "refuse_unless_accepted",
-)

@@ -11,6 +11,7 @@ import ipaddress
 import platform
 import re
 import socket
+import traceback
 import typing as t
 from dataclasses import dataclass
 
@@ -309,12 +310,8 @@ def result_of(outcome: Outcome, shell: Shell) -> dict[str, t.Any]:
 
 def _where(error: BaseException) -> str:
     """Return file and line of the innermost frame, without any values, which might be secrets."""
-    trace = error.__traceback__
-    place = ""
-    while trace is not None:
-        place = f"{trace.tb_frame.f_code.co_filename.rsplit('/', 1)[-1]}:{trace.tb_lineno}"
-        trace = trace.tb_next
-    return place
+    frame = traceback.extract_tb(error.__traceback__)[-1]
+    return f"{frame.filename.rpartition('/')[2]}:{frame.lineno}"
 
 
 def _addresses(runner: Runner) -> tuple[list[str], list[str]]:

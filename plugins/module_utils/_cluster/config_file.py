@@ -49,8 +49,8 @@ class ConfigFile:
             raise Refused(
                 f"There is no file {self.path} on this host.",
                 "CONFIG_MISSING",
-                "Set path to the config.yaml that this cluster was created with. It cannot be generated, because "
-                "only the vendor knows its full content.",
+                "Correct the path, or copy the escrowed config.yaml of the cluster there. It cannot be generated, "
+                "because only the vendor knows its full content.",
             ) from error
         except PermissionError as error:
             raise Refused(

@@ -107,17 +107,6 @@ class EventLog:
     def is_proved(self, fingerprint: str | None) -> bool:
         return bool(self._cluster(fingerprint).get("proved"))
 
-    # -- backups ------------------------------------------------------------------------------------------------------
-    def since_join(self, names: frozenset[str], outcome: str) -> list[str]:
-        """Return backups that ``opened`` or ``did_not_open`` on a node since it last joined production."""
-        nodes = self._table("since_join").items()
-        return [str(one) for name, told in nodes if spelling(name) in names for one in told.get(outcome) or ()]
-
-    def golden(self, names: frozenset[str]) -> dict[str, Entry]:
-        """Return the backups that were taken while a node was a member, by id."""
-        pairs = self._entries(self.folded.get("golden"))
-        return {str(one["id"]): one for one in pairs if spelling(str(one.get("node"))) in names}
-
     # -- helpers ------------------------------------------------------------------------------------------------------
     def _cluster(self, fingerprint: str | None) -> Entry:
         return self._table("clusters").get(fingerprint or "", {})

@@ -17,7 +17,7 @@ from .._base.module import Outcome, Shell, prefix_of
 from .._base.reasons import Reason, Reasons
 from .._cluster import topology
 from .._cluster.cluster_reader import ClusterReader, own_standing, wait_until
-from .._cluster.config_file import text_of
+from .._cluster.config_file import ConfigFile
 from .._cluster.config_yaml import ConfigTextError, settings_besides
 from .._cluster.model import Party
 from .._cluster.node import local_fingerprint, present_state, read_marker, write_marker, write_private
@@ -112,25 +112,10 @@ class Creating:
     def _config_reasons(self) -> list[Reason]:
         params = self._params
         try:
-            with open(params["config"], "rb") as handle:
-                text = "\n".join(texts.lines(text_of(params["config"], handle.read())))
+            text = "\n".join(texts.lines(ConfigFile(params["config"], "").read()))
             self._derived = drill_config.derive(text, params["drop_directory"])
-        except FileNotFoundError:
-            return Reasons.of(
-                "CONFIG_MISSING",
-                f"there is no {params['config']} on this host.",
-                "Copy the escrowed config.yaml of the cluster there.",
-            )
-        except PermissionError:
-            return [Reason("NOT_PERMITTED", f"{params['config']} cannot be read.", "Run with ansible_become: true.")]
-        except Unreadable as error:
+        except (Refused, Unreadable) as error:
             return reasons_of(error)
-        except OSError as error:
-            return Reasons.of(
-                "CONFIG_UNREADABLE",
-                f"{params['config']} cannot be read: {type(error).__name__}.",
-                "It must be a UTF-8 text file. Restore it from escrow.",
-            )
         except ConfigTextError as error:
             return Reasons.of(
                 "CONFIG_INVALID",

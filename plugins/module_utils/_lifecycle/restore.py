@@ -15,6 +15,7 @@ from typing import Any, Callable, Mapping, NamedTuple, Sequence
 from .._api import health
 from .._api.client import Api
 from .._base.disk import pieces
+from .._base.documents import utc_text
 from .._base.errors import CommandFailed, DsmError, Refused, TimedOut, reasons_of
 from .._base.files import read_json, write_json
 from .._base.reasons import Reason, Reasons, split
@@ -208,7 +209,7 @@ class Journal:
             step=None,
             done=0,
             state=restore_rules.RUNNING,
-            started_at=_now(),
+            started_at=utc_text(time.time()),
         )
 
 
@@ -233,7 +234,12 @@ def carry_out(steps: Sequence[Step], journal: Journal, operations: Operations, t
             result = operations.start_or_attach(operation, argv, timeout=timeout)
         if result.rc != 0:
             refused = bool(key_error) and re.search(key_error, result.output_tail) is not None
-            journal.note(state=restore_rules.FAILED, failed_at=_now(), rc=result.rc, key_opens=_opens(refused))
+            journal.note(
+                state=restore_rules.FAILED,
+                failed_at=utc_text(time.time()),
+                rc=result.rc,
+                key_opens=False if refused else None,
+            )
             how = "was interrupted" if result.rc is None else f"ended with exit code {result.rc}"
             if refused:
                 raise KeyRefused(entry.get("candidate"), f"the restore step {name} {how} and says so", step=name)
@@ -249,11 +255,6 @@ def carry_out(steps: Sequence[Step], journal: Journal, operations: Operations, t
             )
         journal.note(done=number + 1)
     journal.note(state=restore_rules.DONE, step=None)
-
-
-def _opens(refused: bool) -> bool | None:
-    """The journal's value of ``key_opens``: False if the master key did not open, None if that is not known."""
-    return False if refused else None
 
 
 class KeyRefused(DsmError):
@@ -354,7 +355,3 @@ def _hash(path: str) -> tuple[str, int]:
         digest.update(piece)
         size += len(piece)
     return digest.hexdigest(), size
-
-
-def _now() -> str:
-    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())

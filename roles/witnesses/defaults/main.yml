@@ -12,5 +12,4 @@ witnesses_node_api_ca: "{{ dsm_node_api_ca | default('', true) }}"
 witnesses_service_name: "{{ dsm_service_name | default('', true) }}"
 witnesses_store: ''
 witnesses_store_path: "{{ hostvars[witnesses_store].dsm_store_path | default(dsm_store_path, true) | default('/srv/dsm-store', true) }}"
-witnesses_run_id: "{{ dsm_run_id | default('', true) | string }}"
 witnesses_cluster_id: "{{ hostvars[witnesses_store].dsm_cluster_id | default(dsm_cluster_id, true) | default('', true) | string }}"

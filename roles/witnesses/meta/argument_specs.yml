@@ -50,4 +50,4 @@ argument_specs:
         default: ''
       witnesses_store_path: {type: str, description: Taken from C(dsm_store_path).}
       witnesses_cluster_id: {type: str, description: Taken from C(dsm_cluster_id).}
-      witnesses_run_id: {type: str, description: Taken from C(dsm_run_id).}
+      witnesses_run_id: {type: str, description: Has no effect. The role records nothing.}
