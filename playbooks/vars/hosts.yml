@@ -22,3 +22,9 @@ __dsm_dr_host: >-
   {{ hostvars | default({}) | kmsops.fortanix_dsm.dsm_target(
        groups, __dsm_dr_nodes_group, dsm_dr_host | default('', true),
        __dsm_confirmed | default(dsm_confirm | default('', true), true), __dsm_first | default(true)) }}
+# Where production moves to
+__dsm_home: "{{ groups[__dsm_home_nodes_group] | default(__dsm_nodes, true) }}"
+__dsm_dead: "{{ dsm_also_dead | default([], true) | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"
+__dsm_destination: >-
+  {{ groups | kmsops.fortanix_dsm.dsm_destination(
+       __dsm_homeward | default(false) | ternary(__dsm_home, dsm_move_to | default('', true)), __dsm_dead) }}

@@ -37,7 +37,10 @@ CHANGING = (*GUARDED, "cluster_join", "cluster_wait_for", "datacenter_label")
 ASKING = ("cluster_info", "cluster_reset", "cluster_wait_for", "restore")
 #: Options that tasks of this collection take from the variables of the host on which a module runs, and these modules
 _OF_HOST = {
-    "kubeconfig": ("dsm_kubeconfig", (*ASKING, *CHANGING, "backup_run", "generation_label", "join_token")),
+    "kubeconfig": (
+        "dsm_kubeconfig",
+        (*ASKING, *CHANGING, "backup_run", "cluster_copies", "generation_label", "join_token"),
+    ),
     "api_address": ("dsm_address", ASKING),
     "api_host": ("dsm_service_name", ASKING),
     "ca_path": ("dsm_node_api_ca", ASKING),
@@ -126,7 +129,7 @@ class ActionModule(ActionBase):
             told = f"testimony is collected from the results of this run and cannot be set. {remedy}"
             return dict(Refused(told, "TESTIMONY_GIVEN", remedy).as_result(), failed=True, changed=False)
         more: Data = {"testimony": self._box.take()} if self._module in GUARDED else {}
-        accepted = self._box.last("plan", "").get("accepted")
+        accepted = self._box.last("plan", "").get("waived")
         if accepted and self._is_own() and not self._task.check_mode:
             # People accept a reason for one host and day, which only the planner can compare. Modules know bare codes.
             more["accept"] = [*codes(self._task.args.get("accept")), *accepted]
@@ -148,6 +151,8 @@ class ActionModule(ActionBase):
             new = [result["writing"]] if wrote and result.get("writing") else []
             writings = [*self._box.last("canary", place).get("writings", ()), *new]
             self._box.put("canary", place, {**result, "wrote": wrote, "checked": checked, "writings": writings})
+        elif self._module == "cluster_copies":
+            self._box.put("cluster_copies", "", result)
         elif self._module == "backup_info":
             if boolean(given.get("details", True), strict=False) and not result.get("failed"):
                 self._box.put("backup_info", self._host, result)

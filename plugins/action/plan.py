@@ -48,7 +48,7 @@ class ActionModule(ActionBase):
         try:
             params = _checked(self._task.args)
             known = task_vars or {}
-            told = seen(known, params["store"] or "", bool(params["after"]))
+            told = seen(known, params["store"] or "", bool(params["after"]), params["move"])
             params.update(accept=accepted_now(codes(params["accept"]), today()) + accepted_by_name(known), seen=told)
             shell = Shell(params, self._task.check_mode)
             result.update(result_of(plan.body(shell), shell))

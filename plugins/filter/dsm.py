@@ -285,6 +285,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "dsm_config_problems": config_search.problems,
     "dsm_controller_path": _controller_files.paths,
     "dsm_path_on": _controller_files.on,
+    "dsm_destination": _inventory.destination,
     "dsm_discovery": _inventory.discovered,
     "dsm_endpoints": _inventory.endpoints,
     "dsm_expansion_plan": released.expansion_plan,

@@ -131,6 +131,11 @@ sequence:
   returned: success
   type: int
   sample: 7
+created_at:
+  description: Time at which the keys were created (UTC), if they existed before this task. Older backups lack them.
+  returned: success
+  type: str
+  version_added: 0.2.0
 written_at:
   description: Time at which the canary was written (UTC). V(null) if it was never written, and in check mode with
     O(state=written).
@@ -266,6 +271,7 @@ def _canary(shell: Shell, api: Api) -> Outcome:
         after,
         name=keys.name,
         sequence=after["sequence"],
+        created_at=keys.created_at,
         written_at=known.written_at if known else None,
         writing=known.writing if known else None,
         known_answers={part: getattr(known, part) for part in canary_rules.ANSWERS} if known else None,

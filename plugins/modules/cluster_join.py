@@ -84,6 +84,12 @@ options:
       - Marker of the trial cluster, as returned by M(kmsops.fortanix_dsm.cluster_create), if this node joins one. It is
         copied to the node, which can only be reset with C(own_trial) later if it has the marker.
     type: dict
+  serving:
+    description:
+      - Whether the pods of the node must be ready. They are not while its data centre has no copies of the data.
+    type: bool
+    default: true
+    version_added: 0.2.0
   guest:
     description:
       - Whether this node only joins to be prepared as a DR node. It then has the Kubernetes label C(kmsops-guest) until
@@ -181,6 +187,7 @@ def main() -> None:
         peer_ports={"type": "list", "elements": "int", "default": [6443, 443]},
         approval_pattern={"type": "str", "default": "(?i)approv|pending"},
         trial={"type": "dict"},
+        serving={"type": "bool", "default": True},
         guest={"type": "bool", "default": False},
         extra_args={"type": "list", "elements": "str", "default": []},
         wait={"type": "bool", "default": True},

@@ -24,7 +24,7 @@ options:
       - V(open) - the same, and clients use it as production.
       - V(abort) - no host has a recovery or a rehearsal.
       - V(expand) - the host is a member of the cluster on O(peer), by default of the recovery.
-      - V(move) - production consists of O(hosts).
+      - V(move) - production consists of O(hosts), as far as O(move) and C(dsm_accepted_by) allow.
       - V(replace) - the host is a member of production in place of O(broken).
       - V(declare) - the cluster on O(hosts), which clients use already, counts as production.
       - V(ship) - the store has all backups.
@@ -46,6 +46,12 @@ options:
     type: list
     elements: str
     default: []
+  move:
+    description:
+      - With V(move), the hosts that are C(leaving), whether the move C(opens) the new site to clients, whether that is
+        C(home), and its C(target) as it was typed.
+    type: dict
+    default: {}
   size:
     description: With V(expand) and without O(peer), the number of members from which on no other one joins.
     type: int
@@ -135,6 +141,11 @@ notes:
   returned: success
   type: list
   elements: str
+outline:
+  description: What to print before the refusals. The notes, and with V(move) the steps.
+  returned: success
+  type: list
+  elements: str
 news:
   description: The notes that the plans before this one did not have, going by O(after).
   returned: success
@@ -160,7 +171,7 @@ tries:
   type: list
   elements: str
 joins:
-  description: The first join of the plan, like RV(next).
+  description: The first join of the plan that was not tried yet, like RV(next).
   returned: success
   type: dict
 restores:
@@ -206,12 +217,18 @@ state:
     - C(lines) have this for people.
   returned: if O(goal=status) and O(host) is set
   type: dict
+answer:
+  description: With V(move), where production is now, and the next command.
+  returned: success
+  type: list
+  elements: str
 reached:
   description: Whether nothing is left to do.
   returned: success
   type: bool
 """
 
+import functools
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused, refuse_unless_accepted
@@ -222,7 +239,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     run_module,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import plan_wording
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import move_wording, plan_wording, planner
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.acting import Scene, members_after
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals import GOALS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
@@ -232,7 +249,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import asked_for, first_unwanted
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.states import state
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal, Plan, Refusal, Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal, Plan, Refusal, Step, Way
 
 ARGUMENT_SPEC = dict(
     accept_spec(),
@@ -242,6 +259,7 @@ ARGUMENT_SPEC = dict(
     peer={"type": "str"},
     broken={"type": "str"},
     hosts={"type": "list", "elements": "str", "default": []},
+    move={"type": "dict", "default": {}},
     size={"type": "int", "default": 3},
     also_dead={"type": "list", "elements": "str", "default": []},
     again={"type": "bool", "default": False},
@@ -266,23 +284,7 @@ def body(shell: Shell) -> Outcome:
     told, store = seen["told"], seen["store"]
     site = observed(hosts, told, store, seen["unset"], Times(*seen["times"]))
     told_before = params["after"].get("told") or []
-    done = [*params["after"]["done"], params["after"]["next"]["do"]] if params["after"] else []
-    goal = Goal(
-        params["goal"],
-        params["host"] or (_speaker(params["hosts"], site) if params["goal"] == "declare" else ""),
-        params["peer"] or "",
-        # Production is declared by any host of it that responds.
-        tuple(params["hosts"]) if params["goal"] != "declare" else (),
-        frozenset(params["accept"]),
-        first_unwanted(params["backup"], told["backup_info"].get(store) or {}),
-        "prove" in done or params["ended"],
-        params["broken"] or "",
-        params["after"]["since"] if params["after"] else _newest(site) if params["again"] else 0,
-        params["again"] and "create" not in done,
-        bool(seen["people"]["accepted"]),
-        params["size"],
-        frozenset(params["also_dead"]),
-    )
+    goal = _goal(params, site, shell.check_mode)
     planned = plan(goal, site)
     unread = [f"{name}: {one['msg']}" for name, one in told["silent"].items() if one.get("msg")]
     planned = planned._replace(notes=(*planned.notes, *unread, *asked_for(params["backup"])))
@@ -291,35 +293,62 @@ def body(shell: Shell) -> Outcome:
     following: dict[str, t.Any] = {}
     if planned.steps and not planned.refusals:
         following = {"told": plan_wording.step(planned.steps[0], site).capitalize(), **scene.step(planned.steps[0])}
-    planned = _standstill(planned, params["after"], following)
+        following["waived"] = sorted({one.code for one in planned.accepted if one.step == planned.steps[0]})
+    planned = _standstill(planned, goal, following)
+    notes = [one for one in (planned.warning, *planned.notes) if one]
     return Outcome(
         False,
-        steps=[step._asdict() for step in planned.steps],
+        steps=[{"do": step.do, "on": step.on, "what": step.what} for step in planned.steps],
         refusals=[{**plan_wording.reason(one).as_dict(), **_about(one, seen["today"])} for one in planned.refusals],
-        notes=[one for one in (planned.warning, *planned.notes) if one],
+        notes=notes,
+        outline=plan_wording.lines(planned._replace(refusals=()), site) if goal.hosts and planned.steps else notes,
         news=[one for one in planned.notes if one not in told_before],
         lines=plan_wording.lines(planned, site),
         next=following,
         ask=scene.asked_next(planned.steps) if following else {},
         progress={
-            "done": done,
+            "done": [list(one) for one in (*goal.done, *planned.steps[:1])],
             # A run that takes a backup wants that one, however long it takes to arrive.
             "told": [*told_before, *planned.notes],
             "since": goal.since or (_newest(site) if any(one.do == "back_up" for one in planned.steps) else 0),
-            "next": {name: following.get(name, "") for name in ("do", "on", "what")},
         },
         previous=params["after"],
-        done=done,
+        done=[one.do for one in goal.done],
         tries=scene.tries(planned, seen["has_key"], seen["has_secrets"]),
-        joins=next((scene.step(one) for one in planned.steps if one.do in ("join", "visit")), {}),
+        joins=scene.untried_join(planned),
         restores=next((scene.step(one) for one in planned.steps if one.do == "restore"), {}),
         host=scene.host(),
         state=state(goal, site, told) if goal.do == "status" and goal.host else {},
         production=scene.production(),
         log=scene.log(),
         members=sorted(members_after(planned, goal, site)),
+        answer=move_wording.answer(goal, site, planned, params["move"].get("target", "")) if goal.do == "move" else [],
         reached=not planned.steps and not planned.refusals,
     )
+
+
+def _goal(params: t.Mapping[str, t.Any], site: Site, check: bool) -> Goal:
+    seen, after, move = params["seen"], params["after"], params["move"]
+    goal = Goal(
+        params["goal"],
+        params["host"] or (_speaker(params["hosts"], site) if params["goal"] == "declare" else ""),
+        params["peer"] or "",
+        # Production is declared by any host of it that responds.
+        tuple(one for one in params["hosts"] if params["goal"] != "declare" and one not in params["also_dead"]),
+        frozenset(params["accept"]),
+        before=first_unwanted(params["backup"], seen["told"]["backup_info"].get(seen["store"]) or {}),
+        proved=params["ended"],
+        broken=params["broken"] or "",
+        since=after["since"] if after else _newest(site) if params["again"] else 0,
+        over=params["again"],
+        named=bool(seen["people"]["accepted"].strip()),
+        size=params["size"],
+        lost=frozenset(params["also_dead"]),
+        opens=move.get("opens", True),
+        # Check mode shows which hosts have to be confirmed.
+        leaving=frozenset(move["leaving"]) if "leaving" in move and (move["leaving"] or not check) else None,
+    )
+    return functools.reduce(planner.after, (Step(*one) for one in after.get("done") or ()), goal)
 
 
 def _refuse_unknown(params: t.Mapping[str, t.Any], known: t.Sequence[str]) -> None:
@@ -337,9 +366,9 @@ def _refuse_unknown(params: t.Mapping[str, t.Any], known: t.Sequence[str]) -> No
     refuse_unless_accepted(unknown, (), "Nothing was planned.")
 
 
-def _standstill(planned: Plan, after: t.Mapping[str, t.Any], following: t.Mapping[str, t.Any]) -> Plan:
+def _standstill(planned: Plan, goal: Goal, following: t.Mapping[str, t.Any]) -> Plan:
     """Refuse to go on if the same step comes again, because it would come for ever."""
-    if not after or any(following.get(name) != after["next"][name] for name in ("do", "on", "what")):
+    if not following or planned.steps[:1] != goal.done[-1:]:
         return planned
     why = f"the last step had no effect: {following['told']}"
     way = Way("say", what="read the output of that step, then run this again: it goes on where it stopped")

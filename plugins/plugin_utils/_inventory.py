@@ -302,6 +302,19 @@ def target(
     return host or (hosts[0] if hosts and first else group)
 
 
+def destination(groups: t.Mapping[str, t.Sequence[str]], pattern: t.Any, dead: t.Any = ()) -> dict[str, list[str]]:
+    """Return the ``hosts`` that production moves to, and the names that are ``unknown``.
+
+    :param pattern: hosts and groups
+    """
+    names = base_names.items(pattern, " ,:\n")
+    found = dict.fromkeys(host for name in names for host in groups.get(name, (name,)))
+    return {
+        "hosts": [host for host in found if host in groups["all"] and host not in dead],
+        "unknown": [host for host in found if host not in groups["all"]],
+    }
+
+
 def identities(
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]], groups: t.Mapping[str, t.Sequence[str]], names: t.Iterable[str]
 ) -> dict[str, list[str]]:

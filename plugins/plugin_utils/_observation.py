@@ -23,29 +23,50 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _variab
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._testimony import Box
 
 _STORE_GROUP, _ROTATED, _MAX_AGE = "dsm_store_group", "dsm_master_key_rotated_at", "dsm_backup_max_age"
+_REDIRECT, _HOME, _LOSS = "dsm_open_service_steps", "dsm_home_service_steps", "dsm_target_data_loss"
 #: Commands that may name the host that they act on
-_COMMANDS = ("dsm_isolate_argv", "dsm_unisolate_argv", "dsm_open_service_steps")
+_COMMANDS = ("dsm_isolate_argv", "dsm_unisolate_argv", _REDIRECT)
 _NEEDED = [CANARY, *sorted({name for names in NEEDS.values() for name in names if name in variables.BY_NAME})]
-_READ = (*_variables.SOURCES, "dsm_node_name", "dsm_datacenter", "dsm_serial", _ROTATED, _MAX_AGE, *_NEEDED)
+_READ = (
+    *_variables.SOURCES,
+    "dsm_node_name",
+    "dsm_datacenter",
+    "dsm_serial",
+    _ROTATED,
+    _MAX_AGE,
+    _HOME,
+    _LOSS,
+    *_NEEDED,
+)
 
 
 def today() -> datetime.date:
     return datetime.datetime.now(datetime.timezone.utc).date()
 
 
-def seen(task_vars: t.Mapping[str, t.Any], store: str = "", going_on: bool = False) -> dict[str, t.Any]:
+def seen(
+    task_vars: t.Mapping[str, t.Any], store: str = "", going_on: bool = False, move: t.Mapping[str, t.Any] | None = None
+) -> dict[str, t.Any]:
     """Return the option ``seen`` of module ``plan``. Without an observation, it has no hosts.
 
     :param store: the host of the store, by default that of the inventory
     :param going_on: whether this run has carried out a step, and asked the hosts again that it was about
+    :param move: the option of module ``plan``
     """
-    told = Box().told(going_on)
+    # A move tries so much before its first step that its own observation would expire meanwhile.
+    told = Box().told(going_on or bool(move))
     group = _variables.read(task_vars, [_STORE_GROUP]).get(_STORE_GROUP) or "dsm_store"
     store = store or next(iter(task_vars["groups"].get(group) or ()), "")
     hosts = (told["cluster_info"].keys() | told["silent"].keys()) - {store}
     hostvars = task_vars["hostvars"]
     # The nodes of a replaced production may be no hosts of the inventory any more.
     known = {host: _variables.read(hostvars[host], _READ) if host in hostvars else {} for host in hosts}
+    typed = {_REDIRECT: _HOME} if move and move.get("home") else {}
+    for one in known.values() if typed else ():
+        one[_REDIRECT] = one.get(_HOME) or one.get(_REDIRECT)
+    # A move takes the commands for all hosts from the one that it runs on.
+    settings = [known.get(task_vars["inventory_hostname"], {})] if move else list(known.values())
+    age = _LOSS if move else _MAX_AGE
     return {
         "hosts": [
             {
@@ -58,22 +79,24 @@ def seen(task_vars: t.Mapping[str, t.Any], store: str = "", going_on: bool = Fal
                     (name, reason.as_dict())
                     for name in _COMMANDS
                     if one.get(name)
-                    for reason in command_reasons({name: one[name]}, host, sorted(hosts & hostvars.keys()), hostvars)
+                    for reason in command_reasons(
+                        {typed.get(name, name): one[name]}, host, sorted(hosts & hostvars.keys()), hostvars
+                    )
                 ],
             }
             for host, one in sorted(known.items())
         ],
         "told": told,
         "store": store,
-        "unset": [name for name in _NEEDED if not _is_set(name, known.values())],
+        "unset": [name for name in _NEEDED if not _is_set(name, settings)],
         "today": str(today()),
         "people": _people(task_vars),
-        "has_key": _is_set(CANARY, known.values()),
+        "has_key": _is_set(CANARY, settings),
         "has_secrets": any("{secrets}" in str(one.get("dsm_restore_steps")) for one in known.values()),
         "times": (
             str(next((one[_ROTATED] for one in known.values() if one.get(_ROTATED)), "")),
             datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ"),
-            float(next((one[_MAX_AGE] for one in known.values() if one.get(_MAX_AGE)), 259200)),
+            float(next((one[age] for one in known.values() if one.get(age)), 259200)),
         ),
     }
 

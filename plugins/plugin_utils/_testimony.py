@@ -31,6 +31,7 @@ _FOR_PLANS = (
     "backup_info",
     "backup_ship",
     "canary",
+    "cluster_copies",
     "cluster_info",
     "cluster_join",
     "health_info",
@@ -137,7 +138,7 @@ class Box:
             if kind in ("silent", "cluster_info"):
                 found["silent"].pop(host, None)
                 found["cluster_info"].pop(host, None)
-            if kind in found:
+            if kind in found and (kind != "cluster_copies" or entry["at"] > self._changed()):
                 found[kind][host] = entry.get("result", {})
         return found
 

@@ -46,13 +46,14 @@ def misled(planned: Plan, world: World) -> Iterator[Finding]:
             yield Finding("misled", f"people are told to start {one.about}, and clients use {world.used()}")
 
 
-def half_done(before: World, after: World) -> Iterator[Finding]:
+def half_done(goal: Goal, before: World, after: World) -> Iterator[Finding]:
     """A run that ends with an error leaves production as strong as it was."""
     used = before.used()
     # If a host cannot tell its release, a person had to accept that it may not fit.
     if used and before.clusters[used] != after.clusters[used] and after.tells:
         old, new = before.clusters[used], after.clusters[used]
-        if len(new.members - new.guests) < len(old.members - old.guests):
+        size = len(old.members - old.guests - goal.lost)
+        if len(new.members - new.guests) < min(size, len(goal.hosts) or size):
             yield Finding("half done", f"{used} has {len(new.members)} members left")
         if new.guests - old.guests:
             yield Finding("half done", f"{', '.join(new.guests)} stays in {used}")
@@ -86,8 +87,24 @@ def harmful(goal: Goal, step: Step, before: World, after: World, accepted: set[t
     settled = before.living(str(step.what)) - before.clusters[str(step.what)].guests if step.do == "remove" else ()
     if goal.do == "prepare" and step.on in settled:
         yield Finding("serving", f"{step.on} was a member for good")
+    if used and used == now and (LOST, step.on) not in accepted:
+        yield from _without_copies(goal, step, before, after)
     if step.do == "redirect" and now != used and (OLDER, "unknown") not in accepted and goal.before == ANY:
         yield from _older(before, after, accepted)
+
+
+def _without_copies(goal: Goal, step: Step, before: World, after: World) -> Iterator[Finding]:
+    """Clients always reach enough copies, and a move relies on none that may lack a write."""
+    used = before.used()
+    one = before.clusters[used]
+    if step.do in ("remove", "lower") and before.has_copies(used) and not after.has_copies(used):
+        yield Finding("copies", f"after {step.do} {step.on}, too few copies live for reads and writes")
+    staying = {before.inventory.get(name, name) for name in goal.hosts}
+    relies = step.do == "redirect" or (step.do == "remove" and step.on in before.living(used))
+    if relies and (lacking := staying & (one.empty | one.stale)):
+        yield Finding("copies", f"{step.do} {step.on} relies on {', '.join(sorted(lacking))}, which may lack writes")
+    if step.do == "back_up" and len(one.members & staying) == len(one.members - staying):
+        yield Finding("equal", "a backup is waited for while both sites are equal")
 
 
 def _older(before: World, after: World, accepted: set[tuple[str, str]]) -> Iterator[Finding]:

@@ -22,11 +22,14 @@ SAVED = "prepare d1; prepare d2; write; backup of a1; ship"
 OPEN = "open d1 accepting IS_IT_OFF:c1"
 GROWN = "expand s1 with d1; expand d2 with d1; write; backup of d1; ship; power back at A"
 SECOND = "d1 burns; open d2 accepting IS_IT_OFF:c2,REPLACED_DATA:c1; power back at A"
+HOME = "join at a1,a2,a3 accepting RETIRED_MEMBER:a1,RETIRED_MEMBER:a2,RETIRED_MEMBER:a3; lead to a1,a2,a3; write"
 #: Long stories begin with a part of one of these, as the documentation tells them.
 DOCUMENTED = (
+    f"this DSM leaves replication as it is; {SAVED}; power lost at A; {OPEN}; {GROWN}; {HOME}; move to a1,a2,a3",
+    f"this DSM removes no node with a copy; {SAVED}; lead to d1,d2,s1; write; move to d1,d2,s1; move to a1,a2,a3",
     f"{SAVED}; power lost at A; {OPEN}; {GROWN}; prepare a1 accepting RETIRED_MEMBER:a1; move to a1,a2,a3",
     "prepare d1; write; backup of a1; ship; power lost at A; fail_over d1; expand s1 with d1; power back at A; abort",
-    "prepare d1; a3 dies; move to a1,a2,s1; write; backup of a1; ship; prune; rehearse d1",
+    "prepare d1; a3 dies; replace a3 by s1; write; backup of a1; ship; prune; rehearse d1",
     "move to a1,a2,a3,d2,s1; prepare d1; write; backup of a1; ship; a3 dies; s1 dies; move to a1,a2,d2; rehearse d1",
     "prepare d1; production upgraded; upgrade d1; prepare d1; key rotated; backup of a1; ship; prune",
     f"{SAVED}; power lost at A; open d1 before 2 accepting IS_IT_OFF:c1; write; backup of d1; ship; {SECOND}; open s1",

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from model.harm import Finding, half_done, harmful, misled
 from model.truths import untrue
-from model.world import EVENTS, PRODUCTION, STANDBY, World, act, ended, happen, observe
+from model.world import ADAPTS, EVENTS, PRODUCTION, STANDBY, World, act, ended, happen, observe
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import GRAVE, after, plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE
@@ -26,7 +26,11 @@ COMMANDS: dict[str, Goal] = {
     "expand s1 with d1": Goal("expand", "s1", "d1"),
     "expand d2 with d1": Goal("expand", "d2", "d1"),
     "move to a1,a2,a3": Goal("move", hosts=PRODUCTION),
-    **{f"move to a1,a2,{name}": Goal("move", hosts=("a1", "a2", name)) for name in STANDBY},
+    "join at a1,a2,a3": Goal("move", hosts=PRODUCTION, opens=False, named=False),
+    "lead to a1,a2,a3": Goal("move", hosts=PRODUCTION, named=False),
+    **{f"replace a3 by {name}": Goal("replace", name, broken="a3") for name in STANDBY},
+    "move to a1,a2,d2": Goal("move", hosts=("a1", "a2", "d2"), lost=frozenset({"a3", "s1"})),
+    "lead to d1,d2,s1": Goal("move", hosts=STANDBY, named=False),
     "move to d1,d2,s1": Goal("move", hosts=STANDBY),
     "move to a1,a2,a3,d2,s1": Goal("move", hosts=(*PRODUCTION, "d2", "s1")),
     "open d1 before 2": Goal("open", "d1", before=2),
@@ -34,8 +38,8 @@ COMMANDS: dict[str, Goal] = {
     **{do: Goal(do) for do in ("ship", "prune", "status")},
     **{f"declare {name}": Goal("declare", name) for name in ("a1", *STANDBY)},
 }
-#: More than there are backups to try
-ROUNDS = 12
+#: More than there are backups to try, or surprises in a move
+ROUNDS = 30
 #: Whether accepted reasons carry the date on which they were asked. If not, they go on in job templates.
 DATED = True
 
@@ -84,7 +88,7 @@ def run(world: World, command: Command) -> Outcome:
 
     def ends(result: str, refusals: tuple[Refusal, ...] = ()) -> Outcome:
         if result in ("refused", "failed") and not command.meanwhile:
-            findings.extend(half_done(before, world))
+            findings.extend(half_done(goal, before, world))
         if result == "failed" and not command.meanwhile and world.tells:
             first = " ".join(map(str, planned.steps[0]))
             findings.append(Finding("surprise", f"nothing spoke against {first}, and it failed"))
@@ -100,7 +104,7 @@ def run(world: World, command: Command) -> Outcome:
             return ends("done")
         # What stays in a job template was not accepted by anybody today.
         accepted = {(one.harm, one.about) for one in planned.accepted if one.token in command.accept}
-        start: World | None = world
+        start: int | None = len(done)
         for step in planned.steps:
             if len(done) == command.after:
                 if not command.meanwhile:
@@ -110,17 +114,21 @@ def run(world: World, command: Command) -> Outcome:
                 findings += told.outcome.findings if told.outcome else ()
                 before = world  # What others did is not the fault of this run.
             changed = step is not planned.steps[0] or start is None
-            if changed and step.do in GRAVE and not _still(step, plan(goal, observe(world, command.store))):
+            # What DSM has done about the copies only shows after the step.
+            grave = step.do in GRAVE or (goal.do == "move" and (start is None or world.replication != ADAPTS))
+            if changed and grave and not _still(step, plan(goal, observe(world, command.store))):
                 break
             happened = act(world, step, command.store)
             if happened is None:
                 break
+            if step.do == "remove" and happened == world and (goal.do != "move" or step in done):
+                return ends("refused")  # by DSM
             findings += harmful(goal, step, world, happened, accepted)
             world, goal = happened, after(goal, step)
             done.append(step)
             if not ended(world, step):
                 return ends("failed")
-        if world == start:
+        if len(done) == start:
             return ends("failed")
     findings.append(Finding("endless", f"the plan never ends: {planned.steps[0].do}"))
     return ends("failed")

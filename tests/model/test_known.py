@@ -14,7 +14,14 @@ from model import story, world
 from model.story import tell
 from model.world import STANDBY, beginning
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import backups, goals, planner, rules, site
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import (
+    backups,
+    copies,
+    goals,
+    planner,
+    rules,
+    site,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals import GOALS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import RULES, Rule
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Backup, Node, Site
@@ -185,6 +192,15 @@ def all_standby_hosts_respond(goal: Goal, site: Site) -> list[Refusal]:
     return [Refusal("NODE_UNREADABLE", one, "no response", Way("wait")) for one in site.silent & set(STANDBY)]
 
 
+def never(*_unused: object, **_more: object) -> None:
+    return None
+
+
+def lacks_by_the_settings(self: copies.Copies, node: str) -> bool:
+    """As the percentage of ``nodetool status`` does, which is computed from the numbers in the keyspace."""
+    return any(not one.named.get(self.places[node]) for one in self.keyspaces)
+
+
 numbered, member = backups.numbered, goals._member
 
 # -- the cases --------------------------------------------------------------------------------------------------------
@@ -195,10 +211,13 @@ BOTH = "prepare d1; prepare d2"
 SAVED = "write; backup of a1; ship"
 MOVED_HOME = "move to a1,a2,a3 accepting RETIRED_MEMBER:a1,RETIRED_MEMBER:a2,RETIRED_MEMBER:a3"
 
+LEFT_AS_IT_IS = "this DSM leaves replication as it is; prepare d1"
+AWAY = "move to d1,d2,s1"
+
 KNOWN = (
     Known(
         "an old inventory wipes a production node",
-        "a3 dies; move to a1,a2,d1; prepare d1",
+        "a3 dies; replace a3 by d1; prepare d1",
         [mock.patch.dict(RULES, reset=(), remove=())],
     ),
     Known(
@@ -229,7 +248,7 @@ KNOWN = (
     ),
     Known(
         "the broken node leaves before it is known that the new one can join",
-        "production upgraded; a3 dies; move to a1,a2,s1",
+        "production upgraded; a3 dies; replace a3 by s1",
         instead("plan", looked_at_the_next_step_only, story),
     ),
     Known(
@@ -275,7 +294,7 @@ KNOWN = (
     ),
     Known(
         "the last living node of production is wiped",
-        "prepare d1; move to a1,a2,d1; write; A burns; fail_over d1",
+        "prepare d1; replace a3 by d1; write; A burns; fail_over d1",
         without(rules.is_no_member),
     ),
     Known(
@@ -290,7 +309,11 @@ KNOWN = (
         instead("golden", any_release),
         "done",
     ),
-    Known("a DR node joins while a production node is down", "a3 dies; prepare d1", without(rules.all_members_up)),
+    Known(
+        "a DR node joins while a production node is down",
+        "a3 dies; prepare d1",
+        without(rules.all_members_up, rules.copies_stay),
+    ),
     Known(
         "copies push out the history",
         f"prepare d1; {SAVED}; old backup delivered again; ship; power lost at A; fail_over d1",
@@ -335,7 +358,7 @@ KNOWN = (
     ),
     Known(
         "a node that became a member by a replacement is wiped",
-        "prepare d2 cut after 2; a3 dies; move to a1,a2,d2; prepare d2",
+        "prepare d2 cut after 2; a3 dies; replace a3 by d2; prepare d2",
         instead("_member", never_adopted),
     ),
     Known(
@@ -402,7 +425,7 @@ KNOWN = (
     ),
     Known(
         "the second disaster restores nothing, because production was there before",
-        f"{BOTH}; {LOST}; power back at A; {MOVED_HOME}; {SAVED}; power lost at A; fail_over d1",
+        f"{BOTH}; {LOST}; backup of d1; ship; power back at A; {MOVED_HOME}; {SAVED}; power lost at A; fail_over d1",
         goal(fail_over=recorded_once_is_there),
         "done",
     ),
@@ -434,6 +457,56 @@ KNOWN = (
         "clients are led past a newer recovery",
         f"prepare d1; key rotated; prepare d2; {SAVED}; fail_over d2; {LOST}",
         without(rules.no_recovery_is_newer),
+    ),
+    Known(
+        "nodes have joined, and hold nothing",
+        f"{LEFT_AS_IT_IS}; {AWAY}",
+        instead("lacks", never, copies.Copies),
+        "done",
+    ),
+    Known(
+        "the keyspace names the new site, whose nodes have not fetched the data",
+        f"{LEFT_AS_IT_IS}; {AWAY} cut after 1; copies named by hand; {AWAY}",
+        instead("lacks", lacks_by_the_settings, copies.Copies),
+        "done",
+    ),
+    Known(
+        "the copies came from a node that missed writes",
+        f"{LEFT_AS_IT_IS}; {AWAY}",
+        instead("_repaired", never),
+        "done",
+    ),
+    Known("the keyspace names a site that is gone", f"{LEFT_AS_IT_IS}; {AWAY}", instead("_lowered", never), "done"),
+    Known(
+        "a node leaves although the keyspace needs its copy",
+        f"{LEFT_AS_IT_IS}; {AWAY} cut after 1; copies named by hand; replace a3 by d1",
+        without(rules.copies_stay),
+        "refused TOO_FEW_COPIES",
+    ),
+    Known(
+        "the database lets no node leave while its copy counts",
+        f"this DSM removes no node with a copy; prepare d1; {AWAY}",
+        instead("_leaves", lambda goal, leaving, cluster, site: Step("remove", max(leaving), cluster.name)),
+        "done",
+    ),
+    Known(
+        "both sites stay equal because the store is down",
+        f"prepare d1; {AWAY} cut after 7; store dies; lead to d1,d2,s1",
+        instead("is_tied", never, planner),
+        "done",
+    ),
+    Known(
+        "nodes leave that open no backup",
+        f"prepare d1; production upgraded; upgrade d1; upgrade d2; upgrade s1; {AWAY}",
+        instead("_secured", never),
+        "done",
+    ),
+    Known(
+        "the way home wipes the last writes of the former production without a word",
+        f"prepare d1; write; {LOST}; backup of d1; ship; power back at A; a3 dies; new machine for a3; "
+        f"prepare a1 accepting RETIRED_MEMBER:a1; {MOVED_HOME}",
+        without(rules.last_writes_are_saved),
+        "refused WRITES_MISSING",
     ),
 )
 

@@ -78,13 +78,35 @@ def _expanded(goal: Goal, before: World, after: World, store: str, accept: Accep
     return "" if together else "the host is in no working cluster with its peer"
 
 
+def _replaced(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
+    new, one = after.inventory[goal.host], after.clusters.get(after.used())
+    if not one or new not in one.members - one.guests or goal.broken in one.members - {new}:
+        return "clients do not use a cluster with the new node in place of the broken one"
+    return f"{new} is still isolated" if after.hosts[new].isolated else ""
+
+
 def _moved(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
     wanted, used = {after.inventory.get(name, name) for name in goal.hosts}, after.used()
-    if not used or after.clusters[used].members != wanted:
+    if not used:
+        return "clients reach nothing"
+    one, old = after.clusters[used], before.clusters[used]
+    staying, leaving = one.members & wanted, one.members - wanted
+    if not goal.opens:
+        tied = len(staying) == len(leaving) and one.members - old.members
+        return "both sites are equal" if tied else "clients have moved" if after.service - before.service else ""
+    if staying != wanted or not after.service <= wanted or len(leaving) >= (1 if goal.named else len(staying)):
         return "clients do not use a cluster with these members"
     if isolated := [name for name in after.living(used) if after.hosts[name].isolated]:
         return f"{', '.join(isolated)} is still isolated"
-    return f"{', '.join(after.clusters[used].guests)} counts as a guest" if after.clusters[used].guests else ""
+    if goal.named and any(count > len(one.at(place)) for place, count in one.named):
+        return "the keyspace counts on nodes that have left"
+    seen = {node.name for node in observe(after).nodes.values()}
+    # A run that finds both sites equal waits for no backup.
+    hurried = len(old.members & wanted) >= len(old.members - wanted - goal.lost) - 1
+    for host in (after.hosts[name] for name in seen & before.living(used) - one.members):
+        if host.cluster or not (hurried or any(backup.opens_on(host) for backup in after.stores[store].backups)):
+            return f"{host.name} has left, and is no prepared DR node"
+    return f"{', '.join(one.guests & wanted)} counts as a guest" if one.guests & wanted else ""
 
 
 def _aborted(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
@@ -150,6 +172,7 @@ TRUTHS: dict[str, Callable[[Goal, World, World, str, Accept], str]] = {
     "open": _recovered,
     "expand": _expanded,
     "move": _moved,
+    "replace": _replaced,
     "abort": _aborted,
     "ship": _shipped,
     "rehearse": _rehearsed,

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import NamedTuple
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import copies as database
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import site as seen
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.backups import numbered
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import lacking
@@ -18,6 +19,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Step
 
 PRODUCTION, STANDBY = ("a1", "a2", "a3"), ("d1", "d2", "s1")
+#: The data centre of each host
+PLACE = dict.fromkeys(PRODUCTION, "A") | dict.fromkeys(STANDBY, "B")
+#: What the commands of DSM do about the number of copies that a keyspace names
+ADAPTS, LEAVES, FAILS = "adapts", "leaves", "fails"
 OLD, NEXT = "5.4", "5.5"
 #: More writes and backups make no new stories.
 MOST_WRITES, MOST_BACKUPS = 5, 8
@@ -62,6 +67,15 @@ class Cluster(NamedTuple):
     proved: bool = False
     delivers: bool = False
     strange: bool = False  # somebody else's, without production's data
+    named: tuple[tuple[str, int], ...] = ()  # copies of its keyspace by data centre
+    empty: frozenset[str] = NONE  # members without any of its rows
+    stale: frozenset[str] = NONE  # members that fetched their rows from a node that had missed some
+
+    def at(self, place: str) -> frozenset[str]:
+        return frozenset(name for name in self.members if PLACE[name] == place)
+
+    def naming(self, place: str, count: int) -> Cluster:
+        return self._replace(named=tuple(sorted((dict(self.named) | {place: count}).items())))
 
 
 class Backup(NamedTuple):
@@ -107,6 +121,7 @@ class World(NamedTuple):
     unset: frozenset[str] = NONE  # vendor commands and files that are missing
     tells: bool = True  # whether an empty host can tell its DSM release
     habit: frozenset[str] | None = None  # what was accepted once and stays in a job template, None if nothing does
+    replication: str = ADAPTS
 
     def key(self) -> tuple[object, ...]:
         """Return a value that is equal for equal worlds."""
@@ -124,6 +139,12 @@ class World(NamedTuple):
         """Whether a cluster has a majority."""
         return cluster in self.clusters and 2 * len(self.living(cluster)) > len(self.clusters[cluster].members)
 
+    def has_copies(self, cluster: str) -> bool:
+        """Whether more than half of the copies that the keyspace names are on living members."""
+        one, living = self.clusters[cluster], self.living(cluster)
+        found = sum(min(count, len(one.at(place) & living - one.empty)) for place, count in one.named)
+        return 2 * found > sum(count for _place, count in one.named)
+
     def used(self) -> str:
         """The working cluster that clients reach through the service name, or ""."""
         for name in sorted(self.service):
@@ -137,7 +158,7 @@ def beginning() -> World:
     """The first day: three nodes serve clients, three empty hosts are out of region, and the store is new."""
     hosts = {name: Host(name, cluster="c1") for name in PRODUCTION} | {name: Host(name) for name in STANDBY}
     copies = frozenset((hosts[name].seat, 1) for name in PRODUCTION)
-    cluster = Cluster(frozenset(PRODUCTION), copies=copies, delivers=True)
+    cluster = Cluster(frozenset(PRODUCTION), copies=copies, delivers=True).naming("A", 3)
     return World(hosts, {"c1": cluster}, {"store": Store()}, cluster.members, {name: name for name in hosts})
 
 
@@ -150,7 +171,12 @@ def observe(world: World, store: str = "store") -> seen.Site:
     asked = {name: world.hosts[host] for name, host in world.inventory.items()}
     nodes = {
         name: seen.Node(
-            one.name, one.machine, one.release if world.tells or one.cluster else "", one.cluster, one.isolated
+            one.name,
+            one.machine,
+            one.release if world.tells or one.cluster else "",
+            one.cluster,
+            one.isolated,
+            PLACE[one.name],
         )
         for name, one in asked.items()
         if one.up and not (blind and one.name in PRODUCTION)
@@ -174,7 +200,7 @@ def observe(world: World, store: str = "store") -> seen.Site:
 
 
 def _read(store: Store) -> seen.Store:
-    backups = tuple(one.label._replace(expired=True) for one in store.backups)
+    backups = tuple(one.label._replace(expired=not one.label.last) for one in store.backups)
     return seen.Store(backups, store.accepted, store.pruned, "its disk is full" if store.full else "")
 
 
@@ -182,6 +208,7 @@ def _described(world: World, name: str, nodes: dict[str, seen.Node]) -> seen.Clu
     """A cluster as its nodes describe it. Without a majority nobody can list its members."""
     one, works = world.clusters[name], world.works(name)
     here = frozenset(node.name for node in nodes.values() if node.cluster == name)
+    keyspace = database.Keyspace("keys", dict(one.named), one.members - one.empty)
     return seen.Cluster(
         name,
         one.members if works else here,
@@ -197,6 +224,7 @@ def _described(world: World, name: str, nodes: dict[str, seen.Node]) -> seen.Clu
         one.replaces,
         one.proved,
         one.delivers,
+        copies=database.Copies({host: PLACE[host] for host in one.members}, (keyspace,)) if works else None,
     )
 
 
@@ -210,11 +238,11 @@ def act(world: World, step: Step, store: str = "store") -> World | None:
     what = str(step.what)
     if lacking(step, world.unset):
         return None
-    if step.do in ("adopt", "remove", "back_up", "enrol"):
+    if step.do in ("adopt", "remove", "back_up", "enrol", "repair", "salvage"):
         return _in_cluster(world, step, store, there) if what in world.clusters else None
     if step.do in ("ship", "verify", "prune"):
         return _in_store(world, step, store, there) if there and not there.full else None
-    name = world.inventory.get(step.on, "")
+    name = step.on if step.do == "replicate" else world.inventory.get(step.on, "")
     host = world.hosts.get(name)
     if not host or not host.up or ("controller" in world.cut and name in PRODUCTION):
         return None
@@ -229,7 +257,7 @@ def act(world: World, step: Step, store: str = "store") -> World | None:
         return _host(world, host._replace(isolated=False))
     if step.do == "create" and host.isolated and not here:
         new = f"c{len(world.clusters) + 1}"
-        made = Cluster(frozenset({name}), release=host.release, purpose=what)
+        made = Cluster(frozenset({name}), release=host.release, purpose=what).naming(PLACE[name], 1)
         return _host(_cluster(world, new, made), host._replace(cluster=new))
     return _on_cluster(world, step, store, there, host, here) if here else None
 
@@ -247,6 +275,13 @@ def _on_cluster(world: World, step: Step, store: str, there: Store | None, host:
         return _accept(world, store, there, host.cluster, int(step.what))
     if step.do == "redirect" and world.works(host.cluster):
         return world._replace(service=frozenset(str(step.what).split(",")))
+    if step.do == "probe" and world.used() == host.cluster:
+        return world
+    if step.do == "lower" and world.works(host.cluster):
+        return _cluster(world, host.cluster, here.naming(str(step.what), step.copies))
+    if step.do == "replicate" and world.works(host.cluster):
+        fetched = here._replace(empty=here.empty - {host.name}, stale=here.stale | {host.name})
+        return _cluster(world, host.cluster, fetched.naming(str(step.what), step.copies))
     if step.do == "deliver" and world.works(host.cluster):
         return _cluster(world, host.cluster, here._replace(delivers=True))
     return None
@@ -268,13 +303,35 @@ def _in_cluster(world: World, step: Step, store: str, there: Store | None) -> Wo
         return None
     if step.do == "adopt":
         return _cluster(world, name, one._replace(guests=one.guests - {step.on}))
+    if step.do == "salvage":
+        return _salvage(world, name, store, there) if there and not there.full else None
+    if step.do == "repair":
+        return _cluster(world, name, one._replace(stale=NONE)) if world.living(name) == one.members else None
+    place = PLACE[step.on]
+    counted = step.on in world.living(name) - one.guests and len(one.at(place)) <= dict(one.named).get(place, 0)
+    if world.replication == FAILS and counted:
+        return world
     gone = {world.hosts[step.on].machine} if world.forgets else set[str]()
     left = one._replace(
         members=one.members - {step.on},
         guests=one.guests - {step.on},
         copies=frozenset(copy for copy in one.copies if copy[0].machine not in gone),
+        empty=one.empty - {step.on},
+        stale=one.stale - {step.on},
     )
+    if world.replication == ADAPTS:
+        left = left.naming(place, len(left.at(place)))
     return _cluster(world, name, left)._replace(service=world.service - {step.on})
+
+
+def _salvage(world: World, cluster: str, name: str, store: Store) -> World | None:
+    """A backup is taken, shipped, verified and pinned."""
+    taken = back_up(world, cluster)
+    if not taken:
+        return None
+    *others, last = taken.landing
+    last = last._replace(label=last.label._replace(whole=True, last=True))
+    return ship(taken._replace(landing=(*others, last)), name, store, "")
 
 
 def _in_store(world: World, step: Step, name: str, there: Store | None) -> World | None:
@@ -355,6 +412,10 @@ def _join(world: World, host: Host, cluster: str, guest: bool) -> World | None:
         guests=there.guests | new if guest else there.guests,
         copies=there.copies | {(host.seat, there.key)},
     )
+    if world.replication == ADAPTS:
+        grown = grown.naming(PLACE[host.name], len(grown.at(PLACE[host.name])))
+    elif not dict(grown.named).get(PLACE[host.name]):
+        grown = grown._replace(empty=grown.empty | new)
     return _host(_cluster(world, cluster, grown), host._replace(cluster=cluster, mark=there.generation))
 
 
@@ -570,6 +631,12 @@ def _again(world: World) -> World | None:
     return world._replace(landing=(stored[0]._replace(label=stored[0].label._replace(number=0, whole=None)),))
 
 
+def _named_by_hand(world: World) -> World | None:
+    """People name a copy for each member in the keyspace, and forget that the nodes have to fetch the data."""
+    one = world.clusters.get(world.used())
+    return one and _cluster(world, world.used(), one.naming("A", len(one.at("A"))).naming("B", len(one.at("B"))))
+
+
 def _lost(what: str) -> Event:
     return lambda world: world._replace(unset=world.unset | {what})
 
@@ -611,6 +678,10 @@ EVENTS: dict[str, Event] = {
     "delivery host returns": lambda world: world._replace(landing_up=True),
     # A release of DSM does that always or never.
     "this DSM deletes the copy of who leaves": lambda world: None if world.made else world._replace(forgets=True),
+    "this DSM leaves replication as it is": lambda world: None if world.made else world._replace(replication=LEAVES),
+    "this DSM removes no node with a copy": lambda world: None if world.made else world._replace(replication=FAILS),
+    "copies named by hand": _named_by_hand,
+    "no command to change replication": _lost("dsm_replication_steps"),
     "no command to redirect clients": _lost("dsm_open_service_steps"),
     "d1 has no config.yaml": _lost("config.yaml on d1"),
     "empty hosts tell no release": lambda world: world._replace(tells=False),

@@ -96,6 +96,8 @@ class Cluster:
     marks: dict[str, dict[str, str]] = field(default_factory=dict)
     #: nodes that are joining, whose databases still take their data centre from the label
     joining: set[str] = field(default_factory=set)
+    #: copies of the data by data centre, None if DSM keeps one on each node
+    copies: dict[str, int] | None = None
     tokens: Tokens = field(default_factory=Tokens)
 
     def label(self, argv: list[str]) -> str:
@@ -163,6 +165,10 @@ class World:
     scripted: list[Scripted] = field(default_factory=list)
     #: whether DSM deletes a node's copy of the master key when the node is removed; this is not publicly documented
     purges: bool = False
+    #: whether the removal of a node fails while a keyspace counts on its copy
+    decommissions: bool = False
+    #: whether the service name resolves to an address that belongs to no node
+    virtual_address: bool = False
     #: number of requests that the API of a restored cluster refuses before it is up
     slow_start: int = 0
     #: the host on which a command is currently running

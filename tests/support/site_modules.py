@@ -21,6 +21,7 @@ import ssl
 import subprocess
 import sys
 import time
+from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, redirect_stdout
 from dataclasses import replace
@@ -67,6 +68,7 @@ KUBECONFIG = "/etc/kubernetes/admin.conf"
 OWN = re.compile("/(etc|home|opt|root|srv|var)(/|$)")
 SHARED = (str(TOP), str(ROOT), sys.prefix, sys.base_prefix)
 OURS = sorted(path.stem for path in (ROOT / "plugins" / "modules").glob("*.py"))
+TABLES = "Keyspace: public\n\t\tTable: keys\n\t\tSpace used (live): 9\n\t\tMemtable data size: 0\n----------------\n"
 BUILTIN = ("copy", "file", "find", "lineinfile", "slurp", "stat", "tempfile")
 
 
@@ -174,7 +176,9 @@ class Network:
         return mock.MagicMock()
 
     def resolve(self, name: str, *_unused: Any, **_more: Any) -> list[Any]:
-        there = None if name == SERVICE and self._world.behind_balancer else self._at(name)
+        there = (
+            None if name == SERVICE and (self._world.behind_balancer or self._world.virtual_address) else self._at(name)
+        )
         if there is None and name not in (SERVICE, SERVICE_ADDRESS):
             raise socket.gaierror(f"{name} is not known")
         return [(socket.AF_INET, socket.SOCK_STREAM, 6, "", (there.address if there else SERVICE_ADDRESS, 0))]
@@ -299,6 +303,11 @@ class Commands(module_run.FakeRunner):
                 self.answers[("kubectl", "get", *named)] = json.dumps(nodes)
             ring = ("kubectl", "exec", "-n", "default", "cassandra-0", "--", "nodetool", "status")
             self.answers[ring] = self._ring(cluster, addresses)
+            copies = cluster.copies or Counter(cluster.datacenters.get(name, "dc1") for name in addresses)
+            named = ", ".join(f"{place}={count}" for place, count in copies.items() if count)
+            keyspace = f"Keyspaces:\n\tpublic -> Replication class: NetworkTopologyStrategy {{{named}}}\n"
+            self.answers[(*ring[:-1], "describecluster")] += keyspace
+            self.answers[(*ring[:-1], "tablestats")] = TABLES
         return super()._answer([re.sub("^cassandra-[0-9]+$", "cassandra-0", word) for word in words])
 
     def _ring(self, cluster: Cluster, addresses: Mapping[str, str]) -> str:
@@ -337,10 +346,14 @@ def operate(world: World, here: Host, name: str, argv: Sequence[str]) -> None:
         world.clusters[here.cluster].joining.discard(here.name)
     elif name == "remove":
         cluster = world.clusters[here.cluster]
+        if world.decommissions and sum((cluster.copies or {}).values()) >= len(cluster.nodes):
+            return
         del cluster.nodes[argv[3]]
         cluster.marks.pop(argv[3], None)
         if world.purges:
             cluster.sealed_for = [one for one in cluster.sealed_for if one.partition("#")[0] != argv[3]]
+    elif name == "replicate":
+        world.clusters[here.cluster].copies[argv[1]] = int(argv[2])
     elif name == "reset":
         here.cluster = ""
         os.unlink(KUBECONFIG)

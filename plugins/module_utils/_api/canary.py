@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 import urllib.parse
 from datetime import datetime, timezone
 from typing import Any, Iterable, Mapping
@@ -32,11 +33,16 @@ class CanaryKeys:
         self.name = name
         self.ids: dict[str, str | None] = {}
         self.marker: canary_rules.Marker | None = None
+        self.created_at: str | None = None
 
     def look(self, proving: bool = False) -> None:
         """Reads the marker, and finds the keys by name or, for ``proving``, by the ids that the marker has."""
         named = {kind: self._info(self._name(kind)) for kind in canary_rules.KEYS}
         self.marker = self._newest([named["cipher"] or {}]) or self._newest(self._marked())
+        created = re.fullmatch(
+            r"(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z", str((named["cipher"] or {}).get("created_at"))
+        )
+        self.created_at = "{}-{}-{}T{}:{}:{}Z".format(*created.groups()) if created else None
         made_with = self.marker.made_with if self.marker else {}
         for kind, key in named.items():
             known = made_with.get(kind)

@@ -55,7 +55,9 @@ VARIABLES = (
         ("config",),
         "production",
     ),
-    Variable("dsm_confirm", "str", "", "Name of the host that may be wiped in this run. Set it with `-e`."),
+    Variable(
+        "dsm_confirm", "str", "", "Host that may be wiped in this run. For a move, all that leave. Set it with `-e`."
+    ),
     # The cluster.
     Variable("dsm_address", "str", "`ansible_host`", "Address of the node in the cluster network."),
     Variable("dsm_serial", "str", "", "Serial number that the host must have. Not checked when empty."),
@@ -318,13 +320,29 @@ VARIABLES = (
         runs_on="controller",
     ),
     Variable(
+        "dsm_home_service_steps",
+        STEPS,
+        "`dsm_open_service_steps`",
+        "Commands that redirect clients to the nodes at home.",
+        runs_on="controller",
+    ),
+    Variable("dsm_move_to", "str", "", "Hosts and groups that `move_production` moves to, separated by `:`."),
+    Variable(
+        "dsm_replication_steps",
+        STEPS,
+        "",
+        "Commands that give the keyspaces `{copies}` copies in `{datacenter}`, and let `{node}` fetch its data.",
+        placeholders=("node", "datacenter", "copies"),
+        runs_on="production",
+    ),
+    Variable(
         "dsm_client_host",
         "str",
         "the store",
         "Host that reaches DSM as clients do. After a recovery it checks that clients reach the service.",
     ),
     Variable("dsm_open_service_host", "str", "`dsm_control_host`", "Host on which `dsm_open_service_steps` run."),
-    Variable("dsm_open_service", "bool", "`false`", "Whether `fail_over` redirects clients to the restored cluster."),
+    Variable("dsm_open_service", "bool", "`false`", "Whether `fail_over` or a move redirects clients."),
     Variable(
         "dsm_recovery_backup",
         "dict",

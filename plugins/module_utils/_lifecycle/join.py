@@ -54,7 +54,7 @@ class Joining:
         member = self._mine(cluster)
         self._label(member)
         if standing == MEMBER and member is not None and not (begun and begun.running):
-            if topology.whole(member):
+            if self._has_joined(member):
                 if not self._shell.check_mode:
                     self._shell.operations.acknowledge(OPERATION)
                 return self._outcome(False, before, "member", member, cluster)
@@ -171,6 +171,9 @@ class Joining:
             return self._outcome(changed, before, "member", seen["member"], seen["cluster"])
         return self._outcome(changed, before, "awaiting_approval", None, None, words=seen["words"])
 
+    def _has_joined(self, member: Member) -> bool:
+        return topology.whole(member) if self._params["serving"] else member.up(True)
+
     def _look(self) -> tuple[bool, t.Any]:
         status = self._shell.operations.status(OPERATION)
         if status is not None and status.running:
@@ -178,7 +181,7 @@ class Joining:
             return False, {"standing": "the vendor's command is running", "operation_running": True, "node": None}
         standing, why, cluster = self._standing()
         member = self._mine(cluster)
-        if standing == MEMBER and member is not None and topology.whole(member):
+        if standing == MEMBER and member is not None and self._has_joined(member):
             ended = self._shell.operations.acknowledge(OPERATION)
             if ended is not None and not ended.reported:
                 vendor.warn_of_exit_code(self._shell, OPERATION, ended, "this host is a full member")

@@ -12,15 +12,15 @@ from .._cluster.event_log import EventLog
 from .._lifecycle.responses import address_of, is_healthy_member
 from . import losses
 from .effects import expected
-from .goals import recovery
+from .goals import recovery, sides
 from .identities import Host, Result
 from .planner import GRAVE
-from .site import REHEARSAL, Cluster, Node, Site
+from .site import LAST, REHEARSAL, Cluster, Node, Site
 from .steps import Goal, Plan, Step
 
 Data = t.Dict[str, t.Any]
 #: Steps after which the store has other backups, or another view of them
-_CHANGE_BACKUPS = frozenset({"enrol", "back_up", "ship", "verify", "prune", "restore", "prove", "deliver"})
+_CHANGE_BACKUPS = frozenset({"enrol", "back_up", "ship", "verify", "prune", "restore", "prove", "deliver", "salvage"})
 #: Steps before which a run has to know whom clients reach now
 _ABOUT_CLIENTS = frozenset({"reset", "remove", "accept", "connect", "redirect"})
 
@@ -46,9 +46,10 @@ class Scene:
         name, site = self._goal.host, self._site
         node = site.nodes.get(name)
         marker = self._infos.get(name, {}).get("marker") or {}
+        address = self._hosts[name].address if name in self._hosts else ""
         return {
             "node": node.name if node else name,
-            "address": self._hosts[name].address if name in self._hosts else "",
+            "address": self.production()["address"] if self._goal.do == "move" else address,
             "release": node.release if node else "",
             "run_id": str(marker.get("run_id") or "") if marker.get("purpose") == "recovery" else "",
         }
@@ -63,6 +64,7 @@ class Scene:
         described = self._infos[healthy]["cluster"] if healthy else {}
         return {
             "hosts": hosts,
+            "member": healthy,
             "address": self._address(healthy),
             "version": str(described.get("version") or ""),
             "nodes": [one for one in described.get("nodes") or () if one["name"] in members],
@@ -80,21 +82,37 @@ class Scene:
 
     def tries(self, planned: Plan, has_key: bool, has_secrets: bool) -> list[str]:
         """Return what has to be tried before the first step, because it could fail half-way."""
-        steps = {one.do: one for one in planned.steps}
+        steps = {one.do: one for one in (*planned.steps, *planned.later)}
         proves = "back_up" in steps or ("create" in steps and steps["create"].what == REHEARSAL)
         here = self._site.on(self._goal.host) if self._goal.host in self._site.nodes else None
         # Production needs no proof, unless clients are led to it.
         other = here if here and (here.name != self._site.production().cluster or self._goal.do == "open") else None
         changes = self._goal.do in ("open", "declare") or not steps.keys().isdisjoint(("redirect", "reset"))
+        if self._goal.do == "move":
+            # A load balancer may still lead to the former production.
+            other = self._site.clusters.get(self._site.production().cluster) if self._site.balanced else None
         canaries = self._told.get("canary", {})
+        leaves = any(
+            one.do == "remove" and one.on in self._site.clusters[str(one.what)].up for one in planned.steps[:1]
+        )
         wanted = {
-            "join": any(one.do in ("join", "visit") and one.what for one in planned.steps)
-            and self._goal.host not in self._told["cluster_join"],
-            "canary": proves and has_key and bool(self.production()["address"]) and not _any(canaries, "checked"),
+            "join": bool(self.untried_join(planned)),
+            "copies": (leaves or self._goal.do == "move")
+            and bool(self.production()["member"])
+            and not self._told.get("cluster_copies"),
+            "canary": proves
+            and has_key
+            and bool(self.production()["address"])
+            and not (_any(canaries, "checked") or (self._goal.do == "move" and bool(canaries))),
             "secrets": "restore" in steps and has_secrets and self._goal.host not in self._told["restore"],
             "service": changes and has_key and bool(other and other.works) and not _any(canaries, "wrote"),
         }
         return [name for name, needed in wanted.items() if needed]
+
+    def untried_join(self, planned: Plan) -> Data:
+        """Return the first join of a plan that its host has not checked yet."""
+        joins = (one for one in (*planned.steps, *planned.later) if one.do in ("join", "visit") and one.what)
+        return next((self.step(one) for one in joins if one.on not in self._told["cluster_join"]), {})
 
     def asked_next(self, steps: t.Sequence[Step]) -> Data:
         """Return whom to ask after the first step: ``hosts``, the endpoints of the ``api``, and the ``store``.
@@ -121,6 +139,8 @@ class Scene:
         site, infos, host, cluster = self._site, self._infos, self._host(step), self._cluster(step)
         node = site.nodes[host] if host else None
         others = [name for name, one in site.nodes.items() if one.cluster == cluster and one is not node]
+        # A production that moves must work without the nodes that leave.
+        others.sort(key=lambda name: name not in self._goal.hosts)
         member = next((name for name in others if is_healthy_member(infos[name])), "")
         told = infos.get(member or host, {}).get("cluster") or {}
         nodes = told.get("nodes") or ()
@@ -146,6 +166,14 @@ class Scene:
             "marker": infos.get(member, {}).get("marker") or {},
             **(self._events_of(step, node, site.clusters.get(cluster)) if node else {}),
             **({"observed": _observed(told)} if step.do == "enrol" else {}),
+            **({"why": LAST} if step.do == "salvage" else {}),
+            # A guest leaves production as large as it was, and the size of a move is judged before it begins.
+            "minimum_size": int(self._goal.do in ("prepare", "move")),
+            # After a removal that fails, the next plan lowers the copies and tries once more.
+            "may_fail": self._goal.do == "move"
+            and step not in self._goal.done
+            and "dsm_replication_steps" not in site.unset,
+            "leaving": [self._address(name) for name in others if site.nodes[name].name in sides(self._goal, site)[1]],
         }
 
     def _events_of(self, step: Step, node: Node, here: Cluster | None) -> Data:
@@ -175,7 +203,8 @@ class Scene:
             refused = journal.get("candidate") if here.spoiled and journal.get("key_opens") is False else ""
             data = {"fingerprint": here.name, "did_not_open": refused or "", **seat}
             return {"before": {}, "after": {"kind": "trial_reset", "data": data}}
-        return {"before": {}, "after": {"kind": "set_aside", "data": seat} if self._goal.do == "prepare" else {}}
+        stands_by = self._goal.do == "prepare" or (self._goal.do == "move" and step.on not in self._goal.hosts)
+        return {"before": {}, "after": {"kind": "set_aside", "data": seat} if stands_by else {}}
 
     def _restored(self, step: Step, node: Node, here: Cluster | None) -> Data:
         content = here.restored if here else ""
@@ -214,7 +243,7 @@ class Scene:
         if self._goal.do == "declare":
             told.update(declared=True, after=str((self._log.get("head") or {}).get("sequence") or 0))
         return {
-            "fenced": fenced if old else {},
+            "fenced": fenced if old and self._goal.do != "move" else {},
             "accepted": {"kind": "accepted", "subject": here.name[:16], "data": told},
         }
 

@@ -69,6 +69,11 @@ def _joined(step: Step, site: Site) -> Site:
         return site
     new = {node.name}
     grown = cluster._replace(members=cluster.members | new, up=cluster.up | new)
+    if cluster.copies:
+        # DSM is expected to adapt the keyspaces. The observation after the step shows whether it did.
+        place = node.datacenter or min(cluster.copies.places.values())
+        copies = cluster.copies._replace(places={**cluster.copies.places, node.name: place})
+        grown = grown._replace(copies=copies.naming(place, len(copies.nodes(place)), node.name))
     if step.do == "visit":
         grown = grown._replace(guests=cluster.guests | new)
     return _with(site, node._replace(cluster=cluster.name), grown)
@@ -83,7 +88,22 @@ def _adopted(step: Step, site: Site) -> Site:
 def _removed(step: Step, site: Site) -> Site:
     cluster, gone = site.clusters[str(step.what)], {step.on}
     left = cluster._replace(members=cluster.members - gone, up=cluster.up - gone, guests=cluster.guests - gone)
+    if cluster.copies and (place := cluster.copies.places.get(step.on)):
+        places = {name: one for name, one in cluster.copies.places.items() if name != step.on}
+        copies = cluster.copies._replace(places=places)
+        left = left._replace(copies=copies.naming(place, len(copies.nodes(place))))
     return _with(site._replace(service=site.service - gone), None, left)
+
+
+def _replicated(step: Step, site: Site) -> Site:
+    cluster = site.clusters[site.production().cluster]
+    copies = cluster.copies and cluster.copies.naming(str(step.what), step.copies, step.on)
+    return _with(site, None, cluster._replace(copies=copies))
+
+
+def _salvaged(step: Step, site: Site) -> Site:
+    last = Backup(0, str(step.what), whole=True, last=True)
+    return _stored(site, [*site.backups, *numbered(site.backups, (last,))])
 
 
 def _wiped(step: Step, site: Site) -> Site:
@@ -97,7 +117,8 @@ def _delivered(step: Step, site: Site) -> Site:
     if not cluster:
         return site
     seats = frozenset(one.seat for one in site.nodes.values() if one.name in cluster.up)
-    return site._replace(waiting=(*(site.waiting or ()), Backup(0, cluster.name, cluster.release, sealed=seats)))
+    new = Backup(0, cluster.name, cluster.release, sealed=seats, era=cluster.era)
+    return site._replace(waiting=(*(site.waiting or ()), new))
 
 
 def _enrolled(step: Step, site: Site) -> Site:
@@ -151,6 +172,9 @@ _EFFECTS: dict[str, t.Callable[[Step, Site], Site]] = {
     "join": _joined,
     "adopt": _adopted,
     "remove": _removed,
+    "replicate": _replicated,
+    "lower": _replicated,
+    "salvage": _salvaged,
     "reset": _wiped,
     "back_up": _delivered,
     "enrol": _enrolled,

@@ -24,8 +24,8 @@ from .backups import (
     outdated,
     worth_keeping,
 )
-from .site import CANARY, CONFIG, RECOVERY, REHEARSAL, Backup, Cluster, Node, Site
-from .steps import Goal, Step
+from .site import CANARY, CONFIG, NONE, RECOVERY, REHEARSAL, Backup, Cluster, Node, Site
+from .steps import SHORT, Goal, Step
 
 
 def prepare(goal: Goal, site: Site) -> Step | None:
@@ -131,45 +131,63 @@ def expand(goal: Goal, site: Site) -> Step | None:
     return None if enough else _member(goal.host, cluster, site)
 
 
-def move(goal: Goal, site: Site) -> Step | None:
-    """Production has exactly these members, clients use them, and the hosts that left are empty."""
-    return _settled(goal, {site.nodes[name].name: name for name in goal.hosts if name in site.nodes}, site)
-
-
 def replace(goal: Goal, site: Site) -> Step | None:
-    """The host is a member of production in place of a broken node."""
-    cluster = site.clusters.get(site.production().cluster)
-    node = site.nodes[goal.host].name
-    others = [one for one in cluster.members if not alike(one, goal.broken)] if cluster else []
-    return _settled(goal, {**dict.fromkeys(others, ""), node: goal.host}, site)
+    """The host is a member of production in place of a broken node.
+
+    A node that is down is removed first, because no node can join while one is down.
+    """
+    cluster, node = site.clusters.get(site.production().cluster), site.nodes[goal.host].name
+    if not cluster or not cluster.works:
+        return Step("wait", what=site.production().cluster)
+    broken = next((one for one in sorted(cluster.members - goal.lost - {node}) if alike(one, goal.broken)), "")
+    if broken and broken not in cluster.up:
+        return Step("remove", broken, cluster.name)
+    if step := _member(goal.host, cluster, site) or _connected(cluster, site):
+        return step
+    if not serves(cluster, site) or (broken in site.service and not site.balanced):
+        return Step("redirect", goal.host, joined(cluster.members - {broken}))
+    if broken:
+        return Step("remove", broken, cluster.name)
+    return _emptied(site.nodes, cluster, site) or _noted(cluster, site)
 
 
-def _settled(goal: Goal, wanted: dict[str, str], site: Site) -> Step | None:
-    """Production has exactly these nodes, some of which have a host that may have to join.
+def move(goal: Goal, site: Site) -> Step | None:
+    """Production has exactly these members, clients use them, and the hosts that left are prepared DR nodes.
 
-    Members that are down are removed first, because no node can join while one is down.
+    People allow that in three stages: nodes join, clients follow (``opens``), the others leave (``named``). On the way,
+    both sites have the same number of members once. Losing either stops writes then, so no backup is waited for.
     """
     cluster = site.clusters.get(site.production().cluster)
     if not cluster or not cluster.works:
         return Step("wait", what=site.production().cluster)
-    leaving = sorted(cluster.members - wanted.keys() - goal.lost, key=lambda name: (name in cluster.up, name))
-    if leaving and leaving[0] not in cluster.up:
-        return Step("remove", leaving[0], cluster.name)
-    for host in filter(None, wanted.values()):
-        if step := _member(host, cluster, site):
-            return step
-    if step := _connected(cluster, site):
+    if dead := sorted((cluster.members - cluster.up) & goal.lost):
+        return Step("remove", dead[0], cluster.name)
+    staying, leaving = sides(goal, site)
+    tied, over = len(staying) == len(leaving), len(staying) > len(leaving)
+    if leaving and not tied and site.store and cluster.name not in {one.cluster for one in site.store.accepted}:
+        return Step("enrol", what=cluster.name)
+    left = [name for name in site.nodes if name not in goal.hosts and may_leave(goal, site.nodes[name].name, site)]
+    # The node that makes both sites equal waits for the second stage. A single node is outnumbered at once.
+    hosts = sorted(goal.hosts, key=lambda name: site.nodes[name].name not in staying)
+    early = hosts[: len(leaving) - 1] if 1 < len(leaving) > len(staying) else hosts
+    if step := _emptied(left, cluster, site) or _cleared(goal, cluster, site) or _grown(goal, early, cluster, site):
         return step
-    if not serves(cluster, site) or not (site.balanced or site.service <= wanted.keys() | goal.lost):
-        return Step("redirect", next(filter(None, wanted.values())), joined(wanted))
+    led = not leaving or (goal.did("redirect") if site.balanced else site.service <= staying)
+    if not tied and not (led and over) and (step := _secured(goal, cluster, site)):
+        return step
+    if not goal.opens:
+        return None
+    if step := _grown(goal, hosts, cluster, site):
+        return step
+    if not led:
+        return _checked(goal, cluster) or Step("redirect", goal.hosts[0], joined(staying))
+    if over and not goal.named:
+        return _probed(goal) if goal.did("remove") else None
     if leaving:
-        return Step("remove", leaving[0], cluster.name)
-    left = (name for name, node in site.nodes.items() if node.cluster == cluster.name and node.name not in wanted)
-    if step := next((Step("reset", name, cluster.name) for name in left), None):
-        return step
-    # On the first day, the store does not know production yet.
-    noted = not site.store or not site.store.accepted or site.store.problem or knows_production(site)
-    return None if noted else Step("enrol", what=cluster.name)
+        newer = _secured(goal, cluster, site, again=True) if over else None
+        return newer or _lowered(goal, cluster) or _leaves(goal, leaving, cluster, site)
+    step = _lowered(goal, cluster) or (_probed(goal) if goal.did("remove") else None)
+    return step or next(filter(None, (_configured(name, site) for name in left)), None) or _noted(cluster, site)
 
 
 def abort(goal: Goal, site: Site) -> Step | None:
@@ -310,6 +328,95 @@ def _member(host: str, cluster: Cluster, site: Site) -> Step | None:
     return Step("join", host, cluster.name)
 
 
+def _emptied(hosts: t.Iterable[str], cluster: Cluster, site: Site) -> Step | None:
+    """None of these hosts keeps the data of a cluster that it has left."""
+    left = (name for name in hosts if site.on(name) == cluster and site.nodes[name].name not in cluster.members)
+    return next((Step("reset", name, cluster.name) for name in left), None)
+
+
+def _noted(cluster: Cluster, site: Site) -> Step | None:
+    """The store has the present members. On the first day, it does not know production yet."""
+    noted = not site.store or not site.store.accepted or site.store.problem or knows_production(site)
+    return None if noted else Step("enrol", what=cluster.name)
+
+
+# -- parts of a move ---------------------------------------------------------------------------------------------------
+
+
+def _cleared(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
+    """The hosts have no other cluster, whose nodes would talk to those that join. A former production is saved."""
+    others = [(name, here) for name in goal.hosts if (here := site.on(name)) and here != cluster]
+    for _name, here in others:
+        given_up = not goal.accept.isdisjoint(("WRITES_MISSING", f"WRITES_MISSING:{here.name[:SHORT]}"))
+        if here.works and unsaved(here, site) and not given_up:
+            return Step("salvage", what=here.name)
+    return next((Step("reset", name, here.name) for name, here in others), None)
+
+
+def _grown(goal: Goal, hosts: t.Sequence[str], cluster: Cluster, site: Site) -> Step | None:
+    """The hosts are members, and each gets its copies of the data before the next one joins."""
+    moving = (sides(goal, site)[1] or goal.did("join")) and not goal.did("lower", "remove")
+    for host in hosts:
+        node, copies = site.nodes[host].name, cluster.copies
+        if step := _member(host, cluster, site):
+            return step
+        if moving and copies and copies.lacks(node):
+            return Step("replicate", node, copies.places[node], len(copies.nodes(copies.places[node])))
+    return _connected(cluster, site)
+
+
+def _secured(goal: Goal, cluster: Cluster, site: Site, again: bool = False) -> Step | None:
+    """The store has a recent backup that each node that leaves opens. ``again``: taken since clients have moved."""
+    seats = {one.seat for one in site.nodes.values() if one.name in sides(goal, site)[1] & cluster.up}
+    taken = goal.did("back_up", "join", "redirect")
+
+    def fits(one: Backup) -> bool:
+        present = one.cluster == cluster.name and one.whole is not False and (taken or not one.old)
+        return present and all(seat.among(one.sealed) for seat in seats)
+
+    if taken and any(map(fits, site.waiting or ())):
+        return Step("ship")
+    found = next((one for one in reversed(site.backups) if fits(one) and one.era >= cluster.era), None)
+    if not found or (not taken and (again or goal.did("join"))):
+        return _repaired(goal, cluster) or Step("back_up", what=cluster.name)
+    return None if found.whole else Step("verify", what=found.number)
+
+
+def _repaired(goal: Goal, cluster: Cluster) -> Step | None:
+    """All copies are complete. That shows nowhere, so each run that relies on it repairs them."""
+    moved = ("remove",) if cluster.copies and cluster.copies.are_shared() else ()
+    return None if goal.did("repair", "join", "replicate", *moved) else Step("repair", what=cluster.name)
+
+
+def _probed(goal: Goal) -> Step | None:
+    """A value was written, and read as clients do, since the last change."""
+    return None if goal.did("probe", "join", "remove", "lower", "back_up") else Step("probe", goal.hosts[0])
+
+
+def _checked(goal: Goal, cluster: Cluster) -> Step | None:
+    return _repaired(goal, cluster) or _probed(goal)
+
+
+def _lowered(goal: Goal, cluster: Cluster) -> Step | None:
+    """No keyspace counts on the copies of nodes that have left."""
+    place = cluster.copies.surplus() if cluster.copies else ""
+    return Step("lower", goal.hosts[0], place, len(cluster.copies.nodes(place))) if cluster.copies and place else None
+
+
+def _leaves(goal: Goal, leaving: frozenset[str], cluster: Cluster, site: Site) -> Step:
+    """The next node leaves: spare nodes first, and last the DR node, which is known to open backups."""
+
+    def worth(name: str) -> tuple[int, int]:
+        seats = [(one.seat, backup) for one in site.nodes.values() if one.name == name for backup in site.backups]
+        return sum(seat.among(one.opened) for seat, one in seats), sum(seat.among(one.copies) for seat, one in seats)
+
+    step, copies = Step("remove", min(sorted(leaving, reverse=True), key=worth), cluster.name), cluster.copies
+    # The database may refuse to let a node go while the keyspaces count on its copy.
+    if copies and step.on in copies.places and goal.done.count(step) == 1 and goal.did("remove", "lower"):
+        return Step("lower", goal.hosts[0], copies.places[step.on], len(copies.nodes(copies.places[step.on])) - 1)
+    return _checked(goal, cluster) or step
+
+
 # -- questions that rules ask, too -------------------------------------------------------------------------------------
 
 
@@ -320,6 +427,33 @@ def recovery(site: Site) -> Cluster | None:
     age = {one.name: order.index(one.restored) if one.restored in order else -1 for one in found}
     found.sort(key=lambda one: (not serves(one, site), -one.generation, age[one.name]))
     return next(iter(found), None)
+
+
+def sides(goal: Goal, site: Site) -> tuple[frozenset[str], frozenset[str]]:
+    """Return the members of production that stay when it moves, and those that leave."""
+    cluster = site.clusters.get(site.production().cluster)
+    if goal.do != "move" or not cluster or not cluster.works:
+        return NONE, NONE
+    wanted = {site.nodes[name].name if name in site.nodes else name for name in goal.hosts}
+    return cluster.members & wanted, cluster.members - wanted
+
+
+def is_tied(goal: Goal, site: Site) -> bool:
+    """Whether production has as many members at the site that it leaves as at the other one."""
+    staying, leaving = sides(goal, site)
+    return 0 < len(staying) == len(leaving)
+
+
+def may_leave(goal: Goal, node: str, site: Site) -> bool:
+    """Whether a person has named a node as one that leaves, by any of its names."""
+    names = [node, *(name for name, one in site.nodes.items() if one.name == node)]
+    return goal.leaving is None or not goal.leaving.isdisjoint(names)
+
+
+def unsaved(here: Cluster, site: Site) -> bool:
+    """Whether a cluster is a former production, and the store lacks what clients wrote there last."""
+    saved = any(one.last and one.whole and one.cluster == here.name for one in site.backups)
+    return 0 < here.generation < site.production().generation and not saved
 
 
 def wiped(node: Node, cluster: Cluster) -> bool:

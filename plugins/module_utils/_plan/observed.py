@@ -16,10 +16,11 @@ from .._base.names import spellings
 from .._base.reasons import Reason, passed_on
 from .._cluster.event_log import EventLog
 from .._lifecycle.responses import is_healthy_member, moving
+from .copies import Copies, Keyspace
 from .identities import Host, Identities, Result
 from .observed_backups import NO_TIMES, Times, stored, undelivered, waiting
 from .requests import utc
-from .site import RECOVERY, REHEARSAL, Accepted, Backup, Cluster, Node, Site, Store
+from .site import NEVER, RECOVERY, REHEARSAL, Accepted, Backup, Cluster, Node, Site, Store
 
 #: Results by module, and by the host that reported them.
 Told = t.Mapping[str, t.Mapping[str, Result]]
@@ -67,6 +68,7 @@ class _Observer:
         self.deliveries = told["backup_ship"].get(store, {})
         self.endpoints = [(asker, one) for asker, said in told["health_info"].items() for one in said["endpoints"]]
         self.canaries = told.get("canary", {})
+        self.copies = told.get("cluster_copies", {}).get("", {}).get("copies") or {}
         self.by_store = {one["name"]: one for asker, one in self.endpoints if asker == store and not one["service"]}
 
     def site(self, unset: frozenset[str], times: Times) -> Site:
@@ -88,6 +90,7 @@ class _Observer:
             silent=frozenset(one.name for one in self.hosts if one.name not in disks),
             undelivered=undelivered(self.deliveries),
             unproved=self._unproved(),
+            canary_since=self._canary_since(),
             days=max(1, round(times.max_age / 86400)),
             unset=unset
             | {f"config.yaml on {name}" for name, info in self.infos.items() if info.get("schedule", 1) is None},
@@ -171,6 +174,20 @@ class _Observer:
             unconfigured=_unconfigured(infos.values()),
             moving=frozenset(map(self.known.name, moving(view or {}))),
             unrecorded=frozenset(nodes) - self._recorded(name) if self.log.restored(name) else frozenset(),
+            copies=self._copies() if self.copies.get("cluster") == name else None,
+        )
+
+    def _copies(self) -> Copies | None:
+        """Return where the data is, if the database has told all of that."""
+        places, keyspaces = self.copies["datacenters"], self.copies["keyspaces"]
+        if not places or not keyspaces or any(None in one.values() for one in keyspaces.values()):
+            return None
+        return Copies(
+            {self.known.name(node): place for node, place in places.items() if place},
+            tuple(
+                Keyspace(name, one["replication"], frozenset(map(self.known.name, one["holders"])))
+                for name, one in keyspaces.items()
+            ),
         )
 
     def _recorded(self, cluster: str) -> frozenset[str]:
@@ -196,6 +213,11 @@ class _Observer:
         done = [one["candidate"] for one in journals if (one["fingerprint"], one["state"]) == (name, "restored")]
         backup = self.log.restored(name) or str(next(iter(done), None) or "")
         return next((one.content for one in backups if one.name == backup), backup)
+
+    def _canary_since(self) -> str:
+        """Return since when backups have the canary. Check mode reports the number that the next value would get."""
+        tried = next((one for one in self.canaries.values() if one["checked"]), {})
+        return NEVER if tried.get("sequence") == 1 else str(tried.get("created_at") or "")
 
     def _unproved(self) -> tuple[Reason, ...]:
         """Return why the canary cannot be written."""

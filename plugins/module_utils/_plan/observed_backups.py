@@ -13,7 +13,7 @@ from .._base.reasons import Reason, passed_on
 from .._cluster.event_log import EventLog
 from .identities import Identities, Result
 from .requests import taken_at, utc
-from .site import NO_SEATS, Backup, Seat
+from .site import LAST, NO_SEATS, Backup, Seat
 
 Seats = t.FrozenSet[Seat]
 _VERDICTS = {"ok": True, "failed": False}
@@ -61,6 +61,7 @@ def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, time
                 era,
                 int(one["bytes"]),
                 name=str(one["id"]),
+                last=(one.get("pin") or {}).get("why") == LAST,
                 taken=f"{taken:%Y-%m-%dT%H:%M:%SZ}" if taken else "",
                 old=bool(taken and now and (now - taken).total_seconds() > times.max_age),
             )

@@ -23,6 +23,11 @@ _STEPS = {
     "join": "join {on} to the cluster",
     "adopt": "keep {on} as a member of the cluster",
     "remove": "remove {on} from the cluster",
+    "replicate": "raise the copies in data centre {what} to {copies}, and let {on} fetch its data",
+    "lower": "lower the copies in data centre {what} to {copies}",
+    "repair": "complete all copies with a full repair of the database",
+    "probe": "write a canary value on {on}, and read it as clients do",
+    "salvage": "take and pin a last backup of the former production",
     "reset": "wipe {on}",
     "back_up": "start a backup of production",
     "enrol": "record production and its members in the store",
@@ -45,6 +50,9 @@ _WAYS = {
     "declare": _RUN + "declare_production -e dsm_attested_by=YOUR-NAME",
     "expand": _RUN + "expand_cluster",
     "ship": _RUN + "ship_backups",
+    "back_up": _RUN + "ship_backups -e dsm_backup_now=true",
+    "copies": 'let each keyspace have a copy on each node, as the vendor\'s FAQ "How to perform Cassandra replication" '
+    "says. A move does that with dsm_replication_steps",
     "finish": "let that run finish, or run the same playbook for {on}",
     "free": "repair the disk of {on}, or free space there",
     "install": "install DSM {what} on {on}",
@@ -69,7 +77,7 @@ def step(one: Step, site: Site) -> str:
     """Return a step in a few words."""
     names = {backup.number: backup.name for backup in site.backups if backup.name}
     what = names.get(int(one.what), one.what) if isinstance(one.what, int) else one.what
-    return _STEPS[one.do].format(on=one.on, what=str(what).replace(",", ", "))
+    return _STEPS[one.do].format(on=one.on, copies=one.copies, what=str(what).replace(",", ", "))
 
 
 def remedy(way: Way) -> str:
@@ -101,5 +109,7 @@ def lines(planned: Plan, site: Site) -> list[str]:
     """Return a plan as lines: the steps, then what speaks against them."""
     told = [planned.warning] if planned.warning else []
     told += [f"{number}. {step(one, site)}" for number, one in enumerate(planned.steps, 1)]
+    later = enumerate(planned.later, len(planned.steps) + 1)
+    told += [f"{number}. later: {step(one, site)}" for number, one in later]
     refused = sentences([reason(one).as_dict() for one in planned.refusals])
     return [*(told or refused or ["Nothing to do."]), *(refused if told else []), *planned.notes]

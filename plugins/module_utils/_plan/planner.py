@@ -11,22 +11,37 @@ from __future__ import annotations
 
 from . import losses
 from .effects import expected
-from .goals import GOALS, joined
-from .rules import RULES, correction, is_set_up
+from .goals import GOALS, is_tied, joined, serves
+from .rules import RULES, SETUP, correction, is_set_up, move_is_meant, names_are_free
 from .site import Site
 from .steps import Goal, Plan, Refusal, Step, Way
 
-MOST_STEPS = 40
+MOST_STEPS = 100
 SILENT = "NODE_UNREADABLE"
 #: Steps that can do harm. Whoever carries out a plan observes again before each of them, and goes on only if a new plan
 #: begins with the same step and has no new refusal.
-GRAVE = frozenset({"reset", "remove", "accept", "connect", "redirect", "enrol", "ship", "prune"})
+GRAVE = frozenset({"reset", "remove", "accept", "connect", "redirect", "enrol", "ship", "prune", "lower"})
 #: Goals that need to know for sure which cluster is production.
 RELY_ON_PRODUCTION = frozenset({"prepare", "rehearse", "move", "replace", "prune", "status"})
 
 
 def plan(goal: Goal, site: Site) -> Plan:
     """Return all steps that lead to a goal, and all reasons against them that were not accepted."""
+    planned = _plan(goal, site)
+    if goal.do != "move":
+        return planned
+    if is_tied(goal, site) and planned.steps:
+        # While both sites are equal, what speaks against later steps does not hold up those that end this.
+        return _plan(goal, site, while_tied=True) if planned.refusals else planned
+    if goal.opens and goal.named:
+        return planned
+    # A move does not begin if it could not end.
+    whole = _plan(goal._replace(opens=True, named=True), site)
+    refusals = planned.refusals if goal.done else whole.refusals
+    return planned._replace(refusals=refusals, later=whole.steps[len(planned.steps) :])
+
+
+def _plan(goal: Goal, site: Site, while_tied: bool = False) -> Plan:
     refusals, warning = _before(goal, site), _alive(goal, site)
     steps: list[Step] = []
     notes = [f"No response from {', '.join(sorted(site.silent))}: nothing changes there."] if site.silent else []
@@ -34,14 +49,17 @@ def plan(goal: Goal, site: Site) -> Plan:
         notes.append("The store does not respond. It may have newer backups.")
     notes += losses.advice(site, goal.host) if goal.do in ("prepare", "rehearse") else []
     notes += losses.unknown(site, goal.host) if goal.do in ("fail_over", "open") else []
-    step = GOALS[goal.do](goal, site) if all(one.code != SILENT for one in refusals) else None
+    # It is not known which hosts or which cluster the steps would be about.
+    blind = (SILENT, "NAME_TAKEN", "CLIENTS_ELSEWHERE" if goal.do == "move" else "")
+    step = GOALS[goal.do](goal, site) if all(one.code not in blind for one in refusals) else None
     for _round in range(MOST_STEPS):
-        if not step:
+        if not step or (while_tied and not is_tied(goal, site)):
             break
         sure = all(one.harm for one in refusals if one.step)
         # After a hard reason, the steps are guesses, but what people have not set up would refuse them, too.
-        for rule in (*RULES.get(step.do, ()), is_set_up) if sure else (is_set_up,):
-            refusals += [refusal._replace(step=step) for refusal in rule(goal, step, site)]
+        for rule in (*RULES.get(step.do, ()), is_set_up):
+            if sure or rule in SETUP:
+                refusals += [refusal._replace(step=step) for refusal in rule(goal, step, site)]
         if sure:
             steps.append(step)
         if all(one.harm for one in refusals if one.step):
@@ -49,9 +67,11 @@ def plan(goal: Goal, site: Site) -> Plan:
         site, goal = expected(step, site), after(goal, step)
         following = GOALS[goal.do](goal, site)
         step = following if following != step else None
-    if any(not one.step for one in refusals):
+    if any(one.code == "CLIENTS_ELSEWHERE" and not one.step for one in refusals):
         # A production that clients may have left must not be started.
         refusals = [one for one in refusals if not one.step or not one.way.do.startswith("start")]
+    if not goal.opens and is_tied(goal, site):
+        warning = "BOTH SITES ARE EQUAL: losing either one stops writes. Go on now with -e dsm_open_service=true."
     accepted = tuple(one for one in refusals if one.is_accepted(goal.accept))
     standing = {one.token: one for one in reversed(refusals) if one not in accepted}
     return Plan(tuple(steps), tuple(reversed(list(standing.values()))), tuple(notes), warning, accepted)
@@ -59,7 +79,8 @@ def plan(goal: Goal, site: Site) -> Plan:
 
 def after(goal: Goal, step: Step) -> Goal:
     """Return what is left of a goal after a step."""
-    return goal._replace(proved=goal.proved or step.do == "prove", over=goal.over and step.do != "create")
+    proved, over = goal.proved or step.do == "prove", goal.over and step.do != "create"
+    return goal._replace(proved=proved, over=over, done=(*goal.done, step))
 
 
 def _notes(goal: Goal, step: Step, site: Site) -> list[str]:
@@ -89,7 +110,8 @@ def _before(goal: Goal, site: Site) -> list[Refusal]:
     named = {goal.host, goal.peer, *goal.hosts} - goal.lost - {""}
     silent = sorted(named - site.nodes.keys())
     if silent:
-        return [Refusal(SILENT, name, f"{name} does not respond", Way("start", name)) for name in silent]
+        start = "start_or_lose" if goal.do == "move" else "start"
+        return [Refusal(SILENT, name, f"{name} does not respond", Way(start, name)) for name in silent]
     recoveries = [name for name in site.nodes if (here := site.on(name)) and here.recovers]
     if goal.do == "abort" and goal.host and recoveries and goal.host not in recoveries:
         told = f"{goal.host} has no recovery. It is on {', '.join(recoveries)}"
@@ -99,5 +121,10 @@ def _before(goal: Goal, site: Site) -> list[Refusal]:
         told = f"clients were redirected to the cluster on {goal.host}, which is no recovery any more"
         return [Refusal("NOT_A_RECOVERY", goal.host, told, Way("look"))]
     way = correction(site) if goal.do in RELY_ON_PRODUCTION or goal.peer else None
+    production = site.clusters.get(site.production().cluster)
+    if goal.do == "move" and production and production.works and not serves(production, site):
+        way = way or Way("say", what=f"lead the service name to {joined(production.up)} only")
     why = "clients do not use the cluster that became production last"
-    return [Refusal("CLIENTS_ELSEWHERE", "service", why, way)] if way else []
+    if way:
+        return [Refusal("CLIENTS_ELSEWHERE", "service", why, way)]
+    return list(names_are_free(goal, site)) or list(move_is_meant(goal, site))

@@ -37,6 +37,8 @@ def _software(given: Result, python: Result) -> t.Iterator[Reason]:
         needed = max(needed, "3.9", key=_numbers)
     # A login may print a greeting first.
     version = str(python.get("stdout") or "").strip().rpartition("\n")[2]
+    if python.get("unreachable"):
+        return
     if python.get("rc") != 0:
         remedy = f"install Python {needed} or newer there, or set ansible_python_interpreter"
         yield Reason("PYTHON_MISSING", f"no Python was found at {given['python']}", remedy)

@@ -16,13 +16,12 @@ from .._base.reasons import Reason
 from .._cluster import topology
 from .._lifecycle.guards import NO_REMOVAL_WITHOUT_QUORUM
 from .backups import as_good, best, corrupted, newer_than
-from .goals import joined, reached, serves
-from .site import CANARY, CONFIG, REHEARSAL, Site
+from .copies import ENOUGH
+from .goals import is_tied, joined, may_leave, reached, serves, sides, unsaved
+from .site import CANARY, CONFIG, NEVER, REHEARSAL, Site
 from .steps import LOST, OLDER, TIME, Goal, Refusal, Step, Way
 
 Rule = t.Callable[[Goal, Step, Site], t.Iterator[Refusal]]
-#: Members that a cluster needs to survive the loss of one.
-ENOUGH = 3
 
 
 # -- reset: the host is wiped ------------------------------------------------------------------------------------------
@@ -63,7 +62,18 @@ def never_was_production(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
     here = site.on(step.on)
     if here and 0 < here.generation < site.production().generation:
         why = f"{step.on} has the data of a former production, some of which may exist nowhere else"
-        yield Refusal("RETIRED_MEMBER", step.on, why, Way("other_host", step.on), LOST)
+        way = Way("say", what="to wipe it, add -e dsm_attested_by=YOUR-NAME")
+        yield Refusal("RETIRED_MEMBER", step.on, why, way, LOST)
+
+
+def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The way home wipes all of the former production, which alone has the keys made after the restored backup."""
+    here, production = site.on(step.on), site.clusters.get(site.production().cluster)
+    if goal.do == "move" and here and production and site.store and unsaved(here, site):
+        since = next((one.taken for one in site.backups if one.content == production.restored), "") or "its last backup"
+        why = f"the former production has no majority for a last backup: what clients wrote there after {since} is lost"
+        way = Way("say", what="start its other nodes where no client reaches them, then run this again")
+        yield Refusal("WRITES_MISSING", here.name, why, way, LOST)
 
 
 def is_known(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -185,8 +195,17 @@ def has_label(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 def is_ready(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The host tries first whether it can join, because a join that fails may leave it half-way."""
     # A plan wipes the host first if it has a cluster.
-    state = ("LEFTOVER", "FOREIGN_MEMBER")  # wiped before
+    state = ("LEFTOVER", "FOREIGN_MEMBER", "MEMBERSHIP_UNKNOWN")
     yield from _found(step.on, (one for one in site.nodes[step.on].unready if one.code not in state))
+
+
+def has_recent_backup(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """If a move goes wrong, the newest backup is all that is left."""
+    if not sides(goal, site)[1] or not site.store or is_tied(goal, site) or goal.did("join"):
+        return
+    if not any(one.cluster == step.what and one.whole and not one.old for one in site.backups):
+        why = "the store has no verified backup of production that is younger than dsm_target_data_loss"
+        yield Refusal("BACKUP_TOO_OLD", str(step.what), why, Way("back_up"))
 
 
 def peer_stays(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -223,9 +242,26 @@ def enough_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """A cluster with fewer than three members does not survive the loss of one."""
     cluster = site.clusters[str(step.what)]
     left = cluster.members - cluster.guests - {step.on}
-    if step.on in cluster.up - cluster.guests and len(left) < ENOUGH:
+    if step.on in cluster.up - cluster.guests and len(left) < ENOUGH and goal.do != "move":
         why = f"{step.on} is up, and {len(left)} members are left without it"
         yield Refusal("BELOW_MINIMUM", str(step.what), why, Way("expand"), TIME)
+
+
+def copies_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """More than half of the copies that a keyspace names must live afterwards, even if nothing adapts that number."""
+    cluster = site.clusters[str(step.what)]
+    copies, left = cluster.copies, cluster.up - {step.on}
+    if not copies and goal.do == "move":
+        why = "the database does not tell which nodes have copies of the data"
+        yield Refusal("COPIES_UNKNOWN", cluster.name, why, Way("copies"), LOST)
+    # A single node only depends on its guest if DSM adapts the number, which it then does again.
+    if not copies or (len(left) == 1 and step.on in cluster.guests):
+        return
+    for one in copies.keyspaces:
+        living = copies.living(one, left)
+        if living < min(one.needed, copies.living(one, cluster.up)):
+            why = f"without {step.on}, keyspace {one.name} has {living} of the {one.needed} copies that clients need"
+            yield Refusal("TOO_FEW_COPIES", step.on, why, Way("copies"), LOST)
 
 
 # -- create, restore: a recovery or a rehearsal ------------------------------------------------------------------------
@@ -241,8 +277,17 @@ def production_works(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 def canary_works(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """A backup without a canary proves nothing, so it is tried first whether one can be written."""
-    if goal.do in ("prepare", "rehearse", "open"):
+    if goal.do in ("prepare", "rehearse", "open", "move"):
         yield from _found("the canary", site.unproved)
+
+
+def backup_has_canary(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """A rehearsal fails after the whole restore if its backup is older than the canary keys."""
+    taken = next((one.taken for one in site.backups if one.number == step.what), "")
+    if goal.do == "rehearse" and taken and taken < site.canary_since:
+        made = "were never written" if site.canary_since == NEVER else f"were created at {site.canary_since}"
+        why = f"the backup is from {taken}, and the canary keys {made}"
+        yield Refusal("CANARY_NOT_IN_BACKUP", step.on, why, Way("back_up"), TIME)
 
 
 def something_opens(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -399,6 +444,8 @@ def is_the_right_host(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]
 def commands_are_for_the_host(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """A command with a fixed name isolates or opens that host, whichever one is meant."""
     told = dict(site.nodes[step.on].misdirected)
+    if step.do == "redirect" and any(NEEDS[step.do][0] not in dict(site.nodes[one].misdirected) for one in goal.hosts):
+        return  # Clients may be led to any of the hosts that production moves to.
     yield from _found(step.on, (told[name] for name in NEEDS[step.do] if name in told))
 
 
@@ -417,6 +464,9 @@ NEEDS = {
     "redirect": ("dsm_open_service_steps",),
     "deliver": ("dsm_recovery_backup", "dsm_recovery_sources", "dsm_apply_config_argv"),
     "back_up": ("dsm_backup_now_argv",),
+    "salvage": ("dsm_backup_now_argv",),
+    "replicate": ("dsm_replication_steps",),
+    "lower": ("dsm_replication_steps",),
 }
 
 
@@ -432,7 +482,40 @@ def is_set_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
             why = f"{name} is not set, so {step.on} stays isolated from clients until a person lifts that"
             yield Refusal("ISOLATION_STAYS", step.on, why, Way("set", step.on, name), TIME)
             continue
-        yield Refusal("TEMPLATE_MISSING", name, f"{name} is missing, and the run needs it", Way("set", step.on, name))
+        why, way = f"{name} is missing, and the run needs it", Way("set", step.on, name)
+        if name == "dsm_replication_steps":
+            why = f"the keyspaces must have {step.copies} copies in data centre {step.what}, and {name} is missing"
+            way = Way("copies")
+        yield Refusal("TEMPLATE_MISSING", name, why, way)
+
+
+# -- before the first step ---------------------------------------------------------------------------------------------
+
+
+def names_are_free(goal: Goal, site: Site) -> t.Iterator[Refusal]:
+    """A new host with the name of a living member would be taken for that member, which would be removed."""
+    cluster = site.clusters.get(site.production().cluster)
+    for name in goal.hosts if goal.do == "move" else (goal.host,) if goal.do == "replace" else ():
+        node = site.nodes[name]
+        if cluster and cluster.works and node.name in cluster.up and node.cluster != cluster.name:
+            why = f"{name} has the name {node.name}, like a member of production that is up"
+            yield Refusal("NAME_TAKEN", name, why, Way("say", what=f"give {name} another host name"))
+
+
+def move_is_meant(goal: Goal, site: Site) -> t.Iterator[Refusal]:
+    """A person names each node that a move wipes, and enough machines stay."""
+    leaving, machines = sides(goal, site)[1] - goal.lost, {site.nodes[name].name for name in goal.hosts}
+    if not leaving:
+        return
+    way = Way("say", what=f"write -e dsm_confirm={joined(leaving)}")
+    if wrong := [one for one in machines if goal.leaving and may_leave(goal, one, site)]:
+        yield Refusal("CONFIRM_OTHER_HOST", "", f"dsm_confirm names {joined(wrong)}, where production moves to", way)
+    elif missing := [one for one in leaving if not may_leave(goal, one, site)]:
+        yield Refusal("CONFIRM_MISSING", "", f"{joined(missing)} would leave and be wiped, which is not confirmed", way)
+    if len(machines) < ENOUGH:
+        why = f"production would only have {joined(machines)}, and needs three machines to survive the loss of one"
+        way = Way("say", what="add hosts to the group that it moves to")
+        yield Refusal("BELOW_MINIMUM", site.production().cluster, why, way, TIME)
 
 
 def correction(site: Site) -> Way | None:
@@ -455,12 +538,15 @@ def correction(site: Site) -> Way | None:
     return Way("open", opened[0]) if opened and not strangers else Way("look", joined(site.service))
 
 
+#: Rules about what people set up. They hold whichever steps come before.
+SETUP = (is_set_up, arrival_is_checked, canary_works, backup_has_canary)
 RULES: dict[str, tuple[Rule, ...]] = {
     "reset": (
         is_the_right_host,
         serves_nobody,
         is_no_member,
         never_was_production,
+        last_writes_are_saved,
         is_known,
         holds_no_recovery,
         production_works,
@@ -469,8 +555,9 @@ RULES: dict[str, tuple[Rule, ...]] = {
     "isolate": (is_the_right_host, commands_are_for_the_host, production_works),
     "connect": (commands_are_for_the_host,),
     "create": (production_works, canary_works),
-    "restore": (production_works, store_responds, store_is_current, something_opens, has_room),
+    "restore": (production_works, store_responds, store_is_current, something_opens, has_room, backup_has_canary),
     "prove": (arrival_is_checked,),
+    "probe": (arrival_is_checked,),
     "accept": (canary_works, nobody_else_serves, declared_is_used, has_present_data),
     "redirect": (
         commands_are_for_the_host,
@@ -489,8 +576,11 @@ RULES: dict[str, tuple[Rule, ...]] = {
         same_release,
         has_label,
         peer_stays,
+        has_recent_backup,
     ),
-    "remove": (clients_keep_a_way, majority_stays, enough_stay),
+    "remove": (clients_keep_a_way, majority_stays, enough_stay, copies_stay),
+    "repair": (all_members_up,),
+    "salvage": (store_responds, store_takes, delivery_host_responds),
     "enrol": (store_responds, store_takes, store_is_current),
     "ship": (store_responds, store_takes, delivery_host_responds),
     "back_up": (

@@ -13,6 +13,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.reasons import Reason
+from .copies import Copies
 
 NONE: frozenset[str] = frozenset()
 RECOVERY, REHEARSAL = "recovery", "rehearsal"
@@ -20,6 +21,10 @@ RECOVERY, REHEARSAL = "recovery", "rehearsal"
 CONFIG = "config.yaml"
 #: The API key that reads and writes the canary
 CANARY = "dsm_api_key"
+#: Later than any time
+NEVER = "never"
+#: Why the last backup of a replaced production is pinned
+LAST = "last backup of a replaced production"
 
 
 class Seat(t.NamedTuple):
@@ -83,6 +88,7 @@ class Cluster(t.NamedTuple):
     spoiled: bool = False  # a restore failed here, so that no other one can begin
     moving: frozenset[str] = NONE  # members that are joining or leaving
     unrecorded: frozenset[str] = NONE  # members that the event log lacks
+    copies: Copies | None = None  # None if the database was not asked, or does not tell
 
     @property
     def recovers(self) -> bool:
@@ -108,6 +114,7 @@ class Backup(t.NamedTuple):
     old: bool = False  # older than people want the newest backup to be
     expired: bool = False  # the retention policy does not need it
     name: str = ""  # its ID in the store
+    last: bool = False  # taken after its cluster was replaced, so that it has all that clients wrote there
 
 
 class Accepted(t.NamedTuple):
@@ -143,6 +150,7 @@ class Site(t.NamedTuple):
     undelivered: tuple[Reason, ...] = ()  # why the host that gets the backups cannot be read
     unproved: tuple[Reason, ...] = ()  # why the canary cannot be written in production
     days: int = 3  # after which a node that opens no scheduled backup is prepared again
+    canary_since: str = ""  # when production got the canary keys (UTC), or NEVER
 
     @property
     def backups(self) -> tuple[Backup, ...]:

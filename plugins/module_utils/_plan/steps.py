@@ -40,7 +40,14 @@ class Goal(t.NamedTuple):
     over: bool = False  # a recovery on the host is given up and started over
     named: bool = True  # a person stands for the decision with a name
     size: int = 3  # members that a cluster needs to survive the loss of one
-    lost: frozenset[str] = NONE  # nodes that never come back, so that nobody waits for them
+    lost: frozenset[str] = NONE  # nodes that never come back, so that no step waits for them
+    opens: bool = True  # clients follow a production that moves
+    leaving: frozenset[str] | None = None  # hosts that a person allows to leave production, None if all may
+    done: tuple[Step, ...] = ()  # by this run; some steps leave no trace that a run could observe
+
+    def did(self, do: str, *since: str) -> bool:
+        """Whether this run has carried out a kind of step, and none of the other kinds after it."""
+        return next((one.do == do for one in reversed(self.done) if one.do in (do, *since)), False)
 
 
 class Step(t.NamedTuple):
@@ -52,7 +59,8 @@ class Step(t.NamedTuple):
 
     do: str
     on: str = ""  # a host, or the node that leaves a cluster
-    what: str | int = ""  # a cluster, the number of a backup or of a generation, or nodes
+    what: str | int = ""  # a cluster, the number of a backup or of a generation, nodes, or a data centre
+    copies: int = 0  # that the keyspaces shall name in that data centre
 
 
 class Way(t.NamedTuple):
@@ -91,3 +99,4 @@ class Plan(t.NamedTuple):
     notes: tuple[str, ...] = ()  # what people should know
     warning: str = ""  # what they should know first
     accepted: tuple[Refusal, ...] = ()  # by a person; the event log keeps them
+    later: tuple[Step, ...] = ()  # the rest of a move, which people have not allowed yet

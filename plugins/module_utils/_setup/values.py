@@ -62,9 +62,8 @@ def typed_problems(given: Known, hosts: t.Iterable[str]) -> list[Reason]:
     """
     found = Reasons()
     known = {names.spelling(host): host for host in hosts}
-    for name in HOSTS:
-        value = str(given.get(name) or "").strip()
-        if value and not names.matching(value, known):
+    for name, value in ((key, one) for key in HOSTS for one in names.items(str(given.get(key) or ""), " ,\n")):
+        if not names.matching(value, known):
             near = difflib.get_close_matches(names.spelling(value), known, 1, 0.6)
             found.add(
                 "HOST_UNKNOWN",

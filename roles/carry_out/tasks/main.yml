@@ -32,12 +32,13 @@
     preflight_production_nodes: "{{ carry_out_preflight.datacenters | default(false) | ternary(carry_out_plan.production.nodes, []) }}"
     preflight_datacenter: "{{ dsm_datacenter | default('', true) | string }}"
     preflight_store_datacenter: "{{ hostvars[carry_out_store].dsm_datacenter | default('', true) | string }}"
-    preflight_notes: "{{ (carry_out_plan.refusals | length > 0) | ternary(carry_out_plan.notes, []) }}"
+    preflight_notes: "{{ (carry_out_plan.refusals | length > 0) | ternary(carry_out_plan.outline, []) }}"
     preflight_reasons: "{{ carry_out_plan.refusals }}"
 
 - name: Show the plan
   ansible.builtin.debug:
     msg: "{{ carry_out_plan.lines }}"
+  when: carry_out_plan.steps | length > 0 or carry_out_plan.answer | length == 0
 
 - name: Carry out the plan
   when:

@@ -7,6 +7,7 @@
     host: "{{ carry_out_goal.host | default(inventory_hostname) }}"
     broken: "{{ carry_out_goal.broken | default('') }}"
     hosts: "{{ carry_out_goal.hosts | default([]) }}"
+    move: "{{ carry_out_goal.move | default({}) }}"
     size: "{{ carry_out_goal.size | default(3) }}"
     also_dead: "{{ carry_out_goal.also_dead | default([]) }}"
     backup: "{{ carry_out_goal.backup | default('latest') }}"

@@ -19,7 +19,7 @@
         objects: "{{ (carry_out_proof | default({})).objects | default(omit, true) }}"
         version: "{{ carry_out_plan.host.release }}"
         proved: "{{ __carry_out_proved }}"
-        not_proved: [the restored cluster had one node, clients were not redirected]
+        not_proved: [that three nodes work together, that clients reach the recovery]
       delegate_to: "{{ carry_out_store }}"
       # A recovery continues even if it cannot be recorded.
       failed_when: false

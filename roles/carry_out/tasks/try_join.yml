@@ -7,6 +7,7 @@
     tasks_from: check.yml
   vars:
     __carry_out_step: "{{ carry_out_plan.joins }}"
+    join_node_host: "{{ __carry_out_step.host }}"
     join_node_member: "{{ __carry_out_step.member }}"
     join_node_peer: "{{ __carry_out_step.peer }}"
     join_node_members: "{{ __carry_out_step.nodes }}"

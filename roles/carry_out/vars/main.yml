@@ -8,7 +8,7 @@ __carry_out_known: >-
   {{ groups | kmsops.fortanix_dsm.dsm_nodes(
        hostvars,
        [dsm_nodes_group | default('dsm_nodes', true), dsm_dr_nodes_group | default('dsm_dr_nodes', true),
-        dsm_spare_nodes_group | default('dsm_spare_nodes', true)],
+        dsm_spare_nodes_group | default('dsm_spare_nodes', true), dsm_home_nodes_group | default('dsm_home_nodes', true)],
        groups[dsm_backup_sources_group | default('dsm_backup_sources', true)] | default([])
        + groups[dsm_store_group | default('dsm_store', true)] | default([])
        + groups[dsm_second_store_group | default('dsm_second_store', true)] | default([])) }}

@@ -94,7 +94,7 @@ argument_specs:
         type: int
         default: 1800
       dr_node_minimum_size:
-        description: Minimum number of nodes that must remain in production after the removal.
+        description: Minimum number of nodes that must remain in production after the removal. Only checked if it is set.
         type: int
         default: 3
       dr_node_rejoin:

@@ -4,13 +4,15 @@
 join_node_member: ''
 join_node_peer: ''
 join_node_members: []
-join_node_name: "{{ dsm_node_name | default(inventory_hostname, true) | string }}"
+join_node_host: "{{ inventory_hostname }}"
+join_node_name: "{{ (dsm_node_name if __join_node_here else hostvars[join_node_host].dsm_node_name) | default(join_node_host, true) | string }}"
 join_node_confirm: ''
 join_node_address: >-
-  {{ dsm_address
-     | default(hostvars[inventory_hostname].ansible_host | default(inventory_hostname)
+  {{ (dsm_address if __join_node_here else hostvars[join_node_host].dsm_address)
+     | default(hostvars[join_node_host].ansible_host | default(join_node_host)
                | kmsops.fortanix_dsm.dsm_resolved(false), true) }}
-join_node_serial: "{{ dsm_serial | default('', true) | string }}"
+join_node_serial: "{{ (dsm_serial if __join_node_here else hostvars[join_node_host].dsm_serial) | default('', true) | string }}"
+join_node_serving: true
 join_node_datacenter: ''
 join_node_labels: {}
 join_node_kubeconfig: "{{ dsm_kubeconfig | default('/etc/kubernetes/admin.conf', true) }}"
@@ -20,10 +22,10 @@ join_node_timeout: 3600
 join_node_object_timeout: 3600
 join_node_approval_interval: 20
 join_node_version: ''
-join_node_version_argv: "{{ dsm_version_argv | default([], true) }}"
+join_node_version_argv: "{{ (dsm_version_argv if __join_node_here else hostvars[join_node_host].dsm_version_argv) | default([], true) }}"
 join_node_down: []
 join_node_trial: {}
 join_node_guest: false
 join_node_token_ttl: 3600
-join_node_extra_args: "{{ dsm_join_extra_args | default([], true) }}"
+join_node_extra_args: "{{ (dsm_join_extra_args if __join_node_here else hostvars[join_node_host].dsm_join_extra_args) | default([], true) }}"
 join_node_accept: []

@@ -11,6 +11,11 @@ argument_specs:
     author:
       - The kmsops.fortanix_dsm contributors
     options:
+      join_node_host: {type: str, description: Inventory host that joins. The host of the play if not set.}
+      join_node_serving:
+        description: Whether to wait until the node serves requests. It cannot while its data centre has no copies of the data.
+        type: bool
+        default: true
       join_node_member:
         description: Inventory host of the member to join through.
         type: str

@@ -19,8 +19,8 @@
     cluster_version: "{{ (join_node_version | length > 0) | ternary(join_node_version, omit) }}"
     accept: "{{ join_node_accept }}"
     extra_args: "{{ join_node_extra_args }}"
+  delegate_to: "{{ join_node_host }}"
   check_mode: true
   changed_when: false
   failed_when: false
-  ignore_unreachable: true
   register: join_node_checked

@@ -4,8 +4,11 @@
 - name: Read the DSM release of the node
   ansible.builtin.include_tasks:
     file: release.yml
-  # Already read if check.yml has run.
-  when: __join_node_release is not defined
+
+- name: Forget an earlier join in this play
+  ansible.builtin.set_fact:
+    __join_node_started: {}
+    __join_node_joined: {}
 
 - name: Join the node and delete the token
   block:
@@ -32,11 +35,13 @@
         own_version: "{{ __join_node_release.stdout | default(omit, true) }}"
         cluster_version: "{{ (join_node_version | length > 0) | ternary(join_node_version, omit) }}"
         trial: "{{ (join_node_trial | length > 0) | ternary(join_node_trial, omit) }}"
+        serving: "{{ join_node_serving }}"
         guest: "{{ join_node_guest }}"
         accept: "{{ join_node_accept }}"
         extra_args: "{{ join_node_extra_args }}"
         timeout: "{{ join_node_timeout }}"
         wait: false
+      delegate_to: "{{ join_node_host }}"
       register: __join_node_started
 
     - name: Wait until the node appears in Kubernetes
@@ -71,11 +76,13 @@
         own_version: "{{ __join_node_release.stdout | default(omit, true) }}"
         cluster_version: "{{ (join_node_version | length > 0) | ternary(join_node_version, omit) }}"
         trial: "{{ (join_node_trial | length > 0) | ternary(join_node_trial, omit) }}"
+        serving: "{{ join_node_serving }}"
         guest: "{{ join_node_guest }}"
         accept: "{{ join_node_accept }}"
         extra_args: "{{ join_node_extra_args }}"
         timeout: "{{ join_node_timeout }}"
         wait: true
+      delegate_to: "{{ join_node_host }}"
       register: __join_node_joined
       until: __join_node_joined.state | default('') != 'awaiting_approval'
       retries: "{{ (join_node_timeout | int) // join_node_approval_interval | int }}"
@@ -92,7 +99,7 @@
         timeout: "{{ join_node_timeout }}"
       delegate_to: "{{ join_node_member }}"
       loop:
-        - member_ready
+        - "{{ join_node_serving | bool | ternary('member_ready', 'ring_normal') }}"
         - "{{ (__join_node_down | length > 0) | ternary('health_quorum', 'health_all') }}"
       loop_control:
         loop_var: __join_node_condition
@@ -106,7 +113,7 @@
       when:
         - __join_node_token.token is defined
         - __join_node_token.created_by_us | default(false)
-        - (__join_node_joined | default(__join_node_started) | default({})).state | default('absent') not in __join_node_pending
+        - (__join_node_joined | default(__join_node_started, true)).state | default('absent') not in __join_node_pending
       no_log: true
 
 - name: Return the details of the join

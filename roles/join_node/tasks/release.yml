@@ -6,6 +6,7 @@
   ansible.builtin.command:
     argv: "{{ __join_node_version_argv }}"
     stdin: ''
+  delegate_to: "{{ join_node_host }}"
   changed_when: false
   failed_when: false
   ignore_unreachable: true

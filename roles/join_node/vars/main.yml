@@ -7,3 +7,5 @@ __join_node_pending:
   - awaiting_approval
 __join_node_version_argv: "{{ [join_node_version_argv] | select | flatten(levels=1) }}"
 __join_node_down: "{{ [join_node_down] | select | flatten(levels=1) }}"
+# Variables of the play count for its own host only.
+__join_node_here: "{{ join_node_host == inventory_hostname }}"

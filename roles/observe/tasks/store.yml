@@ -11,6 +11,7 @@
   failed_when: false
   vars:
     ansible_ssh_timeout: "{{ observe_connect_timeout }}"
+    __dsm_reuse_seconds: "{{ observe_reuse }}"
   register: __observe_ledger
 
 - name: List the backups in the store

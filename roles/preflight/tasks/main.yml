@@ -7,6 +7,8 @@
   changed_when: false
   failed_when: false
   check_mode: false
+  # The reasons say better what to do about a silent host.
+  ignore_unreachable: "{{ preflight_reasons | length > 0 }}"
   register: __preflight_python
 
 - name: Check the configuration file
@@ -17,7 +19,7 @@
     get_mime: false
   when:
     - preflight_config_path | length > 0
-    - __preflight_python.rc == 0
+    - __preflight_python.rc | default(1) == 0
   register: __preflight_config
 
 - name: Show warnings

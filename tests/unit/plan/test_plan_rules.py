@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import pytest
 from model.story import tell
 from model.world import beginning, observe
 
@@ -11,7 +12,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import p
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals import GOALS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import RULES
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NEVER, Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal
 
 
@@ -28,6 +29,7 @@ def codes(goal: Goal, site: Site) -> list[str]:
 
 def test_a_node_without_a_label_does_not_join_nodes_that_have_one() -> None:
     site = after("")
+    site = site._replace(nodes={name: node._replace(datacenter="") for name, node in site.nodes.items()})
     labelled = site._replace(clusters={"c1": site.clusters["c1"]._replace(datacenters=frozenset({"paris"}))})
     assert codes(Goal("prepare", "d1"), site) == []
     assert codes(Goal("prepare", "d1"), labelled) == ["DATACENTER_MISSING"]
@@ -44,10 +46,50 @@ def test_a_backup_that_does_not_fit_is_refused_before_anything_changes() -> None
         assert codes(Goal("fail_over", "d1"), site._replace(store=large, nodes=nodes)) == wanted
 
 
-def test_a_cluster_of_three_keeps_three_members() -> None:
-    planned = plan(Goal("move", hosts=("a1", "a2")), after(""))
-    assert [one.code for one in planned.refusals] == ["BELOW_MINIMUM"]
-    assert plan(Goal("move", hosts=("a1", "a2"), accept=frozenset({"BELOW_MINIMUM"})), after("")).refusals == ()
+AWAY = Goal("move", hosts=("d1", "d2", "s1"), opens=False, named=False)
+
+
+@pytest.mark.parametrize(
+    ("story", "goal", "code"),
+    [
+        ("", AWAY, "BACKUP_TOO_OLD"),
+        ("prepare d1", AWAY._replace(hosts=("d1", "d2")), "BELOW_MINIMUM"),
+        ("prepare d1", AWAY._replace(leaving=frozenset({"a1", "a2"})), "CONFIRM_MISSING"),
+        ("prepare d1", AWAY._replace(leaving=frozenset({"a1", "a2", "a3", "d1"})), "CONFIRM_OTHER_HOST"),
+        ("prepare d1; upgrade s1", AWAY, "VERSION"),
+        ("prepare d1; a3 dies", AWAY, "OTHER_NODE_DOWN"),
+        ("prepare d1; store dies", AWAY, "STORE_UNREADABLE"),
+        ("prepare d1; fail_over d1; clients led to d1", AWAY._replace(hosts=("a1", "a2", "a3")), "CLIENTS_ELSEWHERE"),
+    ],
+)
+def test_the_first_stage_of_a_move_has_one_refusal_for_each_mistake(story: str, goal: Goal, code: str) -> None:
+    assert codes(goal, after(story)) == [code]
+
+
+def test_a_move_is_undone_by_the_same_command_and_the_dr_node_leaves_last() -> None:
+    planned = plan(Goal("move", hosts=("a1", "a2", "a3")), after("prepare d2; lead to d1,d2,s1"))
+    assert planned.refusals == ()
+    assert [(one.do, one.on) for one in planned.steps if one.do in ("join", "redirect", "remove")] == [
+        ("join", "a3"), ("redirect", "a1"), ("remove", "s1"), ("remove", "d1"), ("remove", "d2")
+    ]  # fmt: skip
+
+
+@pytest.mark.parametrize(
+    ("since", "refused"), [("", False), ("2026-01-01T00:00:00Z", False), ("2026-01-03T00:00:00Z", True), (NEVER, True)]
+)
+def test_a_backup_without_the_canary_is_not_rehearsed(since: str, refused: bool) -> None:
+    site = after("prepare d1")
+    assert site.store
+    store = site.store._replace(backups=tuple(one._replace(taken="2026-01-02T00:00:00Z") for one in site.backups))
+    site = site._replace(store=store, canary_since=since)
+    assert codes(Goal("rehearse", "d1"), site) == ["CANARY_NOT_IN_BACKUP"] * refused
+    assert codes(Goal("fail_over", "d1"), site) == []
+
+
+def test_a_rehearsal_names_everything_that_is_missing_at_once() -> None:
+    unset = {"dsm_isolate_argv", "dsm_unisolate_argv", "dsm_restore_steps", "dsm_api_key", "config.yaml"}
+    planned = plan(Goal("rehearse", "d1"), after("prepare d1")._replace(unset=frozenset(unset)))
+    assert {one.about for one in planned.refusals} == unset
 
 
 def test_without_the_canary_a_person_has_to_know_where_clients_arrive() -> None:

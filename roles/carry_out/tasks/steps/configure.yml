@@ -10,16 +10,18 @@
 
 - name: Create the directory of config.yaml on the host
   ansible.builtin.file:
-    path: "{{ dsm_config_path | default('/etc/dsm/config.yaml', true) | dirname }}"
+    path: "{{ hostvars[__carry_out_step.host].dsm_config_path | default('/etc/dsm/config.yaml', true) | dirname }}"
     state: directory
     mode: '0755'
+  delegate_to: "{{ __carry_out_step.host }}"
 
 - name: Write config.yaml on the host
   ansible.builtin.copy:
     content: "{{ __carry_out_config.content | b64decode }}"
-    dest: "{{ dsm_config_path | default('/etc/dsm/config.yaml', true) }}"
+    dest: "{{ hostvars[__carry_out_step.host].dsm_config_path | default('/etc/dsm/config.yaml', true) }}"
     owner: root
     group: root
     mode: '0600'
+  delegate_to: "{{ __carry_out_step.host }}"
   diff: false
   no_log: true

@@ -6,6 +6,7 @@
     name: kmsops.fortanix_dsm.join_node
     rolespec_validate: false
   vars:
+    join_node_host: "{{ __carry_out_step.host }}"
     join_node_member: "{{ __carry_out_step.member }}"
     join_node_peer: "{{ __carry_out_step.peer }}"
     join_node_members: "{{ __carry_out_step.nodes }}"
@@ -15,6 +16,7 @@
     join_node_down: "{{ __carry_out_step.down }}"
     join_node_trial: "{{ __carry_out_step.marker }}"
     join_node_guest: "{{ __carry_out_step.do == 'visit' }}"
+    join_node_serving: "{{ carry_out_goal.goal != 'move' }}"
     join_node_timeout: "{{ carry_out_join_timeout }}"
     join_node_accept: "{{ carry_out_accept }}"
 

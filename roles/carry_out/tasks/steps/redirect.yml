@@ -7,6 +7,12 @@
     __carry_out_event: "{{ __carry_out_step.fenced }}"
   when: __carry_out_step.fenced | length > 0
 
+- name: Create the directory for notes on the host
+  ansible.builtin.file:
+    path: /var/lib/kmsops
+    state: directory
+    mode: '0700'
+
 - name: Mark the cluster as in service, which protects it from a wipe
   ansible.builtin.copy:
     dest: /var/lib/kmsops/opened.json
@@ -22,27 +28,31 @@
     stdin: ''
   delegate_to: "{{ dsm_open_service_host | default(__carry_out_control_host, true) }}"
   become: "{{ __carry_out_command.become | default(false) }}"
-  loop: "{{ dsm_open_service_steps }}"
+  loop: "{{ carry_out_goal.redirection | default(dsm_open_service_steps, true) }}"
   loop_control:
     loop_var: __carry_out_command
     label: "{{ __carry_out_command.name }}"
   changed_when: true
 
-- name: Check that the service name leads to the restored cluster
-  kmsops.fortanix_dsm.canary:
-    endpoint: "{{ __carry_out_service }}"
-    ca_path: "{{ __carry_out_api_ca }}"
-    api_key: "{{ dsm_api_key }}"
-    name: "{{ dsm_canary_name | default('kmsops-canary', true) }}"
-    state: proved
-    expected: "{{ carry_out_written.writing }}"
+- name: Wait until the service name leads to no node that leaves
+  kmsops.fortanix_dsm.health_info:
+    endpoints: []
+    service_name: "{{ dsm_service_name }}"
+    timeout: 3
   delegate_to: "{{ __carry_out_api_host }}"
   become: false
-  when: (carry_out_written | default({})).writing is defined
-  register: carry_out_proof
-  until: carry_out_proof is not failed
+  when:
+    - __carry_out_step.leaving | length > 0
+    - dsm_service_name | default('', true) | length > 0
+  register: __carry_out_led
+  until: __carry_out_led.endpoints | default([]) | map(attribute='address') | intersect(__carry_out_step.leaving) | length == 0
   retries: "{{ carry_out_timeout | int // 5 }}"
   delay: 5
+  # The next plan says what to do.
+  ignore_errors: true
+
+- name: Check that the service name leads to the cluster
+  ansible.builtin.import_tasks: ../read_service.yml
 
 # A separate check from a client host, because the isolation may have exceptions for the hosts above.
 - name: Connect to the service as clients do

@@ -6,10 +6,14 @@
     node: "{{ __carry_out_step.on }}"
     also_dead: "{{ carry_out_goal.also_dead | default([]) }}"
     confirm: "{{ __carry_out_step.member_node }}"
-    minimum_size: "{{ carry_out_minimum_size }}"
+    minimum_size: "{{ dr_node_minimum_size | default(__carry_out_step.minimum_size) | default(carry_out_minimum_size, true) }}"
     timeout: "{{ carry_out_remove_timeout }}"
     accept: "{{ carry_out_accept }}"
   delegate_to: "{{ __carry_out_step.member }}"
+  register: __carry_out_removed
+  failed_when:
+    - __carry_out_removed is failed
+    - not __carry_out_step.may_fail or __carry_out_removed.error_code | default('') != 'REMOVE_INCOMPLETE'
 
 # Recorded immediately. If production is lost before the node is wiped, this entry allows the node to be used anyway.
 - name: Record the removal
@@ -18,3 +22,4 @@
     __carry_out_event:
       kind: removed
       data: {version: "{{ __carry_out_step.version }}", platform_id: "{{ __carry_out_step.machine }}"}
+  when: __carry_out_removed.error_code is not defined

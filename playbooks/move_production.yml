@@ -1,0 +1,70 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Check the inventory
+  ansible.builtin.import_playbook: check_inventory.yml
+  vars:
+    dsm_needed_groups: "{{ [__dsm_store_group] }}"
+    dsm_needed_variables:
+      dsm_address: "{{ __dsm_destination.hosts }}"
+
+- name: Check where production moves to
+  hosts: localhost:all
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  vars_files: [vars/hosts.yml]
+  tasks:
+    - name: Fail if it is not clear which hosts the move is about
+      ansible.builtin.fail:
+        msg: "{{ __dsm_checks | selectattr('refuse') | kmsops.fortanix_dsm.dsm_sentences | join('\n') }}"
+      when: __dsm_checks | selectattr('refuse') | list | length > 0
+      run_once: true
+      vars:
+        __dsm_checks:
+          - refuse: "{{ __dsm_destination.unknown | length > 0 or __dsm_destination.hosts | length == 0 }}"
+            code: HOST_UNKNOWN
+            message: "the inventory has no host {{ __dsm_destination.unknown | join(', ') | default('to move to', true) }}"
+            remedy: name hosts or groups, as in -e dsm_move_to=dsm_dr_nodes:dsm_spare_nodes. fail_back moves to dsm_home_nodes
+          - refuse: "{{ ansible_limit | default('', true) | length > 0 }}"
+            code: HOST_NOT_IN_LIMIT
+            message: a move changes the hosts of both sites, also those that --limit excludes
+            remedy: omit --limit
+
+- name: Ask all hosts what they are
+  ansible.builtin.import_playbook: observe.yml
+
+- name: Move production
+  hosts: "{{ __dsm_destination.hosts | first | default('localhost') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  vars_files: [vars/hosts.yml]
+  tasks:
+    - name: Let nodes join, redirect clients, and let the other nodes leave
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.carry_out
+      vars:
+        carry_out_hosts: "{{ __dsm_destination.hosts }}"
+        carry_out_goal:
+          goal: move
+          hosts: "{{ __dsm_destination.hosts }}"
+          also_dead: "{{ __dsm_dead }}"
+          redirection: "{{ (inventory_hostname in __dsm_home) | ternary(dsm_home_service_steps | default([]), []) }}"
+          move:
+            target: "{{ (__dsm_destination.hosts | sort == __dsm_home | difference(__dsm_dead) | sort) | ternary('', __dsm_destination.hosts | join(':')) }}"
+            home: "{{ inventory_hostname in __dsm_home }}"
+            opens: "{{ dsm_open_service | default(false, true) | bool }}"
+            leaving: "{{ dsm_confirm | default('', true) | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"
+
+    - name: Show the result
+      ansible.builtin.debug:
+        msg: "{{ carry_out_plan.answer }}"
+
+    - name: Sign the events of this run
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.evidence
+      vars:
+        evidence_store: "{{ __dsm_store }}"
+        evidence_required: false
+      when:
+        - dsm_evidence_key | default('', true) | length > 0
+        - carry_out_plan.done | length > 0

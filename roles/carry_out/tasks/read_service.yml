@@ -1,0 +1,18 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Check that clients read the new canary value
+  kmsops.fortanix_dsm.canary:
+    endpoint: "{{ __carry_out_service }}"
+    ca_path: "{{ __carry_out_api_ca }}"
+    api_key: "{{ dsm_api_key }}"
+    name: "{{ dsm_canary_name | default('kmsops-canary', true) }}"
+    state: proved
+    expected: "{{ carry_out_written.writing }}"
+  delegate_to: "{{ __carry_out_api_host }}"
+  become: false
+  when: (carry_out_written | default({})).writing is defined
+  register: carry_out_proof
+  until: carry_out_proof is not failed
+  retries: "{{ carry_out_timeout | int // 5 }}"
+  delay: 5

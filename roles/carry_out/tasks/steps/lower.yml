@@ -1,0 +1,10 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Run the commands that change the number of copies
+  kmsops.fortanix_dsm.cluster_copies:
+    steps: "{{ dsm_replication_steps }}"
+    node: "{{ __carry_out_step.node }}"
+    datacenter: "{{ __carry_out_step.what | string }}"
+    copies: "{{ __carry_out_step.copies }}"
+  delegate_to: "{{ __carry_out_step.host }}"

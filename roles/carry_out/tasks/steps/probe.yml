@@ -1,0 +1,21 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Write a new canary value on the host
+  kmsops.fortanix_dsm.canary:
+    endpoint: "{{ __carry_out_endpoint }}"
+    ca_path: "{{ __carry_out_api_ca }}"
+    api_key: "{{ dsm_api_key }}"
+    name: "{{ dsm_canary_name | default('kmsops-canary', true) }}"
+    state: written
+  delegate_to: "{{ __carry_out_api_host }}"
+  become: false
+  changed_when: false
+  when: dsm_api_key | default('', true) | length > 0
+  register: carry_out_written
+  until: carry_out_written is not failed
+  retries: "{{ carry_out_timeout | int // 5 }}"
+  delay: 5
+
+- name: Read the value as clients do
+  ansible.builtin.import_tasks: ../read_service.yml

@@ -1,0 +1,12 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Raise the number of copies
+  ansible.builtin.import_tasks: lower.yml
+
+- name: Wait until the node serves its data
+  kmsops.fortanix_dsm.cluster_wait_for:
+    condition: member_ready
+    node: "{{ __carry_out_step.node }}"
+    timeout: "{{ carry_out_join_timeout }}"
+  delegate_to: "{{ __carry_out_step.host }}"

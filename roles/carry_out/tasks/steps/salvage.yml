@@ -1,0 +1,31 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Keep a last backup of the former production
+  block:
+    - name: Take, ship and verify a backup of the former production
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.backup_ship
+      vars:
+        backup_ship_members: "{{ __carry_out_step.others }}"
+        backup_ship_store: "{{ carry_out_store }}"
+        backup_ship_sources: "{{ carry_out_sources }}"
+        backup_ship_now: true
+        backup_ship_wait: "{{ carry_out_backup_wait }}"
+        backup_ship_run_id: "{{ carry_out_run_id }}"
+        backup_ship_api_key: ''
+
+    - name: Pin the backup, so that retention keeps it
+      kmsops.fortanix_dsm.backup_pin:
+        store: "{{ __carry_out_store_path }}"
+        cluster_id: "{{ carry_out_plan.log.cluster_id }}"
+        id: "{{ backup_ship_backups | selectattr('fingerprint', 'equalto', __carry_out_step.cluster) | map(attribute='id') | max }}"
+        who: "{{ dsm_attested_by | default('fail_back', true) }}"
+        why: "{{ __carry_out_step.why }}"
+      delegate_to: "{{ carry_out_store }}"
+  rescue:
+    - name: Fail before a host of the former production is wiped
+      ansible.builtin.fail:
+        msg: >-
+          WRITES_MISSING: the last backup of the former production failed: {{ __carry_out_failure }} To go on without it, and lose
+          what clients wrote there last, add -e dsm_accept=WRITES_MISSING:{{ __carry_out_step.cluster[:32] }}:{{ now(utc=true, fmt='%Y-%m-%d') }}.

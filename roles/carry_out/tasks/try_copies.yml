@@ -1,0 +1,7 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Read which nodes have copies of the data
+  kmsops.fortanix_dsm.cluster_copies:
+  delegate_to: "{{ carry_out_plan.production.member }}"
+  failed_when: false
