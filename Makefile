@@ -164,7 +164,7 @@ payload: venv ## Print the files that run as root on DSM nodes, with their lines
 	@$(BIN)/python tests/payload
 
 variables: $(LINK) ## Write docs/variables.md
-	@PYTHONPATH=build/collections $(PYTHON) -c 'from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup \
+	@PYTHONPATH=build/collections $(PYTHON) -c 'from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base \
 	import variables; print(variables.page(), end="")' >docs/variables.md
 
 bench: venv ## Shipping against scp, sftp, rsync, lftp and rclone on five links (ONLY=lan: one; root; see bench/README.md)

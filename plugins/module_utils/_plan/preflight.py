@@ -11,8 +11,8 @@ import typing as t
 
 from .._base.names import items
 from .._base.reasons import Reason
+from .copies import ENOUGH
 from .identities import Result
-from .rules import ENOUGH
 
 
 def checked(options: Result, host: str, python: Result, config: Result) -> dict[str, t.Any]:

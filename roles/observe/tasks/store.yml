@@ -44,3 +44,4 @@
     - __observe_sources.options | length > 0
   vars:
     ansible_python_interpreter: "{{ observe_store_python }}"
+  register: __observe_deliveries
