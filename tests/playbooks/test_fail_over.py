@@ -298,3 +298,13 @@ def test_check_mode_tells_that_clients_would_be_led_to_the_recovery(prepared: Si
     prepared.lose_production()
     played = prepared.play("fail_over", "--check", dsm_confirm="dr1", dsm_open_service=True)
     assert played.code == 0 and "redirect clients to dr1" in played.output, played.output
+
+
+def test_a_host_that_falls_silent_between_two_steps_fails_the_run(cut_off: Site) -> None:
+    """The next plan has no steps then, as if the goal were reached."""
+    cut_off.lose_production()
+    cut_off.world.hosts["dr1"].operations.clear()
+    cut_off.world.fragile = ["dr1"]
+    played = cut_off.play("fail_over", dsm_confirm="dr1")
+    assert played.ran("cluster_reset", "restore") == [("cluster_reset", "dr1")]
+    assert played.code != 0 and "NODE_UNREADABLE" in played.codes, played.output

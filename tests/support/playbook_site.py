@@ -167,6 +167,8 @@ class World:
     purges: bool = False
     #: whether the removal of a node fails while a keyspace counts on its copy
     decommissions: bool = False
+    #: hosts that no longer tell their state once they were wiped
+    fragile: list[str] = field(default_factory=list)
     #: whether the service name resolves to an address that belongs to no node
     virtual_address: bool = False
     #: number of requests that the API of a restored cluster refuses before it is up

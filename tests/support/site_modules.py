@@ -512,6 +512,8 @@ def execute(
                 "stderr": "",
                 "changed": True,
             }
+        if called == "cluster_info" and here.name in world.fragile and "reset" in here.operations:
+            raise AnsibleConnectionFailure("Failed to connect to the host via ssh: Connection timed out")
         if script is None:
             return run(world, here, name, args, check)
         world.scripted.remove(script)

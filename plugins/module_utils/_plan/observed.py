@@ -104,7 +104,7 @@ class _Observer:
         return str(info.get("fingerprint") or unknown)
 
     def _node(self, host: Host, disk: str, clusters: t.Mapping[str, Cluster]) -> Node:
-        info, name = self.infos[host.name], self.known.name(host.name)
+        info, name = self.infos[host.name], self.known.name(host.node, host.name)
         seat = self.known.seat(name)
         isolated = self._is_isolated(host.name, info, clusters.get(disk))
         # What the module that joins a node found when it only checked.

@@ -41,9 +41,7 @@
   when: carry_out_plan.steps | length > 0 or carry_out_plan.answer | length == 0
 
 - name: Carry out the plan
-  when:
-    - carry_out_plan.steps | length > 0
-    - not ansible_check_mode
+  when: not ansible_check_mode
   block:
     - name: Begin the record of the recovery
       ansible.builtin.include_tasks: record_begin.yml
@@ -51,8 +49,10 @@
         - carry_out_goal.goal != 'rehearse'
         - carry_out_plan.steps | map(attribute='do') | intersect(['restore', 'prove']) | length > 0
 
+    # A condition of the block would count for every task in it, and skip the refusal of a later plan that has no steps.
     - name: Carry out the first step
       ansible.builtin.include_tasks: next.yml
+      when: carry_out_plan.steps | length > 0
   rescue:
     - name: Record the failure
       # A rehearsal ends when the host is clean again.
