@@ -72,7 +72,7 @@ $(LINK):
 machine:
 	@requirements/machine $(or $(MAKECMDGOALS),rehearsal)
 
-rehearsal: machine venv lab-build ## The vendor's whole disaster plan, end to end, on a real site (V=1 shows Ansible's output)
+rehearsal: machine venv lab-build ## The vendor's whole disaster plan, end to end, on a real site (SCENARIO=read-only or way-home; V=1 shows Ansible's output)
 	@$(BIN)/python lab/rehearse
 
 test: machine venv ## Everything that CI runs
