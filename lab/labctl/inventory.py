@@ -21,6 +21,7 @@ LANDING_USER = "dsmbackup"
 LANDING_PATH = "/home/dsmbackup/backup"
 STORE_PATH = "/srv/dsm-store"
 TOOLS = "/opt/fortanix/standin/bin"
+SET_COPIES = [f"{TOOLS}/set-copies", "--datacenter", "{datacenter}", "--copies", "{copies}", "--node", "{node}"]
 
 #: Printed by the stand-in if it cannot open any copy of the master key.
 SEALED = "SEALED"
@@ -56,6 +57,7 @@ def render(
     """Return the inventory as text. ``host_keys`` and ``serials`` are by host name, ``command`` is that of the lab."""
     dr = topology.by_role("dr")
     rehearsal_host = dr[0].name if dr else ""
+    first_member = topology.by_role("member")[0].name
     everywhere: dict[str, Any] = {
         "ansible_connection": "ssh",
         "ansible_user": "administrator",
@@ -78,6 +80,10 @@ def render(
         "dsm_open_service_steps": [
             {"name": "lead the service address", "argv": [str(command), "service-address", rehearsal_host]}
         ],
+        "dsm_home_service_steps": [
+            {"name": "lead the service address home", "argv": [str(command), "service-address", first_member]}
+        ],
+        "dsm_replication_steps": [{"name": "set the copies", "argv": SET_COPIES}],
         "dsm_backup_quiet": 1,
         "lab_backup_schedule": schedule,
         "dsm_rehearsal_allowed": True,

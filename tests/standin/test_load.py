@@ -33,7 +33,9 @@ def state(tmp_path: Path) -> Path:
     authority.issue("node", ["node"], ["127.0.0.1"], tmp_path / "tls/api.crt", tmp_path / "tls/api.key")
     host = {"lab_address": "127.0.0.1"}
     groups = {"dsm_nodes": {"hosts": {"n1": host}}, "dsm_dr_nodes": {"hosts": {"dr1": host}}}
-    (tmp_path / "inventory.yml").write_text(yaml.safe_dump({"all": {"children": groups}}))
+    (tmp_path / "inventory.yml").write_text(
+        yaml.safe_dump({"all": {"children": groups, "vars": {"dsm_service_address": "127.0.0.1"}}})
+    )
     (tmp_path / "secrets.yml").write_text('{"dsm_scp_password": "kept"}')
     return tmp_path
 
@@ -68,6 +70,16 @@ def test_what_was_filled_is_proved_through_every_node(load: Any, state: Path, ca
     proved = json.loads(capsys.readouterr().out)
     assert proved["known"] == proved["decrypted"] == 8
     assert proved["by_node"] == {"n1": 8, "dr1": 8}
+
+
+def test_a_client_keeps_only_what_was_acknowledged(load: Any, state: Path, store: Any) -> None:
+    assert load("--keys", "1") == 0
+    until_written = f"until grep -q more- {state}/load.json; do :; done; exit 7"
+    assert load("--during", "timeout", "60", "sh", "-c", until_written) == 7
+    assert load("--prove", "n1") == 0
+    store.quorum, before = False, (state / "load.json").read_bytes()
+    assert load("--during", "sh", "-c", ":") == 1
+    assert (state / "load.json").read_bytes() == before
 
 
 def test_a_second_load_changes_nothing(load: Any, state: Path) -> None:

@@ -26,7 +26,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from standin import agent, cassandra, faults, kube, membership, node
+from standin import agent, cassandra, faults, kube, membership, node, replication
 
 WIDE_DASHES = "‐‑‒–—―−"  # noqa: RUF001 - the very characters that articles put in place of ASCII dashes
 TOKEN = re.compile(r"^[a-z0-9]{6}\.[a-z0-9]{16}$")
@@ -283,9 +283,10 @@ def join(cfg: node.NodeConfig, peer: str, token: str) -> int:
 
     command.at("replication")
     with cluster.lock("database", cfg.name):
-        copies = agent.set_replication(cluster, cfg, joining=cfg.name)
-        if sum(copies.values()) > 1:
-            cassandra.rebuild()
+        if replication.knob("join") == replication.ADAPTS:
+            copies = agent.set_replication(cluster, cfg, joining=cfg.name)
+            if sum(copies.values()) > 1:
+                cassandra.rebuild()
         mark_data_held(cluster, cfg)
 
     command.at("master-key")
@@ -389,7 +390,10 @@ def remove(cfg: node.NodeConfig, name: str) -> int:
     with cluster.lock("membership", cfg.name):
         with cluster.lock("database", cfg.name):
             command.at("replication")
-            agent.set_replication(cluster, cfg, leaving=name)
+            if replication.knob("remove") == replication.ADAPTS:
+                agent.set_replication(cluster, cfg, leaving=name)
+            elif replication.knob("remove") == replication.FAILS:
+                replication.refuse_too_few(cfg, address)
             command.at("database")
             alive = leave_ring(command, name, address)
         if faults.active("remove-purges-sealed-row") is not None:

@@ -20,7 +20,7 @@ slow                waits ``seconds`` (default 5) before every step
 
 Knobs select behaviour of DSM that is not documented, or settings of a site: ``remove-purges-sealed-row``,
 ``label-window`` (``seconds=``), ``birth-label`` (``datacenter=``), ``no-bootstrap``, ``join-pending`` (Secure Node
-Join), ``member-lies`` (``hide=NAME,ADDRESS`` or ``invent=NAME like=NAME``).
+Join), ``member-lies`` (``hide=NAME,ADDRESS`` or ``invent=NAME like=NAME``), ``replication`` (see that module).
 
 Knobs of the API only affect requests in which ``for`` (a regular expression) matches ``METHOD /path``, and with
 ``read-only=1`` only while the global quorum is lost: ``refused-write`` (the response to a write without quorum:

@@ -5,7 +5,7 @@
 A joining host only knows a peer and a token. ``hello`` returns the cluster CA, and proves with the token that it is the
 right one. ``enrol`` checks token, version and approval, and returns the shared keys of the control plane. All other
 requests require a certificate of this CA: ``cmk`` (attests the host and returns the master key), ``decommission``,
-``leave``, ``snapshot`` and ``restart-api``.
+``rebuild``, ``leave``, ``snapshot`` and ``restart-api``.
 """
 
 from __future__ import annotations
@@ -224,6 +224,11 @@ class Service:
                 node.write_state({"decommissioned": True})
         return {"state": "left the ring"}
 
+    def rebuild(self) -> dict[str, Any]:
+        """Fetch this member's share of the data from the others."""
+        cassandra.rebuild()
+        return {"state": "rebuilt"}
+
     def leave(self) -> dict[str, Any]:
         """Stop all services of this host after its removal. Its data is kept."""
         leave_cluster()
@@ -361,6 +366,7 @@ class Handler(BaseHTTPRequestHandler):
         actions: dict[str, Callable[[], dict[str, Any]]] = {
             "/v1/cmk": lambda: self.service.cmk(body),
             "/v1/decommission": self.service.decommission,
+            "/v1/rebuild": self.service.rebuild,
             "/v1/leave": self.service.leave,
             "/v1/restart-api": self.service.restart_api,
             "/v1/snapshot-drop": lambda: self.service.snapshot_drop(str(body["tag"])),

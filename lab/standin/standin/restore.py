@@ -24,7 +24,7 @@ import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-from standin import db, faults, node
+from standin import db, faults, node, replication
 
 WORK = node.CASSANDRA_DIR / "restore"
 STEPS = ("unpack", "stop", "schema", "import", "start")
@@ -51,6 +51,14 @@ def adapt_schema(text: str, rf: dict[str, int]) -> list[str]:
     if not adapted or not adapted[0].startswith("CREATE KEYSPACE"):
         raise node.StandinError("stand-in: the backup's schema creates no keyspace")
     return adapted
+
+
+def copies_for(schema: str) -> int:
+    """Return the copies of the restored keyspace. Its data centres cannot be kept: Cassandra refuses unknown ones."""
+    named = re.search(r"replication = \{(.*?)\}", schema)
+    if named is None or replication.knob("restore") == replication.ADAPTS:
+        return 1
+    return sum(map(int, re.findall(r": '?(\d+)", named[1])))
 
 
 def unpack(source: Path, target: Path) -> None:
@@ -150,7 +158,7 @@ def load_database(
         schema, tables = find_tables(WORK / "files")
         store = db.connect(cfg.address, 20.0)
         try:
-            rf = {store.local_datacenter(): 1}
+            rf = {store.local_datacenter(): copies_for(schema)}
             statements = adapt_schema(schema, rf)
             before_replacing()
             steps.at("schema")
