@@ -53,8 +53,15 @@ job_templates:
   discover: {description: Reads the cluster and prints what to change in the inventory}
   escrow_parts: {description: Stores an encrypted copy of config.yaml}
   expand_cluster: {description: Grows a recovered cluster to three nodes}
+  fail_back: {name: take production home, description: Steps of the workflow that fails back; needs dsm_confirm}
   fail_over: {name: restore on the DR node, description: One step of the workflow that fails over; needs dsm_confirm}
+  # Answers of a survey reach every step, but only the last one may get dsm_accepted_by. AWX renders variables only in job templates.
+  finish_fail_back:
+    playbook: fail_back
+    description: The last step of the workflow that fails back; needs dsm_confirm and dsm_attested_by
+    variables: {dsm_open_service: true, dsm_accepted_by: !unsafe '{{ dsm_attested_by }}'}
   label_datacenters: {description: 'Labels the nodes, which read-only mode needs'}
+  move_production: {description: Moves a living production to other hosts; needs dsm_move_to and dsm_confirm}
   prepare_dr_node: {description: Prepares a DR node; needs dsm_confirm}
   prune_backups: {description: Deletes expired backups from the store}
   quorum_watch: {description: Installs the watcher that reports when the cluster loses its quorum}
@@ -62,7 +69,7 @@ job_templates:
   rehearse: {description: Restores a backup on the isolated DR node and wipes it again}
   replace_node: {description: Replaces a node that does not come back}
   replicate_backups: {description: Copies backups to a second store}
-  report_failover: {description: Tells how a failover ended; a step of the workflow}
+  report_failover: {description: Tells how a failover or failback ended; the last step of a workflow}
   report_readiness: {description: Reports whether you could recover right now}
   ship_backups: {description: Pulls new backups into the store and verifies them}
   verify_backups: {description: Verifies every byte of the stored backups}
@@ -83,77 +90,138 @@ schedules:
 # The steps run in this order. A step that fails ends in a report, and so does an approval that is denied or
 # not answered in time. After a step with anyway the next one follows in any case: what it tells helps to decide, no more.
 # confirms: the variable that gets the name of the DR node, in this step alone. ended: what the report says, and what to do.
-workflow:
-  name: fail over
-  description: Recovers production on the DR node. People approve the restore and the redirection of clients.
-  steps:
-    - {step: status, template: cluster_status, anyway: true}
-    - {step: last backups, template: ship_backups, anyway: true}
-    - {step: readiness, template: report_readiness, anyway: true, variables: {dsm_fail_when: never}}
-    - step: plan
-      template: fail_over
-      job_type: check
-      confirms: dsm_confirm
-      ended: >-
-        The plan was refused, and nothing was changed. What to do: read the summary of the step "plan", correct what it names, and
-        launch the workflow again.
-    - step: approve the restore
-      approval: >-
-        Is production lost, or will it not return in time? Read the summary of the step "plan" first. The restore changes neither
-        production nor where clients connect to.
-      ended: >-
-        Nothing was changed. What to do: launch the workflow again when people have decided to fail over.
-    - step: restore
-      template: fail_over
-      confirms: dsm_confirm
-      ended: >-
-        The restore failed, and no client was redirected. What to do: read the summary of the step "restore", correct what it names,
-        and launch the workflow again. It continues where it stopped.
-    - step: expand
-      template: expand_cluster
-      ended: >-
-        The recovered cluster has fewer than three nodes, and no client was redirected. What to do: read the summary of the step
-        "expand", correct what it names, and launch the workflow again. To redirect clients to the smaller cluster, launch "restore on
-        the DR node" with dsm_confirm, dsm_open_service=true and dsm_accepted_by.
-    - step: approve the redirection of clients
-      approval: >-
-        Is the old production switched off? From now on clients write to the recovered cluster, and there is no way back without
-        losing what they write.
-      ended: >-
-        The recovered cluster stays isolated, and no client was redirected. What to do: launch the workflow again to redirect clients.
-        After a false alarm, launch "abort recovery" with dsm_confirm and dsm_attested_by.
-    - step: redirect clients
-      template: fail_over
-      confirms: dsm_confirm
-      variables: {dsm_open_service: true}
-      ended: >-
-        Clients may not reach the recovered cluster. What to do: read the summary of the step "redirect clients", correct what it names,
-        and launch the workflow again. It continues where it stopped.
-  report: report_failover
-  survey:
-    name: Fail over
-    description: Recovers production on the DR node
-    spec:
-      - question_name: Who decides about this failover?
-        question_description: The event log names this person.
-        variable: dsm_accepted_by
-        type: text
-        required: true
-        # Otherwise AWX accepts an empty answer.
-        min: 1
-      - question_name: Which backup?
-        question_description: 'latest, the ID of a backup, or before: and a time, such as before:2026-11-22T12:00:00Z'
-        variable: dsm_backup_id
-        type: text
-        required: false
-        default: latest
-      - question_name: When did the disaster happen?
-        question_description: In UTC, such as 2026-11-22T12:00:00Z. The report computes from it how much data was lost.
-        variable: dsm_disaster_at
-        type: text
-        required: false
-      - question_name: Which refusals do you accept?
-        question_description: Codes from the report of the last attempt, with commas
-        variable: dsm_accept
-        type: text
-        required: false
+# complete: what it says after the last step.
+workflows:
+  - name: fail over
+    description: Recovers production on the DR node. People approve the restore and the redirection of clients.
+    steps:
+      - {step: status, template: cluster_status, anyway: true}
+      - {step: last backups, template: ship_backups, anyway: true}
+      - {step: readiness, template: report_readiness, anyway: true, variables: {dsm_fail_when: never}}
+      - step: plan
+        template: fail_over
+        job_type: check
+        confirms: dsm_confirm
+        ended: &refused >-
+          The plan was refused, and nothing was changed. What to do: read the summary of the step "plan", correct what it names, and
+          launch the workflow again.
+      - step: approve the restore
+        approval: >-
+          Is production lost, or will it not return in time? Read the summary of the step "plan" first. The restore changes neither
+          production nor where clients connect to.
+        ended: >-
+          Nothing was changed. What to do: launch the workflow again when people have decided to fail over.
+      - step: restore
+        template: fail_over
+        confirms: dsm_confirm
+        ended: >-
+          The restore failed, and no client was redirected. What to do: read the summary of the step "restore", correct what it names,
+          and launch the workflow again. It continues where it stopped.
+      - step: expand
+        template: expand_cluster
+        ended: >-
+          The recovered cluster has fewer than three nodes, and no client was redirected. What to do: read the summary of the step
+          "expand", correct what it names, and launch the workflow again. To redirect clients to the smaller cluster, launch "restore on
+          the DR node" with dsm_confirm, dsm_open_service=true and dsm_accepted_by.
+      - step: approve the redirection of clients
+        approval: >-
+          Is the old production switched off? From now on clients write to the recovered cluster, and there is no way back without
+          losing what they write.
+        ended: >-
+          The recovered cluster stays isolated, and no client was redirected. What to do: launch the workflow again to redirect clients.
+          After a false alarm, launch "abort recovery" with dsm_confirm and dsm_attested_by.
+      - step: redirect clients
+        template: fail_over
+        confirms: dsm_confirm
+        variables: {dsm_open_service: true}
+        ended: >-
+          Clients may not reach the recovered cluster. What to do: read the summary of the step "redirect clients", correct what it names,
+          and launch the workflow again. It continues where it stopped.
+    report: report_failover
+    complete: Production has moved to the recovered cluster, and clients use it.
+    survey:
+      name: Fail over
+      description: Recovers production on the DR node
+      spec:
+        - question_name: Who decides about this failover?
+          question_description: The event log names this person.
+          variable: dsm_accepted_by
+          type: text
+          required: true
+          # Otherwise AWX accepts an empty answer.
+          min: 1
+        - question_name: Which backup?
+          question_description: 'latest, the ID of a backup, or before: and a time, such as before:2026-11-22T12:00:00Z'
+          variable: dsm_backup_id
+          type: text
+          required: false
+          default: latest
+        - question_name: When did the disaster happen?
+          question_description: In UTC, such as 2026-11-22T12:00:00Z. The report computes from it how much data was lost.
+          variable: dsm_disaster_at
+          type: text
+          required: false
+        - &accept
+          question_name: Which refusals do you accept?
+          question_description: Codes from the report of the last attempt, with commas
+          variable: dsm_accept
+          type: text
+          required: false
+
+  # Which hosts leave is only known after the disaster, so the survey asks for dsm_confirm. No approval lies within "clients follow":
+  # while both sites have as many members, the loss of either stops writes.
+  - name: fail back
+    description: Takes production home. People approve the joins, the redirection of clients, and the removal of the other nodes.
+    steps:
+      - {step: status, template: cluster_status, anyway: true}
+      - {step: readiness, template: report_readiness, anyway: true, variables: {dsm_fail_when: never}}
+      - {step: plan, template: fail_back, job_type: check, ended: *refused}
+      - step: approve the joins
+        approval: >-
+          May the hosts at home be wiped and join production? Read the summary of the step "plan" first. Clients stay where they are.
+        ended: >-
+          Nothing was changed. What to do: launch the workflow again when the hosts at home are ready.
+      - step: nodes join
+        template: fail_back
+        ended: >-
+          No client was redirected. What to do: read the summary of the step "nodes join", correct what it names, and launch the
+          workflow again. It continues where it stopped.
+      - step: approve the redirection of clients
+        approval: May clients use the nodes at home? Home gets the majority of the members. This can still be undone.
+        ended: >-
+          Production has members at both sites, and no client was redirected. What to do: launch the workflow again to go on.
+      - step: clients follow
+        template: fail_back
+        variables: {dsm_open_service: true}
+        ended: >-
+          Both sites may have as many members now, so that the loss of either stops writes. What to do: read the summary of the step
+          "clients follow" at once, correct what it names, and launch the workflow again.
+      - step: approve the removal
+        approval: Do clients work at home? The other nodes leave production, are wiped, and stand by as DR nodes.
+        ended: >-
+          Clients use the nodes at home, and production still has members at the other site. What to do: launch the workflow again to
+          remove them, or "move production" to go back there.
+      - step: the others leave
+        template: finish_fail_back
+        ended: >-
+          Clients use the nodes at home, but not all others stand by as DR nodes. What to do: read the summary of the step "the others
+          leave", correct what it names, and launch the workflow again. It continues where it stopped.
+    report: report_failover
+    complete: Production is at home, and clients use it. Change the inventory in Git as the step "the others leave" says.
+    survey:
+      name: Fail back
+      description: Takes production home
+      spec:
+        - question_name: Who decides about this failback?
+          question_description: The event log names this person, also for wiping the old production.
+          variable: dsm_attested_by
+          type: text
+          required: true
+          min: 1
+        - question_name: Which hosts leave production?
+          question_description: Their names in the inventory, with commas. They are wiped.
+          variable: dsm_confirm
+          type: text
+          required: true
+          min: 1
+        - *accept

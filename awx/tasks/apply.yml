@@ -186,8 +186,12 @@
       when: __dsm_awx.ready.job_templates or not ansible_check_mode
       vars: *notify
 
-    - name: Create the workflow
+    - name: Create the workflows
       ansible.builtin.include_tasks: workflow.yml
+      loop: "{{ __dsm_awx.workflows }}"
+      loop_control:
+        loop_var: __dsm_awx_workflow
+        label: "{{ __dsm_awx_workflow.name }}"
       vars: *notify
 
     - name: Create the schedules

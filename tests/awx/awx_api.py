@@ -17,7 +17,7 @@ from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
-from urllib.parse import parse_qsl, urlsplit
+from urllib.parse import parse_qsl, urlencode, urlsplit
 
 ROOT = Path(__file__).resolve().parents[2]
 RECORDED = json.loads((Path(__file__).parent / "fixtures" / "awx-24.6.1-fields.json").read_text("utf-8"))
@@ -272,7 +272,7 @@ class Awx:
         if any(one not in self.objects for one in listed):
             raise Refused(404, {"detail": "Not found."})
         number = int(query.pop("page", 1))
-        wanted = "&".join(f"{key}={value}" for key, value in query.items())
+        wanted = urlencode(query)
         found = [self.shown(one, record) for one in listed for record in list(self.objects[one].values())]
         found = [one for one in found if self.matches(one, query)]
         following = f"/api/v2/{endpoint}/?{wanted}&page={number + 1}" if len(found) > number * PAGE else None

@@ -9,6 +9,7 @@ from typing import Any
 
 import awx_api
 import pytest
+import walker
 import yaml
 from walker import KIT, objects
 
@@ -41,7 +42,7 @@ def test_only_awx_setup_updates_the_playbooks() -> None:
 
 
 def test_a_failover_needs_a_name() -> None:
-    questions = {one["variable"]: one for one in objects("dr1", "store1")["workflow"]["survey"]["spec"]}
+    questions = {one["variable"]: one for one in objects("dr1", "store1")["workflows"][0]["survey"]["spec"]}
     assert awx_api.Awx.answered(questions, {"dsm_accepted_by": "Ada"})["dsm_backup_id"] == "latest"
     for answers in ({}, {"dsm_accepted_by": ""}):
         with pytest.raises(awx_api.Refused):
@@ -97,7 +98,7 @@ def test_the_report_tells_a_denied_approval_from_one_that_nobody_answered() -> N
 
 
 def test_every_way_through_the_workflow_passes_both_approvals_before_clients_are_redirected() -> None:
-    nodes = {one["identifier"]: one["related"] for one in objects("dr1", "store1")["workflow"]["nodes"]}
+    nodes = {one["identifier"]: one["related"] for one in objects("dr1", "store1")["workflows"][0]["nodes"]}
     before: dict[str, list[str]] = {name: [] for name in nodes}
     for name, links in nodes.items():
         for to in (one for ends in links.values() for one in ends):
@@ -107,6 +108,18 @@ def test_every_way_through_the_workflow_passes_both_approvals_before_clients_are
     for step in ("restore", "redirect clients"):
         assert {"identifier": step} in nodes[before[step][0]]["success_nodes"]
     assert [name for name, ways in before.items() if not ways] == ["status"]
+
+
+@pytest.mark.parametrize("approvals", range(4))
+def test_each_approval_of_a_failback_allows_one_more_stage(approvals: int) -> None:
+    answers = [walker.APPROVED] * approvals + [walker.DENIED]
+    survey = {"dsm_attested_by": "Ada", "dsm_confirm": "dr1"}
+    _status, steps = walker.walk(objects("dr1", "store1"), lambda _job: True, answers, survey, "DSM fail back")
+    jobs = [step.job for step in steps if step.job]
+    stages = [set(), {"dsm_open_service"}, {"dsm_open_service", "dsm_accepted_by"}]
+    ran = [job.variables.keys() & stages[-1] for job in jobs if job.playbook == "fail_back" and not job.check]
+    assert ran == stages[:approvals]
+    assert jobs[-1].variables["dsm_failover_complete"] is (approvals == 3)
 
 
 def test_what_is_compared_is_what_the_task_sends() -> None:

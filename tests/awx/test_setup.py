@@ -179,6 +179,8 @@ def test_awx_has_what_the_kit_says_and_a_second_run_changes_nothing(applied: Awx
 def templates_prompt_for_what_a_launch_may_set(applied: Awx) -> None:
     templates = applied.objects("job_templates")
     assert {Path(one["playbook"]).name for one in templates.values()} == set(awx_api.playbooks())
+    last = json.loads(templates[f"{applied.prefix} finish fail back"]["extra_vars"])
+    assert last["dsm_accepted_by"] == "{{ dsm_attested_by }}"
     for one in templates.values():
         assert {name: one[name] for name in kit.PROMPTS} == kit.PROMPTS
         assert json.loads(one["extra_vars"])["dsm_control_host"] == "oor-store"
@@ -203,8 +205,9 @@ def only_steps_that_wipe_a_host_get_its_name(applied: Awx) -> None:
     confirmed = {step for step, one in nodes.items() if "dsm_confirm" in (one["extra_data"] or {})}
     assert confirmed == {"plan", "restore", "redirect clients"}
     assert nodes["plan"]["job_type"] == "check"
-    (workflow,) = (one for one in applied.objects("workflow_job_templates").values())
-    assert workflow["name"] == name and not workflow["ask_variables_on_launch"] and workflow["survey_enabled"]
+    workflows = applied.objects("workflow_job_templates")
+    assert workflows.keys() == {name, f"{applied.prefix} fail back"}
+    assert all(one["survey_enabled"] and not one["ask_variables_on_launch"] for one in workflows.values())
 
 
 @pytest.mark.nightly
@@ -218,7 +221,7 @@ def test_a_workflow_that_differs_is_replaced_as_a_whole(applied: Awx, place: Pat
     done = run(place, applied)
     assert done.returncode == 0, done.stdout
     again = applied.objects("workflow_job_template_nodes", workflow_job_template__name=name)
-    assert again.keys() == nodes.keys() and list(applied.objects("workflow_job_templates")) == [name]
+    assert again.keys() == nodes.keys() and len(applied.objects("workflow_job_templates")) == 2
     if applied.simulated:
         # Until the replacement, the two steps after the removed approval would have started at once.
         assert applied.simulated.beginnings[name] == {1, 3}

@@ -67,6 +67,7 @@ def walk(
     run: Callable[[Job], bool],
     answers: Iterable[str],
     answered: Mapping[str, Any],
+    name: str = "DSM fail over",
 ) -> tuple[str, list[Step]]:
     """Follow the workflow, and return its status and steps.
 
@@ -74,10 +75,11 @@ def walk(
     :param answers: the answer to each approval, in order
     :param answered: variables from the survey. Every job gets them, and they override variables of the step.
     """
-    nodes = {one["identifier"]: one for one in wanted["workflow"]["nodes"]}
+    (workflow,) = (one for one in wanted["workflows"] if one["name"] == name)
+    nodes = {one["identifier"]: one for one in workflow["nodes"]}
     templates = {one["name"]: one for one in wanted["job_templates"]}
     followers = {to["identifier"] for one in nodes.values() for ends in one["related"].values() for to in ends}
-    unknown = set(answered) - {one["variable"] for one in wanted["workflow"]["survey"]["spec"]}
+    unknown = set(answered) - {one["variable"] for one in workflow["survey"]["spec"]}
     assert not unknown, f"AWX ignores {unknown}, because the survey does not ask for it"
     remaining, steps, unhandled = iter(answers), [], False
     passed_on: dict[str, Any] = {}

@@ -189,8 +189,9 @@ def objects(kit: Data, wish: Data, site: Site, found: Data) -> dict[str, t.Any]:
         playbook: {
             "name": name(one.get("name") or playbook.replace("_", " ")),
             "description": one["description"],
-            "playbook": f"{path}/{playbook}.yml".lstrip("/"),
+            "playbook": f"{path}/{one.get('playbook', playbook)}.yml".lstrip("/"),
             "credentials": sorted(attached("") + attached(playbook)),
+            "extra_vars": one.get("variables", {}),
         }
         for playbook, one in kit["job_templates"].items()
     }
@@ -211,13 +212,12 @@ def objects(kit: Data, wish: Data, site: Site, found: Data) -> dict[str, t.Any]:
         "inventory": name("inventory"),
         "inventory_source": name("inventory from Git"),
         "notification": _notification(wish, name("failures"), found),
-        "workflow": _workflow(kit, wish, site, templates, name),
+        "workflows": [_workflow(one, wish, site, templates, name) for one in kit["workflows"]],
     }
     common = {
         **PROMPTS,
         "allow_simultaneous": False,
         "execution_environment": wanted["image"],
-        "extra_vars": {**variables, **(wish.get("variables") or {})},
         "inventory": wanted["inventory"],
         "job_type": "run",
         "project": wanted["project"],
@@ -226,7 +226,8 @@ def objects(kit: Data, wish: Data, site: Site, found: Data) -> dict[str, t.Any]:
     if wanted["notification"]:
         notified = {one["id"] for one in found["notified"]}
         here = {key: one for key, one in here.items() if one["id"] in notified}
-    jobs = [{**one, **common} for one in templates.values()]
+    variables.update(wish.get("variables") or {})
+    jobs = [{**one, **common, "extra_vars": {**variables, **one["extra_vars"]}} for one in templates.values()]
     wanted["job_templates"] = [dict(one, same=_same(one, here.get(one["name"]))) for one in jobs]
     here = {one["name"]: one for one in found["schedules"]}
     schedules = _schedules(kit, wish, site, templates, wanted, name)
@@ -282,7 +283,7 @@ def _new(organization: str, wanted: Data, found: Data) -> dict[str, t.Any]:
         "inventory_sources": [wanted["inventory_source"]],
         "notification_templates": [wanted["notification"]["name"]] if wanted["notification"] else [],
         "job_templates": [one["name"] for one in wanted["job_templates"]],
-        "workflow_job_templates": [wanted["workflow"]["name"]],
+        "workflow_job_templates": [one["name"] for one in wanted["workflows"]],
         "schedules": [one["name"] for one in wanted["schedules"]],
     }
     new: list[str] = []
@@ -334,9 +335,9 @@ def _schedules(
     return made
 
 
-def _workflow(kit: Data, wish: Data, site: Site, templates: Data, name: t.Callable[[str], str]) -> dict[str, t.Any]:
-    """Return the workflow for ``awx.awx.workflow_job_template``. Each step that can end it has its own report."""
-    given, nodes = kit["workflow"], []
+def _workflow(given: Data, wish: Data, site: Site, templates: Data, name: t.Callable[[str], str]) -> dict[str, t.Any]:
+    """Return a workflow for ``awx.awx.workflow_job_template``. Each step that can end it has its own report."""
+    nodes = []
     organization = {"name": text(wish.get("organization")) or "DSM"}
     steps = given["steps"]
 
@@ -371,7 +372,7 @@ def _workflow(kit: Data, wish: Data, site: Site, templates: Data, name: t.Callab
             node["related"]["failure_nodes"] = [{"identifier": ending}]
             nodes.append(report(ending, _ended(step), False))
         nodes.append(node)
-    nodes.append(report("report", "Production has moved to the recovered cluster, and clients use it.", True))
+    nodes.append(report("report", given["complete"], True))
     return {
         "name": name(given["name"]),
         "unfinished": name(given["name"]) + UNFINISHED,

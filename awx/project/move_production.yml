@@ -1,0 +1,3 @@
+---
+- name: Move production
+  ansible.builtin.import_playbook: kmsops.fortanix_dsm.move_production
