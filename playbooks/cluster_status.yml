@@ -46,9 +46,14 @@
         accept: "{{ dsm_accept | default([], true) | kmsops.fortanix_dsm.dsm_codes }}"
       register: node_state_planned
 
-    - name: Show the state of the node and what each playbook would do with it
+    - name: Show what the node is used for
+      ansible.builtin.debug:
+        msg: "{{ node_state_planned.state.lines | first }}"
+
+    - name: Show details of what each playbook would do with a DR node
       ansible.builtin.debug:
         msg: "{{ node_state_planned.state.lines }}"
+      when: (dsm_dr_nodes_group | default('dsm_dr_nodes', true)) in group_names
 
 - name: Show whether production could be recovered now
   hosts: "{{ dsm_store_group | default('dsm_store', true) }}"
@@ -67,6 +72,6 @@
         readiness_metrics: ''
         readiness_output: ''
 
-    - name: Show the verdict (report_readiness shows the reasons)
+    - name: Show the verdict
       ansible.builtin.debug:
-        msg: "{{ readiness_found.line }}"
+        msg: "{{ readiness_found.line }} Details: ansible-playbook -i inventory kmsops.fortanix_dsm.report_readiness"

@@ -26,7 +26,9 @@
         readiness_members: "{{ hostvars.localhost.__dsm_production.hosts }}"
         readiness_dr_nodes: "{{ groups[dsm_dr_nodes_group | default('dsm_dr_nodes', true)] | default([]) }}"
         readiness_spare_nodes: "{{ groups[dsm_spare_nodes_group | default('dsm_spare_nodes', true)] | default([]) }}"
-        readiness_former_nodes: "{{ groups[dsm_nodes_group | default('dsm_nodes', true)] | default([]) }}"
+        readiness_former_nodes: >-
+          {{ groups[dsm_home_nodes_group | default('dsm_home_nodes', true)] | default([])
+             + groups[dsm_nodes_group | default('dsm_nodes', true)] | default([]) }}
         readiness_second_store: >-
           {{ groups[dsm_second_store_group | default('dsm_second_store', true)] | default([]) | first
              | default('') }}
@@ -69,7 +71,7 @@
             data:
               kmsops_readiness: "{{ readiness_found.report.verdict | default('not_ready') }}"
 
-        - name: Show whether production could be recovered now
+        - name: Show the result
           ansible.builtin.debug:
             msg: "{{ readiness_found.lines }}"
           failed_when: readiness_found.fails

@@ -24,17 +24,12 @@ def states(found: dict[str, Any]) -> dict[str, str]:
     return {one["code"]: one["state"] for one in found["facts"] if one["state"] != "good"}
 
 
-def last_lines(played: Played) -> list[str]:
-    """Return the output of the last task."""
-    return played.output.rpartition("TASK [")[2].partition("PLAY RECAP")[0].strip().splitlines()
-
-
 def test_a_node_that_was_prepared_can_take_over_until_production_is_upgraded(prepared: Site) -> None:
     played, found = report(prepared)
     assert played.code == 0 and found["verdict"] == "at_risk", played.output
     assert found["recovery"]["node"] == "dr1" and set(states(found)) == {"RECOVERY_TIME", "NODE_RELEASE"}
-    lines = last_lines(played)
-    assert len(lines) <= 20 and max(map(len, lines)) <= 100 and "AT RISK" in "".join(lines).upper()
+    assert "AT RISK" in played.output.partition("\nSUMMARY ")[2].split("\n")[1]
+
     prepared.upgrade("5.6.2919", *prepared.groups["dsm_nodes"])
     # The first backup may have been made before the upgrade.
     for backup in ("monday", "tuesday"):

@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from .layout_report import some, table, wrap
+from .._base.playbooks import HOST, command
+from .layout_report import some, table
 from .status import DEGRADED, DOWN, FULL, LIKELY, READ_ONLY, UNKNOWN, Node, Status
 
 WORKS = {
@@ -20,18 +21,17 @@ WORKS = {
 }
 _COME_BACK = (
     "Start these nodes, or repair the network to them, then run recover_nodes: they rejoin automatically. Do not "
-    "remove nodes. If they are permanently lost, "
+    "remove nodes. If they are lost for good, "
 )
-_KEEP_READING = "leave the read-only data centre serving, "
+_KEEP_READING = "leave the read-only data centre serving, and "
 _NOTHING = "nothing to do."
-_LAST_RESORT = "start fail_over in isolation, or call the vendor."
+_LAST_RESORT = f"call the vendor or plan a failover: {command('fail_over', '--check', dsm_confirm=HOST)}."
 
 
 def report(found: Status, urgent: str = "") -> list[str]:
     """Return the whole report as lines of text."""
     cause, following = advice(found, urgent)
-    lines = [*wrap(headline(found)), "", *_table(found.nodes), "", *wrap(f"Cause: {cause}")]
-    return [*lines, *wrap(f"Next: {following}")]
+    return [headline(found), "", *_table(found.nodes), "", f"Cause: {cause}", f"Next: {following}"]
 
 
 def headline(found: Status) -> str:

@@ -11,12 +11,13 @@ import typing as t
 from .._base.cron import CronError
 from .._base.cron import parse as parse_schedule
 from .._base.documents import utc_seconds, utc_text
+from .._base.playbooks import command, prepare, rehearse
 from .._cluster.event_log import EventLog
 from .._plan import states
 from .._plan.backups import PassedOver, best, passed_over, surely
 from .._plan.requests import utc
 from .._plan.site import Backup, Node, Site
-from .readiness_wording import playbook
+from .._report.formatting import when
 from .situation import (
     AT_RISK,
     ATTESTED,
@@ -89,32 +90,31 @@ _OCCUPIED = {
 def facts(known: Situation, one: Candidate, worst: str) -> list[Fact]:
     """Facts about whether a DR node could be used; ``worst`` is the state of a fact that rules it out."""
     name, state = one.host.name, one.host.state
-    again = playbook("prepare_dr_node", f"dsm_confirm={name}")
     found = []
     if not state:
-        message = f"{name} does not respond ({one.host.silence or 'no answer'}); what is said of it is by the event log"
+        message = f"{name} does not respond: {one.host.silence or 'no answer'}. This report relies on the event log"
         found.append(Fact("NODE_SILENT", name, AT_RISK, UNKNOWN, message, f"ansible -i inventory -m ping {name}"))
     elif not one.usable:
         why = next(iter((state.get("reasons") or {}).get("fail_over") or ()), {"message": f"{name} is in use"})
-        found.append(Fact("NODE_IN_USE", name, worst, OBSERVED, str(why["message"]), playbook("cluster_status")))
+        found.append(Fact("NODE_IN_USE", name, worst, OBSERVED, str(why["message"]), command("cluster_status")))
     elif state["kind"] in _OCCUPIED:
-        remedy = playbook(_OCCUPIED[state["kind"]], f"dsm_confirm={name}")
-        found.append(Fact("NODE_OCCUPIED", name, AT_RISK, OBSERVED, f"{name}: {state['why']}", remedy))
+        remedy = command(_OCCUPIED[state["kind"]], dsm_confirm=name)
+        found.append(Fact("NODE_OCCUPIED", name, AT_RISK, OBSERVED, f"{name} is not empty: {state['why']}", remedy))
     # What is missing on one node is missing on all of them, and stops every recovery.
     for reason in (state.get("lost") or {}).get("reasons") or ():
         if reason["code"] == "TEMPLATE_MISSING":
             found.append(Fact(reason["code"], name, BAD, OBSERVED, str(reason["message"]), str(reason["remedy"])))
-    return found + _opening_facts(known, one, worst, again)
+    return found + _opening_facts(known, one, worst)
 
 
-def _opening_facts(known: Situation, one: Candidate, worst: str, again: str) -> list[Fact]:
+def _opening_facts(known: Situation, one: Candidate, worst: str) -> list[Fact]:
     """Facts about the backups that the node opens, and whether it will open the next ones."""
-    name, skipped = one.host.name, one.unfit
+    name, skipped, again = one.host.name, one.unfit, prepare(one.host.name)
     if one.backup is None or skipped:
         first = skipped[-1] if skipped else None
         message = f"{name} can open no backup, because the store has no good one"
         if first is not None:
-            message = f"{name} opens no backup from {first.backup.name} on: {first.why}"
+            message = f"{name} opens no backup since {when(first.backup.taken)}: {first.why}"
         since = first.backup.taken if first else None
         # A node that only opens golden backups can still be used, but has to be prepared again and again.
         state = AT_RISK if one.backup and first and first.code == "KEY_DID_NOT_OPEN" else worst
@@ -136,13 +136,9 @@ def _key_fact(known: Situation, one: Candidate, backup: Backup) -> Fact:
     if one.node.seat.among(backup.sealed):
         message = f"{backup.name} was taken while {name} was a member"
         return Fact("MASTER_KEY", name, GOOD, OBSERVED, message, "", joined or None)
-    last = f"last opened a scheduled backup on {max(proofs)[:10]}" if proofs else "never opened a scheduled backup"
-    message = (
-        f"{name} {last}. Is the master key still that of {joined[:10] or 'its preparation'}, and does DSM keep the "
-        "copy of a node that was removed?"
-    )
-    remedy = playbook("rehearse", f"dsm_rehearsal_host={name}")
-    return Fact("MASTER_KEY", name, AT_RISK, UNKNOWN, message, remedy, joined or None)
+    last = f"since {when(max(proofs), clock=False)}" if proofs else "yet"
+    message = f"{name} may not open new backups: no drill has restored a scheduled backup there {last}"
+    return Fact("MASTER_KEY", name, AT_RISK, UNKNOWN, message, rehearse(name), joined or None)
 
 
 def _identity_facts(known: Situation, one: Candidate) -> list[Fact]:
@@ -151,8 +147,8 @@ def _identity_facts(known: Situation, one: Candidate) -> list[Fact]:
     record = EventLog(known.folded).joined(name)
     found = []
     for code, key, what, remedy in (
-        ("NODE_RELEASE", "version", "runs DSM", "set dsm_version_argv to a command that prints the release"),
-        ("NODE_MACHINE", "platform_id", "is machine", "install dmidecode there, which tells the serial number"),
+        ("NODE_RELEASE", "version", "runs DSM", "Set dsm_version_argv to a command that prints the release."),
+        ("NODE_MACHINE", "platform_id", "is machine", "Install dmidecode there, which reads the serial number."),
     ):
         sealed = str(record.get(key) or "(unknown)")
         if state and not state.get(key):

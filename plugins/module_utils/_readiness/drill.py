@@ -12,8 +12,8 @@ from __future__ import annotations
 import typing as t
 
 from .._base.documents import utc_seconds, utc_text
+from .._report.formatting import duration, when
 from .duration import against_target
-from .readiness_wording import span
 
 Drill = t.Mapping[str, t.Any]
 
@@ -21,15 +21,15 @@ SCENARIOS = ("rehearsal", "failover", "region_lost", "unreachable", "corrupted")
 PASSED, FAILED, ABORTED = "passed", "failed", "aborted"
 #: What time is spent on.
 SPENT = ("vendor", "waiting", "people", "own")
-#: step -> what its time is spent on
+#: step -> what its time is spent on, and what it means if it fails
 STEPS = {
-    "verify": "own",
-    "copy": "own",
-    "create": "vendor",
-    "restore": "vendor",
-    "start": "waiting",
-    "prove": "own",
-    "clean up": "vendor",
+    "verify": ("own", "the backup could not be verified"),
+    "copy": ("own", "the backup could not be copied to the node"),
+    "create": ("vendor", "no cluster could be created"),
+    "restore": ("vendor", "the backup could not be restored"),
+    "start": ("waiting", "DSM did not start after the restore"),
+    "prove": ("own", "the keys could not be shown to work"),
+    "clean up": ("vendor", "the node could not be cleaned up"),
 }
 #: The step that ends a recovery. Later steps of a drill do not count for the recovery time.
 LAST = "prove"
@@ -96,7 +96,7 @@ def step(drill: Drill, name: str, now: float, backup: Drill | None = None, messa
         if backup["taken_at"]:
             lost = max(0, int(utc_seconds(found["began"]) - utc_seconds(backup["taken_at"])))
             found["data_loss"] = against_target(lost, found["data_loss"]["target"])
-    found["steps"].append(_step(name, now, STEPS[name], 0.0, "failed", _RUNNING))
+    found["steps"].append(_step(name, now, STEPS[name][0], 0.0, "failed", _RUNNING))
     return _told(found)
 
 
@@ -134,7 +134,7 @@ def end(
         refused = problem if not found["steps"] else ""
         unproved.insert(0, f"nothing was proved: {refused or 'no canary keys were checked'}")
     if not nodes and found["nodes_before"]:
-        unproved.append("production was not compared after the drill")
+        unproved.append("that production is unchanged")
     found.update(
         result=PASSED if passed else FAILED,
         ended=utc_text(now),
@@ -185,7 +185,7 @@ def differences(before: t.Iterable[Drill], after: t.Iterable[Drill]) -> list[str
 
 def _counted(objects: int, before: int | None) -> str:
     """Say how many security objects were restored, and how many production had when the drill began."""
-    told = f"{objects} security objects that the app of the canary sees are there"
+    told = f"the canary app sees {objects} security objects"
     return told if before is None else f"{told}; production had {before}"
 
 
@@ -227,13 +227,13 @@ def _told(drill: dict[str, t.Any]) -> dict[str, t.Any]:
     for one in drill["steps"]:
         spent[one["spent_on"]] = round(spent[one["spent_on"]] + one["seconds"], 1)
     failed = _failed(drill)
-    where, backup = drill["node"], drill["backup"]["id"] or "no backup"
+    where, taken = drill["node"], when(drill["backup"]["taken_at"])
     if drill["result"] == PASSED:
-        told = f"Passed on {where}: {backup} was restored in {span(drill['recovery_time']['seconds'])}."
+        took = duration(drill["recovery_time"]["seconds"])
+        told = f"Passed on {where}: the backup of {taken} was restored in {took}, and its keys work."
     elif drill["result"] == FAILED:
-        why = f" at '{failed['name']}': {failed['message']}" if failed else ""
-        why = why or f": {'; '.join(drill['differences'] or drill['not_proved'][:1])}"
-        told = f"Failed on {where}{why.rstrip('.')}."
+        why = "; ".join(drill["differences"]) or ("nothing was proved" if drill["steps"] else "it could not begin")
+        told = f"Failed on {where}: {STEPS[failed['name']][1] if failed else why}."
     else:
         stopped = f"at '{failed['name']}'" if failed else "before its first step"
         told = f"Aborted on {where} {stopped}."

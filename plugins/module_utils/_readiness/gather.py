@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from .._base.cron import Schedule
 from .._base.documents import Problem
 from .._base.errors import Refused
+from .._base.playbooks import prepare
 from .._store import freshness, ledger
 from .._store.backup_status import published_once
 from .._store.info import info
@@ -47,9 +48,7 @@ def reports(
     else:
         stores = [ClusterStore(root, identity) for identity in identities(root).values()]
     if not stores:
-        raise Refused(
-            f"The store {root} is still empty.", "STORE_EMPTY", "Run prepare_dr_node, which ships the first backup."
-        )
+        raise Refused(f"The store {root} is still empty.", "STORE_EMPTY", f"Ship the first backup with {prepare()}")
     found = []
     for store in stores:
         folded = ledger.fold(store.ledger.chain().events).as_dict()

@@ -12,13 +12,16 @@ from __future__ import annotations
 import typing as t
 
 from .._base.documents import utc_seconds, utc_text
+from .._base.playbooks import command, prepare, rehearse
+from .._cluster.event_log import EventLog
 from .._plan.backups import against, kind, newest_first
 from .._plan.observed import remembered
 from .._plan.observed_backups import Times
 from .._plan.requests import rotation_problems
 from .._plan.site import Backup
-from . import dr_nodes, duration
-from .readiness_wording import between, playbook, span
+from .._report.formatting import between, count, duration, when
+from . import dr_nodes
+from .duration import against_target, estimate
 from .situation import (
     AT_RISK,
     BAD,
@@ -54,7 +57,7 @@ def judge(known: Situation) -> dict[str, t.Any]:
     facts = [
         *_backup_facts(known, best, taken),
         *(fact for one in candidates for fact in dr_nodes.facts(known, one, worst)),
-        *_recovery_facts(known, recovery),
+        *_recovery_facts(known, recovery, best),
         *_drill_facts(known),
         *_site_facts(known),
         *_kit_facts(known),
@@ -73,7 +76,7 @@ def judge(known: Situation) -> dict[str, t.Any]:
             "node": best.host.name if best else None,
             "taken_at": utc_text(taken) if taken is not None else None,
         },
-        "data_loss": duration.against_target(lost, known.data_loss_target),
+        "data_loss": against_target(lost, known.data_loss_target),
         "recovery_time": recovery,
         "facts": [{name: value for name, value in one._asdict().items() if name != "then"} for one in facts],
         "next": _ahead(known, facts),
@@ -90,26 +93,29 @@ def judge(known: Situation) -> dict[str, t.Any]:
 def _backup_facts(known: Situation, best: dr_nodes.Candidate | None, taken: float | None) -> list[Fact]:
     """Facts about how much data a recovery would lose now, and about problems of the newest backup."""
     found = [
-        Fact(one.code, known.cluster_id, AT_RISK, OBSERVED, one.message, playbook("ship_backups")) for one in known.late
+        Fact(one.code, known.cluster_id, AT_RISK, OBSERVED, f"backups are late: {one.message}", command("ship_backups"))
+        for one in known.late
     ]
     if best is None or best.backup is None:
         return [_no_recovery(known), *found]
     name, limit = best.backup.name, known.allowed_loss
     record = next(one for one in known.backups if one["id"] == name)
     if not record.get("verified"):
-        message = f"{name}, which a recovery takes, was never verified"
-        found.append(Fact("NOT_VERIFIED", name, AT_RISK, UNKNOWN, message, playbook("verify_backups")))
+        message = f"the backup that a recovery takes was never verified: {name}"
+        found.append(Fact("NOT_VERIFIED", name, AT_RISK, UNKNOWN, message, command("verify_backups")))
     if record.get("complete") is False and record.get("verdict") != "failed":
-        lacks = "; ".join(str(one["message"]) for one in record.get("reasons") or ()) or f"{name} lacks a part"
-        found.append(Fact("INCOMPLETE", name, AT_RISK, OBSERVED, lacks, playbook("escrow_parts")))
+        lacks = "; ".join(str(one["message"]) for one in record.get("reasons") or ()) or name
+        found.append(
+            Fact("INCOMPLETE", name, AT_RISK, OBSERVED, f"a part is missing: {lacks}", command("escrow_parts"))
+        )
     if taken is None:
-        message = f"it is not known when {name} was taken"
-        return [*found, Fact("DATA_LOSS", name, AT_RISK, UNKNOWN, message, playbook("ship_backups"))]
-    lost, allowed = known.now - taken, f"{span(limit)} are allowed"
+        message = f"the age of the backup is unknown: {name}"
+        return [*found, Fact("DATA_LOSS", name, AT_RISK, UNKNOWN, message, command("ship_backups"))]
+    lost, allowed = known.now - taken, f"the target is {duration(limit)}"
     state = known.state_of_loss(lost)
-    message = f"a recovery loses {span(lost)}: {name} is the newest backup that {best.host.name} opens"
+    message = f"a recovery loses {duration(lost)} of data: {name} is the newest backup that {best.host.name} opens"
     # A new backup only helps if the node can open it.
-    again = playbook("prepare_dr_node", f"dsm_confirm={best.host.name}") if best.unfit else playbook("ship_backups")
+    again = prepare(best.host.name) if best.unfit else command("ship_backups")
     return [
         Fact(
             "DATA_LOSS",
@@ -120,7 +126,7 @@ def _backup_facts(known: Situation, best: dr_nodes.Candidate | None, taken: floa
             "" if state == GOOD else again,
             utc_text(taken),
             utc_text(taken + limit) if state == GOOD else None,
-            f"more than {span(limit)} lost without a new backup",
+            f"without a new backup, a recovery loses more than {duration(limit)} of data",
         ),
         *found,
     ]
@@ -130,12 +136,24 @@ def _no_recovery(known: Situation) -> Fact:
     """Fact that no backup can be restored on any node, with the cause."""
     good = [one for one in known.backups if one.get("published") and one.get("verdict") != "failed"]
     if not good:
-        return Fact("NO_BACKUP", known.cluster_id, BAD, OBSERVED, "no good backup is stored", playbook("ship_backups"))
-    if not any(one.role == "dr" for one in known.standby):
-        message = "no DR node is known: the inventory names none, and none was prepared"
-        return Fact("NO_DR_NODE", known.cluster_id, BAD, OBSERVED, message, playbook("prepare_dr_node"))
-    message = "no DR node can restore a backup now"
-    return Fact("NO_RECOVERY", known.cluster_id, BAD, OBSERVED, message, playbook("prepare_dr_node"))
+        return Fact("NO_BACKUP", known.cluster_id, BAD, OBSERVED, "no good backup is stored", command("ship_backups"))
+    if node := next((one.name for one in known.standby if one.role == "dr"), ""):
+        return Fact("NO_RECOVERY", known.cluster_id, BAD, OBSERVED, "no DR node can restore a backup", prepare(node))
+    message = "no DR node: if this site is lost, no other host can open its backups"
+    remedy = f"Add an empty host to dsm_dr_nodes, then: {prepare()}"
+    log = EventLog(known.folded)
+    current = log.generation(log.production)
+    former = sorted((one for one in known.standby if one.role == "former"), key=lambda one: not one.state)
+    if former and current.get("accepted_at"):
+        nodes, host = ", ".join(str(one["name"]) for one in log.members()), former[0].name
+        since = f"{when(current['accepted_at'], clock=False)} (accepted by {current.get('accepted_by')})"
+        message = f"production has run on {nodes} since {since}, with {message}"
+        remedy = (
+            f"Add {host} to dsm_dr_nodes{'' if former[0].state else ' once it is repaired'}. "
+            f"This wipes and prepares it: {prepare(host)} -e dsm_attested_by=YOUR-NAME. "
+            f"The way home: {command('fail_back', '--check')}"
+        )
+    return Fact("NO_DR_NODE", known.cluster_id, BAD, OBSERVED, message, remedy)
 
 
 def _listed(backup: Backup, candidates: t.Sequence[dr_nodes.Candidate]) -> dict[str, t.Any]:
@@ -180,23 +198,23 @@ def _nodes(known: Situation) -> list[dict[str, t.Any]]:
 
 
 def _recovery_time(known: Situation, backup: Backup | None) -> dict[str, t.Any]:
-    low, high, based_on = duration.estimate(known.drills, backup.size if backup else 0)
+    low, high, based_on = estimate(known.drills, backup.size if backup else 0)
     target = known.recovery_time_target
     met = None if high is None or target is None else high <= target
     return {"low": low, "high": high, "target": target, "met": met, "based_on": based_on}
 
 
-_TOO_SLOW = "shorten what takes longest (see the steps of the drills), or correct dsm_target_recovery_time"
+_TOO_SLOW = "Shorten what takes longest (see the steps of the drills), or correct dsm_target_recovery_time."
 
 
-def _recovery_facts(known: Situation, recovery: Result) -> list[Fact]:
-    remedy = playbook("rehearse")
+def _recovery_facts(known: Situation, recovery: Result, best: dr_nodes.Candidate | None) -> list[Fact]:
+    remedy = rehearse(best.host.name) if best else "Rehearse as soon as a DR node is prepared."
     if recovery["low"] is None:
-        message = "it is not known how long a recovery takes: no drill with its times has passed yet"
+        message = "it is not known how long a recovery takes: no drill has passed yet"
         return [Fact("RECOVERY_TIME", known.cluster_id, AT_RISK, UNKNOWN, message, remedy)]
     told = f"a recovery takes {between(recovery['low'], recovery['high'])}"
     if recovery["met"] is False:
-        message = f"{told}, and {span(recovery['target'])} are allowed"
+        message = f"{told}, and the target is {duration(recovery['target'])}"
         return [Fact("RECOVERY_TIME", known.cluster_id, AT_RISK, PROVED, message, _TOO_SLOW)]
     return [Fact("RECOVERY_TIME", known.cluster_id, GOOD, PROVED, told)]
 
@@ -209,38 +227,40 @@ def _drill_facts(known: Situation) -> list[Fact]:
         drill = last[node]
         running = "" if drill.get("ended") else " It may still run."
         if drill.get("result") != "passed":
-            message = f"the last drill on {node}, {drill['id']}: {drill.get('sentence')}{running}"
-            remedy = playbook("rehearse", f"dsm_rehearsal_host={node}")
-            found.append(Fact("DRILL_FAILED", node, AT_RISK, PROVED, message, remedy, drill.get("began")))
+            message = f"the last drill on {node} did not pass: {drill.get('sentence')}{running}"
+            found.append(Fact("DRILL_FAILED", node, AT_RISK, PROVED, message, rehearse(node), drill.get("began")))
     return found
 
 
 def _site_facts(known: Situation) -> list[Fact]:
     """Facts about production, spare nodes, missing commands of the vendor, and the event log."""
     found = []
-    if known.production:
+    if down := [one["name"] for one in _nodes(known) if one["alive"] is False]:
+        message = f"production runs without {', '.join(down)}"
+        found.append(Fact("PRODUCTION", known.cluster_id, AT_RISK, OBSERVED, message, command("cluster_status")))
+    elif known.production:
         message = f"production responds and runs DSM {known.production.get('version') or '(unknown)'}"
         found.append(Fact("PRODUCTION", known.cluster_id, GOOD, OBSERVED, message, "", utc_text(known.now)))
     else:
         seen = known.folded.get("observed_at")
-        message = (
-            f"production does not respond ({known.silence or 'no member was asked'}); what is said of it is by the "
-            f"event log{f', as of {seen}' if seen else ''}"
-        )
-        found.append(Fact("PRODUCTION", known.cluster_id, AT_RISK, UNKNOWN, message, playbook("cluster_status"), seen))
+        why = known.silence or "no member was asked"
+        message = f"production does not respond: {why}. This report relies on the event log"
+        found.append(Fact("PRODUCTION", known.cluster_id, AT_RISK, UNKNOWN, message, command("cluster_status"), seen))
     number = len({one.name for one in known.standby if one.role in ("dr", "spare")})
     if known.inventory and number < ENOUGH_NODES:
-        message = f"{number} node(s) stand by, and a restored cluster needs {ENOUGH_NODES} to survive the loss of one"
-        remedy = f"add {ENOUGH_NODES - number} empty node(s) to dsm_spare_nodes in the inventory"
+        message = (
+            f"too few nodes stand by: {number} of the {ENOUGH_NODES} that a restored cluster needs to survive a failure"
+        )
+        remedy = f"Add {count(ENOUGH_NODES - number, 'empty node')} to dsm_spare_nodes in the inventory."
         found.append(Fact("TOO_FEW_SPARES", known.cluster_id, AT_RISK, OBSERVED, message, remedy))
     for name, article in known.missing.items():
         message = f"{name} is not set, and a recovery stops without it"
-        found.append(Fact("TEMPLATE_MISSING", name, BAD, OBSERVED, message, f"take the command from {article}"))
+        found.append(Fact("TEMPLATE_MISSING", name, BAD, OBSERVED, message, f"Take the command from {article}"))
     for reason in rotation_problems(known.rotated_at):
         found.append(Fact(reason.code, known.cluster_id, AT_RISK, UNKNOWN, reason.message, reason.remedy))
     for problem in known.log.get("problems") or ():
         message = f"the event log is damaged, so that later events do not count: {problem['message']}"
-        remedy = "run module ledger with state=repaired on the store, then verify_backups"
+        remedy = "Run module ledger with state=repaired on the store, then verify_backups."
         found.append(Fact("LEDGER_BROKEN", known.cluster_id, AT_RISK, OBSERVED, message, remedy))
     return found
 
@@ -251,21 +271,18 @@ def _kit_facts(known: Situation) -> list[Fact]:
     if days == 0 or (days is None and built is None):
         return []
     days = days or KIT_DAYS
-    late, until, remedy = f"older than {days} days", (built or 0) + days * 86400, playbook("build_recovery_kit")
+    late, until, remedy = f"older than {days} days", (built or 0) + days * 86400, command("build_recovery_kit")
     if not built:
         message = "there is no recovery kit, and without one a recovery needs AWX or this controller"
         return [Fact("NO_RECOVERY_KIT", known.cluster_id, AT_RISK, OBSERVED, message, remedy)]
     accepted = max((one.get("accepted_at") or "" for one in known.folded.get("generations") or ()), default="")
-    if accepted and utc_seconds(accepted) > built:
-        message = f"the recovery kit is from before production changed: it was built on {utc_text(built)[:10]}"
-        return [Fact("RECOVERY_KIT_OLD", known.cluster_id, AT_RISK, OBSERVED, message, remedy, utc_text(built))]
-    if known.now > until:
-        message = f"the recovery kit is {late}: it was built on {utc_text(built)[:10]}"
+    outdated = accepted and utc_seconds(accepted) > built
+    if outdated or known.now > until:
+        why = "from before production changed" if outdated else late
+        message = f"the recovery kit is {why}: it was built on {utc_text(built)[:10]}"
         return [Fact("RECOVERY_KIT_OLD", known.cluster_id, AT_RISK, OBSERVED, message, remedy, utc_text(built))]
     told, then = f"the recovery kit was built on {utc_text(built)[:10]}", f"the recovery kit is {late}"
-    return [
-        Fact("RECOVERY_KIT", known.cluster_id, GOOD, OBSERVED, told, "", utc_text(built), utc_text(until), then),
-    ]
+    return [Fact("RECOVERY_KIT", known.cluster_id, GOOD, OBSERVED, told, "", utc_text(built), utc_text(until), then)]
 
 
 # -- summary ----------------------------------------------------------------------------------------------------------
@@ -274,13 +291,14 @@ def _kit_facts(known: Situation) -> list[Fact]:
 def _sentence(
     verdict: str, facts: t.Sequence[Fact], best: dr_nodes.Candidate | None, lost: int | None, recovery: Result
 ) -> str:
-    """The verdict with its main reason, which is the first of ``facts``."""
+    """The verdict with its main reason, the first of ``facts`` without the details after its colon."""
     wrong = [one for one in facts if one.state != GOOD]
     if not wrong and best is not None:
         time = f", in {between(recovery['low'], recovery['high'])}" if recovery["low"] is not None else ""
-        return f"Ready: {best.host.name} can take over{time}, with {span(lost)} of data lost."
-    more = f" ({len(wrong) - 1} more)" if len(wrong) > 1 else ""
-    return f"{'At risk' if verdict == 'at_risk' else 'Not ready'}: {wrong[0].message.rstrip('.')}{more}."
+        return f"Ready: {best.host.name} can take over{time}, with {duration(lost)} of data lost."
+    more = f", and {count(len(wrong) - 1, 'more reason')}" if len(wrong) > 1 else ""
+    reason = wrong[0].message.partition(": ")[0].rstrip(".")
+    return f"{'At risk' if verdict == 'at_risk' else 'Not ready'}: {reason}{more}."
 
 
 def _ahead(known: Situation, facts: t.Sequence[Fact]) -> list[dict[str, str]]:

@@ -52,16 +52,5 @@ def against_target(low: float, high: float, target: float, met: str) -> Html:
     return bars(drawn, "bar against")
 
 
-def strip(cells: t.Sequence[tuple[str, str]]) -> Html:
-    """Draw a small column for each (state, title). The more certain the state, the taller the column."""
-    step = 100 / max(len(cells), 1)
-    drawn = []
-    for number, (state, title) in enumerate(cells):
-        height = {"proved": 100, "golden": 75, "presumed": 45}.get(state, 12)
-        place = {"x": f"{number * step + step * 0.1:.2f}%", "width": f"{step * 0.8:.2f}%"}
-        drawn.append(tag("rect", tag("title", title), class_=state, y=f"{100 - height}%", height=f"{height}%", **place))
-    return tag("svg", drawn, class_="strip", style=f"max-width:{len(cells) * 1.6}rem", aria_hidden="true")
-
-
 def _percent(share: float) -> str:
     return f"{min(max(share, 0), 1) * 100:.2f}%"

@@ -6,48 +6,66 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
 
+from .._base import playbooks
 from .charts import icon
 from .formatting import Record, duration, moment, record, records, seconds_of, text, texts
-from .heading import SCENARIOS, STATES
+from .heading import SCENARIOS, STATES, is_drill
 from .markup import Child, Html, breakable, join, tag
-from .parts import marked, rest, section, table
+from .parts import listing, marked, rest, section, table
 
 SOURCES = {"observed": "seen by this run", "proved": "proved in a drill", "attested": "said by a person"}
 MOST = 100
 
 
 def to_do(document: Record) -> Html | None:
-    """Show every check that is not good with its remedy, the worst first."""
+    """Show every check that is not good with its remedy, the worst first, or why a drill did not pass."""
+    if is_drill(document):
+        return None if document.get("result") == "passed" else listing("What to do", _repairs(document))
     found = [one for state in ("bad", "at_risk") for one in records(document.get("facts")) if one.get("state") == state]
+    return listing("What to do", [_fact(one) for one in found])
+
+
+def _repairs(drill: Record) -> list[Html]:
+    """List each reason why a drill failed, and the command that repeats it."""
+    causes = [text(one.get("message")) for one in records(drill.get("steps")) if one.get("result") == "failed"]
+    causes = [*causes, *texts(drill.get("differences"))] or texts(drill.get("not_proved"))[:1]
+    reasons = [one for cause in causes for one in re.split(r"(?<=\.) (?=[A-Z_]+: )", cause)]
+    node = text(drill.get("node"), playbooks.HOST)
+    rehearsed = text(drill.get("id")).startswith("drill")
+    again = playbooks.rehearse(node) if rehearsed else playbooks.command("fail_over", dsm_confirm=node)
+    return [
+        *(marked("bad", _remedy(one)) for one in reasons),
+        marked("at_risk", _remedy(f"When that is solved, run it again: {again}")),
+    ]
+
+
+def _remedy(told: str) -> Html:
+    """Show a text with each of its commands in a box."""
+    found = playbooks.COMMAND.search(told)
     if not found:
-        return None
-    lines = [_fact(one) for one in found[:MOST]]
-    return section("What to do", tag("ul", lines, class_="list"), rest(len(lines), len(found), "problems"))
+        return tag("p", told)
+    command = tag("code", found[0].rstrip(".,;"), class_="remedy")
+    return join(tag("p", told[: found.start()]), command, _remedy(told[found.end() :]))
 
 
 def checks(document: Record) -> Html | None:
     """Show all other checks."""
     found = [one for one in records(document.get("facts")) if one.get("state") not in ("bad", "at_risk")]
-    if not found:
-        return None
-    lines = [_fact(one) for one in found[:MOST]]
-    return section("What is in order", tag("ul", lines, class_="list"), rest(len(lines), len(found), "checks"))
+    return listing("What is in order", [_fact(one) for one in found])
 
 
 def _fact(fact: Record) -> Html:
-    remedy = text(fact.get("remedy"))
     about: list[Child] = [tag("span", SOURCES.get(text(fact.get("source")), "not proved").capitalize())]
-    about += [
-        join(f", {word} ", moment(fact[key])) for key, word in (("since", "since"), ("until", "until")) if fact.get(key)
-    ]
+    about += [join(f", {key} ", moment(fact[key])) for key in ("since", "until") if fact.get(key)]
     code = join(text(fact.get("code")), " ", text(fact.get("subject")))
     message = text(fact.get("message"), "no message")
     return marked(
         text(fact.get("state")),
         tag("p", message),
-        tag("code", remedy, class_="remedy") if remedy else None,
+        _remedy(text(fact.get("remedy"))),
         tag("p", *about, ". ", tag("code", code), class_="soft small"),
     )
 
@@ -62,14 +80,14 @@ def history(document: Record) -> Html | None:
     rows = []
     for one in drills[:MOST]:
         state, words = STATES.get(text(one.get("result")), ("unknown", "unknown"))
+        figures = [duration(record(one.get(name)).get("seconds")) for name in ("recovery_time", "data_loss")]
         rows.append(
             (
                 moment(one.get("began"), clock=False),
                 tag("span", icon(state), " ", words, class_=f"{state} whole"),
                 SCENARIOS.get(text(one.get("scenario")), "Drill"),
                 tag("span", breakable(text(one.get("node"), "unknown")), class_="name"),
-                duration(record(one.get("recovery_time")).get("seconds")),
-                duration(record(one.get("data_loss")).get("seconds")),
+                *(figures if state == "good" else ["no result"] * 2),
             )
         )
     columns = ("Drill", "Result", "Scenario", "Node", "Recovery time", "Data loss")
@@ -107,22 +125,12 @@ def _since(drills: t.Sequence[Record], document: Record) -> Html:
 def proofs(document: Record) -> Html | None:
     """Show what was proved, and what was not."""
     proved, not_proved = texts(document.get("proved")), texts(document.get("not_proved"))
-    if document.get("kind") != "drill":
+    if not is_drill(document):
         unsure = [one for one in records(document.get("facts")) if text(one.get("source")) not in SOURCES]
         not_proved = [text(one.get("message")) for one in unsure]
         last = max(records(document.get("drills")), key=lambda one: text(one.get("began")), default={})
-        not_proved += [f"in the last drill, {one}" for one in texts(last.get("not_proved"))]
-    told = [marked("unknown", one) for one in not_proved[:MOST]]
+        not_proved += texts(last.get("not_proved"))
     return join(
-        section(
-            "What was proved",
-            tag("ul", [marked("good", one) for one in proved[:MOST]], class_="list"),
-        )
-        if proved
-        else None,
-        section(
-            "What was not proved",
-            tag("ul", told, class_="list") if told else tag("p", "Nothing is listed."),
-            rest(len(told), len(not_proved), "points"),
-        ),
+        listing("What was proved", [marked("good", one) for one in proved]),
+        listing("What was not proved", [marked("unknown", one) for one in not_proved]),
     )

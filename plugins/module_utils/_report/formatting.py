@@ -8,12 +8,12 @@ from __future__ import annotations
 
 import math
 import typing as t
+from datetime import datetime, timezone
 
-from .._base.documents import utc_seconds, utc_text
+from .._base.documents import utc_seconds
 from .markup import Html, tag
 
 UNKNOWN = "unknown"
-_MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
 Record = t.Mapping[str, t.Any]
 
 
@@ -69,18 +69,27 @@ def duration(value: t.Any) -> str:
     if hours or days or minutes >= 10:
         rest = 0
     parts = [(days, "d"), (hours, "h"), (0 if days else minutes, "min"), (rest, "s")]
-    return " ".join(f"{amount}\u00a0{unit}" for amount, unit in parts if amount) or "0\u00a0s"
+    return " ".join(f"{amount} {unit}" for amount, unit in parts if amount) or "0 s"
 
 
-def moment(value: t.Any, clock: bool = True) -> Html:
+def between(low: float, high: float) -> str:
+    """Format a range of durations."""
+    return " to ".join(dict.fromkeys((duration(low), duration(high))))
+
+
+def when(value: t.Any, clock: bool = True) -> str:
     """Format a time as ``22 Dec 2026, 02:05 UTC``. An invalid time is shown unchanged."""
     seconds = seconds_of(value)
     if seconds is None:
-        return tag("span", text(value, UNKNOWN))
-    date, _t, time = utc_text(seconds).partition("T")
-    year, month, day = date.split("-")
-    told = f"{int(day)} {_MONTHS[int(month) - 1]} {year}" + (f", {time[:5]} UTC" if clock else "")
-    return tag("time", told.replace(" ", "\u00a0"), datetime=utc_text(seconds))
+        return text(value, UNKNOWN)
+    at = datetime.fromtimestamp(seconds, timezone.utc)
+    # Unlike %b, ctime() is English in every locale.
+    return f"{at.day} {at.ctime().split()[1]} {at.year}" + (f", {at:%H:%M} UTC" if clock else "")
+
+
+def moment(value: t.Any, clock: bool = True) -> Html:
+    """Show a time on a page."""
+    return tag("span", when(value)) if seconds_of(value) is None else tag("time", when(value, clock), datetime=value)
 
 
 def size(value: t.Any) -> str:

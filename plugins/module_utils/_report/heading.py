@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from .charts import against_target, icon
-from .formatting import UNKNOWN, Record, duration, moment, number, record, text
+from .formatting import Record, between, duration, moment, number, record, records, text
 from .markup import Html, join, tag
 from .parts import section
 
@@ -26,6 +26,9 @@ SCENARIOS = {
     "rehearsal": "Rehearsal",
     "failover": "Failover",
 }
+#: What the two figures mean, here, in the terminal and in the documentation
+DATA_LOSS = "Age of the restored backup when the recovery begins."
+RECOVERY_TIME = "From the first step of the restore until the keys work on one node, without waiting for people."
 
 
 def is_drill(document: Record) -> bool:
@@ -60,10 +63,16 @@ def heading(document: Record) -> Html:
         about = join(what, ", ", moment(document.get("began")))
     else:
         about = join("Disaster recovery readiness, ", moment(document.get("made_at")))
+    releases = [
+        *record(document.get("versions")).values(),
+        *(one.get("version") for one in records(document.get("nodes"))),
+    ]
+    stand_in = any(text(one).endswith("-standin") for one in releases)
     return tag(
         "header",
         tag("h1", icon(state), tag("span", tag("strong", word), tag("span", sentence))),
         tag("p", tag("strong", name_of_cluster(document)), ". ", about, class_="about"),
+        tag("p", tag("strong", "This ran against the lab's stand-in, not against DSM.")) if stand_in else None,
         class_=f"verdict {state}",
     )
 
@@ -71,19 +80,10 @@ def heading(document: Record) -> Html:
 def targets(document: Record) -> Html:
     """Show data loss and recovery time with their targets."""
     loss, time = record(document.get("data_loss")), record(document.get("recovery_time"))
-    if is_drill(document):
-        notes = ("Age of the restored data when the recovery began.", "Measured in this run.")
-        low = high = number(time.get("seconds"))
-    else:
-        notes = ("What would be lost if production failed now.", "")
-        low, high = number(time.get("low")), number(time.get("high"))
-        based_on = text(time.get("based_on"))
-        notes = (notes[0], f"Estimate, based on {based_on}." if based_on else "Estimate.")
-    lost = number(loss.get("seconds"))
-    cards = (
-        _card("Data loss", lost, lost, loss, notes[0]),
-        _card("Recovery time", high if low is None else low, low if high is None else high, time, notes[1]),
-    )
+    if is_drill(document) and document.get("result") != "passed":
+        loss, time = {"target": loss.get("target")}, {"target": time.get("target")}
+    estimate = f" Estimated from {text(time['based_on'])}." if text(time.get("based_on")) else ""
+    cards = (_card("Data loss", loss, DATA_LOSS), _card("Recovery time", time, RECOVERY_TIME + estimate))
     return section("Targets", tag("div", cards, class_="cards"), intro=_plan(record(document.get("recovery"))))
 
 
@@ -92,15 +92,16 @@ def _plan(recovery: Record) -> Html | None:
     backup, node = text(recovery.get("backup")), text(recovery.get("node"))
     if not backup or not node:
         return None
-    return join("A recovery would restore ", backup, " of ", moment(recovery.get("taken_at")), " on ", node, ".")
+    return join("A recovery would restore the backup of ", moment(recovery.get("taken_at")), " on ", node, ".")
 
 
-def _card(name: str, low: float | None, high: float | None, goal: Record, note: str) -> Html:
+def _card(name: str, goal: Record, note: str) -> Html:
+    low, high = (number(goal.get(end, goal.get("seconds"))) for end in ("low", "high"))
     target, met = number(goal.get("target")), goal.get("met")
     if low is None or high is None:
-        figure, state, words, drawn = UNKNOWN.capitalize(), "unknown", "Not measured, target {}", None
+        figure, state, words, drawn = "No result", "unknown", "Target {}", None
     else:
-        figure = duration(low) if duration(low) == duration(high) else f"{duration(low)} to {duration(high)}"
+        figure = between(low, high)
         state = ("good" if met else "bad") if isinstance(met, bool) else "unknown"
         words = {
             "good": "Within the target of {}",

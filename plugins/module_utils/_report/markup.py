@@ -11,7 +11,7 @@ import typing as t
 import unicodedata
 
 #: Longer messages are cut, so that the page opens quickly.
-LONGEST = 600
+LONGEST = 2000
 #: Unicode categories to replace: direction marks could reverse the rest of a line, control characters are invalid HTML.
 _HARMFUL = ("Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp")
 _EMPTY = ("meta", "link", "br")

@@ -6,50 +6,33 @@
 
 from __future__ import annotations
 
-from .charts import icon, strip
+from .charts import icon
 from .formatting import Record, count, moment, record, records, size, text, texts
 from .markup import Html, breakable, join, tag
-from .parts import rest, section, table
+from .parts import listing, marked, rest, section, table
 
 PAIRS = {
-    "proved": "opened in a drill",
-    "golden": "taken while the node was a member",
-    "presumed": "expected to open, not proved",
-    "impossible": "cannot be opened",
+    "proved": ("good", "has opened the newest backup in a drill"),
+    "golden": ("good", "opens the newest backup, which was taken while it was a member"),
+    "presumed": ("unknown", "should open the newest backup (not tried yet)"),
+    "impossible": ("bad", "cannot open the newest backup"),
 }
 ROLES = {"production": "production", "dr": "DR node", "spare": "spare", "former": "former production"}
 MOST_BACKUPS, MOST_NODES = 60, 60
 
 
 def openers(document: Record) -> Html | None:
-    """Show a matrix with a line for each DR node and a column for each backup."""
-    backups = sorted(records(document.get("backups")), key=lambda one: text(one.get("taken_at")))[-MOST_BACKUPS:]
-    names = list(dict.fromkeys(text(name) for one in backups for name in record(one.get("pairs"))))
-    if not names:
-        return None
-    lines = [_opener(name, backups) for name in names[:MOST_NODES]]
-    key = [tag("li", tag("span", class_=f"swatch {kind}"), words) for kind, words in PAIRS.items()]
-    span = ("One column is one backup: ", moment(backups[0].get("taken_at")), " on the left")
-    return section(
-        "Which node can open which backup",
-        tag("ul", key, class_="key small"),
-        tag("ul", lines, class_="openers"),
-        rest(len(lines), len(names), "nodes"),
-        intro=[*span, ", ", moment(backups[-1].get("taken_at")), " on the right."] if len(backups) > 1 else None,
-    )
-
-
-def _opener(name: str, backups: list[Record]) -> Html:
-    kinds = [text(record(one.get("pairs")).get(name), "impossible") for one in backups]
-    cells = [(kind, f"{text(one.get('id'))}: {PAIRS.get(kind, kind)}") for kind, one in zip(kinds, backups)]
-    sums = ", ".join(f"{kinds.count(kind)} {words}" for kind, words in PAIRS.items() if kind in kinds)
-    why = text(record(backups[-1].get("why")).get(name)) if kinds[-1] in ("presumed", "impossible") else ""
-    return tag(
-        "li",
-        tag("h3", breakable(name)),
-        tag("div", strip(cells), tag("p", f"{count(len(backups), 'backup')}: {sums}", class_="small")),
-        tag("p", f"Newest backup: {PAIRS.get(kinds[-1], kinds[-1])}. {why}", class_="small soft"),
-    )
+    """Say for each DR node whether it opens the newest backup, and how many of all backups."""
+    backups = sorted(records(document.get("backups")), key=lambda one: text(one.get("taken_at")))
+    lines = []
+    for name in dict.fromkeys(text(name) for one in backups for name in record(one.get("pairs"))):
+        kinds = [text(record(one.get("pairs")).get(name), "impossible") for one in backups]
+        state, words = PAIRS.get(kinds[-1], PAIRS["impossible"])
+        why = text(record(backups[-1].get("why")).get(name)) if state == "bad" else ""
+        sums = f"It should open {len(kinds) - kinds.count('impossible')} of {count(len(kinds), 'backup')}."
+        told = tag("p", tag("strong", breakable(name)), f" {words}{why and ': '}{why}.")
+        lines.append(marked(state, told, tag("p", sums, class_="small soft")))
+    return listing("Which node can open which backup", lines)
 
 
 def all_backups(document: Record) -> Html | None:
@@ -62,7 +45,7 @@ def all_backups(document: Record) -> Html | None:
     for one in backups[:MOST_BACKUPS]:
         pairs = record(one.get("pairs"))
         able = [
-            f"{name} (not proved)" if kind == "presumed" else name
+            f"{name} (not tried yet)" if kind == "presumed" else name
             for name, kind in pairs.items()
             if kind != "impossible"
         ]
@@ -79,7 +62,7 @@ def all_backups(document: Record) -> Html | None:
         )
     return section(
         "Backups",
-        table(("Backup", "Taken", "Size", "Integrity", "Opened by"), rows),
+        table(("Backup", "Taken", "Size", "Integrity", "Opens on"), rows),
         rest(len(rows), len(backups), "backups"),
     )
 
@@ -89,7 +72,7 @@ def places(document: Record) -> Html | None:
     now, before, after = (records(document.get(name)) for name in ("nodes", "nodes_before", "nodes_after"))
     if now:
         return section("Nodes", _map([(node, *_life(node)) for node in now]))
-    if not before and not after:
+    if not after:
         return None
     names = [{text(one.get("name")) for one in side} for side in (before, after)]
     stay = [(one, "good", "before and after") for one in after if text(one.get("name")) in names[0]]

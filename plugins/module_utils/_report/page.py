@@ -46,10 +46,10 @@ def page(document: t.Mapping[str, t.Any]) -> str:
         nodes.openers(document),
         nodes.places(document),
         findings.proofs(document),
-        _sign_off(),
         findings.checks(document),
         nodes.all_backups(document),
         _origin(document),
+        _sign_off(),
     )
     whole = tag("html", tag("head", *map(Html, head)), tag("body", tag("main", body)), lang="en")
     return f"<!DOCTYPE html>\n{whole}\n"
@@ -68,18 +68,17 @@ def _signed_by(document: Record) -> str:
 
 def _sign_off() -> Html:
     """Show empty tables to fill in by hand."""
-    empty = [("", "", "")] * 4
     return section(
         "Findings and sign-off",
-        tag("div", _blank(("Finding", "Owner", "Due"), empty)),
-        tag("div", _blank(("Name and role", "Date", "Signature"), empty[:2]), style="margin-top:1rem"),
+        tag("div", _blank(("Finding", "Owner", "Due"), 4)),
+        tag("div", _blank(("Name and role", "Date", "Signature"), 2), style="margin-top:1rem"),
         class_="together",
     )
 
 
-def _blank(columns: tuple[str, ...], rows: t.Sequence[tuple[str, ...]]) -> Html:
+def _blank(columns: tuple[str, ...], rows: int) -> Html:
     head = tag("tr", [tag("th", name, scope="col") for name in columns])
-    body = [tag("tr", [tag("td", cell) for cell in row]) for row in rows]
+    body = [tag("tr", [tag("td")] * len(columns))] * rows
     return tag("table", tag("thead", head), tag("tbody", body), class_="blank")
 
 

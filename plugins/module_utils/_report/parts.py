@@ -40,6 +40,11 @@ def marked(state: str, *content: Child) -> Html:
     return tag("li", tag("span", icon(state), class_=state), tag("div", *content))
 
 
+def listing(title: str, items: t.Sequence[Html], most: int = 100) -> Html | None:
+    """Create a section with a list of :func:`marked` items, unless there are none."""
+    return section(title, tag("ul", items[:most], class_="list"), rest(most, len(items), "entries")) if items else None
+
+
 def rest(shown: int, all_: int, what: str) -> Html | None:
     """Say how many entries a long list omits."""
     return tag("p", f"{all_ - shown:,} more {what} are not shown.", class_="soft small") if all_ > shown else None

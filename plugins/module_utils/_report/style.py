@@ -72,12 +72,6 @@ margin:.4rem 0 .2rem;white-space:pre-wrap}
 border-left:2px solid var(--line);position:relative;margin-left:.4rem}
 .dates li::before{content:"";position:absolute;left:-.42rem;top:.85rem;width:.7rem;height:.7rem;border-radius:50%;
 background:var(--page);border:2px solid var(--soft)}
-.openers>li{display:grid;grid-template-columns:minmax(0,20rem) minmax(0,1fr);grid-template-rows:auto 1fr;
-gap:.2rem 1.5rem;padding:.7rem 0;border-top:1px solid var(--line);break-inside:avoid}
-.openers>li>div{grid-column:2;grid-row:1/3}
-.strip{display:block;width:100%;height:2rem;margin-bottom:.35rem;border-bottom:1px solid var(--soft)}
-.proved{fill:var(--good);background:var(--good)}.golden{fill:var(--good);background:var(--good);opacity:.75}
-.presumed{fill:var(--own);background:var(--own)}.impossible{fill:var(--bad);background:var(--bad)}
 .places{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(14.9rem,100%),1fr));gap:.75rem;margin-top:.75rem}
 .place{border:1px solid var(--line);border-radius:.4rem;padding:.7rem .9rem;min-width:0;break-inside:avoid}
 .place li{display:flex;gap:.5rem;padding:.25rem 0}
@@ -105,8 +99,7 @@ section{margin-top:2rem}
 .steps li{grid-template-columns:minmax(0,1fr) max-content}
 .steps .bar{grid-column:1/-1;grid-row:2}
 .axis{padding:0 0 .4rem}
-.dates li,.openers>li{grid-template-columns:minmax(0,1fr);grid-template-rows:none}
-.openers>li>div{grid-column:1;grid-row:auto}
+.dates li{grid-template-columns:minmax(0,1fr);grid-template-rows:none}
 .facts{grid-template-columns:minmax(0,1fr);gap:0}
 .facts dd{margin-bottom:.5rem}
 .stack thead{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}

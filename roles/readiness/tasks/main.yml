@@ -59,7 +59,7 @@
       {{ __readiness_answer if __readiness_answer.report is defined
          else __readiness_unknown | combine({'lines': [__readiness_unknown.line]}) }}
 
-- name: Show what a failover would do if production were lost now
+- name: Show details of a failover if production were lost now
   ansible.builtin.debug:
     msg: "{{ __readiness_takeovers | flatten }}"
   when: __readiness_takeovers | length > 0

@@ -15,4 +15,6 @@ __readiness_answer: "{{ __readiness_second if __readiness_second.report is defin
 # The result if no store returns a report.
 __readiness_unknown:
   fails: true
-  line: "Not ready: nothing to restore is known on {{ readiness_store }}: {{ __readiness_first.msg | default('no response') }}"
+  line: >-
+    Not ready: nothing to restore is known on {{ readiness_store }}: {{ __readiness_first.msg | default('no response') }}
+    {{ __readiness_first.remedy | default('') }}

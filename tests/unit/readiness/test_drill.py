@@ -55,12 +55,12 @@ def played(until: str = "") -> tuple[dict[str, Any], float]:
 def test_one_that_passes() -> None:
     found, now = played()
     found = drill.end(found, now, proved=["canary"], nodes=NODES, objects=11)
-    assert found["proved"][1] == "11 security objects that the app of the canary sees are there; production had 12"
+    assert found["proved"][1] == "the canary app sees 11 security objects; production had 12"
     assert (found["result"], found["ended"]) == ("passed", "2026-12-15T10:11:40Z")
     assert found["spent"] == {"vendor": 600.0, "waiting": 30.0, "people": 0.0, "own": 70.0}
     assert found["recovery_time"] == {"seconds": 400, "target": 600, "met": True}
     assert found["data_loss"] == {"seconds": 3600, "target": 7200, "met": True}
-    assert found["sentence"] == "Passed on dr1: b1 was restored in 6 minutes."
+    assert found["sentence"].endswith(" UTC was restored in 6 min 40 s, and its keys work.")
 
 
 @pytest.mark.parametrize("step", ["", *(name for name, _seconds in STEPS)])
@@ -75,7 +75,7 @@ def test_a_step_that_failed_is_the_reason_whatever_follows() -> None:
     found = drill.fail(found, now, "KEY_DID_NOT_OPEN: no.")
     found = drill.end(drill.step(found, "clean up", now), now + 5, nodes=NODES)
     assert found["result"] == "failed" and found["recovery_time"]["seconds"] is None
-    assert found["sentence"] == "Failed on dr1 at 'restore': KEY_DID_NOT_OPEN: no."
+    assert found["sentence"] == "Failed on dr1: the backup could not be restored."
     assert found["not_proved"] == ["nothing was proved: no canary keys were checked"]
 
 
@@ -138,7 +138,7 @@ def test_a_larger_backup_takes_longer_and_drills_that_failed_tell_nothing() -> N
 
 @pytest.mark.parametrize(
     ("low", "high", "told"),
-    [(1140, 1620, "19 to 27 minutes"), (1140, 1145, "19 minutes"), (30, 90, "less than a minute to 1 minute")],
+    [(1140, 1620, "19 min to 27 min"), (1140, 1145, "19 min"), (30, 90, "30 s to 1 min 30 s")],
 )
 def test_a_range_in_words(low: float, high: float, told: str) -> None:
     assert readiness_wording.between(low, high) == told

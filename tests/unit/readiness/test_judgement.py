@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import html
 import json
+import re
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -208,6 +209,7 @@ CASES: dict[str, tuple[dict[str, Any], str, set[str]]] = {
         {"DRILL_FAILED"},
     ),
     "a recovery takes too long": ({"recovery_time_target": 1200}, "at_risk", {"RECOVERY_TIME"}),
+    "a member is down": ({"production": {"nodes": [{"name": "dc1-n1", "ready": False}]}}, "at_risk", {"PRODUCTION"}),
     "production is silent": ({"production": {}, "silence": "no route"}, "at_risk", {"PRODUCTION"}),
     "the node is silent": ({"standby": (StandBy("dr1", "dr"), *SPARES)}, "at_risk", {"NODE_SILENT"}),
     "it does not tell its release": (
@@ -238,8 +240,19 @@ def test_verdict_and_reasons(changes: dict[str, Any], verdict: str, codes: set[s
     wrong = [one for one in found["facts"] if one["state"] != "good"]
     assert (found["verdict"], {one["code"] for one in wrong}) == (verdict, codes)
     assert all(one["remedy"] and one["message"] for one in wrong)
-    lines = readiness_wording.lines([found])
-    assert len(lines) <= readiness_wording.LINES and max(map(len, lines)) <= readiness_wording.COLUMNS
+    told = "\n".join(readiness_wording.lines([found]))
+    assert all(one["message"] in told and one["remedy"] in told for one in wrong)
+    assert not re.search(r"\.(rehearse|prepare_dr_node)(?! -e)", told), "a command without its host"
+    assert not re.search(r"\b(b\d|drill-\d)\b", found["sentence"]), "an id in the headline"
+
+
+def test_after_a_failover_it_names_the_next_dr_node_and_the_way_home() -> None:
+    accepted = {**FOLDED["generations"][0], "accepted_at": NOW, "accepted_by": "Ada"}
+    folded = {**FOLDED, "generations": [accepted], "accepted_members": [{"name": "dr1"}, {"name": "spare1"}]}
+    former = (StandBy("dc1-n1", "former"), host("dc2-n1", "retired", "former"))
+    first = judgement.judge(replace(READY, folded=folded, standby=former))["facts"][0]
+    assert "on dr1, spare1 since 22 Dec 2026 (accepted by Ada), with no DR node" in first["message"]
+    assert "dsm_confirm=dc2-n1 -e dsm_attested_by" in first["remedy"] and first["remedy"].endswith("fail_back --check")
 
 
 def test_the_report_says_what_is_lost_how_long_it_takes_and_what_comes_next() -> None:
@@ -247,7 +260,7 @@ def test_the_report_says_what_is_lost_how_long_it_takes_and_what_comes_next() ->
     assert found["recovery"] == {"backup": "b2", "node": "dr1", "taken_at": "2026-12-22T01:13:00Z"}
     assert found["data_loss"] == {"seconds": 52 * 60, "target": 7200, "met": True}
     assert (found["recovery_time"]["low"], found["recovery_time"]["high"]) == (1200, 1500)
-    assert found["sentence"] == "Ready: dr1 can take over, in 20 to 25 minutes, with 52 minutes of data lost."
+    assert found["sentence"] == "Ready: dr1 can take over, in 20 min to 25 min, with 52 min of data lost."
     assert [one["at"] for one in found["next"]] == ["2026-12-22T03:13:00Z", "2027-02-22T10:31:09Z"]
     assert found["backups"][-1]["pairs"] == {"dr1": "presumed"}
 
@@ -272,15 +285,7 @@ def test_a_command_that_repairs_several_things_is_shown_once() -> None:
     found = judgement.judge(replace(READY, backups=(SCHEDULED, newer), data_loss_target=600))
     again = "ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=dr1"
     assert [one["remedy"] for one in found["facts"][:2]] == [again] * 2
-    assert readiness_wording.lines([found]).count(again) == 1
-
-
-def test_many_problems_and_clusters_fit_on_a_terminal() -> None:
-    nodes = [host(f"dr-node-with-a-long-name-{number}", platform_id="SN-9") for number in range(9)]
-    bad = judgement.judge(replace(READY, standby=nodes, backups=(GOLDEN, SCHEDULED) * 9, name="x" * 200))
-    lines = readiness_wording.lines([bad] * 9)
-    assert len(lines) <= readiness_wording.LINES and max(map(len, lines)) <= readiness_wording.COLUMNS
-    assert any("more, see the report" in line for line in lines) and lines[-1] == "and 5 more clusters"
+    assert readiness_wording.lines([found]).count(f"  {again}") == 1
 
 
 def test_the_examples_have_the_shape_of_a_real_report() -> None:

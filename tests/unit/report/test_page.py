@@ -158,3 +158,23 @@ def test_the_page_says_whether_it_is_signed() -> None:
     document["log"].update(signed=1861, signed_by="dsm-evidence")
     text = _Tags(page(document)).text
     assert "1,873 events, 1,861 of them signed" in text and "public key of dsm-evidence" in text
+
+
+def test_a_failed_drill_says_what_to_do_and_meets_no_target() -> None:
+    text = _Tags(page(example("drill"))).text
+    assert "Within the target" not in text and text.count("No result") == 2
+    assert re.search("What to doKEY_DID_NOT_OPEN.*rehearse -e dsm_rehearsal_host=dr1", text)
+
+
+def test_only_commands_stand_in_boxes() -> None:
+    document = example("readiness")
+    command = document["facts"][0]["remedy"]
+    document["facts"][0]["remedy"] = f"Add a host, then: {command}. Or wait."
+    assert re.findall('class="remedy">(.*?)<', page(document)) == [command]
+
+
+def test_a_drill_in_the_lab_says_so_at_the_top() -> None:
+    document = example("drill")
+    assert "stand-in" not in page(document)
+    document["versions"]["node"] = "5.4.2031-standin"
+    assert "not against DSM" in page(document).partition("</header>")[0]
