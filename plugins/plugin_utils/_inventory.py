@@ -273,8 +273,10 @@ def labels(hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any
 
 def layout(hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> dict[str, t.Any]:
     """Count the nodes in each data centre. If any node has none, all nodes count as being in one data centre."""
-    places = [str(hostvars[host].get("dsm_datacenter") or "") for host in hosts]
-    labelled = all(places)
+    given = [hostvars[host].get("dsm_datacenter") for host in hosts]
+    # What YAML has read as true or false stays so, and is refused with the layout.
+    places = [one if isinstance(one, bool) else str(one or "") for one in given]
+    labelled = "" not in places
     return {"layout": dict(Counter(places if labelled else ["production"] * len(places))), "labelled": labelled}
 
 

@@ -59,6 +59,7 @@ def report(
     if os.path.isdir(EXECUTION_ENVIRONMENT):
         reasons += check.container_problems(given)
     reasons += commands.problems(given, [look for host in hosts for look in _looked(hostvars[host], host)])
+    reasons += commands.unset(given, ("dsm_rehearsal_allowed", "dsm_recovery_sources"))
     standby = [*members["dsm_dr_nodes"], *members["dsm_spare_nodes"]]
     for host in members["dsm_dr_nodes"]:
         given_there = {name: known[host].get(name) for name in commands.FOR_ONE_HOST}
@@ -69,7 +70,8 @@ def report(
             name: hostvars[host].get(f"__setup_check_{name}") for name in ("user", "cluster", "config", "authority")
         }
         path = str(known[host].get("dsm_config_path") or "/etc/dsm/config.yaml")
-        shown += check.host_problems(host, seen, path, host in members["dsm_dr_nodes"])
+        joined = EventLog(log.get("folded")).joined(str(known[host].get("dsm_node_name") or host))
+        shown += check.host_problems(host, seen, path, bool(joined) and host in members["dsm_dr_nodes"])
         own, serial = (seen["cluster"] or {}).get("host"), known[host].get("dsm_serial")
         if own and serial:
             found = module.reported_identity_reasons(own, serial=serial)
@@ -88,8 +90,10 @@ def report(
     standing, _accepted = split(reasons, [accept] if isinstance(accept, str) else accept)
     hard = [reason.as_dict() for reason in standing if reason.hard]
     soft = wording.sentences(reason.as_dict() for reason in standing if not reason.hard)
-    good = f"Nothing {'else ' if soft else ''}is wrong with the setup."
-    return {"reasons": hard, "notes": notes + soft, "told": notes + soft + ([] if hard else [good])}
+    verdict = ["Nothing is wrong with the setup."] if not standing else []
+    if soft:
+        verdict = ["Also found:" if hard else "Nothing blocks the setup, but look at these findings:"]
+    return {"reasons": hard, "notes": notes + soft, "told": verdict + soft + notes}
 
 
 def _production(

@@ -34,7 +34,7 @@ def test_thin_spots_are_told_before_a_disaster_finds_them(site: Site) -> None:
     production.labels, production.datacenters = dict.fromkeys(NODES, "paris"), {}
     site.hostvars = {name: {"dsm_datacenter": "paris"} for name in ("dr1", "store1")}
     played = site.play("check_setup")
-    assert played.code == 0 and "Nothing else is wrong" in played.output, played.output
+    assert played.code == 0 and "Nothing blocks the setup" in played.output, played.output
     assert played.codes == {"FEWER_THAN_THREE_DATACENTERS", "LABELLED_LATE", "SAME_DATACENTER"}
 
 
@@ -50,12 +50,12 @@ def test_everything_is_told_at_once(site: Site) -> None:
     site.world.clusters[site.production].labels = {}
     for name in NODES:
         site.world.hosts[name].release = "3.14.1"
-    site.file("dr1", "/etc/dsm/config.yaml").unlink()
     site.groups["dsm_spare_nodes"] = []
     site.groups["dsm_dr_nodes"] = ["dr1", "dr2"]
     site.world.permissions = ["ENCRYPT", "DECRYPT", "SIGN", "VERIFY", "MANAGE"]
     site.variables.update(
         dsm_kep=5,
+        dsm_rehearsal_allowed=None,
         dsm_isolate_argv=["/opt/site/isolate", "dr1"],
         dsm_unisolate_argv=None,
         dsm_apply_config_argv="/opt/site/apply {config}",
@@ -69,11 +69,17 @@ def test_everything_is_told_at_once(site: Site) -> None:
     assert played.code != 0
     assert {
         "APP_PERMISSIONS", "BINARY_MISSING", "COMMAND_NAMES_OTHER_HOST",
-        "CONFIG_MISSING", "DSM_TOO_OLD", "STORE_TOO_SMALL", "TEMPLATE_PLACEHOLDER",
+        "REHEARSAL_NOT_ALLOWED", "DSM_TOO_OLD", "STORE_TOO_SMALL", "TEMPLATE_PLACEHOLDER",
         "TOO_FEW_SPARES", "VARIABLE_TYPE", "VARIABLE_UNKNOWN", "VARIABLE_UNREADABLE",
     } <= played.codes, played.output  # fmt: skip
     assert "UNLABELLED: " in played.output and "label_datacenters" in played.output
-    assert "dsm_unisolate_argv is not set" in played.output
+    assert "dsm_unisolate_argv is not set" in played.output.partition("\nSUMMARY ")[2]
+
+
+@pytest.mark.nightly
+def test_a_prepared_node_must_keep_its_config_yaml(prepared: Site) -> None:
+    prepared.file("dr1", "/etc/dsm/config.yaml").unlink()
+    assert "CONFIG_MISSING" in prepared.play("check_setup").codes
 
 
 @pytest.mark.nightly

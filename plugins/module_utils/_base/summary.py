@@ -92,7 +92,7 @@ def access(why: str, hosts: t.Sequence[str]) -> str:
     """Return what to do about hosts on which no command can be run for this reason."""
     if "sudo password" in why:
         return "add -K and enter the password for sudo, or set ansible_become_password in a vault"
-    told = f"start {', '.join(hosts)}, or check ansible_host, the network and SSH"
+    told = "start what is down, or check ansible_host, the network and SSH"
     if "denied" in why:
         told = "check the user (-u) and the SSH key (--private-key)"
     return f"{told}. To test it: ansible -i inventory -m ping {','.join(hosts)}"

@@ -42,7 +42,7 @@ VARIABLES = (
         "dsm_backup_now_argv",
         COMMAND,
         "",
-        "Starts a backup on a production member. Must not end before the snapshot has started.",
+        "The vendor's command that starts a backup on a member. Must not end before the snapshot has started.",
         "fortanix-dsm-passwordless-based-backup-and-restore-using-scp-sgx",
         runs_on="production",
     ),
@@ -50,7 +50,7 @@ VARIABLES = (
         "dsm_apply_config_argv",
         COMMAND,
         "",
-        "Applies a changed `config.yaml` to the cluster. `{config}` is replaced with its path.",
+        "The vendor's command that applies a changed `config.yaml`. `{config}` is its path.",
         "fortanix-data-security-manager-cluster-management-quick-reference",
         ("config",),
         "production",
@@ -189,7 +189,7 @@ VARIABLES = (
         "`0`",
         "Minimum age of backups that `clean_sources` deletes, in seconds. Refused when 0.",
     ),
-    Variable("dsm_api_key", "str", "", "API key of the DSM app that owns the canary keys. Keep it in a vault."),
+    Variable("dsm_api_key", "str", "", "The API key of the DSM app that owns the canary keys. Keep it in a vault."),
     Variable(
         "dsm_control_host",
         "str",
@@ -287,7 +287,7 @@ VARIABLES = (
         "dsm_restore_steps",
         STEPS,
         "",
-        "Commands of the vendor's restore procedure. They run on the DR node. A step may have `key_error`, a regular "
+        "The vendor's restore procedure. It runs on the DR node. A step may have `key_error`, a regular "
         "expression for the text that it prints when the master key in the backup does not open.",
         "fortanix-dsm-restoration-guide-automated",
         _RESTORE,
@@ -304,18 +304,18 @@ VARIABLES = (
         "dsm_isolate_argv",
         COMMAND,
         "",
-        "Isolates the DR node from clients and from production. The controller, `dsm_control_host`, the store and the "
-        "spare nodes must still reach it.",
+        "Your command that isolates the DR node from clients and production. The controller, `dsm_control_host`, the "
+        "store and the spare nodes must still reach it.",
         _PORTS,
         runs_on="controller",
     ),
-    Variable("dsm_unisolate_argv", COMMAND, "", "Lifts the isolation.", _PORTS, runs_on="controller"),
+    Variable("dsm_unisolate_argv", COMMAND, "", "Your command that lifts the isolation.", runs_on="controller"),
     Variable("dsm_isolate_host", "str", "`dsm_control_host`", "Host on which the isolation commands run."),
     Variable(
         "dsm_open_service_steps",
         STEPS,
         "",
-        "Commands that redirect clients to the restored cluster.",
+        "Your commands that redirect clients to the restored cluster.",
         "fortanix-data-security-manager-high-availability-concepts-on-prem-only",
         runs_on="controller",
     ),
@@ -359,14 +359,13 @@ VARIABLES = (
         "dsm_recovery_sources",
         "list",
         "",
-        "Delivery hosts that the store pulls the backups of the restored cluster from, in the format of "
-        "`dsm_backup_source`.",
+        "The places where a restored cluster delivers its backups. Each is like `dsm_backup_source`.",
     ),
     Variable(
         "dsm_rehearsal_allowed",
         "bool",
         "`false`",
-        "Whether rehearsals are allowed on the DR node. They start a working copy of the production keys there.",
+        "`true`, if rehearsals may start a working copy of the production keys on the DR node.",
     ),
     Variable("dsm_rehearsal_host", "str", "`dsm_confirm`", "Confirms scheduled rehearsals, like `dsm_confirm`."),
     # Readiness.
@@ -465,7 +464,7 @@ VARIABLES = (
         "",
         "Names of other nodes that are permanently lost. `replace_node` and `prepare_dr_node` do not wait for them.",
     ),
-    Variable("dsm_version_argv", COMMAND, "", "Prints the DSM release of a host that is not in a cluster."),
+    Variable("dsm_version_argv", COMMAND, "", "A command that prints the DSM release of an empty host."),
     Variable(
         "dsm_rejoin_timeout", "int", "`1800`", "Time that `recover_nodes` waits for all nodes to rejoin, in seconds."
     ),
@@ -605,18 +604,11 @@ VARIABLES = (
     Variable("dsm_needed_variables", "dict", "", "Hosts that need a variable. Set by playbooks."),
     Variable("dsm_runs_on", "list", "", "Hosts that must remain after `--limit`. Set by playbooks."),
 )
-#: Commands that the vendor publishes to customers only, by the playbooks that need them
-COMMANDS = {
-    "configure_backup and prepare_dr_node": (
-        "dsm_apply_config_argv",
-        "dsm_backup_now_argv",
-    ),
-    "rehearse and fail_over": (
-        "dsm_restore_steps",
-        "dsm_isolate_argv",
-        "dsm_unisolate_argv",
-        "dsm_open_service_steps",
-    ),
+#: Variables that have no useful default, by what needs them first
+NEEDED = {
+    "a DR node": ("dsm_apply_config_argv", "dsm_backup_now_argv", "dsm_api_key"),
+    "a rehearsal": ("dsm_restore_steps", "dsm_isolate_argv", "dsm_unisolate_argv", "dsm_rehearsal_allowed"),
+    "a failover": ("dsm_open_service_steps", "dsm_recovery_sources"),
 }
 _HEAD = """<!--
 SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
@@ -625,6 +617,7 @@ SPDX-License-Identifier: GPL-3.0-or-later
 # Variables
 
 Set them in the inventory, or for one run with `-e`. `check_setup` finds mistyped names and wrong types.
+[first-day.md](first-day.md) has the few that every site needs.
 
 - A `command` is a list of arguments. `steps` are a list of commands, each with `name` and `argv`.
 - A variable that is empty or null is not set. `0` and `false` are values.
@@ -635,36 +628,21 @@ Set them in the inventory, or for one run with `-e`. `check_setup` finds mistype
 - Options of roles that are "taken from" one of these variables have its meaning and its default.
 
 """
-#: Variables that most sites set
-_FIRST = (
-    "dsm_backup",
-    "dsm_backup_now_argv",
-    "dsm_apply_config_argv",
-    "dsm_restore_steps",
-    "dsm_isolate_argv",
-    "dsm_open_service_steps",
-    "dsm_service_name",
-    "dsm_datacenter",
-    "dsm_api_ca",
-    "dsm_api_key",
-)
 BY_NAME = {one.name: one for one in VARIABLES}
 
 
-def article(name: str) -> str:
-    """Return the address of the vendor's article about a variable."""
-    return ARTICLES + BY_NAME[name].article if BY_NAME[name].article else ""
+def wanted(name: str, articles: str = ARTICLES) -> str:
+    """Say in a few words what a variable has to be set to, and where to read more."""
+    one = BY_NAME[name]
+    told = one.meaning.partition(". ")[0].rstrip(".").replace("`", "")
+    return told[0].lower() + told[1:] + (f" (see {articles}{one.article})" if one.article else "")
 
 
 def page() -> str:
-    """Return ``docs/variables.md``: first the most used variables, then the others, without those set by playbooks."""
-    others = [one for one in sorted(VARIABLES) if one.name not in _FIRST and "Set by" not in one.meaning]
-    first = [BY_NAME[name] for name in _FIRST]
-    return "\n".join((_HEAD + "## Most used", "", *_rows(first), "", "## Others", "", *_rows(others), ""))
-
-
-def _rows(listed: t.Iterable[Variable]) -> t.Iterator[str]:
-    yield from ("| variable | type | default | meaning |", "|---|---|---|---|")
-    for one in listed:
-        source = f" See [the vendor's article]({article(one.name)})." if one.article else ""
-        yield f"| `{one.name}` | {one.type} | {one.default} | {one.meaning}{source} |"
+    """Return ``docs/variables.md``, without the variables that playbooks set."""
+    rows = ["| variable | type | default | meaning |", "|---|---|---|---|"]
+    for one in sorted(VARIABLES):
+        source = f" See [the vendor's article]({ARTICLES}{one.article})." if one.article else ""
+        if "Set by" not in one.meaning:
+            rows.append(f"| `{one.name}` | {one.type} | {one.default} | {one.meaning}{source} |")
+    return _HEAD + "\n".join(rows) + "\n"

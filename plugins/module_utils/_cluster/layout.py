@@ -90,7 +90,7 @@ def read(layout: t.Any, labelled: t.Any) -> tuple[dict[str, int], bool, list[Rea
         return {}, bool(has_labels), _with_example(reasons)
     unnamed = [repr(name) for name in layout if not isinstance(name, str)]
     if unnamed:
-        reasons.add("NAME_INVALID", f"not text: {', '.join(unnamed)}", "put names in quotes")
+        reasons.add("NAME_INVALID", f"YAML read a name as {', '.join(unnamed)}", 'put names in quotes, such as "ON"')
     names = [name for name in layout if isinstance(name, str)]
     reasons += topology.unusable(names) + topology.spelling(names)
     counts = {str(name): _count(value) for name, value in layout.items()}

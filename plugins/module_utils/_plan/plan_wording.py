@@ -66,7 +66,6 @@ _WAYS = {
     "start": "start {on}: nodes that are only down rejoin on reboot",
     "start_over": "to wipe it and restore that backup, add -e dsm_start_over=true -e dsm_attested_by=YOUR-NAME",
     "start_or_lose": "start {on}: it rejoins on reboot. If it never comes back, add -e dsm_also_dead={on}",
-    "switch_off": "ssh {on} sudo poweroff",
     "trust": "set dsm_api_ca to a file on the controller that has the CA of the API, or dsm_node_api_ca to one on the "
     "nodes, and dsm_service_name to a name in the certificate",
     "wait": "wait until more hosts respond, then run this again",
@@ -84,9 +83,8 @@ def remedy(way: Way) -> str:
     """Return how to go on, as a command if there is one."""
     if way.do == "switch_off":
         return "; ".join(f"ssh {host} sudo poweroff" for host in way.on.split(","))
-    known = variables.BY_NAME.get(way.what) if way.do == "set" else None
-    source = f" (see {variables.ARTICLES}{known.article})" if known and known.article else ""
-    return _WAYS[way.do].format(on=way.on.replace(",", ", ") or "HOST", what=way.what) + source
+    meaning = f": {variables.wanted(way.what)}" if way.do == "set" and way.what in variables.BY_NAME else ""
+    return _WAYS[way.do].format(on=way.on.replace(",", ", ") or "HOST", what=way.what) + meaning
 
 
 def reason(one: Refusal) -> Reason:

@@ -10,10 +10,12 @@ import typing as t
 from dataclasses import replace
 
 from .._base import names, summary
+from .._base.playbooks import prepare
 from .._base.reasons import Reason, Reasons
 from .._cluster import topology, versions
 from .._plan.backups import best, passed_over
 from .._plan.site import Node, Site
+from .._report.formatting import count
 from . import app, values
 
 Known = t.Mapping[str, t.Any]
@@ -57,10 +59,6 @@ def _shared_files(known: Known) -> t.Iterator[Reason]:
             yield Reason("FILE_SHARED", told, "give each of them a file of its own")
 
 
-def _nodes(number: int, kind: str = "") -> str:
-    return f"{number or 'no'} {kind}{'node' if number == 1 else 'nodes'}"
-
-
 def standby_problems(dr_nodes: t.Sequence[str], spares: t.Sequence[str]) -> list[Reason]:
     """Check that there are enough nodes for a restored cluster, which needs three."""
     number = len({*dr_nodes, *spares})
@@ -68,9 +66,9 @@ def standby_problems(dr_nodes: t.Sequence[str], spares: t.Sequence[str]) -> list
         return []
     return Reasons.of(
         "TOO_FEW_SPARES",
-        f"dsm_dr_nodes and dsm_spare_nodes have {_nodes(number)} together, but a restored cluster needs three to "
-        "survive the loss of one",
-        f"add {_nodes(3 - number, 'empty ')} with the same DSM release to dsm_spare_nodes",
+        f"dsm_dr_nodes and dsm_spare_nodes have {count(number, 'node')} together, but a restored cluster "
+        "needs three to survive the loss of one",
+        f"add {count(3 - number, 'empty node')} with the same DSM release to dsm_spare_nodes",
         hard=False,
     )
 
@@ -99,15 +97,12 @@ def host_problems(host: str, seen: Known, config_path: str, needs_config: bool) 
     """Return the problems that the results of a host show.
 
     :param seen: results ``user`` (``id -u``), ``cluster`` (``cluster_info``), ``config`` and ``authority`` (``stat``)
-    :param needs_config: whether this host itself needs ``config.yaml``
+    :param needs_config: whether the host is a DR node that was prepared, and so should have ``config.yaml``
     """
     user = seen.get("user") or {}
     if "rc" not in user or user["rc"] != 0:
-        return Reasons.of(
-            "HOST_UNREACHABLE",
-            f"{host}: {summary.reason(_said(user))}",
-            "start them, or correct ansible_host, ansible_user and ansible_become; ansible -m ping HOST shows more",
-        )
+        why = summary.reason(_said(user))
+        return Reasons.of("HOST_UNREACHABLE", f"{host}: {why}", summary.access(why, ["all"]))
     if str(user.get("stdout")).strip() != "0":
         return [Reason("NOT_PERMITTED", f"{host}: commands do not run as root", "run with ansible_become: true")]
     reasons = Reasons()
@@ -118,7 +113,7 @@ def host_problems(host: str, seen: Known, config_path: str, needs_config: bool) 
         reasons.add(
             "CONFIG_MISSING",
             f"{host}: {config_path} is missing, which rehearse and fail_over need",
-            "run prepare_dr_node, which copies it from production",
+            f"copy it from production with {prepare(host)}",
             hard=False,
         )
     if "stat" in authority and not authority["stat"]["exists"]:
@@ -152,7 +147,7 @@ def release_problems(host: str, version: str, production: str) -> list[Reason]:
         "VERSION",
         f"{host}: it runs DSM {version}, but production runs {production}, so it can neither join production nor "
         "open its new backups",
-        "install the release of production on it; then run prepare_dr_node for a DR node",
+        "install the release of production on it, and prepare it again if it is a DR node",
     )
 
 
@@ -164,7 +159,7 @@ def backup_problems(node: Node, site: Site) -> list[Reason]:
     return Reasons.of(
         newest.code,
         f"{node.name}: it can no longer open any backup; the newest is {newest.backup.name}, and {newest.why}",
-        "run prepare_dr_node for it",
+        prepare(node.name),
     )
 
 
@@ -294,7 +289,7 @@ def canary_problems(api_key: bool, asked: Known) -> list[Reason]:
     :param asked: result of module ``canary`` in check mode
     """
     if not api_key:
-        message = "dsm_api_key is not set, so no restore can be verified"
+        message = "dsm_api_key is not set, which a rehearsal needs. Set it before the DR node is prepared"
         return [Reason("API_KEY_MISSING", message, app.HOW, hard=False)]
     if asked.get("failed") or asked.get("error_code"):
         code = str(asked.get("error_code") or "CANARY_NOT_WRITTEN")

@@ -15,8 +15,6 @@ from .._lifecycle import restore_rules
 
 Given = t.Mapping[str, t.Any]
 
-#: Playbooks of the first day. Their commands must be set.
-NOW = next(iter(variables.COMMANDS))
 #: Commands that run on the controller and affect a single DR node
 FOR_ONE_HOST = ("dsm_isolate_argv", "dsm_unisolate_argv", "dsm_open_service_steps")
 _PLACEHOLDER = re.compile(r"\{([a-z_]+)\}")
@@ -29,6 +27,21 @@ def programs(given: Given, where: str) -> list[str]:
     return list(dict.fromkeys(found))
 
 
+def unset(given: Given, names: t.Container[str], articles: str = variables.ARTICLES) -> list[Reason]:
+    """Return which of these variables a later step would miss. Without the hard ones there is no recovery at all."""
+    return [
+        Reason(
+            "REHEARSAL_NOT_ALLOWED" if name == "dsm_rehearsal_allowed" else "TEMPLATE_MISSING",
+            f"{name} is not set, which {purpose} needs",
+            f"set it to {variables.wanted(name, articles)}",
+            hard=purpose == "a DR node" or name == "dsm_restore_steps",
+        )
+        for purpose, needed in variables.NEEDED.items()
+        for name in needed
+        if name in names and not given.get(name)
+    ]
+
+
 def problems(
     given: Given, looked: t.Iterable[t.Mapping[str, t.Any]], articles: str = variables.ARTICLES
 ) -> list[Reason]:
@@ -36,19 +49,10 @@ def problems(
 
     :param looked: for each search of a program the ``program``, the ``host`` (empty: the controller) and the ``rc``
     """
-    reasons = Reasons()
-    needed = {name: playbooks for playbooks, names in variables.COMMANDS.items() for name in names}
+    reasons = unset(given, [one.name for one in _COMMANDS], articles)
     missing = [(one["program"], one["host"]) for one in looked if one.get("rc") not in (0, None)]
     for one in _COMMANDS:
         argvs = _argvs(one, given.get(one.name))
-        if not argvs:
-            reasons.add(
-                "TEMPLATE_MISSING",
-                f"{one.name} is not set, which {needed[one.name]} need",
-                f"see the command in {articles}{one.article}",
-                # Without restore steps there is no recovery.
-                hard=needed[one.name] == NOW or one.name == "dsm_restore_steps",
-            )
         started = {argv[0] for argv in argvs}
         absent: dict[str, list[str]] = {}
         for program, host in missing:

@@ -10,9 +10,11 @@ import json
 import re
 import typing as t
 
-from .._base import certificate, names, variables
+from .._base import certificate, names, summary, variables
 from .._base.reasons import Reason, Reasons
 from .._cluster import ca_fingerprint, config_yaml
+from .._report.formatting import count
+from .check import merged
 
 Result = t.Mapping[str, t.Any]
 
@@ -137,7 +139,7 @@ def problems(seen: t.Sequence[Seen], production: str, successor: Successor | Non
             f"{' and '.join(found.values())} are members of different clusters",
             "name the nodes of one cluster only",
         )
-    return [_unread(one) for one in asked]
+    return merged(_unread(one) for one in asked)
 
 
 def inventory(seen: t.Sequence[Seen], groups: t.Mapping[str, str], successor: Successor | None = None) -> Inventory:
@@ -223,10 +225,10 @@ def variables_text(found: Inventory, set_already: t.Container[str], connection: 
         lines.append(f"# dsm_api_ca: UNKNOWN, a file with the CA {_comment(found.signed_by)}")
     where = f"on {_comment(found.config_on)}" if found.config_on else "UNKNOWN: none of the nodes has it there"
     lines += [f"dsm_config_path: {scalar(config_path)}  # {where}", "", *_backup_lines(found.backup)]
-    for playbooks, names_there in variables.COMMANDS.items():
-        lines += ["", f"# Commands for {playbooks}, each as a list of words or as steps:"]
-        for name in names_there:
-            state = "set already" if name in set_already else f"UNKNOWN, see {variables.article(name)}"
+    for purpose, needed in variables.NEEDED.items():
+        lines += ["", f"# For {purpose} (docs/first-day.md has examples):"]
+        for name in needed:
+            state = "set already" if name in set_already else f"UNKNOWN, {variables.wanted(name)}"
             lines.append(f"# {name}: {state}")
     return "\n".join(lines) + "\n"
 
@@ -340,10 +342,9 @@ def next_steps(
     texts: t.Mapping[str, str], directory: str, successor: Successor | None = None, host: str = "localhost"
 ) -> list[str]:
     """Return which files were written, how much in them is unknown, and the next command."""
-    lines = []
-    for path, text in texts.items():
-        unknown = sum("UNKNOWN" in line for line in text.split("\n")[2:])
-        lines.append(f"{path}: {f'{unknown} lines marked UNKNOWN must be filled in' if unknown else 'complete'}")
+    unknown = {path: sum("UNKNOWN" in line for line in text.split("\n")[2:]) for path, text in texts.items()}
+    lines = [f"The inventory is in {', '.join(texts) if len(texts) == 1 else directory}."]
+    lines += [f"Fill in {count(left, 'line')} marked UNKNOWN in {path}" for path, left in unknown.items() if left]
     if successor:
         lines += _afterwards(successor)
     if host != "localhost":
@@ -390,21 +391,20 @@ def _asked(seen: t.Sequence[Seen], production: str, successor: Successor | None 
 def _unread(one: Seen) -> Reason:
     """Return why a host did not show its cluster."""
     result = one.cluster
-    if result.get("unreachable") or result.get("no_response") or not result:
-        message = str(result.get("msg") or "no response").strip().split("\n", 1)[0]
-        remedy = f"correct ansible_host and ansible_user of {one.name}; ansible -m ping {one.name} shows more"
-        return Reason("HOST_UNREACHABLE", f"{one.name} cannot be reached: {message}", remedy)
+    why = summary.reason(str(result.get("msg") or "no response"))
+    if result.get("unreachable") or result.get("no_response") or not result or "sudo password" in why:
+        return Reason("HOST_UNREACHABLE", f"{one.name}: {why}", summary.access(why, ["all"]))
     if "membership" not in result:
         message = str(result.get("msg") or "module cluster_info failed").strip()
         remedy = str(result.get("remedy") or "run it again with -vvv")
         return Reason(str(result.get("error_code") or "NOT_READ"), f"{one.name}: {message}", remedy)
     if result["membership"] == "none" or result.get("marker"):
         return Reason(
-            "NO_MEMBER", f"{one.name} is not a member of production", "name a node of the cluster that serves clients"
+            "NO_MEMBER", f"{one.name}: not a member of production", "name a node of the cluster that serves clients"
         )
     return Reason(
         "CLUSTER_SILENT",
-        f"{one.name} does not show its cluster: {result.get('membership_why') or 'its control plane does not respond'}",
+        f"{one.name}: no cluster is shown: {result.get('membership_why') or 'its control plane does not respond'}",
         f"run kubectl get nodes on {one.name}, or name another node of the cluster",
     )
 

@@ -22,3 +22,9 @@
     apply: "{{ backup_config_apply }}"
     apply_argv: "{{ backup_config_apply_argv }}"
     accept: "{{ backup_config_accept }}"
+  register: __backup_config_set
+
+- name: Show the result
+  ansible.builtin.debug:
+    msg: "The backup settings are {{ (__backup_config_set is changed) | ternary('now', 'already') }} in force."
+  when: backup_config_apply | bool and not ansible_check_mode

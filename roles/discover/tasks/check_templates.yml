@@ -32,3 +32,7 @@
   ansible.builtin.fail:
     msg: "{{ __discover_commands.reasons | kmsops.fortanix_dsm.dsm_sentences | join('\n') }}"
   when: __discover_commands.reasons | length > 0
+
+- name: Show the result
+  ansible.builtin.debug:
+    msg: "{{ inventory_hostname }}: all programs exist, and all placeholders are valid."

@@ -128,7 +128,7 @@
   # In check mode, the directory may not exist yet.
   when: not ansible_check_mode or __discover_directories is not changed
 
-- name: Show missing variables and the next command
+- name: Show the result
   ansible.builtin.debug:
     msg: "{{ __discover_found.told }}"
   run_once: true

@@ -64,7 +64,7 @@
         - recovery_kit_directory | length > 0
         - not ansible_check_mode
 
-    - name: Show the recovery kit
+    - name: Show the result
       ansible.builtin.debug:
         msg: "{{ __recovery_kit_built.lines }}"
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Show notes about the setup
+- name: Show the result
   ansible.builtin.debug:
     msg: "{{ __setup_check_report.told }}"
   run_once: true

@@ -199,9 +199,12 @@ def test_the_report_names_the_cause_and_the_next_step() -> None:
         "                             store",
         "",
         "Cause: 3 of 5 nodes are down. Writes need 3.",
-        "Next: Start these nodes, or repair the network to them, then run recover_nodes: they rejoin automatically. "
-        "Do not remove nodes. If they are lost for good, leave the read-only data centre serving, and call the vendor "
-        "or plan a failover: ansible-playbook -i inventory kmsops.fortanix_dsm.fail_over -e dsm_confirm=HOST --check.",
+        (
+            "Next: Start these nodes, or repair the network to them, then run recover_nodes: they rejoin "
+            "automatically. Do not remove nodes. If they are lost for good, leave the read-only data centre serving, "
+            "and call the vendor or plan a failover: "
+            "ansible-playbook -i inventory kmsops.fortanix_dsm.fail_over -e dsm_confirm=HOST --check."
+        ),
     ]
 
 

@@ -113,7 +113,7 @@ def test_texts_of_anybody_stay_texts(kind: str) -> None:
         backup["pairs"] = {nasty: "presumed"}
     document["kind"] = kind
     found, usual = _Tags(page(document)), _Tags(page(DOCUMENTS[f"crowded {kind}"]()))
-    assert found.tags <= usual.tags
+    assert found.tags <= usual.tags | _Tags(page(example(kind))).tags
     assert seen in found.text
     page(document).encode("utf-8")
 

@@ -99,7 +99,8 @@ def test_commands_are_looked_for_where_they_run() -> None:
     told = [(one.code, one.message.split(" ")[0].rstrip(":")) for one in reasons]
     assert ("BINARY_MISSING", "dsm_backup_now_argv") in told and ("PLACEHOLDER_UNKNOWN", "dsm_restore_steps") in told
     missing = [one for one in reasons if one.code == "TEMPLATE_MISSING"]
-    assert len(missing) == 3 and all("https://support.fortanix.com/docs/" in one.remedy for one in missing)
+    assert len(missing) == 3 and "https://support.fortanix.com/docs/" in missing[0].remedy
+    assert missing[1].remedy == "set it to your command that lifts the isolation"
 
 
 @pytest.mark.parametrize(
