@@ -17,6 +17,7 @@ all:
       hosts:
         oor-dsm2: {ansible_host: 203.0.113.12, dsm_address: 203.0.113.12, dsm_datacenter: madrid, dsm_serial: FX2200-0202}
         oor-dsm3: {ansible_host: 203.0.113.13, dsm_address: 203.0.113.13, dsm_datacenter: madrid, dsm_serial: FX2200-0203}
+    # dsm_home_nodes:  # after a failover: the nodes to which fail_back returns
     dsm_backup_sources:  # where DSM delivers its backups by SCP
       hosts:
         fra-landing:

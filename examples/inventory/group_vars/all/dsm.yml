@@ -53,7 +53,7 @@ dsm_max_age: 2592000                           # delete backups older than a mon
 #   - {job: prune, calendar: '*-*-* 05:30:00'}
 dsm_api_key: "{{ vault_dsm_canary_api_key }}"  # the app that owns the canary keys, which verify a restore
 
-# -- commands from the vendor's articles and for your own network -------- -------------------------------------------
+# -- commands from the vendor's articles and for your own network ----------------------------------------------------
 # Playbook discover names the article for each; playbook check_templates checks that the programs exist without running them.
 # dsm_apply_config_argv: [...]                 # applies a changed config.yaml to the cluster
 # dsm_backup_now_argv: [...]                   # starts a backup; must not end before its snapshot has started
