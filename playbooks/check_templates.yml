@@ -4,20 +4,18 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
-    dsm_needed_groups:
-      - "{{ dsm_nodes_group | default('dsm_nodes', true) }}"
-      - "{{ dsm_dr_nodes_group | default('dsm_dr_nodes', true) }}"
-    dsm_runs_on:
-      - "{{ dsm_nodes_group | default('dsm_nodes', true) }}"
+    dsm_needed_groups: "{{ [__dsm_nodes_group, __dsm_dr_nodes_group] }}"
+    dsm_runs_on: "{{ [__dsm_nodes_group] }}"
 
 - name: Check the command templates without running them
-  hosts: "{{ dsm_nodes_group | default('dsm_nodes', true) }}:{{ dsm_dr_nodes_group | default('dsm_dr_nodes', true) }}"
+  hosts: "{{ __dsm_nodes_group }}:{{ __dsm_dr_nodes_group }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   tasks:
     - name: Check programs and placeholders
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.discover
         tasks_from: check_templates.yml
       vars:
-        discover_production_hosts: "{{ groups[dsm_nodes_group | default('dsm_nodes', true)] }}"
+        discover_production_hosts: "{{ __dsm_nodes }}"

@@ -5,19 +5,15 @@
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
     dsm_if_outdated: report
-    dsm_needed_groups: >-
-      {{ (groups[dsm_nodes_group | default('dsm_nodes', true)] | default([]) | length > 0)
-         | ternary([], [dsm_dr_nodes_group | default('dsm_dr_nodes', true)]) }}
-    dsm_runs_on:
-      - "{{ dsm_nodes_group | default('dsm_nodes', true) }}"
-      - "{{ dsm_dr_nodes_group | default('dsm_dr_nodes', true) }}"
-      - "{{ dsm_spare_nodes_group | default('dsm_spare_nodes', true) }}"
+    dsm_needed_groups: "{{ (__dsm_nodes | length > 0) | ternary([], [__dsm_dr_nodes_group]) }}"
+    dsm_runs_on: "{{ [__dsm_nodes_group, __dsm_dr_nodes_group, __dsm_spare_nodes_group] }}"
 
 - name: Show the status of production
   hosts: >-
-    {{ (hostvars | default({})).localhost.__dsm_production.hosts | default([]) + [dsm_store_group | default('dsm_store', true)] }}
+    {{ (hostvars | default({})).localhost.__dsm_production.hosts | default([]) + [__dsm_store_group] }}
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   tasks:
     # Imported for speed, because including a role takes time for each host.
     - name: Query the nodes
@@ -26,7 +22,7 @@
         rolespec_validate: false
       vars:
         cluster_status_nodes: "{{ hostvars.localhost.__dsm_production.hosts }}"
-        cluster_status_store: "{{ groups[dsm_store_group | default('dsm_store', true)] | default([]) | first | default('') }}"
+        cluster_status_store: "{{ __dsm_store }}"
         cluster_status_urgent: "{{ hostvars.localhost.__dsm_production.urgent }}"
       when: hostvars.localhost.__dsm_production.hosts | length > 0
 
@@ -34,9 +30,10 @@
   ansible.builtin.import_playbook: observe.yml
 
 - name: Show the state of the DR nodes and spare nodes
-  hosts: "{{ dsm_dr_nodes_group | default('dsm_dr_nodes', true) }}:{{ dsm_spare_nodes_group | default('dsm_spare_nodes', true) }}"
+  hosts: "{{ __dsm_dr_nodes_group }}:{{ __dsm_spare_nodes_group }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   tasks:
     - name: Plan what each playbook would do with the node
       kmsops.fortanix_dsm.plan:
@@ -53,12 +50,13 @@
     - name: Show details of what each playbook would do with a DR node
       ansible.builtin.debug:
         msg: "{{ node_state_planned.state.lines }}"
-      when: (dsm_dr_nodes_group | default('dsm_dr_nodes', true)) in group_names
+      when: __dsm_dr_nodes_group in group_names
 
 - name: Show whether production could be recovered now
-  hosts: "{{ dsm_store_group | default('dsm_store', true) }}"
+  hosts: "{{ __dsm_store_group }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   ignore_unreachable: true
   tasks:
     - name: Compare what is needed with what there is
@@ -67,8 +65,8 @@
       vars:
         # Without a DR node the state is clear, so do not wait for nodes that are down.
         readiness_members: "{{ hostvars.localhost.__dsm_production.hosts if readiness_dr_nodes | length > 0 else [] }}"
-        readiness_dr_nodes: "{{ groups[dsm_dr_nodes_group | default('dsm_dr_nodes', true)] | default([]) }}"
-        readiness_spare_nodes: "{{ groups[dsm_spare_nodes_group | default('dsm_spare_nodes', true)] | default([]) }}"
+        readiness_dr_nodes: "{{ __dsm_dr_nodes }}"
+        readiness_spare_nodes: "{{ __dsm_spare_nodes }}"
         readiness_metrics: ''
         readiness_output: ''
 

@@ -5,15 +5,14 @@
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
     dsm_if_outdated: refuse
-    dsm_needed_groups:
-      - "{{ dsm_nodes_group | default('dsm_nodes', true) }}"
-    dsm_runs_on:
-      - "{{ dsm_nodes_group | default('dsm_nodes', true) }}"
+    dsm_needed_groups: "{{ [__dsm_nodes_group] }}"
+    dsm_runs_on: "{{ [__dsm_nodes_group] }}"
 
 - name: Compare config.yaml on all nodes
-  hosts: "{{ dsm_nodes_group | default('dsm_nodes', true) }}"
+  hosts: "{{ __dsm_nodes_group }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   tasks:
     - name: Read config.yaml and what would change in it
       ansible.builtin.include_role:
@@ -37,9 +36,10 @@
              | kmsops.fortanix_dsm.dsm_config_first(ansible_play_hosts_all) }}
 
 - name: Configure the backups of production
-  hosts: "{{ dsm_nodes_group | default('dsm_nodes', true) }}"
+  hosts: "{{ __dsm_nodes_group }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   any_errors_fatal: true
   tasks:
     - name: Set the backup sections of config.yaml and apply them

@@ -6,17 +6,14 @@
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
     dsm_if_outdated: follow
-    dsm_needed_groups: ["{{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(dsm_nodes_group | default('dsm_nodes', true), []) | first }}"]
+    dsm_needed_groups: ["{{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(__dsm_nodes_group, []) | first }}"]
     dsm_runs_on: "{{ dsm_needed_groups }}"
 
 - name: Read a cluster and write its inventory
-  hosts: >-
-    {{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(
-         dsm_nodes_group | default('dsm_nodes', true),
-         [dsm_dr_nodes_group | default('dsm_dr_nodes', true), dsm_spare_nodes_group | default('dsm_spare_nodes', true),
-          dsm_backup_sources_group | default('dsm_backup_sources', true), dsm_store_group | default('dsm_store', true)]) | join(':') }}
+  hosts: "{{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(__dsm_nodes_group, __dsm_groups.values() | list + [__dsm_home_nodes_group]) | join(':') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml, vars/setup.yml]
   tasks:
     - name: Read the nodes and write hosts.yml and group_vars
       ansible.builtin.include_role:
@@ -24,9 +21,5 @@
       vars:
         discover_production_hosts: "{{ hostvars.localhost.__dsm_production.hosts }}"
         discover_inventory_outdated: "{{ hostvars.localhost.__dsm_production.outdated }}"
-        discover_groups:
-          dsm_nodes: "{{ dsm_nodes_group | default('dsm_nodes', true) }}"
-          dsm_dr_nodes: "{{ dsm_dr_nodes_group | default('dsm_dr_nodes', true) }}"
-          dsm_spare_nodes: "{{ dsm_spare_nodes_group | default('dsm_spare_nodes', true) }}"
-          dsm_backup_sources: "{{ dsm_backup_sources_group | default('dsm_backup_sources', true) }}"
-          dsm_store: "{{ dsm_store_group | default('dsm_store', true) }}"
+        discover_new_groups: "{{ hostvars.localhost.__dsm_production.groups | default({}) }}"
+        discover_groups: "{{ __dsm_groups | combine({'dsm_home_nodes': __dsm_home_nodes_group}) }}"

@@ -55,8 +55,10 @@
     - name: Show what to do next
       ansible.builtin.debug:
         msg: >-
-          {{ inventory_hostname }} has the restored cluster, which clients cannot reach yet. Next: run expand_cluster, then
-          fail_over with -e dsm_confirm={{ dsm_confirm }} -e dsm_open_service=true -e dsm_accepted_by=YOUR-NAME.
+          {{ inventory_hostname }} has the restored cluster, which clients cannot reach yet. Add nodes:
+          ansible-playbook -i inventory kmsops.fortanix_dsm.expand_cluster. Then switch the old production off, and redirect clients:
+          ansible-playbook -i inventory kmsops.fortanix_dsm.fail_over -e dsm_confirm={{ dsm_confirm }} -e dsm_open_service=true
+          -e dsm_accepted_by=YOUR-NAME
       when:
         - not ansible_check_mode
         - not (__dsm_opens | bool)
@@ -76,11 +78,9 @@
         __dsm_reuse_seconds: 30
       register: __dsm_event_log
 
-    - name: Show the groups of the new inventory
+    - name: Show the result of the redirection
       ansible.builtin.debug:
-        msg: "{{ __dsm_now.inventory }}"
-      when:
-        - __dsm_event_log.folded is defined
-        - __dsm_now.outdated
+        msg: "{{ ['Clients reach ' ~ inventory_hostname ~ '.'] + __dsm_now.inventory }}"
+      when: __dsm_event_log.folded is defined
       vars:
         __dsm_now: "{{ __dsm_event_log | kmsops.fortanix_dsm.dsm_production(groups, hostvars, __dsm_node_groups, 'report') }}"

@@ -5,18 +5,17 @@
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
     dsm_if_outdated: report
-    dsm_needed_groups:
-      - "{{ dsm_store_group | default('dsm_store', true) }}"
-    dsm_runs_on:
-      - "{{ dsm_store_group | default('dsm_store', true) }}"
+    dsm_needed_groups: "{{ [__dsm_store_group] }}"
+    dsm_runs_on: "{{ [__dsm_store_group] }}"
 
 - name: Gather the cluster state from the production members
   ansible.builtin.import_playbook: ask_members.yml
 
 - name: Report whether production could be recovered now
-  hosts: "{{ dsm_store_group | default('dsm_store', true) }}"
+  hosts: "{{ __dsm_store_group }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   ignore_unreachable: true
   tasks:
     - name: Compare what is needed with what there is
@@ -24,14 +23,10 @@
         name: kmsops.fortanix_dsm.readiness
       vars:
         readiness_members: "{{ hostvars.localhost.__dsm_production.hosts }}"
-        readiness_dr_nodes: "{{ groups[dsm_dr_nodes_group | default('dsm_dr_nodes', true)] | default([]) }}"
-        readiness_spare_nodes: "{{ groups[dsm_spare_nodes_group | default('dsm_spare_nodes', true)] | default([]) }}"
-        readiness_former_nodes: >-
-          {{ groups[dsm_home_nodes_group | default('dsm_home_nodes', true)] | default([])
-             + groups[dsm_nodes_group | default('dsm_nodes', true)] | default([]) }}
-        readiness_second_store: >-
-          {{ groups[dsm_second_store_group | default('dsm_second_store', true)] | default([]) | first
-             | default('') }}
+        readiness_dr_nodes: "{{ __dsm_dr_nodes }}"
+        readiness_spare_nodes: "{{ __dsm_spare_nodes }}"
+        readiness_former_nodes: "{{ groups[__dsm_home_nodes_group] | default([]) + __dsm_nodes }}"
+        readiness_second_store: "{{ groups[__dsm_second_store_group] | default([]) | first | default('') }}"
 
     - name: Write the page
       when:

@@ -71,6 +71,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         name = os.path.splitext(os.path.basename(str(playbook._file_name)))[0]
         self._run = summary.Run(name, kit="DSM_KIT" in os.environ)
         self._task = "the start"
+        self._recoveries: set[str] = set()
         process, usual = os.getpid(), signal.getsignal(signal.SIGINT)
 
         def interrupted(number: int, frame: t.Any) -> None:
@@ -96,8 +97,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         self._run.options = "".join(f" {flag}" if one is True else f" {flag} {_word(one)}" for flag, one in words)
         groups = play.get_variable_manager()._inventory.get_groups_dict()
         nodes = groups.get(given.get("dsm_dr_nodes_group") or "dsm_dr_nodes", [])
-        nodes = [one for one in nodes if one in given.values()] or nodes
-        self._run.dr_node = nodes[0] if len(nodes) == 1 else self._run.dr_node
+        nodes = sorted(nodes, key=lambda one: (one not in given.values(), one not in self._recoveries))
+        self._run.dr_node = next(iter(nodes), self._run.dr_node)
 
     def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
         """A task begins."""
@@ -129,6 +130,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
             self._run.shown[f"{name} {host}"] = message if isinstance(message, list) else str(message).split("\n")
             return
         self._note_response(result)
+        if (found.get("marker") or {}).get("purpose") == "recovery" and not self._run.changes:
+            self._recoveries.add(host)
         if found.get("changed") and not result._task.action.endswith((".ledger", *ON_CONTROLLER)):
             self._run.touched = True
             # Changes of a cluster, of backups or of AWX are listed, but not what a run needs for itself.

@@ -94,6 +94,7 @@ def discovered(
     production: t.Sequence[str] = (),
     outdated: bool = False,
     host: str = "localhost",
+    wanted: t.Mapping[str, t.Sequence[str]] | None = None,
 ) -> dict[str, t.Any]:
     """Return the files that ``discover`` writes, or why that is not possible.
 
@@ -101,12 +102,13 @@ def discovered(
     :param production: hosts that are production now
     :param outdated: whether the inventory has the former production
     :param host: where the files are written
+    :param wanted: the groups of nodes as they should be, if the inventory is outdated
     """
-    groups = {group: groups.get(group) or group for group in discovery.GROUPS}
+    groups = {group: groups.get(group) or group for group in (*discovery.GROUPS, discovery.HOME)}
     reached = {name: [_reached(hostvars[host], name) for host in hosts] for name in CONNECTION}
     common = {name: found[0] for name, found in reached.items() if found[0] and found.count(found[0]) == len(found)}
     seen = [_seen(hostvars[host], host, [name for name in CONNECTION if name not in common]) for host in hosts]
-    successor = _successor(hostvars, seen, groups["dsm_nodes"], production) if outdated else None
+    successor = _successor(hostvars, seen, groups, production, wanted or {}) if outdated else None
     reasons = discovery.problems(seen, groups["dsm_nodes"], successor)
     if reasons:
         return {"reasons": [reason.as_dict() for reason in reasons], "others": [], "files": [], "told": []}
@@ -153,16 +155,23 @@ def discovered(
 def _successor(
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]],
     seen: t.Sequence[discovery.Seen],
-    group: str,
+    groups: t.Mapping[str, str],
     production: t.Sequence[str],
+    wanted: t.Mapping[str, t.Sequence[str]],
 ) -> discovery.Successor:
-    """Return the production that has replaced the one in this group, with its variables in the inventory."""
+    """Return the production that has replaced the one in the inventory, with its variables there."""
+    former = [one.name for one in seen if groups["dsm_nodes"] in one.groups]
+    new = {ours: wanted[groups[ours]] for ours in ("dsm_dr_nodes", discovery.HOME) if groups[ours] in wanted}
+    if set(former) & set(new.get("dsm_dr_nodes", ())):
+        # The same cluster has moved, with its backup settings.
+        return discovery.Successor(production, groups=new)
     given, broken = _variables.ours(hostvars[next(iter(production), seen[0].name)])
     return discovery.Successor(
         production,
-        [one.name for one in seen if group in one.groups],
+        former,
         given.get("dsm_recovery_sources") or (),
         bool(given.get("dsm_recovery_backup")) or "dsm_recovery_backup" in broken,
+        new or {discovery.HOME: former},
     )
 
 

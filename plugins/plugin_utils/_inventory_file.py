@@ -8,6 +8,7 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
 
 import yaml
@@ -71,6 +72,8 @@ def _kept(kind: str, text: str, found: discovery.Inventory, successor: discovery
         wanted = discovery.regrouped(groups(text), found)
         if wanted is None:
             raise Unkept("it has the nodes of another cluster")
+        if wanted[discovery.HOME] and discovery.HOME not in groups(text):
+            text = re.sub(r"(?m)^( +)dsm_dr_nodes:", rf"\1{discovery.HOME}:\n\1  hosts: {{}}\n\g<0>", text, count=1)
         return regrouped(text, wanted)
     if not successor:
         return text
@@ -103,8 +106,8 @@ def regrouped(text: str, wanted: Wanted) -> str:
     end. Raises :class:`Unkept`."""
     lines = text.rstrip("\n").split("\n")
     sections = _sections(text, lines)
-    # A host can also be in groups of the user. Prefer its variables in the groups of this collection.
-    order = sorted(sections, key=lambda group: group in wanted)
+    # A host can also be in groups of the user. Prefer its variables in the groups of this collection, home first.
+    order = sorted(sections, key=lambda group: (group in wanted, group == discovery.HOME))
     raw = {host: found for group in order for host, found in sections[group].hosts.items()}
     changed = {
         group: hosts

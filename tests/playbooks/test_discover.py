@@ -94,18 +94,19 @@ def completed(first_day: Path, replaced: Site) -> Site:
 
 def test_the_inventory_follows_a_recovery(completed: Site) -> None:
     played = completed.play("discover", "-v", "--diff")
-    assert played.code == 0 and "do not start: dc1-n1, dc2-n1, dc3-n1" in played.output, played.output
+    assert played.code == 0 and "Do not start: dc1-n1, dc2-n1, dc3-n1" in played.output, played.output
     assert "hunter2" not in played.output
     text = (completed.top / "inventory" / "hosts.yml").read_text()
     groups = {name: list(group["hosts"]) for name, group in yaml.safe_load(text)["all"]["children"].items()}
     assert groups == {
         "dsm_nodes": ["dr1"],
+        "dsm_home_nodes": list(NODES),
         "dsm_dr_nodes": [],
         "dsm_spare_nodes": ["spare1", "spare2"],
         "dsm_backup_sources": ["store1"],
         "dsm_store": ["store1"],
     }
-    assert "# second floor" in text and "#   dc1-n1: {" in text
+    assert "# second floor" in text
     known = yaml.safe_load((completed.top / "inventory" / "group_vars" / "all" / "dsm.yml").read_text())
     assert known["dsm_backup"] == known["dsm_recovery_backup"]
 

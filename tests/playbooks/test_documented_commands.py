@@ -1,21 +1,27 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The commands of the documentation run as they are printed, in the order of the page."""
+"""The commands that pages and summaries name run as they are printed."""
 
 from __future__ import annotations
 
-import json
 import re
 import shlex
+import signal
+import subprocess
+import sys
 from pathlib import Path
-from typing import Any
 
 import pytest
-from playbook_site import Played, Site
+import yaml
+from playbook_site import API_KEY, BACKUP, NODES, Host, Site, opened
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGES = [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]
 FENCED = re.compile(r"```console\n(.*?)```", re.DOTALL)
+#: Names on the pages, and on the simulated site
+NAMES = {"fra-dsm1": "dc1-n1", "oor-dsm1": "dr1", "oor-store": "store1"}
 
 
 def commands(page: str, section: str = "") -> list[list[str]]:
@@ -24,53 +30,110 @@ def commands(page: str, section: str = "") -> list[list[str]]:
     if section:
         text = text.split(f"\n## {section}\n")[1].split("\n## ")[0]
     lines = "".join(FENCED.findall(text)).replace("\\\n", "").splitlines()
-    return [shlex.split(line) for line in lines if line.startswith("ansible-playbook ")]
+    return [shlex.split(line, comments=True) for line in lines if line.startswith("ansible-playbook ")]
 
 
-def play(site: Site, words: list[str]) -> Played:
-    """Run a printed command on the simulated site, whose DR node is called dr1."""
-    options, variables, playbook = [], {}, ""
-    remaining = iter(word.replace("oor-dsm1", "dr1") for word in words[1:])
-    for word in remaining:
-        if word == "-i":
-            next(remaining)
-        elif word == "-e":
-            variables.update(_variables(next(remaining)))
-        elif word.startswith("kmsops.fortanix_dsm."):
-            playbook = word.rsplit(".", 1)[1]
-        else:
-            options.append(word)
-    return site.play(playbook, *options, **variables)
+def printed(summary: str) -> list[list[str]]:
+    """The lines of a summary that are commands."""
+    return [shlex.split(line) for line in summary.split("\n") if line.lstrip().startswith("ansible-playbook ")]
 
 
-def _variables(text: str) -> dict[str, Any]:
-    if text.startswith("{"):
-        return dict(json.loads(text))
-    name, _equals, value = text.partition("=")
-    return {name: value}
-
-
-def succeeded(site: Site, found: list[list[str]]) -> None:
+def succeeded(site: Site, found: list[list[str]]) -> str:
+    """Type commands on the simulated site, and return the summary of the last one."""
     assert found
     for words in found:
-        played = play(site, words)
-        assert played.code == 0, f"{shlex.join(words)}\n{played.output}"
+        typed = [re.sub("|".join(NAMES), lambda name: NAMES[name[0]], word) for word in words[1:]]
+        site.prepare()
+        code, output = site.run_ansible([site.inventory if word == "inventory" else word for word in typed])
+        with opened(site.top) as world:
+            site.world = world
+        assert code == 0 and "hunter2" not in output and API_KEY not in output, f"{shlex.join(words)}\n{output}"
+        summary = output.partition("\nSUMMARY ")[2].partition("\n")[2]
+        print(f"$ {shlex.join(words)}\n{summary}")
+    return summary
+
+
+def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(site: Site) -> None:
+    page, usual = (ROOT / "docs/first-day.md").read_text("utf-8"), site._variables()
+    discover, check, *others = commands("docs/first-day.md")
+    site.world.hosts["fra-landing"] = Host("fra-landing", BACKUP["scp"]["server_ip"], production=True)
+    for name in ("fra-landing", "store1"):
+        site.fail("sh", name, "DSM_NOT_INSTALLED")
+    for name in {"dr1", *NODES} - {"dc2-n1"}:
+        site.file(name, "/etc/dsm/config.yaml").unlink()
+    # The simulated site has no SSH, sudo or SFTP, and its deliveries are complete at once.
+    simulated = {name: value for name, value in usual.items() if not name.startswith("dsm_")}
+    simulated |= {name: usual[name] for name in ("dsm_backup_source", "dsm_store_path", "dsm_backup_quiet")}
+    (site.top / "simulated.yml").write_text(yaml.safe_dump({**simulated, "ansible_become": False}))
+    site.inventory, reach = "inventory", ["-e", "@simulated.yml"]
+    assert "marked UNKNOWN" in succeeded(site, [discover + reach])
+
+    examples = re.findall(r"(?m)^\| `(dsm_\w+)` \| `(.*?)` \|", page.replace("/opt/site/", ""))
+    filled = {name: yaml.safe_load(value) for name, value in examples}
+    assert set(filled) == {"dsm_backup", *variables.NEEDED["a DR node"], *variables.NEEDED["a rehearsal"]}
+    filled |= {"vault_dsm_api_key": API_KEY, "vault_dsm_scp_password": "hunter2"}
+    (site.top / "inventory/group_vars/all/site.yml").write_text(yaml.safe_dump(filled))
+    findings = re.findall(r"(?m)^([A-Z_]+): ", succeeded(site, [check + reach]))
+    assert set(findings) == set(re.findall(r"\(`([A-Z_]+)`\)", page))
+
+    told = {words[3].split(".")[2]: succeeded(site, [words + reach]) for words in others}
+    assert told["rehearse"].startswith("Passed on dr1")
+    assert site.file("dr1", "/etc/dsm/config.yaml").stat().st_mode & 0o777 == 0o600
+    for playbook in ("configure_backup", "prepare_dr_node"):
+        assert [word.replace("dr1", "oor-dsm1") for word in printed(told[playbook])[-1]] in others
+
+
+@pytest.mark.nightly
+def test_the_commands_of_summaries_lead_through_a_rehearsal_and_a_disaster(prepared: Site) -> None:
+    told = succeeded(prepared, commands("docs/readiness.md")[:1])
+    assert succeeded(prepared, printed(told)).startswith("Passed on dr1")
+    prepared.lose_production()
+    (plan, *_others) = printed(succeeded(prepared, commands("docs/disaster-runbook.md", "1. Decide")))
+    expand, redirect = printed(succeeded(prepared, [plan, [word for word in plan if word != "--check"]]))
+    assert printed(succeeded(prepared, [expand])) == [redirect]
+    told = succeeded(prepared, [redirect])
+    assert told.startswith("Clients reach dr1.\nProduction is dr1, spare1, spare2")
+    assert "dsm_home_nodes: dc1-n1" in succeeded(prepared, printed(told)[:1])
+
+
+@pytest.mark.nightly
+def test_after_ctrl_c_the_same_command_continues(site: Site) -> None:
+    words = ["-i", site.inventory, "kmsops.fortanix_dsm.prepare_dr_node", "-e", "dsm_confirm=dr1"]
+    site.prepare()
+    with subprocess.Popen(
+        [sys.executable, "-u", str(ROOT / "tests/support/site_playbook.py"), *words],
+        cwd=site.top,
+        env=site.environment(),
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        # Jobs in the background of a shell ignore SIGINT.
+        preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
+    ) as run:
+        next(line for line in run.stdout if "steps/back_up.yml" in line)
+        run.send_signal(signal.SIGINT)
+        output = run.stdout.read()
+    assert output.count("Run the same command again") == 1 and "Traceback" not in output, output
+    with opened(site.top) as world:
+        site.world = world
+    assert site.cluster_on("dr1")
+    succeeded(site, [["ansible-playbook", *words]])
+    assert not site.cluster_on("dr1")
 
 
 @pytest.mark.nightly
 def test_the_runbook_recovers_from_a_disaster(prepared: Site) -> None:
     prepared.deliver_scheduled("written today")
     prepared.lose_production()
-    succeeded(prepared, commands("docs/disaster-runbook.md", "1. Decide"))
-    succeeded(prepared, commands("docs/disaster-runbook.md", "2. Recover"))
-    succeeded(prepared, commands("docs/disaster-runbook.md", "3. Redirect clients"))
+    succeeded(prepared, commands("docs/disaster-runbook.md"))
     assert [kind for kind, _subject in prepared.events("restored", "accepted")] == ["restored", "accepted"]
 
 
 @pytest.mark.nightly
 def test_the_runbook_ends_a_false_alarm(recovered: Site) -> None:
     recovered.bring_production_back()
-    succeeded(recovered, commands("docs/disaster-runbook.md", "It was a false alarm"))
+    succeeded(recovered, commands("docs/failover.md", "It was a false alarm"))
     assert recovered.cluster_on("dr1") == ""
 
 
@@ -90,3 +153,16 @@ def test_every_printed_playbook_exists(page: Path) -> None:
     folders = ("playbooks", "plugins/filter", "plugins/modules", "roles", "extensions/eda/rulebooks")
     known = {path.stem for folder in folders for path in (ROOT / folder).iterdir()}
     assert named <= known
+    assert set(re.findall(r"-e (dsm_\w+)=", page.read_text("utf-8"))) <= set(variables.BY_NAME)
+
+
+def test_every_link_leads_to_a_page_and_its_heading() -> None:
+    broken = []
+    for page in {*PAGES, *ROOT.glob("*.md"), *ROOT.glob("roles/*/README.md")}:
+        for path, anchor in re.findall(r"\]\(([^):#]*)(?:#([^)]*))?\)", page.read_text("utf-8")):
+            target = page.parent / (path or page.name)
+            headings = re.findall(r"(?m)^#+ (.*)", target.read_text("utf-8")) if anchor and target.exists() else []
+            anchors = [re.sub(r"[^\w -]", "", one.lower()).replace(" ", "-") for one in headings]
+            if not target.exists() or anchor not in ("", *anchors):
+                broken.append(f"{page.relative_to(ROOT)}: {path}#{anchor}")
+    assert broken == []

@@ -55,8 +55,9 @@ VARYING = (
     (r"(?<=:)\d{4}-\d\d-\d\d\b(?!T)", "2030-01-01"),
     (r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ", "2030-01-01T00:00:00Z"),
     (r"\b[0-9a-f]{16,64}\b", "0123456789abcdef"),
-    (r"\b\d+(\.\d+)? s ago", "1 s ago"),
     (r"\b(less than a minute|\d+ minutes?)\b", "1 minute"),
+    (r"\d+ [A-Z][a-z]{2} \d{4}, \d\d:\d\d UTC", "1 Jan 2030, 00:00 UTC"),
+    (r"\b(\d+ min( \d+ s)?|[\d.]+ s)\b", "1 s"),
     (r"line \d+|\.yml:\d+:\d+", "line 1"),
 )
 #: Lines to leave out: names of plays and tasks, results without a message, known warnings, and the recap.
@@ -72,6 +73,8 @@ def shown(site: Site, output: str) -> str:
     output = re.sub(r"(?m)^Origin: .*\n(\n(\d+ .*\n|\d+\n)+ +\^ column \d+\n)?", "", output)
     lines = [line for line in output.replace(str(site.top), "/tmp/site-00000000").split("\n") if line.strip()]
     text = "\n".join(line for line in lines if not USUAL.match(line)) + "\n"
+    # Where a line is wrapped depends on the times in it.
+    text = re.sub(r"(?m)^((?:Passed on|From) .*)\n  (?=\S)", r"\1 ", text)
     for pattern, same in VARYING:
         text = re.sub(pattern, same, text)
     return text
@@ -88,7 +91,11 @@ def compare(site: Site, name: str, playbook: str, **variables: Any) -> None:
     played = site.play(playbook, "--forks=1", **{**PLAYBOOKS[playbook], **variables})
     text = f"exit code {played.code}\n{shown(site, played.output)}"
     summary = text.partition("\nSUMMARY ")[2].split("\n")[1:-1]
-    assert 0 < len(summary) <= 20 and max(map(len, summary)) <= 100, text
+    assert 0 < len(summary) <= 30 and not any(line.endswith("...") for line in summary), text
+    for line in summary:
+        if "ansible-playbook -i" in line:
+            assert re.fullmatch(r"    ansible-playbook -i \S+ \S+( -e \w+=\S*\w| --check)*", line), text
+            assert "-i inventory " not in line and not re.search(r"(rehearse|prepare_dr_node|fail_over)$", line), text
     assert "Traceback" not in text and "Unknown error" not in text
     file = OUTPUTS / name / f"{playbook}.txt"
     if os.environ.get("WRITE_OUTPUTS"):

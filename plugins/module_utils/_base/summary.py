@@ -104,12 +104,12 @@ def plain(text: str) -> str:
 
 
 def lines(run: Run, failed: t.Collection[str]) -> list[str]:
-    """Return the summary: the answer or the causes of the failure first, then the rest.
+    """Return the summary: the last answer or the causes of the failure first, then the rest.
 
     :param failed: hosts on which the run has failed
     """
     alarms = [texts for texts in run.shown.values() if texts and _ALARM.match(texts[0])]
-    answers = [texts for name, texts in run.shown.items() if name.startswith(ANSWER)]
+    answers = [texts for name, texts in reversed(run.shown.items()) if name.startswith(ANSWER)]
     others = [texts for name, texts in run.shown.items() if not name.startswith(DETAILS) and not failed]
     told = [] if answers and not failed and not run.check else [_headline(run, failed)]
     for texts in (*_causes(run, failed), *alarms, *answers, *others):

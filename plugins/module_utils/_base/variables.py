@@ -261,7 +261,7 @@ VARIABLES = (
         "`0`",
         "Maximum time that a second store may lag behind the first, in seconds. Not checked when 0.",
     ),
-    Variable("dsm_verify_slice", "str", "", "Part of the files to verify in each run, for example `auto/7`."),
+    Variable("dsm_verify_slice", "str", "", "Share of the backups to read in each run, for example `auto/7`."),
     Variable("dsm_required_parts", "list", "", "Parts that a backup must have besides its data, for example `config`."),
     Variable(
         "dsm_escrow_recipients",

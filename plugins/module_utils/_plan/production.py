@@ -13,6 +13,7 @@ import typing as t
 from collections import Counter
 
 from .._base.names import spelling, spellings
+from .._base.playbooks import command
 from .._base.reasons import Reason
 from .._cluster.event_log import EventLog, names_of
 from .identities import Result
@@ -21,24 +22,26 @@ from .observed import remembered
 Answer = t.Dict[str, t.Any]
 #: The other names and addresses of each host
 Names = t.Mapping[str, t.Iterable[str]]
+Groups = t.Sequence[t.Tuple[str, t.Sequence[str]]]
 #: What a playbook may do if the inventory is outdated, and what it says then
 _GOING_ON = {
     "refuse": "",
     "follow": "This playbook follows the event log.",
     "report": "The following output is about the current production.",
 }
+_DISCOVER = f"To change an inventory that discover wrote: {command('discover')}"
 
 
-def who(log: Result, groups: t.Sequence[tuple[str, t.Sequence[str]]], names: Names, then: str) -> Answer:
+def who(log: Result, groups: Groups, names: Names, then: str) -> Answer:
     """Find the hosts of production. Lists of nodes that only differ do not make an inventory outdated.
 
     :param log: result of module ``ledger``, empty if there is no store
     :param groups: name and hosts of the groups of production, DR nodes, spare nodes and home nodes
     :param then: what the playbook does if the inventory is outdated
-    :returns: the ``hosts``; whether the inventory is ``outdated``, and then the ``endpoints`` of production and
-        ``inventory``, lines with the groups as they should be; ``reasons`` to refuse; ``told`` (sentences)
+    :returns: the ``hosts``; whether the inventory is ``outdated``, and then the ``endpoints`` of production, the
+        ``groups`` as they should be, and ``inventory``, which says so; ``reasons`` to refuse; ``told`` (sentences)
     """
-    events, (group, listed), home = EventLog(log.get("folded")), groups[0], groups[-1][0]
+    events, (group, listed) = EventLog(log.get("folded")), groups[0]
     production = remembered(events.folded, ()).production()
     nodes = _nodes([one for one in events.members() if one["name"] in production.members], names)
     serving = [one["name"] for one in nodes if one["name"] in names]
@@ -51,34 +54,49 @@ def who(log: Result, groups: t.Sequence[tuple[str, t.Sequence[str]]], names: Nam
         hosts = list(dict.fromkeys([*(host for host in listed if host not in gone), *serving]))
         told = _unread(log) if log else []
         return {"hosts": hosts, "outdated": False, "endpoints": [], "inventory": [], "reasons": [], "told": told}
-    wanted = {name: [host for host in hosts if host not in serving] for name, hosts in groups}
-    wanted[group], wanted[home] = [one["name"] for one in nodes], [*wanted[home], *listed]
+    out = [{**one, "name": name} for name, one in events.folded["removed"].items() if one.get("out")]
+    wiped = {one["name"] for one in _nodes([one for one in out if one["kind"] == "set_aside"], names)}
+    # Nodes that have left a living cluster were wiped, and stand by. Those of a replaced one still hold it.
+    left = [host for host in listed if host in wiped]
+    wanted, replaced = _regrouped(groups, [one["name"] for one in nodes], left), replaced and not left
     lines = [f"{name}: {', '.join(hosts) or 'no host'}" for name, hosts in wanted.items()]
     former, now = ", ".join(listed) or "no host", ", ".join(wanted[group]) + (_since(record) if replaced else "")
     reason = Reason(
         "INVENTORY_OUTDATED",
         f"production is {now}, and {group} in the inventory has the former production ({former})",
-        f"change the groups of the inventory to {'; '.join(lines)}. If the event log is wrong, run declare_production",
+        f"change the groups of the inventory to {'; '.join(lines)}. {_DISCOVER}. "
+        f"Only if the event log is wrong: {command('declare_production', dsm_attested_by='YOUR-NAME')}",
     )
     # Some inventories have no production hosts, such as that of a timer on the store, or one written in a disaster.
     refused, told = then == "refuse" and bool(listed), [f"Production is {now}."]
     if listed:
         warning = " Do not start its nodes." if replaced else ""
         told.append(f"The inventory is outdated: {former} is the former production.{warning} {_GOING_ON[then]}")
+        told += [_DISCOVER] if then == "report" else []
     return {
         "hosts": serving,
         "outdated": True,
+        "groups": wanted,
         "endpoints": [one for one in nodes if one["address"]],
         "inventory": [
+            f"Production is {now}.",
             "Change the groups of the inventory now. Until then, playbooks that change production refuse to run.",
             *lines,
             *([f"Do not start: {former}. Their cluster would run beside production."] if replaced and listed else []),
-            "Then run quorum_watch, which still watches the former production.",
-            "To change an inventory that discover wrote: ansible-playbook -i inventory kmsops.fortanix_dsm.discover",
+            _DISCOVER,
+            f"Then let the watcher follow, if you use it: {command('quorum_watch')}",
         ],
         "reasons": [reason.as_dict()] if refused else [],
         "told": [] if refused else told,
     }
+
+
+def _regrouped(groups: Groups, members: list[str], left: t.Sequence[str]) -> dict[str, list[str]]:
+    """Return the groups as they should be. Home is where production came from, until it is back there."""
+    (production, listed), (dr, _prepared), _spares, (home, at_home) = groups
+    wanted = {name: [host for host in hosts if host not in members] for name, hosts in groups}
+    away = set(members).isdisjoint(at_home)
+    return {**wanted, production: members, dr: [*wanted[dr], *left], home: list(at_home or listed) if away else []}
 
 
 def _nodes(members: t.Sequence[Result], names: Names) -> list[Answer]:

@@ -26,6 +26,8 @@ GROUPS = {
     "dsm_backup_sources": "where DSM delivers its backups",
     "dsm_store": "pulls backups from the delivery hosts and keeps them, out of region",
 }
+#: A group that exists only while production is away from home
+HOME = "dsm_home_nodes"
 #: Examples for groups without hosts
 _EXAMPLES = {
     "dsm_nodes": "dsm1: {ansible_host: 192.0.2.11}",
@@ -83,18 +85,20 @@ class Seen(t.NamedTuple):
 
 
 class Successor(t.NamedTuple):
-    """A recovered cluster that has replaced the production in the inventory.
+    """Production after a failover or a move, while the inventory still has the former nodes.
 
     :param hosts: hosts of the inventory that are production now
-    :param former: hosts of the former production
+    :param former: hosts that hold a replaced production
     :param sources: ``dsm_recovery_sources``, to which the recovered cluster delivers its backups
     :param backup: whether the inventory has ``dsm_recovery_backup``
+    :param groups: the new hosts of groups of other nodes, by their default names
     """
 
     hosts: t.Sequence[str]
     former: t.Sequence[str] = ()
     sources: t.Sequence[Result] = ()
     backup: bool = False
+    groups: t.Mapping[str, t.Sequence[str]] = {}
 
 
 class Inventory(t.NamedTuple):
@@ -118,7 +122,7 @@ def hosts_to_read(groups: t.Mapping[str, t.Sequence[str]], production: str, othe
     """Return the groups whose hosts are read. For a list of hosts without groups (``-i dsm1,``), this is ``all``."""
     if not groups.get(production) and groups.get("all") and set(groups["all"]) == set(groups.get("ungrouped") or ()):
         return ["all"]
-    return [production, *(one for one in others if groups.get(one))]
+    return [production, *(one for one in others if groups.get(one) and one != production)]
 
 
 def problems(seen: t.Sequence[Seen], production: str, successor: Successor | None = None) -> list[Reason]:
@@ -148,8 +152,8 @@ def inventory(seen: t.Sequence[Seen], groups: t.Mapping[str, str], successor: Su
     :param groups: name of each of :data:`GROUPS` in the inventory that was read
     """
     first = next(one for one in _asked(seen, groups["dsm_nodes"], successor) if one.production)
-    anew = ["dsm_nodes", *(["dsm_backup_sources"] if successor.sources else [])] if successor else []
-    hosts: dict[str, dict[str, Result]] = {group: {} for group in GROUPS}
+    anew = ["dsm_nodes", *successor.groups, *(["dsm_backup_sources"] if successor.sources else [])] if successor else []
+    hosts: dict[str, dict[str, Result]] = {group: {} for group in (*GROUPS, HOME)}
     # Nodes of the former production may run again. Prefer the responses of all other hosts.
     seen = sorted(seen, key=lambda one: bool(successor) and one.production != first.production)
     rest = list(seen)
@@ -172,6 +176,8 @@ def inventory(seen: t.Sequence[Seen], groups: t.Mapping[str, str], successor: Su
                 hosts[group].update([_other(one)])
         if not mine:
             leftover.append(one.name)
+    for group, given in successor.groups.items() if successor else ():
+        hosts[group] = dict(_other(one) for one in rest if one.name in given)
     if successor and successor.sources:
         store = next((one for one in seen if groups["dsm_store"] in one.groups), Seen("store"))
         hosts["dsm_backup_sources"] = _delivery_hosts(successor.sources, seen, store)
@@ -194,7 +200,7 @@ def inventory(seen: t.Sequence[Seen], groups: t.Mapping[str, str], successor: Su
 def hosts_text(found: Inventory) -> str:
     """Return the text of ``hosts.yml``."""
     lines = [f"{_HEADER} Replace what is marked UNKNOWN.", "---", "all:", "  children:"]
-    for group, meaning in GROUPS.items():
+    for group, meaning in {**GROUPS, **({HOME: "where fail_back returns to"} if found.hosts[HOME] else {})}.items():
         lines += [f"    {group}:  # {meaning}"]
         if found.hosts[group]:
             lines.append("      hosts:")
@@ -269,7 +275,9 @@ def regrouped(
     wanted: dict[str, dict[str, Result | None]] = {}
     for group, hosts in found.hosts.items():
         if group in found.anew:
-            wanted[group] = dict(hosts)
+            # Delivery hosts get new variables, while nodes keep theirs.
+            kept = known if group != "dsm_backup_sources" else {}
+            wanted[group] = {name: None if name in kept else given for name, given in hosts.items()}
             continue
         wanted[group] = dict.fromkeys(one for one in there.get(group) or () if not (found.anew and one in members))
         wanted[group].update({name: given for name, given in hosts.items() if not named(name, given)})
@@ -316,7 +324,7 @@ def by_hand(found: Inventory, groups: t.Mapping[str, str], successor: Successor,
     """Return what the user must change after production was replaced, if ``discover`` cannot change the inventory."""
     lines = [f"Nothing was written: {why}. Change the inventory yourself:"]
     for group, hosts in found.hosts.items():
-        lines.append(f"{groups[group]}: {', '.join(hosts) or 'no host'}")
+        lines.append(f"{groups.get(group, group)}: {', '.join(hosts) or 'no host'}")
     if successor.sources:
         lines += [
             f"dsm_backup_source of {name}: {json.dumps(given['dsm_backup_source'])}"
@@ -329,7 +337,9 @@ def by_hand(found: Inventory, groups: t.Mapping[str, str], successor: Successor,
 
 def _afterwards(successor: Successor) -> list[str]:
     """Return notes for the time after the inventory has the new production."""
-    lines = [f"In no group, do not start: {', '.join(successor.former) or 'no host'}"]
+    lines = [f"Do not start: {', '.join(successor.former)}. Their cluster would run beside production."]
+    if not successor.former:
+        lines = ["Backups are delivered where they were. To change that, set dsm_backup and run configure_backup."]
     if successor.backup or successor.sources:
         lines.append(
             "Before the next disaster, set dsm_recovery_backup and dsm_recovery_sources to a host that survives the "
@@ -349,7 +359,8 @@ def next_steps(
         lines += _afterwards(successor)
     if host != "localhost":
         lines.append(f"These files are on {host}. Copy them to where your playbooks run, in AWX to the project.")
-    return [*lines, f"Next: ansible-playbook -i {directory} kmsops.fortanix_dsm.check_setup"]
+    following = "report_readiness" if successor else "check_setup"
+    return [*lines, f"Next: ansible-playbook -i {directory} kmsops.fortanix_dsm.{following}"]
 
 
 def example(group: str) -> str:

@@ -13,6 +13,7 @@ discover_groups: {}
 discover_articles: https://support.fortanix.com/docs/
 discover_production_hosts: []
 discover_inventory_outdated: false
+discover_new_groups: {}
 discover_restore_steps: "{{ dsm_restore_steps | default([], true) }}"
 discover_apply_config_argv: "{{ dsm_apply_config_argv | default([], true) }}"
 discover_backup_now_argv: "{{ dsm_backup_now_argv | default([], true) }}"

@@ -43,6 +43,10 @@ argument_specs:
             inventory are changed then, or the changes are printed.
         type: bool
         default: false
+      discover_new_groups:
+        description: Hosts that the groups of nodes should have if the inventory is outdated, by group name.
+        type: dict
+        default: {}
       discover_restore_steps: {type: list, elements: dict, description: Taken from C(dsm_restore_steps).}
       discover_apply_config_argv: {type: list, elements: str, description: Taken from C(dsm_apply_config_argv).}
       discover_backup_now_argv: {type: list, elements: str, description: Taken from C(dsm_backup_now_argv).}

@@ -35,4 +35,4 @@ __discover_found: >-
   {{ hostvars | kmsops.fortanix_dsm.dsm_discovery(
        ansible_play_hosts_all, discover_groups, discover_config_path, others=__discover_others.results | default([]),
        directory=__discover_directory, output=__discover_output, present=__discover_texts.results | default([]),
-       production=__discover_production_hosts, outdated=discover_inventory_outdated, host=discover_files_host) }}
+       production=__discover_production_hosts, outdated=discover_inventory_outdated, host=discover_files_host, wanted=discover_new_groups) }}

@@ -108,3 +108,12 @@ def test_members_with_unknown_names_are_no_sign_of_a_move():
 def test_a_node_that_is_being_prepared_is_not_production():
     joined = ("joined", {"joined_at": "2026-01-01T00:00:00Z"})
     assert asked(log(FIRST, joined, members("a", "b", "dr1")))["hosts"] == ["a", "b"]
+
+
+@pytest.mark.parametrize(("home", "then"), [((), ["a", "b"]), (("dr1", "lost"), [])], ids=["away", "back home"])
+def test_nodes_that_left_become_dr_nodes(home, then):
+    events = log(FIRST, members("dr1"))
+    events["folded"]["removed"]["a"] = {"kind": "set_aside", "out": True, "recorded_at": "2026-02-01T00:00:00Z"}
+    groups = [("nodes", ("a", "b")), ("dr", ("dr1",)), ("spare", ()), ("home", home)]
+    found = who(events, groups, {"a": [], "b": [], "dr1": []}, "follow")
+    assert found["groups"] == {"nodes": ["dr1"], "dr": ["a"], "spare": [], "home": then}

@@ -17,6 +17,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible.utils.collection_loader._collection_finder import _AnsibleCollectionFinder
+from browser import Browser
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _recovery_kit
 
@@ -254,6 +255,20 @@ def test_the_runbook_has_the_commands_of_the_kit() -> None:
     page = kit_pages.documentation((ROOT / "docs/disaster-runbook.md").read_text("utf-8"), "dr1", "..")
     assert "\n./recover.sh fail_over -e dsm_confirm=dr1 --check\n" in page
     assert "<td><strong>Wait.</strong> Nodes rejoin by themselves. Remove nothing.</td>" in page
+
+
+@pytest.mark.nightly
+def test_the_runbook_prints_on_one_sheet_of_a4_or_letter(tmp_path: Path) -> None:
+    page = tmp_path / "runbook.html"
+    page.write_text(
+        kit_pages.page(
+            "", kit_pages.rendered((ROOT / "docs/disaster-runbook.md").read_text("utf-8").partition("-->")[2])
+        )
+    )
+    with Browser(tmp_path / "browser") as browser:
+        browser.open(page, medium="print")
+        printed = base64.b64decode(browser.call("Page.printToPDF", paperWidth=8.27, paperHeight=11)["data"])
+    assert len(re.findall(rb"/Type /Page\b", printed)) == 1
 
 
 def test_an_archive_says_nothing_of_when_and_by_whom_it_was_built(tmp_path: Path) -> None:

@@ -62,7 +62,7 @@ dsm_recovery_backup:
 dsm_keep: 7
 """
 SOURCE = {"path": "/srv/drop/*"}
-SUCCESSOR = Successor(["dr1"], ["dc1-n1", "dc2-n1"], [SOURCE], True)
+SUCCESSOR = Successor(["dr1"], ["dc1-n1", "dc2-n1"], [SOURCE], True, {discovery.HOME: ["dc1-n1"]})
 
 
 def host(name: str, address: str, group: str, *nodes: str, **more: Any) -> Seen:
@@ -105,6 +105,7 @@ def test_what_a_person_wrote_follows_the_new_production() -> None:
     assert (list(texts), foreign) == ([VARIABLES, HOSTS], {})
     assert groups(texts[HOSTS]) == {
         "dsm_nodes": {"dr1": {"dsm_address": "203.0.113.11", "rack": "{{ site }}-7"}, "spare1": None},
+        "dsm_home_nodes": {"dc1-n1": {"ansible_host": "192.0.2.11"}},
         "dsm_dr_nodes": {"dr2": {}},
         "dsm_spare_nodes": {},
         "dsm_backup_sources": {"store1": {"ansible_host": "203.0.113.50", "dsm_backup_source": SOURCE}},
@@ -165,4 +166,4 @@ def test_a_person_is_told_what_to_change() -> None:
     told = "\n".join(discovery.by_hand(recovered(), GROUPS, SUCCESSOR, "hosts.ini was not written by discover"))
     assert "dsm_nodes: dr1, spare1\ndsm_dr_nodes: dr2\ndsm_spare_nodes: no host\ndsm_backup_sources: store1\n" in told
     assert 'dsm_backup_source of store1: {"path": "/srv/drop/*"}' in told and "dsm_recovery_backup has" in told
-    assert "do not start: dc1-n1, dc2-n1" in told
+    assert "dsm_home_nodes: dc1-n1" in told and "Do not start: dc1-n1, dc2-n1" in told

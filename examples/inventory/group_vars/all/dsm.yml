@@ -39,7 +39,7 @@ dsm_backup_grace: 3600                         # after at most this many seconds
 dsm_keep: 7                                    # number of verified copies that are always kept
 dsm_max_age: 2592000                           # delete backups older than a month
 # dsm_backup_min_ratio: 0.5                    # the newest backup must have at least half the size of the previous one
-# dsm_verify_slice: auto/7                     # verify_backups reads another seventh of all files in each run
+# dsm_verify_slice: auto/7                     # verify_backups reads another seventh of the backups in each run
 # dsm_store_metrics: /var/lib/prometheus/node-exporter/dsm-store.prom
 # dsm_readiness_metrics: /var/lib/prometheus/node-exporter/dsm-readiness.prom  # each variable needs a file of its own
 # dsm_watch_metrics: /var/lib/prometheus/node-exporter/dsm-watch.prom
