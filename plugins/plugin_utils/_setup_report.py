@@ -24,7 +24,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import 
     backup_size,
     check,
     commands,
-    derived,
     discovery,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _inventory, _variables
@@ -87,7 +86,7 @@ def report(
     for host in members["dsm_store"][:1]:
         notes, more = _room(hostvars[host], host, known[host])
         reasons += more
-    standing, _accepted = split(reasons, [accept] if isinstance(accept, str) else accept)
+    standing, _accepted = split(list(dict.fromkeys(reasons)), accept)
     hard = [reason.as_dict() for reason in standing if reason.hard]
     soft = wording.sentences(reason.as_dict() for reason in standing if not reason.hard)
     verdict = ["Nothing is wrong with the setup."] if not standing else []
@@ -142,26 +141,15 @@ def _openers(
 def _inventory_problems(
     hostvars: t.Mapping[str, Known], groups: t.Mapping[str, t.Sequence[str]], names: t.Mapping[str, str]
 ) -> list[Reason]:
+    """Return the problems for which any playbook would refuse the inventory."""
     needed = [names[group] for group in discovery.GROUPS if group != "dsm_spare_nodes"]
-    variables = {"dsm_address": [names["dsm_dr_nodes"]], "dsm_backup_source": [names["dsm_backup_sources"]]}
-    if groups.get(names["dsm_spare_nodes"]):
-        variables["dsm_address"].append(names["dsm_spare_nodes"])
-    values = {
-        host: {name: derived.value(name, host, _variables.read(hostvars[host])) for name in variables}
-        for group in [*needed, names["dsm_spare_nodes"]]
-        for host in groups.get(group) or ()
-    }
     aside = [names["dsm_dr_nodes"], names["dsm_spare_nodes"]]
-    variables = {name: [group for group in where if groups.get(group)] for name, where in variables.items()}
-    return targets.problems(
-        groups,
-        needed,
-        production=names["dsm_nodes"],
-        set_aside=aside,
-        hostvars=values,
-        variables=variables,
-        identities=_inventory.identities(hostvars, groups, [names["dsm_nodes"], *aside]),
+    wanted = {"dsm_address": aside, "dsm_backup_source": [names["dsm_backup_sources"]]}
+    wanted = {name: [group for group in where if groups.get(group)] for name, where in wanted.items()}
+    found = _inventory.inventory_problems(
+        groups, needed, wanted, hostvars, production=names["dsm_nodes"], set_aside=aside
     )
+    return [Reason(**one) for one in found]
 
 
 def _looked(seen: Known, host: str) -> t.Iterator[dict[str, t.Any]]:

@@ -101,15 +101,14 @@ def test_after_ctrl_c_the_same_command_continues(site: Site) -> None:
     words = ["-i", site.inventory, "kmsops.fortanix_dsm.prepare_dr_node", "-e", "dsm_confirm=dr1"]
     site.prepare()
     with subprocess.Popen(
-        [sys.executable, "-u", str(ROOT / "tests/support/site_playbook.py"), *words],
+        # Jobs in the background of a shell ignore SIGINT.
+        ["env", "--default-signal=INT", sys.executable, "-u", str(ROOT / "tests/support/site_playbook.py"), *words],
         cwd=site.top,
         env=site.environment(),
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
-        # Jobs in the background of a shell ignore SIGINT.
-        preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
     ) as run:
         next(line for line in run.stdout if "steps/back_up.yml" in line)
         run.send_signal(signal.SIGINT)

@@ -101,7 +101,7 @@ def size(value: t.Any) -> str:
     while abs(amount) >= 1000 and len(units) > 1:
         amount /= 1000
         del units[0]
-    return f"{amount:.{int(amount < 10 and units[0] != 'B')}f}\u00a0{units[0]}"
+    return f"{amount:.{int(amount < 10 and units[0] != 'B')}f} {units[0]}"
 
 
 def count(amount: int, one: str, many: str = "") -> str:

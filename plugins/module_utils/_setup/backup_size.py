@@ -16,6 +16,7 @@ from datetime import datetime, timedelta
 
 from .._base import cron
 from .._base.reasons import Reason
+from .._report.formatting import size as told
 from .._store import space
 
 GUIDELINE = {"security_objects": 100_000, "groups": 10_000, "apps": 2_000, "accounts": 1_000}
@@ -63,14 +64,6 @@ def _firings(schedule: cron.Schedule, now: datetime, within: timedelta) -> int:
     while moment <= now + within and fired < 100_000:
         fired, moment = fired + 1, schedule.next_after(moment)
     return fired
-
-
-def told(size: int) -> str:
-    """Format a size in bytes."""
-    for unit, factor in (("TB", 10**12), ("GB", 10**9), ("MB", 10**6)):
-        if size >= factor:
-            return f"{size / factor:.3g} {unit}"
-    return f"{size} bytes"
 
 
 def forecast(size: int, kept: int | None, free: int, stored: int, store: str) -> tuple[list[str], list[Reason]]:

@@ -93,6 +93,12 @@ def alike_problems(identities: t.Mapping[str, t.Iterable[str]]) -> list[Reason]:
     ]
 
 
+def unreachable(host: str, result: Known) -> Reason:
+    """Return why no command runs on a host."""
+    why = summary.reason(_said(result))
+    return Reason("HOST_UNREACHABLE", f"{host}: {why}", summary.access(why, ["all"]))
+
+
 def host_problems(host: str, seen: Known, config_path: str, needs_config: bool) -> list[Reason]:
     """Return the problems that the results of a host show.
 
@@ -101,8 +107,7 @@ def host_problems(host: str, seen: Known, config_path: str, needs_config: bool) 
     """
     user = seen.get("user") or {}
     if "rc" not in user or user["rc"] != 0:
-        why = summary.reason(_said(user))
-        return Reasons.of("HOST_UNREACHABLE", f"{host}: {why}", summary.access(why, ["all"]))
+        return [unreachable(host, user)]
     if str(user.get("stdout")).strip() != "0":
         return [Reason("NOT_PERMITTED", f"{host}: commands do not run as root", "run with ansible_become: true")]
     reasons = Reasons()

@@ -11,8 +11,8 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base import summary
 from .._base.reasons import Reason, Reasons, passed_on
+from .check import merged, unreachable
 
 Result = t.Mapping[str, t.Any]
 
@@ -30,7 +30,8 @@ def problems(found: t.Sequence[Result], hosts: t.Sequence[str], path: str) -> li
     refused = {host: one for host, one in results.items() if host not in [*read, *without, *silent]}
     if read:
         refused = {host: one for host, one in refused.items() if one["error_code"] != "CONFIG_EMPTIED"}
-    reasons = Reasons(_refusals(refused) + _differences(read, path))
+    told = [passed_on(one, host, "BACKUP_UNREADABLE", "check the file there") for host, one in refused.items()]
+    reasons = Reasons(merged(reason for several in told for reason in several) + _differences(read, path))
     if read or refused:
         return [reason.as_dict() for reason in reasons]
     if without:
@@ -39,12 +40,7 @@ def problems(found: t.Sequence[Result], hosts: t.Sequence[str], path: str) -> li
             f"there is no {path} on {', '.join(without)}",
             "set dsm_config_path to the file that the cluster was created with, or put it there on one node",
         )
-    causes: dict[str, list[str]] = {}
-    for host, one in silent.items():
-        causes.setdefault(summary.reason(str(one.get("msg") or "no response")), []).append(host)
-    for why, named in causes.items():
-        message = f"{path} cannot be read on {', '.join(named)}: {why}"
-        reasons.add("HOST_UNREACHABLE", message, "start them, or correct ansible_host and ansible_user")
+    reasons += merged(unreachable(host, one) for host, one in silent.items())
     return [reason.as_dict() for reason in reasons]
 
 
@@ -57,18 +53,6 @@ def first(found: t.Sequence[Result], hosts: t.Sequence[str]) -> str:
 
 def _changes(result: Result) -> bool:
     return any(result["before"][key] != result["after"][key] for key in ("backup", "auditBackup"))
-
-
-def _refusals(refused: t.Mapping[str, Result]) -> list[Reason]:
-    """Return each reason of the hosts once, with these hosts at the beginning of the message."""
-    told: dict[Reason, list[str]] = {}
-    for host, result in refused.items():
-        for reason in passed_on(result, "", "BACKUP_UNREADABLE", "check the file there"):
-            told.setdefault(reason, []).append(host)
-    return [
-        Reason(reason.code, f"{', '.join(hosts)}{reason.message}", reason.remedy, reason.hard)
-        for reason, hosts in told.items()
-    ]
 
 
 def _differences(read: t.Mapping[str, Result], path: str) -> list[Reason]:

@@ -10,11 +10,11 @@ import json
 import re
 import typing as t
 
-from .._base import certificate, names, summary, variables
+from .._base import certificate, names, variables
 from .._base.reasons import Reason, Reasons
 from .._cluster import ca_fingerprint, config_yaml
 from .._report.formatting import count
-from .check import merged
+from .check import merged, unreachable
 
 Result = t.Mapping[str, t.Any]
 
@@ -402,9 +402,8 @@ def _asked(seen: t.Sequence[Seen], production: str, successor: Successor | None 
 def _unread(one: Seen) -> Reason:
     """Return why a host did not show its cluster."""
     result = one.cluster
-    why = summary.reason(str(result.get("msg") or "no response"))
-    if result.get("unreachable") or result.get("no_response") or not result or "sudo password" in why:
-        return Reason("HOST_UNREACHABLE", f"{one.name}: {why}", summary.access(why, ["all"]))
+    if result.get("unreachable") or result.get("no_response") or not result or "sudo password" in result.get("msg", ""):
+        return unreachable(one.name, result)
     if "membership" not in result:
         message = str(result.get("msg") or "module cluster_info failed").strip()
         remedy = str(result.get("remedy") or "run it again with -vvv")

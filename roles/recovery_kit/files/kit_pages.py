@@ -147,12 +147,12 @@ def commands(node: str) -> list[tuple[str, str]]:
 
 def first_page(kit: Mapping[str, Any]) -> str:
     """Return the page to read first. ``kit`` is the content of ``kit.json``."""
-    rows = [["host", "address", "user", "used as"]]
+    rows = [["host", "address", "user", "used as"], ["---"] * 4]
     rows += [
         [one["name"], one["address"], one["user"], ", ".join(one["used_as"]).replace("_", " ").replace("dr ", "DR ")]
         for one in kit["hosts"]
     ]
-    table = "\n".join("| " + " | ".join(str(cell).replace("|", "\\|") for cell in row) + " |" for row in _ruled(rows))
+    table = "\n".join("| " + " | ".join(str(cell).replace("|", "\\|") for cell in row) + " |" for row in rows)
     steps = "\n".join(f"| `{command}` | {told} |" for command, told in commands(kit["node"]))
     text = f"""# Recovery kit of {kit["name"]}
 
@@ -180,10 +180,6 @@ Read the [runbook](runbook/disaster-runbook.html) before `fail_over`. A person d
 {table}
 """
     return page(f"Recovery kit of {kit['name']}", rendered(text, "collections/ansible_collections/kmsops/fortanix_dsm"))
-
-
-def _ruled(rows: list[list[str]]) -> list[list[str]]:
-    return [rows[0], ["---"] * len(rows[0]), *rows[1:]]
 
 
 def fits(kit: Mapping[str, Any]) -> str:

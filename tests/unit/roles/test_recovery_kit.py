@@ -7,6 +7,7 @@ from __future__ import annotations
 import base64
 import html.parser
 import json
+import re
 import subprocess
 import sys
 import tarfile
