@@ -21,6 +21,6 @@
         msg: "{{ __dsm_simulation.reasons | kmsops.fortanix_dsm.dsm_sentences | join('\n') }}"
       when: __dsm_simulation.reasons | length > 0
 
-    - name: Show which failures the layout survives
+    - name: Show the result
       ansible.builtin.debug:
         msg: "{{ __dsm_simulation.report }}"

@@ -127,7 +127,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         name = str(result._task.name)
         if result._task.action in ("debug", "ansible.builtin.debug"):
             message = found.get("msg")
-            self._run.shown[f"{name} {host}"] = message if isinstance(message, list) else str(message).split("\n")
+            key = f"{name} {result._task.get_path()} {host}"
+            self._run.shown[key] = message if isinstance(message, list) else str(message).split("\n")
             return
         self._note_response(result)
         if (found.get("marker") or {}).get("purpose") == "recovery" and not self._run.changes:

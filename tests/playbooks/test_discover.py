@@ -118,17 +118,29 @@ def test_the_inventory_follows_a_recovery(completed: Site) -> None:
 
 
 @pytest.mark.nightly
-def test_the_next_dr_node_is_prepared_with_the_new_inventory(completed: Site) -> None:
+def test_the_inventory_follows_production_home(completed: Site) -> None:
+    hosts = completed.top / "inventory" / "hosts.yml"
+    at_first = yaml.safe_load(hosts.read_text())["all"]["children"]["dsm_nodes"]
     assert completed.play("expand_cluster").code == 0
     assert completed.play("discover").code == 0
-    hosts = completed.top / "inventory" / "hosts.yml"
+    completed.world.hosts["dc2-n1"].alive = True
+    told = completed.play("report_readiness").output.partition("\nSUMMARY ")[2]
+    print(told)
+    assert "prepare_dr_node -e dsm_confirm=dc2-n1 -e dsm_attested_by" in told and "fail_back --check" in told
     head, group, rest = hosts.read_text().partition("    dsm_dr_nodes:")
-    hosts.write_text(
-        head + group + rest.replace("hosts: {}", f"hosts: {{dr2: {{ansible_host: {OUT_OF_REGION['dr2']}}}}}", 1)
-    )
-    played = completed.play("prepare_dr_node", dsm_confirm="dr2")
+    hosts.write_text(head + group + rest.replace("hosts: {}", "hosts: {dc2-n1: {}}", 1))
+    played = completed.play("prepare_dr_node", dsm_confirm="dc2-n1", dsm_attested_by="Ada")
     assert played.code == 0, played.output
-    assert ("set_aside", "dr2") in completed.events("set_aside")
+
+    completed.bring_production_back()
+    names = {"dsm_confirm": "dr1,spare1,spare2", "dsm_attested_by": "Ada", "dsm_accepted_by": "Ada"}
+    for playbook, given in (("fail_back", {**names, "dsm_open_service": True}), ("discover", {})):
+        played = completed.play(playbook, dsm_version_argv=["dsm-release"], **given)
+        print(played.output.partition("\nSUMMARY ")[2])
+        assert played.code == 0, played.output
+    groups = yaml.safe_load(hosts.read_text())["all"]["children"]
+    assert groups["dsm_nodes"] == at_first and groups["dsm_home_nodes"]["hosts"] == {}
+    assert set(groups["dsm_dr_nodes"]["hosts"]) == {"dr1", "spare1", "spare2"}
 
 
 def test_the_groups_are_printed_for_an_inventory_of_another_kind(replaced: Site) -> None:

@@ -53,6 +53,7 @@ def succeeded(site: Site, found: list[list[str]]) -> str:
     return summary
 
 
+@pytest.mark.nightly
 def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(site: Site) -> None:
     page, usual = (ROOT / "docs/first-day.md").read_text("utf-8"), site._variables()
     discover, check, *others = commands("docs/first-day.md")

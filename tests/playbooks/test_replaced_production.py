@@ -44,8 +44,8 @@ def test_the_status_is_that_of_the_accepted_cluster(replaced: Site) -> None:
 
 
 def answer(played: Played) -> list[str]:
-    """The summary below the line that says whether the playbook succeeded."""
-    return played.output.partition("\nSUMMARY ")[2].split("\n")[2:]
+    """The lines of the summary."""
+    return played.output.partition("\nSUMMARY ")[2].split("\n")[1:]
 
 
 @pytest.mark.parametrize("groups", [{}, {"dsm_nodes": ["dr1"], "dsm_dr_nodes": []}], ids=["outdated", "changed"])

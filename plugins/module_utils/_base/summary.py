@@ -43,6 +43,8 @@ _SSH = (
 _COPIED = re.compile(r"(?<!\S)-e \S+|ssh \S+ sudo \w+|ansible-(?:galaxy|vault)(?: \S+){3}|kubectl [^;]* --overwrite")
 #: A message that begins in capitals comes even before the answer.
 _ALARM = re.compile(r"([A-Z]+ ){2,}[A-Z]+[:,]")
+#: Lines of a plan, which the answer replaces once it was carried out
+_PLANNED = re.compile(r"\d+\. |Nothing to do|With Secure Node Join")
 #: Templates in AWX whose names are not those of their playbooks
 _TEMPLATES = {"fail_over": "restore on the DR node"}
 _PREFIX = re.compile(r"^(Task failed: |Action failed: |Module failed: |Failed to connect to the host via ssh: )+")
@@ -111,7 +113,9 @@ def lines(run: Run, failed: t.Collection[str]) -> list[str]:
     alarms = [texts for texts in run.shown.values() if texts and _ALARM.match(texts[0])]
     answers = [texts for name, texts in reversed(run.shown.items()) if name.startswith(ANSWER)]
     others = [texts for name, texts in run.shown.items() if not name.startswith(DETAILS) and not failed]
-    told = [] if answers and not failed and not run.check else [_headline(run, failed)]
+    told = [_headline(run, failed)]
+    if answers and not failed and not run.check:
+        told, others = [], [[text for text in texts if not _PLANNED.match(text)] for texts in others]
     for texts in (*_causes(run, failed), *alarms, *answers, *others):
         new = [text for text in texts if text.strip() and text not in told]
         told += new[:LINES] + ([f"{len(new) - LINES} more lines are in the output above."] if new[LINES:] else [])
@@ -163,6 +167,7 @@ def _wrapped(run: Run, text: str, indent: str = "") -> list[str]:
         before, after = text[: found.start()], text[found.end() :].strip()
         return [*_wrapped(run, before, indent), f"    {_adapted(run, *found.groups())}", *_wrapped(run, after, "  ")]
     wrapper = textwrap.TextWrapper(COLUMNS, indent, "  ", break_long_words=False, break_on_hyphens=False)
+    text = re.sub(r"(https://\S+|-e \S+)\.$", r"\1", text)
     glued = _COPIED.sub(lambda copied: copied[0].replace(" ", "\0"), text)
     return [line.replace("\0", " ") for line in wrapper.wrap(glued)]
 

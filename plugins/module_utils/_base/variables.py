@@ -635,7 +635,7 @@ def wanted(name: str, articles: str = ARTICLES) -> str:
     """Say in a few words what a variable has to be set to, and where to read more."""
     one = BY_NAME[name]
     told = one.meaning.partition(". ")[0].rstrip(".").replace("`", "")
-    return told[0].lower() + told[1:] + (f" (see {articles}{one.article})" if one.article else "")
+    return told[0].lower() + told[1:] + (f", see {articles}{one.article}" if one.article else "")
 
 
 def page() -> str:

@@ -95,13 +95,13 @@ def _notes(goal: Goal, step: Step, site: Site) -> list[str]:
 def _alive(goal: Goal, site: Site) -> str:
     """Warn people who begin a recovery while production responds."""
     production = site.production()
-    there = joined(site.heard & production.members)
+    there = ", ".join(sorted(site.heard & production.members))
     here = site.on(goal.host) if goal.host in site.nodes else None
     if goal.do not in ("fail_over", "open") or not there or (here and here.name == production.cluster):
         return ""
     return (
-        f"PRODUCTION IS ALIVE: {there} responds. A recovery creates a second cluster with the same keys; nodes that "
-        "are only down rejoin on reboot."
+        f"PRODUCTION IS ALIVE: {there} responded. A recovery creates a second cluster with the same keys; "
+        "nodes that are only down rejoin on reboot."
     )
 
 

@@ -27,7 +27,7 @@ Groups = t.Sequence[t.Tuple[str, t.Sequence[str]]]
 _GOING_ON = {
     "refuse": "",
     "follow": "This playbook follows the event log.",
-    "report": "The following output is about the current production.",
+    "report": "This report is about the current production.",
 }
 _DISCOVER = f"To change an inventory that discover wrote: {command('discover')}"
 
@@ -122,15 +122,11 @@ def _since(record: Result) -> str:
 
 
 def _unread(log: t.Mapping[str, t.Any]) -> list[str]:
-    """Say why the inventory is used if the event log could not be read or is empty; no line otherwise."""
-    if log.get("known"):
-        return []
-    if "known" in log:
-        return ["The store has no events of this cluster yet, so the inventory says which hosts are production."]
+    """Say why the inventory is used if the event log could not be read; no line otherwise."""
     if log.get("no_response"):
         return ["The store does not respond, so the inventory says which hosts are production."]
-    if log.get("skipped"):
-        return ["The inventory has no backup store, so the inventory says which hosts are production."]
+    if "known" in log or log.get("skipped"):
+        return []
     why = str(log.get("msg") or "no response").strip().split("\n", 1)[0]
     return [f"The event log of the store cannot be read, so the inventory says which hosts are production: {why}"]
 

@@ -41,7 +41,7 @@
     cluster_status_found: "{{ __cluster_status_now }}"
   run_once: true
 
-- name: Show the state of the cluster and what to do next
+- name: Show the result
   ansible.builtin.debug:
     msg: "{{ cluster_status_found.report }}"
   run_once: true

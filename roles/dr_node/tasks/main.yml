@@ -17,3 +17,8 @@
 - name: Return the plan
   ansible.builtin.set_fact:
     dr_node_plan: "{{ carry_out_plan.done + carry_out_plan.steps | map(attribute='do') | list }}"
+
+- name: Show the result
+  ansible.builtin.debug:
+    msg: "{{ inventory_hostname }} is {{ dr_node_plan | ternary('now', 'already') }} prepared: the store has a backup that it can open."
+  when: not ansible_check_mode

@@ -16,3 +16,8 @@
     expand_cluster_plan:
       join: "{{ 'join' in carry_out_plan.steps | map(attribute='do') | list + carry_out_plan.done }}"
       nodes: "{{ carry_out_plan.members }}"
+
+- name: Show the result
+  ansible.builtin.debug:
+    msg: "{{ inventory_hostname }} has joined. The cluster has {{ expand_cluster_plan.nodes | length }} nodes."
+  when: not ansible_check_mode and expand_cluster_plan.join | bool

@@ -25,7 +25,7 @@
               code: REHEARSAL_NOT_ALLOWED
               message: "a rehearsal restores a copy of production's keys on {{ inventory_hostname }}, which is not allowed there"
               remedy: set dsm_rehearsal_allowed for this host in the inventory, if rehearsals are approved there
-            - refuse: "{{ dsm_scenario | default('') == 'corrupted' and dsm_backup_id | default('latest', true) | trim | lower == 'latest' }}"
+            - refuse: "{{ dsm_scenario | default('', true) == 'corrupted' and dsm_backup_id | default('latest', true) | trim | lower == 'latest' }}"
               code: BACKUP_TIME_MISSING
               message: the scenario is corrupted data, and the newest backup would have the corruption
               remedy: "add the time at which it began, in UTC: -e dsm_backup_id=before:{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:00Z') }}"

@@ -52,10 +52,15 @@ def test_a_cause_is_told_once_in_its_own_order_and_findings_follow() -> None:
 
 
 def test_only_an_alarm_comes_before_the_answer() -> None:
-    shown = {"plan": ["1. join"], "Show details": ["table"], "Show the result": ["Done."], "x": ["TWO CLUSTERS RUN: a"]}
+    shown = {
+        "plan": ["1. join", "a note"],
+        "Show details": ["table"],
+        "Show the result": ["Done."],
+        "x": ["TWO CLUSTERS RUN: a"],
+    }
     run = Run("prepare_dr_node", changes={"a": ["Join", "Join"], "b": ["Join"]}, shown=shown, dr_node="dr1")
     told = summary.lines(run, [])
-    assert told[:4] == ["TWO CLUSTERS RUN: a", "Done.", "1. join", "Changed on a, b: Join"]
+    assert told[:4] == ["TWO CLUSTERS RUN: a", "Done.", "a note", "Changed on a, b: Join"]
     assert told[-1].endswith(".rehearse -e dsm_rehearsal_host=dr1")
     run.goes_on = True
     assert summary.lines(run, []) == told[:4]

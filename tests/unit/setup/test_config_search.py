@@ -40,7 +40,7 @@ SAME, OLD = read(cluster="1", ntp="1"), read(cluster="0", ntp="1")
         ([SAME, OLD, INVALID], {"CRON_INVALID": "c1: ", "CONFIG_DIFFERS": "on a1 and on b1"}),
         (
             [MISSING, MISSING, SILENT],
-            {"CONFIG_MISSING": "on a1, b1", "HOST_UNREACHABLE": "cannot be read on c1: no route"},
+            {"CONFIG_MISSING": "on a1, b1", "HOST_UNREACHABLE": "c1: no route"},
         ),
     ],
 )
