@@ -135,7 +135,7 @@ def test_the_inventory_follows_production_home(completed: Site) -> None:
     completed.bring_production_back()
     names = {"dsm_confirm": "dr1,spare1,spare2", "dsm_attested_by": "Ada", "dsm_accepted_by": "Ada"}
     for playbook, given in (("fail_back", {**names, "dsm_open_service": True}), ("discover", {})):
-        played = completed.play(playbook, dsm_version_argv=["dsm-release"], **given)
+        played = completed.play(playbook, **given)
         print(played.output.partition("\nSUMMARY ")[2])
         assert played.code == 0, played.output
     groups = yaml.safe_load(hosts.read_text())["all"]["children"]

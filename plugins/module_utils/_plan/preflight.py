@@ -91,8 +91,8 @@ def _warnings(given: Result, host: str) -> t.Iterator[str]:
         yield f"production is only in {named}: it needs three data centres to survive the loss of one"
     if 0 <= int(given["standby"]) < ENOUGH:
         yield (
-            f"a restored cluster needs three nodes to survive the loss of one, but there are only {given['standby']} "
-            "DR and spare nodes. Add hosts to dsm_spare_nodes"
+            "a restored cluster needs three nodes to survive the loss of one, but DR and spare nodes "
+            f"add up to {given['standby']}. Add hosts to dsm_spare_nodes"
         )
 
 
