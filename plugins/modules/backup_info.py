@@ -89,8 +89,7 @@ backups:
       description: Time of the last verification (UTC).
       type: str
     last_full_read:
-      description: Time since which every file was completely read and verified (UTC). Null if a file was never
-        verified.
+      description: Time of the last verification (UTC) if it was successful, otherwise null.
       type: str
     pin:
       description: Who pinned it, when, why and until when. Null if the backup is not pinned.

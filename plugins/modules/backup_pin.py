@@ -78,7 +78,6 @@ import typing as t
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_seconds, utc_text
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backup_status import say
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
     chosen_store,
@@ -113,7 +112,7 @@ def body(shell: Shell) -> Outcome:
         raise Refused("who or why is empty.", "BAD_OPTION", "Set who to the name of the person, and why to the reason.")
     store = chosen_store(params)
     saying = Saying(params["who"], utc_text(time.time()), params["why"], params["until"])
-    before, after = say(store, params["id"], params["state"], saying, not shell.check_mode)
+    before, after = store.note(params["id"], params["state"], saying, not shell.check_mode)
     return Outcome(
         after is not before,
         before=before.as_dict(),

@@ -15,6 +15,8 @@ description:
   - The following are never deleted. The O(keep) newest verified copies, the O(keep) newest copies that are not verified
     yet, copies that are pinned (M(kmsops.fortanix_dsm.backup_pin)) or being read, the newest copy that each DR node can
     open, and every golden copy of a DR node, even if it failed verification, unless it was released.
+  - Unless they were released, the backups that a recovery would try first on each machine and DSM release also stay,
+    and so do those of a cluster that was never accepted as production.
   - Backups with the same content count as one, which is as old as its first publication. Names and file times do not
     matter. Pins and golden marks of either one apply.
   - Only verified copies count. Copies are ordered by their number in the store. The age of a backup is the time from
@@ -72,6 +74,13 @@ options:
     description: Delete unfinished transfers and repairs that have not changed for this long, in seconds.
     type: float
     default: 604800
+  rotated_at:
+    description:
+      - When the cluster master key was last rotated, with a time zone. A DR node that was prepared before opens only
+        older backups, so the newest of those is kept.
+    type: str
+    default: ''
+    version_added: 0.2.0
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.accept
   - kmsops.fortanix_dsm.attributes
@@ -178,7 +187,7 @@ next_expiry:
   returned: success
   type: str
 notes:
-  description: Other events, for example that the lock of an interrupted run was taken over.
+  description: Other events, for example that two backups are identical.
   returned: success
   type: list
   elements: str
@@ -187,6 +196,10 @@ accepted:
   returned: success
   type: list
   elements: dict
+summary:
+  description: The result in one sentence.
+  returned: success
+  type: str
 table:
   description:
     - The plan as lines of text.
@@ -198,18 +211,23 @@ table:
 
 import typing as t
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
     Outcome,
     Shell,
     accept_spec,
     run_module,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_store import needed
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import rotation_problems
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import metrics
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.formats import as_reasons
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
     chosen_store,
     store_spec,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.prune import PruneRequest, prune
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.prune import Pruning
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import Policy
 
 
@@ -226,6 +244,7 @@ def argument_spec() -> dict[str, t.Any]:
         "need": {"type": "int"},
         "headroom": {"type": "float", "default": 0.1},
         "incoming_grace": {"type": "float", "default": 604800},
+        "rotated_at": {"type": "str", "default": ""},
         **accept_spec(),
     }
 
@@ -233,26 +252,27 @@ def argument_spec() -> dict[str, t.Any]:
 def body(shell: Shell) -> Outcome:
     """Remove the backups that the retention policy does not keep."""
     params = shell.params
+    policy = Policy(**{name: params[name] for name in Policy._fields if name in params})
+    remedy = "keep is the number of verified copies that are always kept: use 1 or more, preferably 3."
+    wrong = as_reasons(policy.problems(), remedy) + rotation_problems(policy.rotated_at)
+    if wrong:
+        raise Refused("This retention policy is refused; nothing was removed.", wrong[0].code, reasons=wrong)
+    metrics.check_path(params["metrics"])
     store = chosen_store(params)
-    names = ("keep", "max_copies", "max_age", "keep_within", "failed_grace", "fresh_within")
-    request = PruneRequest(
-        policy=Policy(**{name: params[name] for name in names}),
-        need=params["need"],
-        headroom=params["headroom"],
-        incoming_grace=params["incoming_grace"],
-        accept=params["accept"],
-        metrics=params["metrics"],
-        require=params["require"],
-        run_id=params["run_id"],
-    )
-    result = prune(store, request, shell.check_mode)
-    return Outcome(
-        result.changed,
-        before=result.before,
-        after=result.after,
-        cluster_id=store.identity.cluster_id,
-        **result.returns(),
-    )
+    run = Pruning(store, policy, needed, params["run_id"], not shell.check_mode)
+    results = run.run(params["accept"])
+    if not shell.check_mode:
+        with run.guarded("the metrics"):
+            metrics.remember_policy(store, run.policy)
+            if params["metrics"]:
+                metrics.write(store, params["metrics"], needed)
+    deleted, codes = len(results["removed"]), {one.code for one in run.failures}
+    if codes:
+        message = f"Pruning is not complete ({deleted} deleted, {len(run.failures)} failed)."
+        raise Refused(message, codes.pop() if len(codes) == 1 else "PRUNE_INCOMPLETE", reasons=run.failures, **results)
+    summary = f"{'Would delete' if shell.check_mode else 'Deleted'} {deleted} of {len(results['plan'])} backups."
+    results.update(summary=summary, cluster_id=store.identity.cluster_id)
+    return Outcome(any(run.before.values()), run.before, {name: [] for name in run.before}, **results)
 
 
 def main() -> None:

@@ -62,13 +62,10 @@ options:
     choices: [by_template]
   slice:
     description:
-      - Read only one slice of all files, in the format C(n/t), for example V(3/7). V(1/7) to V(7/7) together cover
-        every file.
-      - V(auto/t) selects the next slice automatically. The existence and size of all files are checked in every run.
-      - A backup with several files counts as verified once all its slices were verified without a failure in between.
-        Until then, its previous result remains valid.
-      - A successful slice does not clear an earlier failure. The backup is reported as C(STILL_FAILED) until all of it
-        was verified again. This can be accepted for a single run.
+      - Read only some of the backups, each completely. The existence and size of all files are checked in every run.
+      - V(auto/7) reads the seventh that was read longest ago, and all unverified backups. V(1/7) to V(7/7) are fixed
+        slices that together cover every backup.
+      - A backup that is not read keeps its previous result. If that is a failure, it is reported as C(STILL_FAILED).
     type: str
   report_only:
     description: Whether to return the results without failing.
@@ -147,18 +144,23 @@ verdicts:
         V(proved_by_restore).
       type: str
     partial:
-      description: Whether only some of its files were read.
+      description: Whether only the existence and size of its files were checked, because of O(slice).
       type: bool
     files:
       description: Number of files that were read.
       type: int
+summary:
+  description: The result in one sentence.
+  returned: success
+  type: str
+  sample: All 14 backups are intact, the newest is 52 minutes old.
 table:
   description: The results as lines of text. Consecutive backups with the same result share a line.
   returned: success
   type: list
   elements: str
 turn:
-  description: The slice that was read.
+  description: The slice that was read. With V(auto/7), runs count from 1 to 7.
   returned: success
   type: int
 reasons:
@@ -186,6 +188,7 @@ notes:
   sample: ["00000007-20261122T005300Z was pruned before it could be read."]
 """
 
+import re
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.cron import CronError, parse
@@ -197,19 +200,14 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     run_module,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_store import needed
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.metrics import check_path, write
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
     chosen_store,
     store_spec,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.verify import (
-    VerifyRequest,
-    refuse_failed,
-    table,
-    verify,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.verify_slices import parse_slice
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.verify import Request, Verification
 
 
 def argument_spec() -> dict[str, t.Any]:
@@ -230,14 +228,14 @@ def argument_spec() -> dict[str, t.Any]:
     }
 
 
-def request_of(params: dict[str, t.Any], check_mode: bool) -> VerifyRequest:
+def request_of(params: dict[str, t.Any]) -> Request:
     """Build the request. Raises :class:`Refused` with all invalid options."""
     reasons = Reasons()
-    turn, turns, schedule = None, 1, None
-    try:
-        turn, turns = parse_slice(params["slice"] or "1/1")
-    except ValueError as error:
-        reasons.add("BAD_SLICE", f"{error}.", "Use 3/7 for the third of seven slices, or auto/7.")
+    match = re.fullmatch(r"(?:auto|0*([1-9][0-9]{0,3}))/([0-9]{1,4})", params["slice"] or "1/1")
+    turn, turns = (int(match[1] or 0), int(match[2])) if match else (0, 0)
+    if turns < max(turn, 1):
+        reasons.add("BAD_SLICE", f"slice is {params['slice']!r}.", "Use 3/7 for the third of seven slices, or auto/7.")
+    schedule = None
     try:
         schedule = parse(params["cron_schedule"]) if params["cron_schedule"] else None
     except CronError as error:
@@ -247,32 +245,21 @@ def request_of(params: dict[str, t.Any], check_mode: bool) -> VerifyRequest:
             reasons.add("BAD_NUMBER", f"{name} is {params[name]:g}: it cannot be negative.", f"Correct {name}.")
     if reasons:
         raise Refused("Invalid verification options.", reasons[0].code, "Correct the options.", reasons=reasons)
-    names = ("ids", "newest", "max_age", "max_lag", "grace", "min_ratio", "provenance", "require", "run_id")
-    chosen = {name: params[name] for name in names}
-    return VerifyRequest(turn=turn, turns=turns, schedule=schedule, record=not check_mode, **chosen)
+    same = {name: params[name] for name in Request._fields if name in params}
+    return Request(turn=turn, turns=turns, schedule=schedule, **same)
 
 
 def body(shell: Shell) -> Outcome:
     """Verify the chosen backups."""
     params = shell.params
-    request = request_of(params, shell.check_mode)
+    request = request_of(params)
     check_path(params["metrics"])
     store = chosen_store(params)
-    result = verify(store, request)
+    run = Verification(store, request, not shell.check_mode)
+    run.run()
     if params["metrics"] and not shell.check_mode:
-        write(store, params["metrics"])
-    accepted = refuse_failed(result, params["accept"], params["report_only"])
-    return Outcome(
-        False,
-        cluster_id=store.identity.cluster_id,
-        verdicts=[verdict.as_dict() for verdict in result.verdicts],
-        table=table(result.verdicts),
-        turn=result.turn,
-        sites=result.sites,
-        reasons=[reason.as_dict() for reason in result.reasons if reason not in accepted],
-        accepted=[reason.as_dict() for reason in accepted],
-        notes=result.notes,
-    )
+        write(store, params["metrics"], needed)
+    return Outcome(False, cluster_id=store.identity.cluster_id, **run.results(params["accept"], params["report_only"]))
 
 
 def main() -> None:

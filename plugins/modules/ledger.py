@@ -25,8 +25,8 @@ options:
         returned.
       - V(appended) appends one event, unless the newest event with this kind and subject is identical.
       - V(verified) fails if the chain of hashes is broken, or the store does not know the cluster.
-      - V(repaired) repairs a damaged ledger without a second store. It keeps a copy of the damaged file, all events
-        before the damage, and all later events whose own hash is correct. An undamaged ledger is not changed.
+      - V(repaired) repairs a damaged event log without a second store. It keeps a copy of the damaged file, all events
+        before the damage, and all later events whose own hash is correct. An intact event log is not changed.
     type: str
     choices: [read, appended, verified, repaired]
     default: read
@@ -83,8 +83,8 @@ notes:
   - DR nodes may need to be prepared again (playbook C(prepare_dr_node)). This does not block a recovery.
   - Record lost events that are still relevant again (O(state=appended)), for example that a generation was fenced or
     accepted. RV(lost) contains the data that is still readable.
-  - A second store that replicates from this one accepts the repaired ledger. To restore the lost events that it still
-    has, replicate from it to this store (M(kmsops.fortanix_dsm.backup_replicate)).
+  - A second store that replicates from this one accepts the repaired event log. To restore the lost events that it
+    still has, replicate from it to this store (M(kmsops.fortanix_dsm.backup_replicate)).
 attributes:
   idempotent:
     support: partial
@@ -117,7 +117,7 @@ EXAMPLES = r"""
     state: read
   register: ledger
 
-- name: Repair a damaged ledger (LEDGER_BROKEN)
+- name: Repair a damaged event log (LEDGER_BROKEN)
   kmsops.fortanix_dsm.ledger:
     store: /srv/dsm-store
     state: repaired
@@ -277,7 +277,8 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.disk import unwritable
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import ledger as core
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.events import KINDS, STATE_KINDS, Chain
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import fold
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger_repair import repair
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
@@ -294,7 +295,7 @@ def argument_spec() -> dict[str, t.Any]:
         **store_spec("cluster", "new", "run"),
         "state": {"type": "str", "choices": ["read", "appended", "verified", "repaired"], "default": "read"},
         "events": {"type": "bool", "default": True},
-        "kind": {"type": "str", "choices": list(core.KINDS)},
+        "kind": {"type": "str", "choices": list(KINDS)},
         "subject": {"type": "str"},
         "data": {"type": "dict", "default": {}},
     }
@@ -326,7 +327,7 @@ def _append(shell: Shell) -> Outcome:
         data=params["data"],
         write=not shell.check_mode,
     )
-    changed = new and params["kind"] in core.STATE_KINDS
+    changed = new and params["kind"] in STATE_KINDS
     state = {"kind": event.kind, "subject": event.subject, "data": dict(event.data)}
     chain = store.ledger.chain()
     return Outcome(
@@ -372,7 +373,7 @@ def _read(shell: Shell) -> Outcome:
     checked = params["state"] == "verified"
     store = chosen_store(params) if checked else ClusterStore.find(params["store"], **chosen(params))
     if store is None:
-        return Outcome(False, events=[], **_common(None, core.Chain((), (), 0)))
+        return Outcome(False, events=[], **_common(None, Chain()))
     chain = store.ledger.trusted() if checked else store.ledger.chain()
     if chain.problems:
         shell.warn(f"The event log is damaged after {len(chain.events)} events. {store.ledger.remedy}")
@@ -383,13 +384,13 @@ def _read(shell: Shell) -> Outcome:
     return Outcome(False, events=[], **common)
 
 
-def _common(store: ClusterStore | None, chain: core.Chain) -> dict[str, t.Any]:
+def _common(store: ClusterStore | None, chain: Chain) -> dict[str, t.Any]:
     return {
         "cluster_id": store.identity.cluster_id if store else None,
         "known": store is not None,
         "head": chain.head.as_dict() if chain.head else None,
         "problems": [{"code": item.code, "message": item.message} for item in chain.problems],
-        "folded": core.fold(chain.events).as_dict(),
+        "folded": fold(chain.events).as_dict(),
         "unwritable": unwritable(store.root) if store else "",
     }
 

@@ -67,7 +67,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors i
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.files import write_atomic
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.page import KINDS, page
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.evidence_rules import report_name
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.evidence import report_name
 
 
 def argument_spec() -> dict[str, t.Any]:

@@ -18,8 +18,8 @@ HERE = Path(__file__).resolve().parent
 RELEASES = sorted(HERE.glob("interface-*.json"))
 
 
-#: Not needed any more: such a node is wiped first, and every backup that may open is tried.
-DONE_INSTEAD = {"NODE_HOLDS_DRILL", "dsm_tries"}
+#: Not needed any more: such a node is wiped first, every backup that may open is tried, and transfers do not fork.
+DONE_INSTEAD = {"NODE_HOLDS_DRILL", "dsm_tries", "WORKERS_DIED"}
 
 
 def gone(released: Mapping[str, Any], now: Mapping[str, Any], where: str) -> Iterator[str]:

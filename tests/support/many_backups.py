@@ -17,6 +17,7 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import digest, utc_seconds, utc_text
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import catalogue, ledger
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import manifest as manifests
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.events import shipped_data
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
 FINGERPRINT = hashlib.sha256(b"the production cluster").hexdigest()
@@ -137,7 +138,7 @@ class Filler:
         manifest = manifests.Manifest(**fields)
         (self.backups / name / "manifest.json").write_bytes(manifests.dump(manifest))
         self.ids.append(name)
-        self.event("shipped", name, ledger.shipped_data(manifest), when)
+        self.event("shipped", name, shipped_data(manifest), when)
         if verdict:
             self.event("verified", name, {"verdict": verdict, "digest": manifest.digest}, when)
         return name
@@ -173,10 +174,9 @@ def store_of(filler: Filler) -> ClusterStore:
 
 
 def fill_store(root: Path | str, count: int) -> str:
-    """Create a store with ``count`` verified backups and a current index, and return the cluster ID."""
+    """Create a store with ``count`` verified backups, and return the cluster ID."""
     filler = Filler(Path(root), count)
     for _index in range(count):
         filler.publish()
     filler.close()
-    ClusterStore.require(str(root)).refresh_index()
     return filler.cluster_id

@@ -23,6 +23,7 @@ from dsm_api import HOST, VERSION, Site, make_certificates
 from fake_node import CREATED, Tokens, commands, kubeconfig, nodes_json, nodetool_status, pods_json, witness
 from many_backups import CLUSTER, FINGERPRINT, Filler
 from module_run import Answer, FakeOperations, FakeRunner, run
+from module_run import run as run_module
 from report_documents import example
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module as _module
@@ -31,7 +32,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.own_m
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import create, isolation, join
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import put
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.verify import VerifyRequest, verify
 
 PRODUCTION = hashlib.sha256(b"production").hexdigest()
 MEMBERS = {"dc1-n1": "192.0.2.11", "dc2-n1": "198.51.100.11", "dc3-n1": "203.0.113.31"}
@@ -607,7 +607,7 @@ class BackupReplicate(World):
         filler.publish(sealed=())
         filler.close()
         (second / CLUSTER / "backups" / damaged / "data" / "backup.bin").write_bytes(b"no more")
-        verify(ClusterStore.require(str(second)), VerifyRequest(ids=[damaged]))
+        run_module("backup_verify", {"store": str(second), "ids": [damaged]})
         bundle = self.root / "config.yaml.cms"
         bundle.write_bytes(b"-----BEGIN CMS-----\nMIIB\n-----END CMS-----\n")
         put(ClusterStore.require(str(first)), "config", str(bundle), FINGERPRINT, "", True)

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .site import Backup, Cluster, Node, Site
+from .site import NO_SEATS, Backup, Cluster, Node, Seat, Site
 from .steps import ANY
 
 
@@ -139,15 +139,33 @@ def as_good(site: Site, node: Node, here: Cluster) -> bool:
 
 
 def worth_keeping(site: Site) -> list[Backup]:
-    """Return the newest backup, and for each seat the newest that may open and the newest that surely opens."""
+    """Return the backups that stay although they have expired."""
+    return [backup for backup, _seat in needs(site)]
+
+
+def needs(site: Site) -> t.Iterator[tuple[Backup, Seat | None]]:
+    """Yield the newest backup, and for each seat the newest that may open and the newest that surely opens."""
     known = newest_first(site)
     # The newest one records who has a copy of the master key, even if it is damaged.
-    kept = known[:1] + [one for one in known if one.whole is not False][:1]
-    for seat in {seat for one in known for seat in one.copies}:
+    yield from ((one, None) for one in known[:1] + _dependable(known))
+    for seat in sorted(NO_SEATS.union(*(one.copies for one in known), *(one.sealed for one in known))):
         node = Node(seat.machine, seat.machine, seat.release)
-        kept += [one for one in known if untried(one, node) and seat in one.copies][:1]
-        kept += [one for one in known if surely(one, node) and one.whole is not False][:1]
-    return kept
+        may = (one for one in known if seat in one.copies and untried(one._replace(whole=None), node))
+        sure = (one for one in known if surely(one, node))
+        yield from ((one, seat) for one in _dependable(may) + _dependable(sure))
+
+
+def _dependable(candidates: t.Iterable[Backup]) -> list[Backup]:
+    """Return the first verified backup, and the first unread one if it comes before that: it may turn out damaged.
+
+    If all are damaged, return the first, because it may be repaired.
+    """
+    first: dict[bool | None, Backup] = {}
+    for one in candidates:
+        first.setdefault(one.whole, one)
+        if one.whole:
+            break
+    return [one for one in first.values() if one.whole is not False] or list(first.values())
 
 
 def numbered(

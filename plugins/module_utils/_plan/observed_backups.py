@@ -16,7 +16,7 @@ from .requests import taken_at, utc
 from .site import LAST, NO_SEATS, Backup, Seat
 
 Seats = t.FrozenSet[Seat]
-_VERDICTS = {"ok": True, "failed": False}
+VERDICTS = {"ok": True, "failed": False}
 
 
 class Times(t.NamedTuple):
@@ -56,7 +56,7 @@ def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, time
                 copies[era],
                 _tried(one, log.folded.get("proved") or (), known),
                 _tried(one, log.folded.get("unopened") or (), known),
-                _VERDICTS.get(one["verdict"]),
+                VERDICTS.get(one["verdict"]),
                 str(one["digest"]),
                 era,
                 int(one["bytes"]),

@@ -15,7 +15,6 @@ from .._base.documents import Problem
 from .._base.errors import Refused
 from .._base.playbooks import prepare
 from .._store import freshness, ledger
-from .._store.backup_status import published_once
 from .._store.info import info
 from .._store.store import ClusterStore, identities
 from . import drills, kits
@@ -94,7 +93,7 @@ def _situation(
         return Situation(**common, standby=nodes, silence=silence, inventory=False, **targets)
     late: list[Problem] = []
     if seen.schedule is not None:
-        once = published_once(store.entries(), chain.events)
+        once = freshness.latest(store.entries())
         late = freshness.problems(once, now=now, schedule=seen.schedule, grace=seen.grace)
         late = [one for one in late if one.code != "NO_BACKUP"]
     return Situation(**common, production=seen.production, standby=seen.standby, late=late, **seen.about)

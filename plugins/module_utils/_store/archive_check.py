@@ -10,11 +10,9 @@ If a stream was cut while it was written, the file has a stable size and hash, b
 from __future__ import annotations
 
 import bz2
-import collections
+import errno
 import functools
 import gzip
-import io
-import itertools
 import lzma
 import os
 import tarfile
@@ -22,8 +20,9 @@ import typing as t
 import zipfile
 import zlib
 
+from .._base.disk import pieces
 from .._base.documents import Problem
-from .._base.errors import DsmError, Unreadable
+from .._base.errors import Unreadable
 from . import sstable
 
 _PIECE = 1 << 20
@@ -38,71 +37,33 @@ _READERS: dict[str, t.Callable[[t.Any], t.Any]] = {
     "xz": functools.partial(lzma.LZMAFile, format=lzma.FORMAT_XZ),
 }
 
-Tick = t.Callable[[], None]
 #: Receives remarks about complete files.
-Remark = t.Callable[[str], None]
+Remark = t.Callable[[str], object]
 
 
-def no_tick() -> None:
-    """Do nothing, for callers that need no sign of progress."""
-
-
-def no_remark(_text: str) -> None:
-    """Do nothing, for callers that only want to know whether a file is complete."""
-
-
-class _File(io.FileIO):
-    """A file that calls ``tick`` on each read, and raises :class:`Unreadable` if the disk fails."""
-
-    def __init__(self, path: str, tick: Tick) -> None:
-        self._tick = tick
-        try:
-            super().__init__(path)
-        except OSError as error:
-            raise _unreadable(path, error) from None
-
-    def readinto(self, buffer: t.Any) -> int | None:
-        """The next bytes."""
-        try:
-            self._tick()
-            return super().readinto(buffer)
-        except OSError as error:
-            raise _unreadable(str(self.name), error) from None
-
-
-def _unreadable(path: str, error: OSError) -> Unreadable:
-    return Unreadable(f"{error.filename or path}: {error.strerror or error}", "UNREADABLE", "Check the disk.")
-
-
-def _open(path: str, tick: Tick) -> io.BufferedReader:
-    return io.BufferedReader(_File(path, tick), _PIECE)
-
-
-def check(
-    directory: str, paths: t.Iterable[str], tick: Tick = no_tick, remark: Remark = no_remark
-) -> tuple[str, list[Problem]]:
+def check(directory: str, paths: t.Iterable[str], remark: Remark = lambda _text: None) -> tuple[str, list[Problem]]:
     """What could be checked (``archive``, ``snapshot``, both joined by ``+``, or ``unknown``) and what is broken.
 
-    ``tick`` is called regularly, because this can take long. Raises :class:`Unreadable` if the disk fails.
+    Raises :class:`Unreadable` if the disk fails.
     """
-    listed = list(paths)
-    problems: list[Problem] = []
-    kinds = set()
-    for path in listed:
-        kind, problem = check_file(os.path.join(directory, path), tick, remark)
-        if kind:
-            kinds.add("archive")
-        if problem:
-            problems.append(Problem("TRUNCATED", f"{path} is not a complete {kind} file: {problem}"))
-    found, broken = _cassandra(directory, listed, tick)
-    if found:
-        kinds.add("snapshot")
-    return "+".join(sorted(kinds)) or "unknown", problems + broken
+    listed, kinds, problems = set(paths), set(), []
+    for path in sorted(listed):
+        try:
+            kind, problem = check_file(os.path.join(directory, path), remark)
+            if problem:
+                problems.append(Problem("TRUNCATED", f"{path} is not a complete {kind} file: {problem}"))
+            problems.extend(_table(directory, path, listed))
+        except OSError as error:
+            message = f"{error.filename or os.path.join(directory, path)}: {error.strerror or error}"
+            raise Unreadable(message, remedy="Check the disk.") from None
+        if kind or path.endswith(f"-{sstable.CONTENTS}"):
+            kinds.add("archive" if kind else "snapshot")
+    return "+".join(sorted(kinds)) or "unknown", problems
 
 
-def check_file(path: str, tick: Tick = no_tick, remark: Remark = no_remark) -> tuple[str, str]:
+def check_file(path: str, remark: Remark) -> tuple[str, str]:
     """The format of one file ('' if its completeness cannot be checked), and what is wrong ('' if nothing)."""
-    with _open(path, tick) as file:
+    with open(path, "rb", _PIECE) as file:
         head = file.read(512)
         file.seek(0)
         kind = "tar" if _is_tar(head) else next((one for one, magic in _MAGIC.items() if head.startswith(magic)), "")
@@ -114,13 +75,13 @@ def check_file(path: str, tick: Tick = no_tick, remark: Remark = no_remark) -> t
             if kind:
                 with _READERS[kind](file) as unpacked:
                     return kind, _tar(unpacked) if _is_tar(unpacked.peek(512)) else _drain(unpacked)
-        except DsmError:
-            raise
         except NotImplementedError:
             # A zip that only later versions of Python can read.
             return "", ""
         except Exception as error:
-            # Damaged archives make the readers raise nearly anything.
+            # Damaged archives make the readers raise nearly anything, even EINVAL for a wrong offset.
+            if isinstance(error, OSError) and error.errno not in (None, errno.EINVAL):
+                raise
             if kind == "gzip" and "Not a gzipped file" in str(error):
                 name = os.path.basename(path)
                 remark(f"{name}: other bytes follow the complete gzip data; they were ignored, as gzip does.")
@@ -167,7 +128,7 @@ def _tar(stream: t.Any) -> str:
     return _drain(stream)
 
 
-def _zip(file: io.BufferedReader) -> str:
+def _zip(file: t.BinaryIO) -> str:
     """Read the central directory and all members that are not encrypted."""
     with zipfile.ZipFile(file) as archive:
         for member in archive.infolist():
@@ -180,47 +141,23 @@ def _zip(file: io.BufferedReader) -> str:
     return ""
 
 
-def _cassandra(directory: str, paths: t.Sequence[str], tick: Tick) -> tuple[bool, list[Problem]]:
-    """Check that every SSTable has the components that its ``TOC.txt`` lists, and data that match its digest."""
-    by_directory: dict[str, set[str]] = collections.defaultdict(set)
-    for path in paths:
-        by_directory[os.path.dirname(path)].add(os.path.basename(path))
-    problems: list[Problem] = []
-    found = False
-    for parent, names in sorted(by_directory.items()):
-        for name in sorted(name for name in names if name.endswith(f"-{sstable.CONTENTS}")):
-            found = True
-            prefix = name[: -len(sstable.CONTENTS)]
-            with _open(os.path.join(directory, parent, name), tick) as file:
-                listed = file.read(sstable.LONGEST_CONTENTS + 1)
-            if len(listed) > sstable.LONGEST_CONTENTS:
-                message = f"{os.path.join(parent, name)} is larger than any table of contents that Cassandra writes"
-                problems.append(Problem("BAD_CONTENTS", message))
-                continue
-            needed = (one for one in sstable.components(listed) if one not in sstable.REBUILT)
-            lacking = (prefix + one for one in needed if prefix + one not in names)
-            problems.extend(
-                Problem("COMPONENT_MISSING", f"{os.path.join(parent, component)} is missing")
-                for component in itertools.islice(lacking, _TOLD_MISSING)
-            )
-        for name in sorted(name for name in names if name.endswith("-Digest.crc32")):
-            data = name[: -len("Digest.crc32")] + "Data.db"
-            if data in names and not _digest_matches(os.path.join(directory, parent), name, data, tick):
-                problems.append(
-                    Problem("TRUNCATED", f"{os.path.join(parent, data)} does not match the digest written by Cassandra")
-                )
-    return found, problems
-
-
-def _digest_matches(directory: str, digest: str, data: str, tick: Tick) -> bool:
-    """Cassandra's ``Digest.crc32`` is the CRC-32 of the whole data file, in decimal."""
-    with _open(os.path.join(directory, digest), tick) as file:
-        expected = file.read(64).strip()
-    checksum = 0
-    with _open(os.path.join(directory, data), tick) as file:
-        while True:
-            piece = file.read(_PIECE)
-            if not piece:
-                break
+def _table(directory: str, path: str, listed: t.Container[str]) -> t.Iterator[Problem]:
+    """Check an SSTable by one of its files: ``TOC.txt`` lists the others, ``Digest.crc32`` has the CRC of the data."""
+    table, _dash, component = path.rpartition("-")
+    data = f"{table}-Data.db"
+    if not table or component not in (sstable.CONTENTS, "Digest.crc32"):
+        return
+    with open(os.path.join(directory, path), "rb") as file:
+        content = file.read(sstable.LONGEST_CONTENTS + 1)
+    if component == sstable.CONTENTS and len(content) > sstable.LONGEST_CONTENTS:
+        yield Problem("BAD_CONTENTS", f"{path} is larger than any table of contents that Cassandra writes")
+    elif component == sstable.CONTENTS:
+        needed = [f"{table}-{one}" for one in sstable.components(content) if one not in sstable.REBUILT]
+        for name in [one for one in needed if one not in listed][:_TOLD_MISSING]:
+            yield Problem("COMPONENT_MISSING", f"{name} is missing")
+    elif data in listed:
+        checksum = 0
+        for piece in pieces(os.path.join(directory, data)):
             checksum = zlib.crc32(piece, checksum)
-    return expected == str(checksum).encode("ascii")
+        if content.strip() != b"%d" % checksum:
+            yield Problem("TRUNCATED", f"{data} does not match the digest written by Cassandra")

@@ -2,86 +2,97 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Bundles in the store, ``config/<id>/`` and ``secrets/<id>/``: the encrypted file, and ``part.json``, written last."""
+"""Bundles: what a recovery needs beside the data (the escrowed configuration, and the secrets of a site without SGX).
+
+``config/<id>/`` and ``secrets/<id>/`` have a file that is encrypted for people, and ``part.json``, written last. The
+newest bundle of a generation is for all backups of that generation.
+"""
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import os
+import shutil
 import time
 import typing as t
+from dataclasses import asdict, dataclass
 
-from .._base.disk import make_directory, read_bytes, remove_tree, write_atomically
-from .._base.documents import Invalid, utc_text
+from .._base.disk import make_directory, read_bytes, write_atomically
+from .._base.documents import Invalid, Problem, utc_text
 from .._base.errors import DsmError, Refused, Unreadable
 from . import bundle_rules, catalogue
-from .store import ClusterStore
+from .formats import COUNT, HASH, TIME, Document
+from .manifest import ID
+from .store import ClusterStore, names_in
 
-LARGEST = 64 << 20
+PARTS = ("config", "secrets")
+LARGEST = bundle_rules.LARGEST
 FILE = "bundle.cms"
+_ORIGIN = {"cluster_id": str, "fingerprint": str, "stored_at": TIME, "run_id": str}
+_DOCUMENT = Document("kmsops.fortanix_dsm/part", {**_ORIGIN, "part": str, "id": ID, "bytes": COUNT, "sha256": HASH})
 
 
-def bundles(store: ClusterStore, part: str) -> list[bundle_rules.Bundle]:
-    """The bundles with a valid ``part.json``, sorted by id."""
+@dataclass(frozen=True)
+class Bundle:
+    """One stored bundle; ``bytes`` and ``sha256`` are of the encrypted file."""
+
+    cluster_id: str
+    part: str
+    id: str
+    fingerprint: str
+    stored_at: str
+    run_id: str
+    bytes: int
+    sha256: str
+
+
+def parse(data: bytes, *, cluster_id: str, part: str, bundle_id: str) -> Bundle:
+    """Parse ``part.json``. Raises :class:`Invalid`."""
+    return Bundle(**_DOCUMENT.parse(data, f"{part} {bundle_id}", cluster_id=cluster_id, part=part, id=bundle_id)[0])
+
+
+def bundles(store: ClusterStore, part: str) -> list[Bundle]:
+    """The bundles with a valid ``part.json``, oldest first."""
     found = []
-    for name in _names(store, part):
-        try:
+    for name in names_in(store.path, part):
+        with contextlib.suppress(FileNotFoundError, Invalid, DsmError):
             data = read_bytes(os.path.join(store.path, part, name, "part.json"))
-            found.append(bundle_rules.parse(data, cluster_id=store.identity.cluster_id, part=part, bundle_id=name))
-        except (FileNotFoundError, NotADirectoryError, Invalid, DsmError):
-            continue
+            found.append(parse(data, cluster_id=store.identity.cluster_id, part=part, bundle_id=name))
     return found
 
 
-def _names(store: ClusterStore, part: str) -> list[str]:
-    try:
-        return sorted(os.listdir(os.path.join(store.path, part)))
-    except (FileNotFoundError, NotADirectoryError):
-        return []
+def states(store: ClusterStore) -> dict[str, dict[str, str]]:
+    """Fingerprint of each generation -> part -> ``ok``, ``missing`` or ``failed``. Reads every byte."""
+    newest = {(one.fingerprint, part): one for part in PARTS for one in bundles(store, part)}
+    generations = [one.fingerprint for one in store.identity.generations]
+    return {one: {part: _state(store, newest.get((one, part))) for part in PARTS} for one in generations}
 
 
-def states(store: ClusterStore, read: bool = False) -> dict[str, dict[str, str]]:
-    """Fingerprint of each generation -> part -> ``ok``, ``missing`` or ``failed``; with ``read`` every byte is read."""
-    known = {part: bundles(store, part) for part in bundle_rules.PARTS}
-    return {
-        generation.fingerprint: {
-            part: _state(store, bundle_rules.newest(known[part], generation.fingerprint), read)
-            for part in bundle_rules.PARTS
-        }
-        for generation in store.identity.generations
-    }
+def missing(parts: t.Mapping[str, str], required: t.Sequence[str]) -> list[Problem]:
+    """Why a backup with these states of its parts is incomplete."""
+    lacking = (one for one in required if parts.get(one) != "ok")
+    return [Problem("INCOMPLETE", f"part {one} is {parts.get(one, 'missing')}") for one in lacking]
 
 
-def _state(store: ClusterStore, bundle: bundle_rules.Bundle | None, read: bool) -> str:
+def _state(store: ClusterStore, bundle: Bundle | None) -> str:
     if bundle is None:
         return "missing"
-    path = os.path.join(store.path, bundle.part, bundle.id, FILE)
     try:
-        if os.lstat(path).st_size != bundle.bytes:
-            return "failed"
-        if read and hashlib.sha256(read_bytes(path)).hexdigest() != bundle.sha256:
-            return "failed"
-    except FileNotFoundError:
-        return "missing"
-    except (OSError, DsmError):
-        return "failed"
-    return "ok"
+        data = read_bytes(os.path.join(store.path, bundle.part, bundle.id, FILE))
+    except (FileNotFoundError, DsmError) as error:
+        return "failed" if isinstance(error, DsmError) else "missing"
+    return "ok" if hashlib.sha256(data).hexdigest() == bundle.sha256 else "failed"
 
 
 def wanted(store: ClusterStore, part: str, listed: t.Iterable[str], *, only_repair: bool) -> frozenset[str]:
     """Which bundles to copy from another site: damaged ones and, unless ``only_repair``, missing ones."""
-    known = {bundle.id: bundle for bundle in bundles(store, part)}
-    here = _names(store, part)
-    found = set()
-    for name in listed:
-        damaged = name in here and (name not in known or _state(store, known[name], True) != "ok")
-        if damaged or (name not in here and not only_repair):
-            found.add(name)
-    return frozenset(found)
+    lacking = frozenset(listed) - {one.id for one in bundles(store, part) if _state(store, one) == "ok"}
+    return lacking.intersection(names_in(store.path, part)) if only_repair else lacking
 
 
-def adopt(store: ClusterStore, bundle: bundle_rules.Bundle, data: bytes) -> None:
-    """Store a bundle of another site unchanged, under the same id. Raises :class:`Unreadable` (CORRUPT)."""
+def adopt(store: ClusterStore, bundle: Bundle, data: bytes) -> None:
+    """Store a bundle under its id. Raises :class:`Unreadable` (CORRUPT)."""
     if len(data) != bundle.bytes or hashlib.sha256(data).hexdigest() != bundle.sha256:
         raise Unreadable(
             f"Bundle {bundle.part} {bundle.id} of the other store differs from what was stored there.",
@@ -92,12 +103,12 @@ def adopt(store: ClusterStore, bundle: bundle_rules.Bundle, data: bytes) -> None
     make_directory(os.path.dirname(directory))
     make_directory(directory)
     write_atomically(os.path.join(directory, FILE), data)
-    write_atomically(os.path.join(directory, "part.json"), bundle_rules.dump(bundle))
+    write_atomically(os.path.join(directory, "part.json"), _DOCUMENT.dump(asdict(bundle)))
 
 
 def put(
     store: ClusterStore, part: str, source: str, fingerprint: str, run_id: str, write: bool
-) -> tuple[bundle_rules.Bundle | None, bundle_rules.Bundle]:
+) -> tuple[Bundle | None, Bundle]:
     """Store a bundle unless the newest one of its generation is the same. Returns the newest one before and after.
 
     Raises :class:`Refused` (SOURCE_UNREADABLE, SOURCE_EMPTY, TOO_LARGE, NOT_ENCRYPTED, UNKNOWN_GENERATION, LOCKED).
@@ -110,23 +121,19 @@ def put(
             "Use the fingerprint from cluster_info, or omit it for the newest generation.",
         )
     sha256 = hashlib.sha256(data).hexdigest()
-    before = bundle_rules.newest(bundles(store, part), fingerprint)
-    if before is not None and before.sha256 == sha256 and _state(store, before, True) == "ok":
+    before = {one.fingerprint: one for one in bundles(store, part)}.get(fingerprint)
+    if before is not None and before.sha256 == sha256 and _state(store, before) == "ok":
         return before, before
     now = time.time()
-    name = catalogue.next_id(_names(store, part), int(now))
+    name = catalogue.next_id(names_in(store.path, part), int(now))
     cluster_id = store.identity.cluster_id
-    bundle = bundle_rules.Bundle(cluster_id, part, name, fingerprint, utc_text(now), run_id, len(data), sha256)
+    bundle = Bundle(cluster_id, part, name, fingerprint, utc_text(now), run_id, len(data), sha256)
     if write:
-        with store.lease(run_id):
-            directory = os.path.join(store.path, part, name)
-            make_directory(os.path.dirname(directory))
-            make_directory(directory)
+        with store.locked(True):
             try:
-                write_atomically(os.path.join(directory, FILE), data)
-                write_atomically(os.path.join(directory, "part.json"), bundle_rules.dump(bundle))
+                adopt(store, bundle, data)
             except DsmError:
-                remove_tree(directory)
+                shutil.rmtree(os.path.join(store.path, part, name), ignore_errors=True)
                 raise
     return before, bundle
 

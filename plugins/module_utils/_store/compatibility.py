@@ -10,18 +10,17 @@ database* ("Introduction to Fortanix DSM Backup and Restore", 3.0 step 2). So th
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-from typing import Any, Mapping
+from typing import Any, Container, Iterator, Mapping, NamedTuple, Sequence
 
 from .._base.documents import Problem, utc_seconds
 from .._cluster import versions
 from .manifest import Manifest, Sealed
 
-KINDS = ("proved", "golden", "presumed", "impossible")
+#: Codes of findings that rule a pair out. The others are doubts.
+_IMPOSSIBLE = ("NOT_SEALED", "PLATFORM", "VERSION", "OLDER_THAN_JOIN")
 
 
-@dataclass(frozen=True)
-class Copy:
+class Copy(NamedTuple):
     """Facts that decide which nodes can open a backup. The snapshot started no later than ``oldest_mtime`` (s).
 
     ``version`` is the DSM release that made it, "" if unknown. ``attested``: the snapshot may have started later than
@@ -36,14 +35,15 @@ class Copy:
     attested: bool = False
 
 
-@dataclass(frozen=True)
-class Pair:
-    """The class of a pair (backup, node), and why. The reasons are soft unless it is ``impossible``."""
+class Pair(NamedTuple):
+    """Whether it is ``proved``, ``golden``, ``presumed`` or ``impossible`` that a node opens a backup, and why."""
 
-    backup_id: str
     node: str
     kind: str
     reasons: tuple[Problem, ...]
+
+    def as_dict(self) -> dict[str, Any]:
+        return {"node": self.node, "kind": self.kind, "reasons": [one._asdict() for one in self.reasons]}
 
 
 def copy_of(manifest: Manifest) -> Copy:
@@ -65,58 +65,58 @@ def copy_of_record(backup_id: str, backup: Mapping[str, Any]) -> Copy:
         )
         for item in backup.get("sealed_for") or []
     )
-    return Copy(
-        backup_id,
-        backup.get("snapshot_started") or None,
-        backup.get("oldest_mtime"),
-        sealed_for,
-        backup.get("version") or "",
-        backup.get("snapshot_source") == "attested",
-    )
+    started, attested = backup.get("snapshot_started") or None, backup.get("snapshot_source") == "attested"
+    return Copy(backup_id, started, backup.get("oldest_mtime"), sealed_for, backup.get("version") or "", attested)
 
 
 def classify(
-    copy: Copy,
-    node: str,
-    *,
-    platform_id: str = "",
-    version: str = "",
-    proved: frozenset[tuple[str, str]] = frozenset(),
+    copy: Copy, node: str, *, platform_id: str = "", version: str = "", proved: Container[tuple[str, str]] = ()
 ) -> Pair:
-    """Classify (``copy``, ``node``); ``platform_id`` and ``version`` are the current ones of the node, "" if unknown.
+    """Classify a pair. ``platform_id`` and ``version`` are the current ones of the node, "" if unknown.
 
-    ``proved``: pairs (backup id, node) that a rehearsal opened. Such a pair is impossible nevertheless if the platform
-    or version of the node has changed since.
+    :param proved: pairs (backup id, node) that a rehearsal opened, which outweighs doubts but no contradiction
     """
-    contradictions: list[Problem] = []
-    doubts: list[Problem] = []
-    records = [item for item in copy.sealed_for if item.node == node]
-    if not records:
-        contradictions.append(Problem("NOT_SEALED", f"{copy.id} records no copy of the master key sealed for {node}"))
-    for sealed in records[-1:]:
-        _identity(copy, sealed, platform_id, version, contradictions, doubts)
-        _order(copy, sealed, contradictions, doubts)
-    if contradictions:
-        return Pair(copy.id, node, "impossible", tuple(contradictions))
+    found = tuple(_findings(copy, node, platform_id, version))
+    against = tuple(one for one in found if one.code in _IMPOSSIBLE)
+    if against:
+        return Pair(node, "impossible", against)
     if (copy.id, node) in proved:
-        return Pair(copy.id, node, "proved", ())
-    return Pair(copy.id, node, "presumed" if doubts else "golden", tuple(doubts))
+        return Pair(node, "proved", ())
+    return Pair(node, "presumed" if found else "golden", found)
 
 
-def _identity(
-    copy: Copy, sealed: Sealed, platform_id: str, version: str, contradictions: list[Problem], doubts: list[Problem]
-) -> None:
-    if platform_id and sealed.platform_id and platform_id != sealed.platform_id:
-        contradictions.append(
-            Problem("PLATFORM", f"sealed for platform {sealed.platform_id}, {sealed.node} is now {platform_id}")
-        )
-    elif not sealed.platform_id:
-        doubts.append(Problem("PLATFORM_UNKNOWN", f"the platform of {sealed.node} was not recorded with {copy.id}"))
-    conflict = release_conflict(sealed.node, copy.version, sealed.version, version)
-    if conflict:
-        contradictions.append(Problem("VERSION", conflict))
+def pairs_of(copy: Copy, proved: Container[tuple[str, str]] = ()) -> list[Pair]:
+    """Classify a backup with each node that it was sealed for."""
+    return [classify(copy, one.node, proved=proved) for one in copy.sealed_for]
+
+
+def _findings(copy: Copy, node: str, platform_id: str, version: str) -> Iterator[Problem]:
+    sealed = {one.node: one for one in copy.sealed_for}.get(node)
+    if sealed is None:
+        yield Problem("NOT_SEALED", f"{copy.id} records no copy of the master key sealed for {node}")
+        return
+    if not sealed.platform_id:
+        yield Problem("PLATFORM_UNKNOWN", f"the platform of {node} was not recorded with {copy.id}")
+    elif platform_id not in ("", sealed.platform_id):
+        yield Problem("PLATFORM", f"sealed for platform {sealed.platform_id}, {node} is now {platform_id}")
+    if conflict := release_conflict(node, copy.version, sealed.version, version):
+        yield Problem("VERSION", conflict)
     elif not sealed.version:
-        doubts.append(Problem("VERSION_UNKNOWN", f"the DSM version of {sealed.node} was not recorded with {copy.id}"))
+        yield Problem("VERSION_UNKNOWN", f"the DSM version of {node} was not recorded with {copy.id}")
+    started, written, joined = copy.snapshot_started, copy.oldest_mtime, sealed.joined_at
+    if joined is None:
+        yield Problem("JOIN_UNKNOWN", f"there is no record of when {node} joined")
+    elif started and utc_seconds(started) < utc_seconds(joined):
+        if copy.attested and written is not None and written >= int(utc_seconds(joined)):
+            yield Problem("SNAPSHOT_UNKNOWN", f"the snapshot of {copy.id} may be older than the join")
+        else:
+            yield Problem("OLDER_THAN_JOIN", f"the snapshot of {copy.id} started {started}, {node} joined {joined}")
+    elif not started and written is not None and written < int(utc_seconds(joined)):
+        yield Problem("OLDER_THAN_JOIN", f"{copy.id} was written before {node} joined {joined}")
+    if not started:
+        yield Problem("SNAPSHOT_UNKNOWN", f"it is unknown when the snapshot of {copy.id} started")
+    if not sealed.member:
+        yield Problem("NOT_MEMBER", f"{node} may not have been a member when the snapshot of {copy.id} started")
 
 
 def release_conflict(node: str, made_by: str, sealed_for: str, now: str) -> str:
@@ -134,54 +134,13 @@ def release_conflict(node: str, made_by: str, sealed_for: str, now: str) -> str:
     return ""
 
 
-def _order(copy: Copy, sealed: Sealed, contradictions: list[Problem], doubts: list[Problem]) -> None:
-    if sealed.joined_at is None:
-        doubts.append(Problem("JOIN_UNKNOWN", f"there is no record of when {sealed.node} joined"))
-    else:
-        joined = utc_seconds(sealed.joined_at)
-        written_since = copy.oldest_mtime is not None and copy.oldest_mtime >= int(joined)
-        older = copy.snapshot_started is not None and utc_seconds(copy.snapshot_started) < joined
-        if older and copy.attested and written_since:
-            doubts.append(Problem("SNAPSHOT_UNKNOWN", f"the snapshot of {copy.id} may be older than the join"))
-        elif older:
-            contradictions.append(
-                Problem(
-                    "OLDER_THAN_JOIN",
-                    f"the snapshot of {copy.id} started {copy.snapshot_started}, "
-                    f"{sealed.node} joined {sealed.joined_at}",
-                )
-            )
-        elif copy.snapshot_started is None and copy.oldest_mtime is not None and copy.oldest_mtime < int(joined):
-            contradictions.append(
-                Problem("OLDER_THAN_JOIN", f"{copy.id} was written before {sealed.node} joined {sealed.joined_at}")
-            )
-    if copy.snapshot_started is None:
-        doubts.append(Problem("SNAPSHOT_UNKNOWN", f"it is unknown when the snapshot of {copy.id} started"))
-    if not sealed.member:
-        doubts.append(
-            Problem("NOT_MEMBER", f"{sealed.node} may not have been a member when the snapshot of {copy.id} started")
-        )
-
-
-def describe(manifest: Manifest) -> dict[str, Any]:
+def describe(manifest: Manifest, pairs: Sequence[Pair] = ()) -> dict[str, Any]:
     """A backup as modules return it: the manifest, the hash of a single file, and which nodes can open it."""
     archive = manifest.archive
-    copy = copy_of(manifest)
-    pairs = []
-    for sealed in manifest.sealed_for:
-        pair = classify(copy, sealed.node)
-        pairs.append(
-            {
-                "node": pair.node,
-                "kind": pair.kind,
-                "reasons": [{"code": item.code, "message": item.message} for item in pair.reasons],
-            }
-        )
-    value = manifest.as_dict()
     return {
-        **value,
+        **manifest.as_dict(),
         "sha256": archive.sha256 if archive else manifest.digest,
         "archive": archive.path if archive else None,
         "file_count": len(manifest.files),
-        "pairs": pairs,
+        "pairs": [one.as_dict() for one in pairs or pairs_of(copy_of(manifest))],
     }

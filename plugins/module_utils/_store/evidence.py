@@ -4,7 +4,9 @@
 
 """Signatures of the event log: made with a key on the controller, kept in the directory ``evidence`` of the store.
 
-Each is one file that is never changed. A run that is killed leaves none, and the next run signs a later event.
+Anyone who can write to the store can append events, or write a new log. So a run signs a *statement*: the last event,
+the events of that run, the checksums of its reports, and that of the previous signature, so that a deleted one is
+noticed. Each is one file that is never changed. ``verify_evidence.py`` checks them without this collection.
 """
 
 from __future__ import annotations
@@ -12,19 +14,23 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import os
+import re
 import time
 import typing as t
 
 from .._base.disk import make_directory, read_bytes, write_atomically
-from .._base.documents import Invalid, canonical, utc_text
+from .._base.documents import Invalid, canonical, digest, load, utc_text
 from .._base.errors import Refused, Unreadable
 from .._base.runner import Runner
-from . import evidence_rules as rules
-from . import ledger
-from .store import ClusterStore, as_reasons
+from .events import parse
+from .store import ClusterStore, names_in
 
-#: Bytes of the log that are read at a time
-_BLOCK = 1 << 20
+#: Namespace of the signatures, which makes them invalid for other purposes (ssh-keygen(1), ``-n``).
+NAMESPACE = "kmsops-evidence"
+#: Prefix of the run ids of timers on the store, which have no key.
+TIMER = "timer-"
+#: What a page says about itself: whether a run signs it, and its name in the statement. The file may be renamed.
+_REPORT = re.compile(rb'<meta name="(?:un)?signed-report" content="([^"]+)">')
 #: Words in an error of ssh-keygen -> code, what is wrong with the key, and what to do
 _KEY_PROBLEMS = (
     ("incorrect passphrase", "EVIDENCE_KEY_LOCKED", "has a passphrase, which cannot be entered in a scheduled run",
@@ -46,36 +52,35 @@ def draft(
     :param reports: paths of files to be signed as well
     :param checksums: name -> SHA-256 of reports on other hosts
     """
-    events = _links(store)
-    start = None if began is None else int(began.get("sequence") or 0)
-    if start and (start > len(events) or events[start - 1].hash != began.get("hash")):  # type: ignore[union-attr]
+    hashes, by_timers = _hashes(store)
+    count = len(hashes) - 1
+    start = count if began is None else int(began.get("sequence") or 0)
+    if began and start and not _fits({"events": start, "head": began.get("hash")}, hashes):
         raise Refused(
             f"The event log is not the one that this run began with: event {start} is missing or another one.",
             "LOG_EXCHANGED",
             "Nothing was signed. Find out who changed the store during the run. The file of the log has the time.",
         )
-    known, newest, last = _kept(store)
+    known, previous = _kept(store)
     sums = dict(checksums or {})
     for path in reports:
         content = _report(path)
-        sums[rules.report_name(content, path)] = hashlib.sha256(content).hexdigest()
-    said = rules.statement(
-        events,
-        cluster_id=store.identity.cluster_id,
-        began=start,
-        reports=sums,
-        previous=newest,
-    )
-    if known and not sums and known[last].get("head") == said["head"]:
+        sums[report_name(content, path)] = hashlib.sha256(content).hexdigest()
+    head = {"events": count, "head": hashes[-1]}
+    written = _ranges(number for number in range(start + 1, count + 1) if number not in by_timers)
+    said = dict(head, format=1, cluster=store.identity.cluster_id, written=written, reports=sums, previous=previous)
+    if known and not sums and known[max(known)].get("head") == hashes[-1]:
         said = {}
-    lost = [one for one in known if not rules.fits(known[one], events)]
-    told = {
-        "events": len(events),
-        "head": events[-1].hash if events else "",
-        "signed": rules.signed(events, known.values()),
-        "lost": lost,
-    }
-    return said, told
+    lost = [name for name, one in known.items() if not _fits(one, hashes)]
+    ranges = (span for one in known.values() if _fits(one, hashes) for span in one.get("written") or ())
+    signed = {number for first, last in ranges for number in range(first, last + 1)}
+    return said, {**head, "signed": len(signed), "lost": lost}
+
+
+def report_name(content: bytes, path: str) -> str:
+    """Name of a report in a statement: the one that the page gives itself, for other files the file name."""
+    found = _REPORT.search(content)
+    return found[1].decode("utf-8", "replace") if found else os.path.basename(path)
 
 
 def sign(runner: Runner, key: str, said: t.Mapping[str, t.Any]) -> tuple[dict[str, t.Any], str]:
@@ -96,78 +101,85 @@ def sign(runner: Runner, key: str, said: t.Mapping[str, t.Any]) -> tuple[dict[st
             "EVIDENCE_KEY_UNREADABLE",
             f"See what it says: ssh-keygen -y -f {key}",
         )
-    command = ["ssh-keygen", "-q", "-Y", "sign", "-n", rules.NAMESPACE, "-f", key]
+    command = ["ssh-keygen", "-q", "-Y", "sign", "-n", NAMESPACE, "-f", key]
     said = {**said, "signed_at": utc_text(time.time())}
     done = runner.run(command, stdin=canonical(said).decode("ascii"), check=False, reading=True)
-    if done.rc != 0:
+    armored = re.fullmatch(r"-+BEGIN SSH SIGNATURE-+([^-]+)-+END SSH SIGNATURE-+\s*", done.stdout)
+    if done.rc != 0 or not armored:
         raise Refused(
             f"The key {key} cannot sign: {' '.join(done.stderr.split())[:200]}.",
             "EVIDENCE_KEY_UNREADABLE",
             f"A key in the PEM format needs its public half beside it: ssh-keygen -y -f {key} > {key}.pub",
         )
-    return said, rules.blob(done.stdout)
+    return said, "".join(armored[1].split())
 
 
 def keep(store: ClusterStore, said: t.Mapping[str, t.Any], signature: str, write: bool) -> tuple[str, bool]:
     """Put a signed statement into the store. Returns its path, and whether it is new."""
-    events = _links(store)
-    if said.get("cluster") != store.identity.cluster_id or not rules.fits(said, events) or not signature:
+    if said.get("cluster") != store.identity.cluster_id or not _fits(said, _hashes(store)[0]) or not signature:
         raise Refused(
             "This signature does not belong to the event log of this cluster.",
             "EVIDENCE_FOREIGN",
             "Pass statement and signature as this module returned them, and check store and cluster_id.",
         )
-    name, data = rules.record(said, signature)
-    path = os.path.join(store.path, "evidence", name)
+    path = os.path.join(store.path, "evidence", _name(said))
     new = not os.path.exists(path)
     if new and write:
         make_directory(os.path.dirname(path))
-        write_atomically(path, data)
+        write_atomically(path, canonical({"statement": said, "signature": signature}) + b"\n")
     return path, new
 
 
-def _links(store: ClusterStore) -> list[rules.Link]:
-    """All events of the log, reduced to the values that signatures need, because there may be many."""
-    links: list[rules.Link] = []
-    last: list[ledger.Event] = []
-    runs: dict[str, str] = {}
-    with contextlib.suppress(FileNotFoundError), open(store.ledger.path, "rb") as log:
-        while True:
-            lines = log.readlines(_BLOCK)
-            if not lines:
-                break
-            # read_on() only uses the number of earlier events and the last one.
-            known = len(links)
-            chain = ledger.read_on(last * known, b"".join(lines))
-            if chain.problems:
-                store.ledger.trusted()
-                # Another run has repaired the log in the meantime.
-                return _links(store)
-            last = list(chain.events[-1:])
-            links.extend(rules.Link(one.hash, runs.setdefault(one.run_id, one.run_id)) for one in chain.events[known:])
-    return links
-
-
-def _kept(store: ClusterStore) -> tuple[dict[str, dict[str, t.Any]], str, str]:
-    """All statements by file name; SHA-256 and name of the newest file."""
-    directory, found, newest = os.path.join(store.path, "evidence"), {}, ""
+def _hashes(store: ClusterStore) -> tuple[list[str], set[int]]:
+    """The hash of each event by its number, and the numbers of the timers' events. Keeps no events in memory."""
+    hashes, by_timers = [""], set()
     try:
-        names = sorted(name for name in os.listdir(directory) if name.endswith(".json"))
-    except FileNotFoundError:
-        return {}, "", ""
-    for name in names:
-        data = read_bytes(os.path.join(directory, name))
-        newest = hashlib.sha256(data).hexdigest()
-        try:
-            found[name] = rules.parse(data, name)
-        except Invalid as error:
-            raise Unreadable(
-                f"The signature {os.path.join(directory, name)} was changed.",
-                "EVIDENCE_DAMAGED",
-                "Find out who did that. To go on signing, move the whole directory aside and keep it.",
-                reasons=as_reasons(error.problems),
-            ) from None
-    return found, newest, names[-1] if names else ""
+        with contextlib.suppress(FileNotFoundError), open(store.ledger.path, "rb") as log:
+            for event in parse(log):
+                hashes.append(event.hash)
+                if event.run_id.startswith(TIMER):
+                    by_timers.add(event.sequence)
+    except Invalid:
+        store.ledger.trusted()
+        # Another run has repaired the log in the meantime.
+        return _hashes(store)
+    return hashes, by_timers
+
+
+def _fits(said: t.Mapping[str, t.Any], hashes: t.Sequence[str]) -> bool:
+    """Whether the log still has the event that a statement ends with."""
+    count = said.get("events")
+    return isinstance(count, int) and 0 <= count < len(hashes) and said.get("head") == hashes[count]
+
+
+def _ranges(numbers: t.Iterable[int]) -> list[list[int]]:
+    """Ascending numbers as [first, last] of each range without gaps."""
+    rows: list[list[int]] = []
+    for number in numbers:
+        if rows and rows[-1][1] == number - 1:
+            rows[-1][1] = number
+        else:
+            rows.append([number, number])
+    return rows
+
+
+def _name(said: t.Mapping[str, t.Any]) -> str:
+    return f"{said['events']:08d}-{digest(said)[:16]}.json"
+
+
+def _kept(store: ClusterStore) -> tuple[dict[str, dict[str, t.Any]], str]:
+    """All statements by file name, and the SHA-256 of the newest file."""
+    found, data = {}, b""
+    for name in (one for one in names_in(store.path, "evidence") if one.endswith(".json")):
+        path = os.path.join(store.path, "evidence", name)
+        data = read_bytes(path)
+        with contextlib.suppress(ValueError, KeyError, TypeError):
+            said = load(data, name)["statement"]
+            found[_name(said)] = said
+        if name not in found:
+            remedy = "Find out who did that. To go on signing, move the whole directory aside and keep it."
+            raise Unreadable(f"The signature {path} was changed.", "EVIDENCE_DAMAGED", remedy)
+    return found, hashlib.sha256(data).hexdigest() if found else ""
 
 
 def _report(path: str) -> bytes:

@@ -6,11 +6,13 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import datetime, timedelta, timezone
-from typing import Sequence
+from typing import Iterable, Sequence
 
 from .._base.cron import Schedule
 from .._base.documents import Problem, utc_seconds, utc_text
+from .backup_status import Entry, distinct
 from .manifest import Manifest
 
 #: Maximum difference (s) between the clocks of hosts with time synchronisation.
@@ -50,6 +52,11 @@ def taken(manifest: Manifest) -> float:
     return min(published, float(written - (manifest.source.get("clock_skew") or 0))) if written else published
 
 
+def latest(entries: Iterable[Entry]) -> list[Manifest]:
+    """The manifests of the two newest backups, oldest first, with the time at which their content first arrived."""
+    return [replace(one.manifest, published_at=one.first[1]) for one in distinct(entries)[-2:] if one.manifest]
+
+
 def problems(
     published: Sequence[Manifest],
     *,
@@ -68,7 +75,7 @@ def problems(
     if max_age is not None and age > max_age:
         came = f" and published {last.published_at}" if utc_seconds(last.published_at) - taken(last) > MAX_SKEW else ""
         message = (
-            f"the newest backup {last.id} was taken {utc_text(taken(last))}{came}, so it is {_spoken(age)} old; "
+            f"the newest backup {last.id} was taken {utc_text(taken(last))}{came}, so it is {spoken(age)} old; "
             f"{max_age:.0f} s are allowed"
         )
         found.append(Problem("STALE", message))
@@ -94,9 +101,9 @@ def problems(
     return found
 
 
-def _spoken(seconds: float) -> str:
-    """A duration in days, hours or seconds."""
+def spoken(seconds: float) -> str:
+    """A duration in days, hours, minutes or seconds."""
     for unit, length in (("days", 86400), ("hours", 3600)):
         if seconds >= 2 * length:
             return f"{seconds / length:.1f}".replace(".0", "") + f" {unit}"
-    return f"{seconds:.0f} s"
+    return f"{seconds / 60:.0f} minutes" if seconds >= 120 else f"{max(seconds, 0):.0f} s"

@@ -8,20 +8,18 @@ from __future__ import annotations
 
 import dataclasses
 import os
-import time
 import typing as t
 
 from .._base import tables
-from . import ledger
-from .backup_status import Kept, keep, last_full_read, proved_pairs
-from .bundle_rules import missing
-from .bundles import states
-from .compatibility import classify, copy_of, describe
-from .replica_status import sites
+from .backup_status import Entry
+from .bundles import missing, states
+from .compatibility import describe
+from .sites import sites
 from .store import ClusterStore, identities
 
 #: Keys of the manifest in a list without details.
 _LISTED = ("sequence", "bytes", "version", "published_at", "snapshot_started")
+_HEADING = ("BACKUP", "BYTES", "STATE", "VERDICT", "SNAPSHOT STARTED", "PIN", "WORTH TO")
 
 
 def info(
@@ -32,87 +30,49 @@ def info(
         stores = [ClusterStore.require(root, cluster_id=cluster_id, fingerprint=fingerprint)]
     else:
         stores = [ClusterStore(root, identity) for identity in identities(root).values()]
-    backups: list[dict[str, t.Any]] = []
-    incoming: list[str] = []
-    clusters = []
-    known: list[dict[str, t.Any]] = []
+    found: dict[str, list[t.Any]] = {"clusters": [], "backups": [], "incoming": [], "sites": []}
     for store in stores:
-        folded = ledger.fold(store.ledger.chain().events)
-        parts = states(store, read=True)
-        kept = keep(store, folded, store.entries())
-        proved = proved_pairs(folded)
-        backups.extend(_described(store, one, proved, details, parts, require) for one in kept)
-        known.extend(sites(store, kept, time.time()))
-        incoming.extend(store.incoming())
-        clusters.append(
-            {
-                "cluster_id": store.identity.cluster_id,
-                "generations": [dataclasses.asdict(item) for item in store.identity.generations],
-            }
-        )
-    return {"clusters": clusters, "backups": backups, "incoming": incoming, "sites": known, "table": table(backups)}
+        entries, parts = store.entries(), states(store)
+        for one in entries:
+            its = parts[one.manifest.fingerprint] if one.manifest else {}
+            found["backups"].append(_described(store, one, details, its, require))
+        found["clusters"].append(dataclasses.asdict(store.identity))
+        found["incoming"] += store.incoming()
+        found["sites"] += sites(store, entries)
+    return {**found, "table": tables.lines(_HEADING, map(_row, found["backups"]))}
 
 
 def _described(
-    store: ClusterStore,
-    one: Kept,
-    proved: frozenset[tuple[str, str]],
-    details: bool,
-    parts: t.Mapping[str, t.Mapping[str, str]],
-    require: t.Sequence[str],
+    store: ClusterStore, entry: Entry, details: bool, parts: t.Mapping[str, str], require: t.Sequence[str]
 ) -> dict[str, t.Any]:
-    entry = one.entry
-    said = one.notes.as_dict()
-    found = dict(parts.get(entry.manifest.fingerprint, {}) if entry.manifest is not None else {})
-    lacks = missing(found, require)
-    whole = entry.manifest is not None and one.verdict != "failed"
-    common: dict[str, t.Any] = {
+    manifest, notes, lacks = entry.manifest, entry.notes.as_dict(), missing(parts, require)
+    item: dict[str, t.Any] = {
         "id": entry.id,
         "cluster_id": store.identity.cluster_id,
         "state": entry.state,
-        "published": entry.manifest is not None,
-        "complete": whole and not lacks,
-        "verdict": one.verdict,
-        "verified": one.verdict == "ok",
-        "pin": said["pin"],
-        "reasons": [{"code": item.code, "message": item.message} for item in [*one.problems, *lacks]],
+        "published": manifest is not None,
+        "complete": entry.usable and not lacks,
+        "verdict": entry.verdict,
+        "verified": entry.verdict == "ok",
+        "pin": notes["pin"],
+        "reasons": [one._asdict() for one in entry.problems + lacks],
     }
     if details:
-        common.update(
-            verified_at=one.verified_at,
-            last_full_read=last_full_read(store, entry),
-            parts={"data": "ok" if whole else "failed", **found},
-            released=said["released"],
-            notes=said["notes"],
-        )
-    if entry.manifest is None:
-        return common
-    copy = copy_of(entry.manifest)
-    if not details:
-        kinds = {item.node: classify(copy, item.node, proved=proved).kind for item in entry.manifest.sealed_for}
-        listed = {name: getattr(entry.manifest, name) for name in _LISTED}
-        return {**listed, **common, "pairs": [{"node": node, "kind": kind} for node, kind in kinds.items()]}
-    described = describe(entry.manifest)
-    data = store.data_path(entry.id)
-    for pair in described["pairs"]:
-        pair["kind"] = classify(copy, pair["node"], proved=proved).kind
-    archive = described["archive"]
-    return {**described, **common, "path": os.path.join(data, archive) if archive else data}
+        read = entry.record.get("verified_at")
+        item.update(notes, verified_at=read, last_full_read=read if item["verified"] else None)
+        item["parts"] = {"data": "ok" if entry.usable else "failed", **parts}
+    if manifest and details:
+        data, archive = store.data_path(entry.id), manifest.archive
+        item.update(describe(manifest, entry.pairs), path=os.path.join(data, archive.path) if archive else data)
+    elif manifest:
+        item.update({name: getattr(manifest, name) for name in _LISTED})
+        item["pairs"] = [{"node": one.node, "kind": one.kind} for one in entry.pairs]
+    return item
 
 
-def _shown(item: t.Mapping[str, t.Any]) -> str:
-    lacks = item["published"] and not item["complete"] and item["verdict"] != "failed"
-    return "incomplete" if lacks else str(item["state"])
-
-
-def table(backups: t.Sequence[t.Mapping[str, t.Any]]) -> list[str]:
-    """Lines of a table: id, size, state, verdict, start of the snapshot, pin, worth to each node."""
-    rows = []
-    for item in backups:
-        worth = ", ".join(f"{pair['node']}: {pair['kind']}" for pair in item.get("pairs", ()))
-        why = "; ".join(reason["message"] for reason in item["reasons"])
-        started = item.get("snapshot_started") or "unknown"
-        pin = item["pin"]["who"] if item["pin"] else "-"
-        last = "; ".join(filter(None, (worth, why)))
-        rows.append((item["id"], str(item.get("bytes", "-")), _shown(item), item["verdict"], started, pin, last))
-    return tables.lines(("BACKUP", "BYTES", "STATE", "VERDICT", "SNAPSHOT STARTED", "PIN", "WORTH TO"), rows)
+def _row(item: t.Mapping[str, t.Any]) -> tuple[str, ...]:
+    state = "incomplete" if item["verdict"] != "failed" and not item["complete"] else item["state"]
+    started, pin = item.get("snapshot_started") or "unknown", item["pin"]["who"] if item["pin"] else "-"
+    worth = ", ".join(f"{pair['node']}: {pair['kind']}" for pair in item.get("pairs", ()))
+    remarks = "; ".join(filter(None, (worth, *(reason["message"] for reason in item["reasons"]))))
+    return item["id"], str(item.get("bytes", "-")), state, item["verdict"], started, pin, remarks

@@ -10,335 +10,257 @@ be older than the events before it. If they contradict each other, the interpret
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
-from typing import Any, Container, Iterable, Mapping, Sequence
+from typing import Any, Container, Dict, Iterable, Sequence
 
-from . import events as _events
 from .compatibility import classify, copy_of_record
+from .events import Event, adds_generation, is_recovery, make, read, understood
+from .manifest import BACKUP_ID
 from .space import Room
 
-#: Re-exported for the users of this module.
-Event = _events.Event
-adds_generation = _events.adds_generation
-is_count = _events.is_count
-is_preparation = _events.is_preparation
-is_recovery = _events.is_recovery
-understood = _events.understood
-GENESIS = _events.GENESIS
-KINDS = _events.KINDS
-ORIGIN = _events.ORIGIN
-STATE_KINDS = _events.STATE_KINDS
-Chain = _events.Chain
-contradictions = _events.contradictions
-kind_problems = _events.kind_problems
-make = _events.make
-read = _events.read
-read_on = _events.read_on
-repeated = _events.repeated
-shipped_data = _events.shipped_data
+__all__ = ("STRAY", "Event", "Folded", "fold", "make", "passed_over", "read", "wanted_room")
 
-#: Codes of problems that a verification by slices finds again if they still exist.
-_SEEN_BY_SLICES = frozenset(
-    (
-        "CORRUPT",
-        "EXTRA_FILE",
-        "MISSING_FILE",
-        "NOT_A_FILE",
-        "TAMPERED",
-        "UNREADABLE",
-        "WRONG_SIZE",
-        "BAD_NAME",
-        "CHECKSUM",
-        "EMPTY",
-        "FOREIGN",
-        "INCONSISTENT",
-        "MISSING_KEY",
-        "NEWER_SCHEMA",
-        "NO_MANIFEST",
-        "UNKNOWN_KEY",
-        "UNKNOWN_SCHEMA",
-        "WRONG_TYPE",
-        "WRONG_VALUE",
-    )
-)
+#: Ranks of a backup: of production; of another cluster; of one that had been replaced when it delivered it.
+OWN, EARLIER, STRAY = 1, 0, -1
+#: Failures that reading single files does not show, so that it cannot clear them. "" stands for an unknown one.
+_STRUCTURAL = frozenset(("", "BAD_CONTENTS", "COMPONENT_MISSING", "LEDGER_BROKEN", "TRUNCATED"))
+_RETURNED = """members version observed_at production_fingerprint generations accepted_fingerprint accepted_members
+    guests joins removed trials backups pruned proved unopened clusters since_join started golden"""
 
-Nodes = dict[str, dict[str, Any]]
-
-
-@dataclass(frozen=True)
-class Folded:
-    """The state of a cluster after its events.
-
-    ``production_fingerprint`` and ``members`` describe the newest generation, which may be a recovery that has not been
-    accepted yet. ``accepted_fingerprint`` and ``accepted_members`` describe the production cluster: the generation that
-    was accepted last. ``guests`` are nodes that joined production only to be prepared as DR nodes, or are about to.
-
-    ``clusters`` has for each fingerprint: ``accepted``, ``called_off``, ``drill`` (None if unknown), ``restored`` (the
-    backup), ``proved``. ``since_join`` has for each node the backups that it ``opened``, and those that
-    ``did_not_open`` there, since it last joined production. ``unopened`` has every node and backup that did not open
-    there, like ``proved``. ``started`` is the last backup that a run started, with the members at that time.
-    """
-
-    members: list[dict[str, Any]]
-    version: str
-    observed_at: str | None
-    production_fingerprint: str | None
-    generations: list[dict[str, Any]]
-    accepted_fingerprint: str | None
-    accepted_members: list[dict[str, Any]]
-    guests: list[str]
-    joins: Nodes
-    removed: Nodes
-    trials: Nodes
-    backups: Nodes
-    pruned: Nodes
-    proved: list[dict[str, Any]]
-    unopened: list[dict[str, Any]]
-    clusters: dict[str, dict[str, Any]]
-    since_join: dict[str, dict[str, list[str]]]
-    started: dict[str, Any] | None
-
-    @property
-    def golden(self) -> list[dict[str, Any]]:
-        """Every pair (backup, node) whose snapshot started while the node was a verified member, oldest first."""
-        golden = []
-        # Sort by id, because a second store records the newest backup first.
-        for backup_id, backup in sorted(self.backups.items()):
-            copy = copy_of_record(backup_id, backup)
-            for sealed in copy.sealed_for:
-                one = replace(copy, sealed_for=(sealed,))
-                pair = classify(one, sealed.node, platform_id=sealed.platform_id, version=sealed.version)
-                if pair.kind == "golden":
-                    golden.append(
-                        {
-                            "id": backup_id,
-                            "node": sealed.node,
-                            "platform_id": sealed.platform_id,
-                            "version": sealed.version,
-                            "joined_at": sealed.joined_at,
-                            "snapshot_started": backup.get("snapshot_started"),
-                            "verdict": backup.get("verdict"),
-                            "sequence": backup.get("sequence"),
-                        }
-                    )
-        return golden
-
-    def as_dict(self) -> dict[str, Any]:
-        """Plain objects for a module's result."""
-        return {**self.__dict__, "golden": self.golden}
+Table = Dict[str, Dict[str, Any]]
 
 
 def fold(events: Iterable[Event]) -> Folded:
     """The state after ``events``."""
-    state = _State()
-    for event in filter(None, map(understood, events)):
-        state.take(event)
-    return state.folded()
+    return Folded().apply(events)
 
 
-class _State:
-    """The state while events are applied; each kind of event has a method of the same name."""
+class Folded:
+    """The state of a cluster. The module ``ledger`` documents its values as the result ``folded``."""
 
     def __init__(self) -> None:
+        self.applied = 0  # number of events
         self.version = ""
         self.observed_at: str | None = None
-        self.generations: list[dict[str, Any]] = []
-        #: fingerprint of the newest generation; fingerprint and nodes of the last observed cluster
-        self.serving: str | None = None
-        self.observed: str | None = None
-        self.members: Nodes = {}
-        #: fingerprint and nodes of the generation that was accepted last
-        self.accepted_one: str | None = None
-        self.home: Nodes = {}
-        self.guests: set[str] = set()
-        self.joins: Nodes = {}
-        self.out: Nodes = {}
-        self.out_here: set[str] = set()
-        self.trials: Nodes = {}
-        self.backups: Nodes = {}
-        self.pruned_ones: Nodes = {}
-        self.proofs: list[dict[str, Any]] = []
+        self.production_fingerprint: str | None = None  # of the cluster that was observed or recovered last
+        self.accepted_fingerprint: str | None = None
+        self.joins: Table = {}
+        self.removed: Table = {}
+        self.trials: Table = {}
+        self.backups: Table = {}
+        self.pruned: Table = {}
+        self.clusters: Table = {}
+        self.since_join: Table = {}
+        self.proved: list[dict[str, Any]] = []
         self.unopened: list[dict[str, Any]] = []
-        self.clusters: dict[str, dict[str, Any]] = {}
-        self.since_join: dict[str, dict[str, list[str]]] = {}
         self.started: dict[str, Any] | None = None
-        self.verdicts = _Verdicts()
+        self.opened: set[tuple[str, str]] = set()  # backup and node of each proof
+        self.first_shipped: dict[str, tuple[int, str]] = {}  # digest -> number and time, even if it was pruned
+        self._generations: Table = {}
+        self._serving: str | None = None  # fingerprint of the newest generation
+        self._members: Table = {}  # of production_fingerprint
+        self._home: Table = {}  # members of accepted_fingerprint
+        self._guests: set[str] = set()
+        self._out_here: set[str] = set()  # nodes whose removal this store recorded itself
+        self._slices: dict[str, list[Any] | None] = {}
 
-    def take(self, event: Event) -> None:
-        """Apply an event. The kind ``no_room`` has no method, because it changes nothing."""
-        handler = getattr(self, event.kind, None)
-        if handler is not None:
-            stamped = dict(event.data, sequence=event.sequence, recorded_at=event.time, run_id=event.run_id)
-            handler(event, stamped, ORIGIN in event.data)
+    def apply(self, events: Iterable[Event]) -> Folded:
+        """Apply more events. Each kind that changes the state has a method."""
+        for event in map(understood, events):
+            self.applied += 1
+            if event and event.kind != "no_room":
+                getattr(self, f"_on_{event.kind}")(event)
+        self.generations, self.guests = list(self._generations.values()), sorted(self._guests)
+        self.members, self.accepted_members = list(self._members.values()), list(self._home.values())
+        return self
 
-    def folded(self) -> Folded:
-        return Folded(
-            members=list(self.members.values()),
-            version=self.version,
-            observed_at=self.observed_at,
-            production_fingerprint=self.observed,
-            generations=self.generations,
-            accepted_fingerprint=self.accepted_one,
-            accepted_members=list(self.home.values()),
-            guests=sorted(self.guests),
-            joins=self.joins,
-            removed=self.out,
-            trials=self.trials,
-            backups=self.backups,
-            pruned=self.pruned_ones,
-            proved=self.proofs,
-            unopened=self.unopened,
-            clusters=self.clusters,
-            since_join=self.since_join,
-            started=self.started,
-        )
+    def as_dict(self) -> dict[str, Any]:
+        return {name: getattr(self, name) for name in _RETURNED.split()}
+
+    @property
+    def golden(self) -> list[dict[str, Any]]:
+        """Every pair (backup, node) whose snapshot started while the node was a verified member, oldest first."""
+        found = []
+        # Sort by id, because a second store records the newest backup first.
+        for name, backup in sorted(self.backups.items()):
+            copy = copy_of_record(name, backup)
+            facts = {key: backup.get(key) for key in ("snapshot_started", "verdict", "sequence")}
+            for sealed in copy.sealed_for:
+                if classify(copy._replace(sealed_for=(sealed,)), sealed.node).kind == "golden":
+                    seat = {key: value for key, value in vars(sealed).items() if key != "member"}
+                    found.append({"id": name, **seat, **facts})
+        return found
+
+    def is_member(self, node: str) -> bool:
+        """A removal outweighs a list of members, which may have been queried before it and recorded after it."""
+        return node in self._members and not self.removed.get(node, {}).get("out")
+
+    def rank(self, fingerprint: str | None, sequence: int) -> int:
+        """Rank a backup by the cluster that made it and the number of the event that recorded it."""
+        own = self._generations.get(self.accepted_fingerprint or "")
+        if own is None or fingerprint == self.accepted_fingerprint:
+            return OWN
+        # A recovered cluster replaces the others when it is restored, a declared one when that is recorded.
+        since = own.get("since") or (own["sequence"] if own["backup"] else 0)
+        return STRAY if fingerprint in self._generations and 0 < since < sequence else EARLIER
 
     # -- nodes of production ----------------------------------------------------------------------------------------
-    def observed_members(self, event: Event, _stamped: dict[str, Any], elsewhere: bool) -> None:
+    def _on_observed_members(self, event: Event) -> None:
         fingerprint = event.data["fingerprint"]
         seen = {
             item["name"]: dict(item)
             for item in event.data["members"]
-            if not (elsewhere and self.out.get(item["name"], {}).get("out"))
+            if not (event.replicated and self.removed.get(item["name"], {}).get("out"))
         }
-        if fingerprint == self.accepted_one:
-            self.home = dict(seen)
-        recovered = any(item["backup"] is not None for item in self.generations)
-        strange = elsewhere and recovered and fingerprint != self.serving
+        if fingerprint == self.accepted_fingerprint:
+            self._home = dict(seen)
+        recovered = any(item["backup"] is not None for item in self._generations.values())
+        strange = event.replicated and recovered and fingerprint != self._serving
         if strange or self._superseded(fingerprint):
             return
-        self.members, self.observed = seen, fingerprint
+        self._members, self.production_fingerprint = seen, fingerprint
         self.version = event.data.get("version") or self.version
         self.observed_at = event.time
-        if not self.generations:
+        if not self._generations:
             self._add_generation(event, None)
-            self.serving = self.accepted_one = fingerprint
-            self.home = dict(seen)
-        for name in seen if not elsewhere else ():
+            self._serving = self.accepted_fingerprint = fingerprint
+            self._home = dict(seen)
+        for name in seen if not event.replicated else ():
             self._upgraded(name, event)
             # The node joined production again, or the members were queried before it was removed.
-            self.out.get(name, {}).update(seen_since=True)
+            self.removed.get(name, {}).update(seen_since=True)
 
-    def joined(self, event: Event, stamped: dict[str, Any], elsewhere: bool) -> None:
+    def _on_joined(self, event: Event) -> None:
         name = event.subject
-        self.joins[name] = stamped
+        self.joins[name] = _stamped(event)
         self.since_join.pop(name, None)
-        if elsewhere and name in self.out_here:
+        if event.replicated and name in self._out_here:
             return
-        self.out.pop(name, None)
-        self.out_here.discard(name)
-        for nodes in (self.members, self.home):
-            nodes.setdefault(name, {"name": name, **_identity(event.data)})
-        self.guests.add(name)
+        self.removed.pop(name, None)
+        self._out_here.discard(name)
+        for nodes in (self._members, self._home):
+            nodes.setdefault(name, _member(event))
+        self._guests.add(name)
 
-    def removed(self, event: Event, stamped: dict[str, Any], elsewhere: bool) -> None:
+    def _on_removed(self, event: Event) -> None:
         name = event.subject
         if event.kind == "removed":
             self._upgraded(name, event)
-        self.out.setdefault(name, {}).update(stamped, kind=event.kind, out=True, seen_since=False)
-        self.members.pop(name, None)
-        self.home.pop(name, None)
-        self.guests.discard(name)
-        if not elsewhere:
-            self.out_here.add(name)
+        self.removed.setdefault(name, {}).update(_stamped(event), kind=event.kind, out=True, seen_since=False)
+        self._members.pop(name, None)
+        self._home.pop(name, None)
+        self._guests.discard(name)
+        if not event.replicated:
+            self._out_here.add(name)
 
-    def set_aside(self, event: Event, stamped: dict[str, Any], elsewhere: bool) -> None:
-        if is_preparation(event):
-            self.guests.add(event.subject)
+    def _on_set_aside(self, event: Event) -> None:
+        if event.data.get("preparation") == "begins":
+            self._guests.add(event.subject)
         else:
-            self.removed(event, stamped, elsewhere)
+            self._on_removed(event)
 
-    def expanded(self, event: Event, _stamped: dict[str, Any], elsewhere: bool) -> None:
+    def _on_expanded(self, event: Event) -> None:
         name = event.subject
-        if elsewhere and name in self.out_here:
+        if event.replicated and name in self._out_here:
             return
-        self.out.get(name, {}).update(out=False)
-        self.guests.discard(name)
-        for nodes in (self.members, self.home) if self.serving == self.accepted_one else (self.members,):
-            nodes.setdefault(name, {"name": name, **_identity(event.data)})
+        self.removed.get(name, {}).update(out=False)
+        self._guests.discard(name)
+        for nodes in (self._members, self._home) if self._serving == self.accepted_fingerprint else (self._members,):
+            nodes.setdefault(name, _member(event))
 
     # -- recoveries and drills --------------------------------------------------------------------------------------
-    def restored(self, event: Event, _stamped: dict[str, Any], elsewhere: bool) -> None:
+    def _on_restored(self, event: Event) -> None:
         fingerprint, name = event.data["fingerprint"], event.subject
         self._tell_drill(event)
         self._cluster(fingerprint)["restored"] = event.data["backup"]
-        if not is_recovery(event) or (elsewhere and self._superseded(fingerprint)):
+        if not is_recovery(event) or (event.replicated and self._superseded(fingerprint)):
             return
-        if all(item["fingerprint"] != fingerprint for item in self.generations):
-            self._add_generation(event, event.data["backup"])
-        self.serving = self.observed = fingerprint
-        self.members = {name: {"name": name, **_identity(event.data)}}
-        for node, one in self.out.items():
-            one["out"] = one["out"] and elsewhere and node in self.out_here
+        self._add_generation(event, event.data["backup"])
+        self._serving = self.production_fingerprint = fingerprint
+        self._members = {name: _member(event)}
+        for node, one in self.removed.items():
+            one["out"] = one["out"] and event.replicated and node in self._out_here
 
-    def fenced(self, event: Event, _stamped: dict[str, Any], _elsewhere: bool) -> None:
-        for item in self.generations:
-            if item["fingerprint"] == event.data["fingerprint"]:
-                item["fenced"] = True
+    def _on_fenced(self, event: Event) -> None:
+        self._generations.get(event.data["fingerprint"], {}).update(fenced=True)
 
-    def accepted(self, event: Event, _stamped: dict[str, Any], elsewhere: bool) -> None:
+    def _on_accepted(self, event: Event) -> None:
         fingerprint = event.data["fingerprint"]
         self._cluster(fingerprint)["accepted"] = True
-        if adds_generation(event) and all(item["fingerprint"] != fingerprint for item in self.generations):
+        if adds_generation(event):
             self._add_generation(event, None)
-        for item in self.generations:
-            if item["fingerprint"] != fingerprint:
-                continue
-            item.update(accepted=True, accepted_at=event.time, accepted_by=str(event.data.get("by") or ""))
-            if fingerprint != self.accepted_one:
-                following = 1 + max(one["generation"] for one in self.generations)
-                item["generation"] = event.data.get("generation") or following
-            if adds_generation(event) and fingerprint != self.serving and not elsewhere:
-                # A person declared this cluster production. Its nodes are recorded by the next event.
-                item.update(fenced=False, called_off=False, since=event.sequence)
-                self.serving = self.observed = fingerprint
-                self.members = {}
-            if fingerprint == self.serving:
-                self._replace(fingerprint)
-                self.accepted_one, self.home = fingerprint, dict(self.members)
+        item, former = self._generations.get(fingerprint), self._generations.get(self.accepted_fingerprint or "", {})
+        if item is None:
+            return
+        item.update(accepted=True, accepted_at=event.time, accepted_by=str(event.data.get("by") or ""))
+        if item is not former:
+            following = 1 + max(one["generation"] for one in self._generations.values())
+            item["generation"] = event.data.get("generation") or following
+        if adds_generation(event) and fingerprint != self._serving and not event.replicated:
+            # A person declared this cluster production. Its nodes are recorded by the next event.
+            item.update(fenced=False, called_off=False, since=event.sequence)
+            self._serving = self.production_fingerprint = fingerprint
+            self._members = {}
+        if fingerprint == self._serving:
+            if item is not former:
+                # The replaced production may get power again.
+                former["members"] = list(self._home.values())
+            self.accepted_fingerprint, self._home = fingerprint, dict(self._members)
 
-    def trial_created(self, event: Event, stamped: dict[str, Any], _elsewhere: bool) -> None:
+    def _on_trial_created(self, event: Event) -> None:
         self._tell_drill(event)
-        self.trials[event.subject] = dict(stamped, open=True)
+        self.trials[event.subject] = _stamped(event, open=True)
 
-    def trial_reset(self, event: Event, stamped: dict[str, Any], _elsewhere: bool) -> None:
+    def _on_trial_reset(self, event: Event) -> None:
         fingerprint, refused = event.data.get("fingerprint"), event.data.get("did_not_open")
-        self.trials.setdefault(event.subject, {}).update(stamped, open=False)
+        self.trials.setdefault(event.subject, {}).update(_stamped(event), open=False)
         if fingerprint:
             self._cluster(str(fingerprint))["called_off"] = bool(event.data.get("called_off"))
         if refused:
             self._since_join(event.subject)["did_not_open"].append(str(refused))
-            self.unopened.append(dict(stamped, node=event.subject, backup=str(refused)))
-        if event.data.get("called_off") and fingerprint not in (None, self.accepted_one):
-            for item in self.generations:
-                if item["fingerprint"] == fingerprint:
-                    item["called_off"] = True
-            if self.serving == fingerprint and self.accepted_one is not None:
-                self.serving = self.observed = self.accepted_one
-                self.members = dict(self.home)
+            self.unopened.append(_stamped(event, node=event.subject, backup=str(refused)))
+        if event.data.get("called_off") and fingerprint not in (None, self.accepted_fingerprint):
+            self._generations.get(str(fingerprint), {}).update(called_off=True)
+            if self._serving == fingerprint and self.accepted_fingerprint is not None:
+                self._serving = self.production_fingerprint = self.accepted_fingerprint
+                self._members = dict(self._home)
 
-    def proved(self, event: Event, stamped: dict[str, Any], _elsewhere: bool) -> None:
-        self.proofs.append(dict(stamped, node=event.subject))
+    def _on_proved(self, event: Event) -> None:
+        self.proved.append(_stamped(event, node=event.subject))
+        self.opened.add((event.data["backup"], event.subject))
         self._since_join(event.subject)["opened"].append(str(event.data["backup"]))
         if event.data.get("fingerprint"):
             self._cluster(str(event.data["fingerprint"]))["proved"] = True
 
     # -- backups ----------------------------------------------------------------------------------------------------
-    def backup_started(self, _event: Event, stamped: dict[str, Any], _elsewhere: bool) -> None:
-        self.started = stamped
+    def _on_backup_started(self, event: Event) -> None:
+        self.started = _stamped(event)
 
-    def shipped(self, event: Event, stamped: dict[str, Any], _elsewhere: bool) -> None:
-        self.backups[event.subject] = dict(stamped, verdict="unverified")
-        self.verdicts.forget(event.subject)
+    def _on_shipped(self, event: Event) -> None:
+        self.backups[event.subject] = _stamped(event, verdict="unverified")
+        self._slices.pop(event.subject, None)
+        if BACKUP_ID.match(event.subject):
+            digest, this = str(event.data.get("digest")), (int(event.subject[:8]), event.time)
+            self.first_shipped[digest] = min(this, self.first_shipped.get(digest, this))
         # A second store may fetch a backup again that it pruned because it was damaged.
-        self.pruned_ones.pop(event.subject, None)
+        self.pruned.pop(event.subject, None)
 
-    def verified(self, event: Event, _stamped: dict[str, Any], _elsewhere: bool) -> None:
-        if event.subject in self.backups:
-            self.backups[event.subject].update(self.verdicts.change(event))
+    def _on_verified(self, event: Event) -> None:
+        """Releases up to 0.2 verified slices of a backup's files, which add up if none fails in between."""
+        name, data = event.subject, event.data
+        good, slices = data.get("verdict") == "ok", self._slices.setdefault(name, [])
+        if good and data.get("partial"):
+            if slices is None or data.get("slice") is None:
+                return
+            rotation = data.get("digest"), data.get("turns"), data.get("slices")
+            slices.append((rotation, data["slice"]))
+            if len({number for its, number in slices if its == rotation}) != data.get("slices"):
+                return
+        blind = not good and (slices is None or not _STRUCTURAL.isdisjoint(data.get("codes") or [""]))
+        self._slices[name] = None if blind else []
+        self.backups.get(name, {}).update(verdict="ok" if good else "failed", verified_at=event.time)
 
-    def pruned(self, event: Event, stamped: dict[str, Any], _elsewhere: bool) -> None:
-        self.pruned_ones[event.subject] = stamped
+    def _on_pruned(self, event: Event) -> None:
+        self.pruned[event.subject] = _stamped(event)
         self.backups.pop(event.subject, None)
 
     # -- helpers ----------------------------------------------------------------------------------------------------
@@ -368,83 +290,15 @@ class _State:
 
     def _superseded(self, fingerprint: str) -> bool:
         """Whether another generation replaced this one."""
-        return fingerprint != self.serving and any(item["fingerprint"] == fingerprint for item in self.generations)
-
-    def _replace(self, fingerprint: str) -> None:
-        """Keep the last nodes of the production that this cluster replaces, because it may get power again."""
-        for item in self.generations:
-            if item["fingerprint"] == self.accepted_one != fingerprint:
-                item["members"] = list(self.home.values())
+        return fingerprint != self._serving and fingerprint in self._generations
 
     def _add_generation(self, event: Event, backup: str | None) -> None:
-        self.generations.append(
-            {
-                "fingerprint": event.data["fingerprint"],
-                "sequence": event.sequence,
-                "backup": backup,
-                "fenced": False,
-                "accepted": backup is None,
-                # The first production is observed, and the others get their numbers when they are accepted.
-                "generation": (event.data.get("generation") or 1) if event.kind == "observed_members" else 0,
-            }
+        # The first production is observed, and the others get their numbers when they are accepted.
+        number = (event.data.get("generation") or 1) if event.kind == "observed_members" else 0
+        new = {"fingerprint": event.data["fingerprint"], "sequence": event.sequence, "backup": backup}
+        self._generations.setdefault(
+            new["fingerprint"], dict(new, fenced=False, accepted=not backup, generation=number)
         )
-
-
-def verdicts(events: Iterable[Event]) -> dict[str, str]:
-    """The last verdict, ``ok`` or ``failed``, on each backup that was ever verified."""
-    found: dict[str, str] = {}
-    told = _Verdicts()
-    for event in events:
-        if event.kind == "shipped":
-            told.forget(event.subject)
-        elif event.kind == "verified":
-            verified = understood(event)
-            if verified is not None:
-                found[event.subject] = told.change(verified).get("verdict", found.get(event.subject, ""))
-    return {subject: verdict for subject, verdict in found.items() if verdict}
-
-
-class _Verdicts:
-    """Combines verifications of a whole backup and of slices of it.
-
-    A failed slice fails the backup. A good slice proves nothing about the others: the backup becomes ``ok`` when all
-    slices of the same files were good with no failure in between. If a backup failed for a reason that single slices do
-    not show (files that do not match each other), only a complete verification can clear it.
-    """
-
-    def __init__(self) -> None:
-        #: backups that only a complete verification can clear
-        self._whole_only: set[str] = set()
-        #: backup -> (digest, turns, slices) of its verifications, and the numbers of the good slices
-        self._right: dict[str, tuple[object, set[int]]] = {}
-
-    def forget(self, subject: str) -> None:
-        """Discard the earlier results of a backup."""
-        self._right.pop(subject, None)
-        self._whole_only.discard(subject)
-
-    def change(self, event: Event) -> dict[str, Any]:
-        """What an event ``verified`` changes in the record of its backup."""
-        data = event.data
-        verdict = data.get("verdict", "failed")
-        if verdict == "ok" and data.get("partial") and not self._whole(event.subject, data):
-            return {"checked_at": event.time}
-        blind = event.subject in self._whole_only
-        self.forget(event.subject)
-        if verdict != "ok" and (blind or not _SEEN_BY_SLICES.issuperset(data.get("codes") or [""])):
-            self._whole_only.add(event.subject)
-        return {"verdict": verdict, "verified_at": event.time}
-
-    def _whole(self, subject: str, data: Mapping[str, Any]) -> bool:
-        number, slices = data.get("slice"), data.get("slices")
-        if not isinstance(number, int) or not isinstance(slices, int) or subject in self._whole_only:
-            return False
-        # These values determine the files of each slice, so it is enough to count the good slices.
-        of = (data.get("digest"), data.get("turns"), slices)
-        known, right = self._right.get(subject, (None, set()))
-        right = {*(right if known == of else ()), number}
-        self._right[subject] = (of, right)
-        return len(right) == slices
 
 
 def passed_over(events: Iterable[Event], here: Container[str]) -> set[str]:
@@ -453,24 +307,25 @@ def passed_over(events: Iterable[Event], here: Container[str]) -> set[str]:
     They are not transferred later, because the backup that is stored last counts as the newest. ``here``: keys of
     backups that were stored.
     """
-    return {
-        event.subject
-        for event in filter(None, map(understood, (event for event in events if event.kind == "no_room")))
-        if any(key in here for key in event.data.get("newer") or ())
-    }
+    skipped = filter(None, (understood(event) for event in events if event.kind == "no_room"))
+    return {event.subject for event in skipped if any(key in here for key in event.data.get("newer") or ())}
 
 
 def wanted_room(events: Sequence[Event]) -> Room:
     """Space that the newest delivery needs (bytes with headroom) if it was skipped for lack of space; empty if a backup
     was stored since then."""
-    for event in reversed(events):
+    for event in filter(None, map(understood, reversed(events))):
         if event.kind == "shipped":
             return Room()
         if event.kind == "no_room" and not event.data.get("newer"):
-            wanted = (event.data.get(name) for name in Room._fields)
-            return Room(*(value if value is not None and is_count(value) else 0 for value in wanted))
+            return Room(event.data.get("bytes") or 0, event.data.get("files") or 0)
     return Room()
 
 
-def _identity(data: Mapping[str, Any]) -> dict[str, Any]:
-    return {"addresses": list(data.get("addresses") or []), "host_id": data.get("host_id") or ""}
+def _stamped(event: Event, **more: Any) -> dict[str, Any]:
+    return dict(event.data, sequence=event.sequence, recorded_at=event.time, run_id=event.run_id, **more)
+
+
+def _member(event: Event) -> dict[str, Any]:
+    data = event.data
+    return {"name": event.subject, "addresses": list(data.get("addresses") or []), "host_id": data.get("host_id") or ""}

@@ -2,56 +2,225 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Replaces a damaged event log file and keeps a copy of it. The rules are in :mod:`ledger_repair_rules`."""
+"""Replaces a damaged event log with a valid one, and keeps a copy of it.
+
+Lines whose own hash is right are kept. Manifests and ``store.json`` tell which backups and generations there are. A
+lost event may have been of any kind, so all backups have to be verified again, and a node does not count as prepared if
+it may have joined again since the last backup.
+"""
 
 from __future__ import annotations
 
+import contextlib
+import json
 import os
 import time
+from typing import Any, Container, Mapping, NamedTuple, Sequence
 
 from .._base.disk import aside_of, read_bytes, write_atomically
-from .._base.documents import Invalid, utc_text
+from .._base.documents import Invalid, Problem, digest, utc_text
 from .._base.errors import Unreadable
-from . import ledger_repair_rules
-from .ledger_repair_rules import Evidence, Repair
-from .store import ClusterStore, as_reasons
+from .catalogue import Generation, StoreIdentity
+from .events import COPIED_FROM, KINDS, READ_FROM, REPAIRED, Event, is_recovery, linked, read, shipped_data
+from .formats import as_reasons
+from .ledger import fold
+from .manifest import Manifest
+from .store import ClusterStore
+
+#: Code in events that a repair adds for backups that may have failed or been deleted.
+DOUBT = "LEDGER_BROKEN"
+
+
+class Lost(NamedTuple):
+    """A lost event and its line number. The other values were read from the damaged line, and may be wrong."""
+
+    line: int
+    kind: str = ""
+    subject: str = ""
+    time: str = ""
+    data: Mapping[str, Any] | None = None
+
+
+class Evidence(NamedTuple):
+    """Facts from the store other than the event log; ``names`` are all directories of backups, complete or not."""
+
+    identity: StoreIdentity
+    manifests: Sequence[Manifest]
+    names: Container[str]
+
+
+class Repair(NamedTuple):
+    """The new event log. ``kept``: number of intact events. ``unverified``: backups that have to be verified again.
+    ``gone``: backups that are no longer in the store, although no remaining event says that they were pruned."""
+
+    events: Sequence[Event]
+    kept: int
+    lost: Sequence[Lost]
+    unverified: Sequence[str]
+    gone: Sequence[str]
 
 
 def repair(store: ClusterStore, run_id: str, write: bool) -> tuple[Repair, str | None]:
-    """Repair the event log, or only compute the result (``write`` false).
+    """Repair the event log atomically. Also returns the path of the damaged file's copy, None without damage."""
+    log = store.ledger
+    damaged = bool(log.chain().problems)
+    with log.locked() if write and damaged else contextlib.nullcontext():
+        # Another run may have repaired it while this one waited for the lock.
+        chain = log.chain()
+        if not (damaged and chain.problems):
+            return Repair(chain.events, len(chain.events), (), (), ()), None
+        data, entries = read_bytes(log.path), store.entries()
+        aside = aside_of(log.path, data, "damaged")
+        known = Evidence(store.identity, [one.manifest for one in entries if one.manifest], {one.id for one in entries})
+        try:
+            found = rebuilt(data, known, aside=os.path.basename(aside), time=utc_text(time.time()), run_id=run_id)
+        except Invalid as error:
+            reasons = as_reasons(error.problems, "A newer release wrote into this store: update the collection.")
+            raise Unreadable(f"The event log {log.path} was not repaired.", reasons[0].code, reasons=reasons) from None
+        if write:
+            write_atomically(aside, data)
+            write_atomically(log.path, b"".join(event.line() for event in found.events))
+    return found, aside
 
-    Also returns the path of the copy of the damaged file, None if nothing is damaged. The event log is replaced
-    atomically, so that this can be killed at any time.
+
+def rebuilt(data: bytes, evidence: Evidence, *, aside: str, time: str, run_id: str) -> Repair:
+    """Compute the event log that replaces the damaged ``data``, which is kept in a file named ``aside``.
+
+    Raises :class:`Invalid` (NEWER_RELEASE) if the apparent damage may be events of a newer release.
     """
-    ledger = store.ledger
-    if ledger.chain().problems:
-        with ledger.locked(write):
-            # Another run may have repaired it while this one waited for the lock.
-            if ledger.chain().problems:
-                return _repaired(store, run_id, write)
-    events = ledger.chain().events
-    return Repair(events, len(events), (), (), ()), None
+    kept, lost = _sorted_out(data)
+    book = _Book(evidence, aside, time, run_id)
+    gone = book.write(kept, lost) if lost else []
+    events = book.events if lost else kept
+    problems = read(b"".join(event.line() for event in events)).problems
+    if problems:
+        raise Invalid(problems)
+    backups = fold(events).backups
+    unverified = sorted(name for name, one in backups.items() if one["verdict"] == "unverified")
+    return Repair(events, len(kept), lost, unverified, gone)
 
 
-def _repaired(store: ClusterStore, run_id: str, write: bool) -> tuple[Repair, str]:
-    path = store.ledger.path
-    data = read_bytes(path)
-    damaged_file = aside_of(path, data, "damaged")
-    manifests = [entry.manifest for entry in store.entries() if entry.manifest is not None]
-    evidence = Evidence(store.identity, manifests, frozenset(store.backup_names()))
-    name, now = os.path.basename(damaged_file), utc_text(time.time())
-    try:
-        found = ledger_repair_rules.repair(data, evidence, aside=name, time=now, run_id=run_id)
-    except Invalid as error:
-        raise Unreadable(
-            f"The event log {path} was not repaired.",
-            error.problems[0].code,
-            "Nothing was changed. A newer release wrote into this store: update the collection, then run this again.",
-            reasons=as_reasons(error.problems),
-        ) from None
-    if write:
-        write_atomically(damaged_file, data)
-        store.checkpoint("damaged ledger kept")
-        write_atomically(path, b"".join(event.line() for event in found.events))
-        store.checkpoint("ledger repaired")
-    return found, damaged_file
+def _sorted_out(data: bytes) -> tuple[list[Event], list[Lost]]:
+    """The intact events in their order, and the lost ones. An unfinished last line is ignored."""
+    whole: dict[int, Event] = {}
+    damaged: dict[int, Lost] = {}
+    behind = 0
+    for line in data.split(b"\n")[:-1]:
+        behind += bool(line)
+        try:
+            value = json.loads(line)
+            number, told = int(value["sequence"]), digest({key: one for key, one in value.items() if key != "hash"})
+        except (ValueError, KeyError, TypeError, AttributeError, RecursionError):
+            continue
+        if told != value.get("hash"):
+            damaged[number] = Lost(number, *(value.get(name) for name in Lost._fields[1:]))
+            continue
+        if set(value) != set(Event._fields) or str(value["kind"]) not in KINDS:
+            message = f"line {number} is intact, but has an unknown kind ({value.get('kind')}) or format"
+            raise Invalid([Problem("NEWER_RELEASE", message)])
+        whole.setdefault(number, Event(**value))
+        behind = 0
+    end = max(whole, default=0) + behind
+    lost = [damaged.get(number, Lost(number)) for number in range(1, end + 1) if number not in whole]
+    return [whole[number] for number in sorted(whole)], lost
+
+
+class _Book:
+    """The new event log while it is written."""
+
+    def __init__(self, evidence: Evidence, aside: str, time: str, run_id: str) -> None:
+        self.events: list[Event] = []
+        self._evidence = evidence
+        self._aside = aside
+        self._time = time
+        self._run_id = run_id
+
+    def write(self, kept: Sequence[Event], lost: Sequence[Lost]) -> list[str]:
+        """Write the intact events and replacements for the lost ones. Returns the backups that are gone."""
+        # Recoveries whose event is intact need no replacement.
+        self._recovered = {event.data.get("fingerprint") for event in kept if is_recovery(event)}
+        first, last = lost[0].line, lost[-1].line
+        sure = False
+        for event in kept:
+            data = event.data
+            if event.sequence > first:
+                self._serve(event)
+                if event.kind == "shipped":
+                    if event.sequence > last and not sure and COPIED_FROM not in data:
+                        sure = True
+                        self._join(data.get("sealed_for") or ())
+                    # Its manifest has the old hash of the event before it. COPIED_FROM keeps lost_history() from
+                    # reporting it.
+                    data = {COPIED_FROM: self._aside, **data}
+            self._add(event.kind, event.subject, data, event.time, event.run_id)
+        for generation in self._evidence.identity.generations:
+            self._succeed(generation)
+        if not sure:
+            self._join(
+                [{**vars(one), "joined_at": None} for two in self._evidence.manifests[-1:] for one in two.sealed_for]
+            )
+        gone = self._ship(last, sure)
+        data = {"verdict": "failed", "codes": [DOUBT], "lost": len(lost), "kept_as": self._aside}
+        self._add("verified", REPAIRED, data)
+        return gone
+
+    def _add(self, kind: str, subject: str, data: Mapping[str, Any], time: str = "", run_id: str | None = None) -> None:
+        head, run_id = self.events[-1] if self.events else None, self._run_id if run_id is None else run_id
+        self.events.append(linked(head, time=time or self._time, run_id=run_id, kind=kind, subject=subject, data=data))
+
+    def _serve(self, event: Event) -> None:
+        """Add the generation that an event refers to, if the event log does not have it yet."""
+        fingerprint = event.data.get("fingerprint")
+        generation = self._evidence.identity.generation_of(str(fingerprint))
+        if generation is not None:
+            self._succeed(generation)
+        elif event.kind == "accepted" or (event.kind == "proved" and event.data.get("drill") is False):
+            self._take_over(event.subject, str(fingerprint), str(event.data.get("backup") or "unknown"))
+
+    def _succeed(self, generation: Generation) -> None:
+        """Add a generation and its nodes from ``store.json`` if the event log does not have them."""
+        if generation.generation == 1:
+            if fold(self.events).generations:
+                return
+        elif generation.fingerprint in self._recovered:
+            return
+        else:
+            (backup,) = generation.because.split()[1:2] or ["unknown"]
+            self._take_over([*generation.members, "unknown"][0], generation.fingerprint, backup)
+        if generation.members:
+            told = {"members": [{"name": name} for name in generation.members], "fingerprint": generation.fingerprint}
+            self._add("observed_members", self._evidence.identity.cluster_id, {**told, READ_FROM: self._aside})
+
+    def _take_over(self, node: str, fingerprint: str, backup: str) -> None:
+        if fingerprint not in self._recovered:
+            self._recovered.add(fingerprint)
+            told = {"fingerprint": fingerprint, "backup": backup, "drill": False, READ_FROM: self._aside}
+            self._add("restored", node, told)
+
+    def _join(self, sealed_for: Sequence[Mapping[str, Any]]) -> None:
+        """Record when nodes joined, according to a backup, if the event log has no such event or another time."""
+        joins = fold(self.events).joins
+        for one in sealed_for:
+            known = joins.get(one["node"])
+            if known is None or (one.get("joined_at") and known.get("joined_at") != one["joined_at"]):
+                told = {name: one.get(name) for name in ("joined_at", "platform_id", "version")}
+                self._add("joined", one["node"], {**told, READ_FROM: self._aside})
+
+    def _ship(self, last: int, sure: bool) -> list[str]:
+        """Record each backup again, as not verified. Returns the backups that are gone.
+
+        :param last: line of the last lost event
+        :param sure: whether it is known when each node joined
+        """
+        before = fold(self.events).backups
+        for manifest in self._evidence.manifests:
+            data = {**shipped_data(manifest), COPIED_FROM: self._aside}
+            if not sure:
+                data["sealed_for"] = [{**one, "joined_at": None} for one in data["sealed_for"]]
+            self._add("shipped", manifest.id, data, manifest.published_at, manifest.run_id)
+        failed = [name for name, one in before.items() if one["verdict"] == "failed"]
+        gone = sorted(name for name in before if name not in self._evidence.names and before[name]["sequence"] <= last)
+        for name in failed + gone:
+            # Recorded as failed, so that it can be transferred again.
+            self._add("pruned" if name in gone else "verified", name, {"verdict": "failed", "codes": [DOUBT]})
+        return gone

@@ -6,17 +6,38 @@
 
 from __future__ import annotations
 
-import json
 import os
 import time
-import typing as t
 
 from .._base.disk import read_bytes, write_atomically
-from .._base.documents import Invalid, load, utc_seconds
+from .._base.documents import Invalid, canonical, load, utc_seconds
 from .._base.errors import DsmError, Refused
-from . import bundle_rules, freshness, ledger, metrics_text, retention
-from .backup_status import complete, counted_once, items, keep, least_recent_read, members, published_once
+from . import freshness
+from .bundles import PARTS
+from .metrics_text import gauges
+from .prune import Needed, decide
+from .retention import Policy
+from .space import Room
 from .store import ClusterStore
+
+PREFIX = "kmsops_dsm_store_"
+_HELP = {
+    "last_success_timestamp_seconds": "Time at which the newest verified backup was published.",
+    "last_success_age_seconds": "Age of the newest verified backup, since its publication.",
+    "last_success_taken_timestamp_seconds": "Time at which the newest verified backup was taken.",
+    "last_success_bytes": "Its size.",
+    "verified_copies": "Published backups that passed their last verification. Identical backups count once.",
+    "unverified_copies": "Published backups that are not yet verified, or are identical to a verified one.",
+    "failed_copies": "Backups that failed verification or cannot be read.",
+    "bytes": "Size of all backups.",
+    "free_bytes": "Free space for backups.",
+    "missing_bytes": "Missing space for the next backup that retention is not allowed to free.",
+    "missing_inodes": "Missing inodes for the next backup that retention is not allowed to free.",
+    "expiry_frozen": "1 while age-based deletion is suspended because no new backup was verified.",
+    "next_expiry_timestamp_seconds": "Time at which the next backup expires by age, if new backups continue to arrive.",
+    "least_recent_read_timestamp_seconds": "Time since which every file of every backup was read in full.",
+    "written_timestamp_seconds": "Time at which these metrics were written.",
+}
 
 
 def check_path(path: str | None) -> None:
@@ -31,53 +52,43 @@ def check_path(path: str | None) -> None:
         )
 
 
-def write(store: ClusterStore, path: str) -> None:
-    """Write the metrics of a store as a whole, readable for all. Raises :class:`Refused` or OSError."""
-    now = time.time()
-    events = store.ledger.chain().events
-    folded = ledger.fold(events)
-    out = members(folded)
-    entries = store.entries()
-    kept = keep(store, folded, entries)
-    # Count backups like prune does: otherwise a store that is too small for it could look large enough here.
-    once = counted_once(items(store, kept, folded, now), entries, events, folded)
-    policy, require = read_policy(store)
-    found = complete(store, once, entries, require, policy.keep if policy else 0)
-    free, inodes = store.free()
-    plan = None
-    if policy is not None:
-        plan = retention.plan(found, policy, now=now, free=free, free_files=inodes, members=out)
-    good = {one.content for one in found if one.verdict == "ok"}
-    last = next((one for one in published_once(entries, events, folded)[::-1] if one.content in good), None)
-    facts = metrics_text.Facts(
-        store.identity.cluster_id,
-        found,
-        plan,
-        free,
-        now,
-        least_recent_read(store, kept),
-        utc_seconds(last.published_at) if last else None,
-        freshness.taken(last) if last else None,
-    )
-    write_atomically(path, metrics_text.render(facts).encode("ascii"), mode=0o644)
+def write(store: ClusterStore, path: str, needed: Needed) -> None:
+    """Write the metrics of a store, readable for all. Backups count as in pruning, and unknown values are left out."""
+    now, entries, free, policy = time.time(), store.entries(), Room(*store.free()), _last_policy(store)
+    plan = decide(store, entries, policy or Policy(keep=1), needed, free)
+    good, failed = {one.content for one in plan.items if one.counts}, sum(one.verdict == "failed" for one in plan.items)
+    found = {
+        "verified_copies": len(good),
+        "unverified_copies": len(plan.items) - len(good) - failed,
+        "failed_copies": failed,
+        "bytes": sum(one.size.bytes for one in plan.items),
+        "free_bytes": free.bytes,
+        "written_timestamp_seconds": now,
+    }
+    for last in freshness.latest(one for one in entries if one.content in good)[-1:]:
+        found["last_success_bytes"] = last.bytes
+        found["last_success_timestamp_seconds"] = utc_seconds(last.published_at)
+        found["last_success_age_seconds"] = max(0.0, now - utc_seconds(last.published_at))
+        found["last_success_taken_timestamp_seconds"] = freshness.taken(last)
+    if policy:
+        found["missing_bytes"], found["missing_inodes"] = plan.missing
+        found["expiry_frozen"] = bool(plan.frozen)
+    if plan.next_expiry:
+        found["next_expiry_timestamp_seconds"] = plan.next_expiry
+    if oldest := min((one.record.get("verified_at") or "" for one in entries if one.content), default=""):
+        found["least_recent_read_timestamp_seconds"] = utc_seconds(oldest)
+    write_atomically(path, gauges(PREFIX, _HELP, {store.identity.cluster_id: found}).encode("ascii"), mode=0o644)
 
 
-def remember_policy(store: ClusterStore, policy: retention.Policy, require: t.Sequence[str]) -> None:
-    """Store the policy and the required parts of a prune run if they have changed."""
-    if (policy, sorted(require)) != read_policy(store):
-        value = {"schema": 1, "require": sorted(require), **policy._asdict()}
-        data = json.dumps(value, sort_keys=True).encode("ascii")
-        write_atomically(os.path.join(store.path, "retention.json"), data)
+def remember_policy(store: ClusterStore, policy: Policy) -> None:
+    if policy != _last_policy(store):
+        write_atomically(os.path.join(store.path, "retention.json"), canonical({"schema": 1, **policy._asdict()}))
 
 
-def read_policy(store: ClusterStore) -> tuple[retention.Policy | None, list[str]]:
-    """Policy and required parts of the last prune run. The policy is None if it is unknown: only forecasts need it."""
+def _last_policy(store: ClusterStore) -> Policy | None:
     try:
         value = load(read_bytes(os.path.join(store.path, "retention.json")), "retention.json")
-        require = value.pop("require", [])
-        if value.pop("schema", None) != 1 or not set(require) <= set(bundle_rules.PARTS):
-            return None, []
-        policy = retention.Policy(**value)
-        return (None, []) if retention.policy_problems(policy) else (policy, sorted(require))
+        schema, policy = value.pop("schema", None), Policy(**value)
+        return policy if schema == 1 and set(policy.require) <= set(PARTS) and not any(policy.problems()) else None
     except (FileNotFoundError, DsmError, Invalid, TypeError):
-        return None, []
+        return None

@@ -9,7 +9,7 @@ from __future__ import annotations
 import syslog
 import typing as t
 
-from .bundle_rules import PARTS
+from .bundles import PARTS
 from .store import ClusterStore
 
 ONE_NAME = [("cluster_id", "fingerprint")]

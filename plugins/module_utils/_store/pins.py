@@ -12,23 +12,14 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass, replace
 from typing import Any
 
-from .._base.documents import Checker, Problem, utc_seconds, with_checksum
+from .._base.documents import Problem, utc_seconds
+from .formats import TIME, Document
 
-SCHEMA = 1
-KIND = "kmsops.fortanix_dsm/notes"
 #: A pin is valid for this long (s) after its end, so that a clock that is a day wrong does not end it early.
 MARGIN = 86400.0
-_TOP: dict[str, Any] = {
-    "schema": int,
-    "kind": str,
-    "cluster_id": str,
-    "id": str,
-    "pin": (dict, type(None)),
-    "released": (dict, type(None)),
-    "notes": list,
-    "checksum": str,
-}
-_SAYING: dict[str, Any] = {"who": str, "at": str, "why": str, "until": (str, type(None))}
+_SAYING = {"who": str, "at": TIME, "why": str, "until": (TIME, None)}
+_FORM = {"cluster_id": str, "id": str, "pin": (_SAYING, None), "released": (_SAYING, None), "notes": [_SAYING]}
+_DOCUMENT = Document("kmsops.fortanix_dsm/notes", _FORM)
 
 
 @dataclass(frozen=True)
@@ -85,10 +76,13 @@ class Notes:
 
     def holds(self, now: float) -> list[Problem]:
         """The pin as a reason to keep the backup, if it has not expired."""
-        if self.pin is None or (self.pin.until is not None and utc_seconds(self.pin.until) + MARGIN < now):
+        if self.pin is None or _end(self.pin) + MARGIN < now:
             return []
         until = f" until {self.pin.until}" if self.pin.until else ""
         return [Problem("PINNED", f"pinned by {self.pin.who} at {self.pin.at}{until}: {self.pin.why}")]
+
+
+NO_NOTES = Notes()
 
 
 def _end(pin: Saying) -> float:
@@ -97,26 +91,11 @@ def _end(pin: Saying) -> float:
 
 def dump(notes: Notes, cluster_id: str, backup_id: str) -> bytes:
     """The bytes of ``notes.json``."""
-    return with_checksum({"schema": SCHEMA, "kind": KIND, "cluster_id": cluster_id, "id": backup_id, **notes.as_dict()})
+    return _DOCUMENT.dump({"cluster_id": cluster_id, "id": backup_id, **notes.as_dict()})
 
 
 def parse(data: bytes, cluster_id: str, backup_id: str) -> Notes:
     """The notes about ``backup_id``. Raises :class:`Invalid`."""
-    check = Checker(f"notes of {backup_id}")
-    value = check.document(data, KIND, SCHEMA, _TOP)
-    if (value["cluster_id"], value["id"]) != (cluster_id, backup_id):
-        check.add("FOREIGN", f"they are about {value['id']} of {value['cluster_id']}")
-    sayings = [_saying(item, f"notes[{index}]", check) for index, item in enumerate(value["notes"])]
-    pin, released = (None if value[name] is None else _saying(value[name], name, check) for name in ("pin", "released"))
-    check.done()
-    return Notes(pin, released, tuple(item for item in sayings if item is not None))
-
-
-def _saying(value: Any, where: str, check: Checker) -> Saying | None:
-    if not isinstance(value, dict):
-        check.add("WRONG_TYPE", f"{where} is not an object")
-    elif check.keys(value, where, _SAYING):
-        check.utc(value["at"], f"{where}.at")
-        check.utc(value["until"], f"{where}.until")
-        return Saying(**value)
-    return None
+    value, _checksum = _DOCUMENT.parse(data, f"notes of {backup_id}", cluster_id=cluster_id, id=backup_id)
+    pin, released = (value[name] and Saying(**value[name]) for name in ("pin", "released"))
+    return Notes(pin, released, tuple(Saying(**one) for one in value["notes"]))

@@ -2,519 +2,286 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Deletes backups according to a plan of :mod:`retention`. No other code deletes backups.
+"""Deletes the backups that have expired (:mod:`retention`) and that the planner does not need. No other code does.
 
-This works on a completely full disk, because nothing has to be written before something was deleted. It can be killed
-at any time: the manifest is renamed first. If all data is still there, the next run publishes the backup again, because
-a backup that was to be kept may have failed since. Otherwise, it finishes the deletion.
+Backups go one at a time, the manifest first, and nothing is written before something was deleted: this works on a full
+disk. After a killed run, a backup that still has all its data is published again, because another may have failed.
 """
 
 from __future__ import annotations
 
 import contextlib
-import functools
 import os
 import time
 import typing as t
-from dataclasses import dataclass, field
+from dataclasses import replace
 
 from .._base import tables
 from .._base.disk import remove_tree
-from .._base.documents import Problem, utc_text
+from .._base.documents import Problem, utc_seconds, utc_text
 from .._base.errors import DsmError, Refused, refuse_unless_accepted
+from .._base.files import sync_directory
 from .._base.reasons import Reason, Reasons
-from . import ledger, retention
-from . import metrics as _metrics
-from .backup_status import (
-    complete,
-    counted_once,
-    is_backup,
-    items,
-    keep,
-    lacking,
-    lost_history,
-    members,
-    remains,
-    tree_size,
-)
+from . import bundles, retention
+from .backup_status import FOREIGN, Entry, equals
+from .ledger import Folded, wanted_room
 from .manifest import BACKUP_ID
-from .space import Room
-from .store import BAD, REMOVED, Checkpoint, ClusterStore, Entry, Lease, as_reasons, no_checkpoint
+from .retention import Item, Plan, Policy
+from .space import Room, total
+from .store import BAD, MANIFEST, REMOVED, ClusterStore
 
-_ANEW = "Run again to compute a new plan."
-_WRECK = "It is kept for now. Run backup_verify, which records it as failed, then repair it or transfer it again."
-_REMEDIES = {
-    "MISSING_FILE": _WRECK,
-    "WRONG_SIZE": _WRECK,
-    "UNREADABLE": "It is kept for now, but does not count as verified. Check the disk and its log, then run this "
-    "again.",
-}
+#: The planner's reasons to keep backups, given them oldest first, the event log, and the time of a key rotation.
+Needed = t.Callable[[t.Sequence[Entry], Folded, str], t.Mapping[str, t.Sequence[Problem]]]
+_LACKING = "It is kept for now. Check the disk and run verify_backups, then repair it or transfer it again."
+_FULL = "Enlarge the disk, remove pins, release golden backups that are not the last of their node, or lower keep."
 
 
-@dataclass(frozen=True)
-class PruneRequest:
-    """What to delete. ``need`` (bytes): free space to reach; None: enough for another backup like the newest plus
-    ``headroom`` (a fraction), and for one that was skipped for lack of space. ``incoming_grace`` (s): how long an
-    unfinished transfer is kept after its last change."""
-
-    policy: retention.Policy
-    need: int | None = None
-    headroom: float = 0.1
-    incoming_grace: float = 604800.0
-    accept: t.Sequence[str] = ()
-    metrics: str | None = None
-    require: t.Sequence[str] = ()
-    run_id: str = ""
-    checkpoint: Checkpoint = no_checkpoint
+def decide(store: ClusterStore, entries: t.Iterable[Entry], policy: Policy, needed: Needed, free: Room) -> Plan:
+    """Compute the plan for a store. Foreign directories and unfinished transfers are no part of it."""
+    state, incoming = store.ledger.state(), store.incoming()
+    ours = {one.id: one for one in entries if BACKUP_ID.match(one.id) and one.state != "removing"}
+    parts = bundles.states(store) if policy.require else {}
+    incomplete = {cluster for cluster, found in parts.items() if bundles.missing(found, policy.require)}
+    groups = equals(one for one in ours.values() if one.id not in incoming)
+    items = [item for group in groups for item in _items(store, group, state, incomplete)]
+    holds = needed([ours[one.id] for one in items], state, policy.rotated_at)
+    items = [one._replace(needed=holds[one.id]) if one.id in holds else one for one in items]
+    return retention.plan(items, policy, time.time(), free)
 
 
-@dataclass
-class PruneResult:
-    """What was (in check mode: would be) deleted, and all errors."""
-
-    plan: retention.Plan | None = None
-    before: dict[str, list[str]] = field(default_factory=dict)
-    after: dict[str, list[str]] = field(default_factory=dict)
-    removed: list[str] = field(default_factory=list)
-    cleared: list[str] = field(default_factory=list)
-    freed: int = 0
-    notes: list[str] = field(default_factory=list)
-    accepted: list[Reason] = field(default_factory=list)
-    failures: Reasons = field(default_factory=Reasons)
-
-    @property
-    def changed(self) -> bool:
-        return self.before != self.after
-
-    def returns(self) -> dict[str, t.Any]:
-        """Return values of the module."""
-        plan = self.plan
-        return {
-            "plan": [described(one) for one in plan.decisions] if plan else [],
-            "removed": self.removed,
-            "cleared": self.cleared,
-            "freed": self.freed,
-            "verified": plan.verified if plan else 0,
-            "verified_after": plan.verified_after if plan else 0,
-            "frozen": plan.frozen if plan else "",
-            "missing": plan.missing if plan else 0,
-            "missing_inodes": plan.missing_files if plan else 0,
-            "next_expiry": utc_text(plan.next_expiry) if plan and plan.next_expiry is not None else None,
-            "notes": self.notes,
-            "accepted": [reason.as_dict() for reason in self.accepted],
-            "table": table(plan) if plan else [],
-        }
+def _items(store: ClusterStore, equal: list[Entry], state: Folded, incomplete: t.Container[str]) -> t.Iterator[Item]:
+    """Of equal backups one verified copy counts, a pinned one if possible. It inherits the pins of failed copies."""
+    pins = {one.id: _pins(one, state) for one in equal}
+    best = min(equal, key=lambda one: (one.verdict != "ok", not pins[one.id]))
+    counted = best.id if best.verdict == "ok" else ""
+    if counted:
+        pins[counted] += [pin for one in equal if not one.usable for pin in pins[one.id]]
+    for one in sorted(equal, key=lambda one: (one.usable, one is best)):
+        holds, manifest = pins[one.id] + one.having(*FOREIGN, "WRECK"), one.manifest
+        if manifest is None:
+            size, touched = _measure(store.path_of(one.id))
+            at = utc_seconds(one.record["recorded_at"]) if one.record else touched
+            yield Item(one.id, "failed", size, (at, at), holds)
+            continue
+        at = utc_seconds(equal[0].first[1] if one.usable else manifest.published_at)
+        skew = (equal[0].manifest or manifest).source["clock_skew"] or 0
+        size, complete = Room(manifest.bytes, len(manifest.files)), manifest.fingerprint not in incomplete
+        content, copy_of = (one.content, "" if one is best else counted) if one.usable else ("", "")
+        holds += one.having("UNREADABLE")
+        yield Item(one.id, one.verdict, size, (at, at + skew), holds, content, copy_of, complete)
 
 
-def prune(store: ClusterStore, request: PruneRequest, check_mode: bool) -> PruneResult:
-    """Compute a plan and, except in check mode, carry it out. Errors are collected and raised at the end.
-
-    Raises :class:`Refused` (KEEP_NOTHING, BAD_POLICY, LOCKED, PRUNE_INCOMPLETE, STORE_FULL, ...) and
-    :class:`Unreadable` (LEDGER_BROKEN).
-    """
-    problems = retention.policy_problems(request.policy._replace(need=request.need or 0))
-    for name in ("headroom", "incoming_grace"):
-        if not 0 <= getattr(request, name) < float("inf"):
-            problems.append(Problem("BAD_POLICY", f"{name} is {getattr(request, name):g}: it cannot be negative"))
-    if problems:
-        raise Refused(
-            "This retention policy is refused; nothing was removed.",
-            problems[0].code,
-            "keep is the number of verified copies that are always kept: use 1 or more, preferably 3.",
-            reasons=as_reasons(problems),
-        )
-    _metrics.check_path(request.metrics)
-    run = _Run(store, request, check_mode)
-    run.go()
-    if not check_mode:
-        run.guarded("the metrics", run.tell)
-    if run.result.failures:
-        codes = {reason.code for reason in run.result.failures}
-        raise Refused(
-            f"Pruning is not complete ({len(run.result.removed)} deleted, {len(run.result.failures)} failed).",
-            codes.pop() if len(codes) == 1 else "PRUNE_INCOMPLETE",
-            reasons=run.result.failures,
-            **run.result.returns(),
-        )
-    return run.result
+def _pins(entry: Entry, state: Folded) -> list[Problem]:
+    """Pins of people, and those that golden backups of DR nodes have until a person releases them."""
+    found = entry.notes.holds(time.time()) + entry.having("NOTES_UNREADABLE")
+    for node, kind, _reasons in () if entry.notes.released else entry.pairs:
+        if kind in ("proved", "golden") and not state.is_member(node):
+            found.append(Problem("GOLDEN", f"{kind} for {node}, which is a DR node"))
+    return found
 
 
-class _Run:
-    """One run of :func:`prune`."""
-
-    def __init__(self, store: ClusterStore, request: PruneRequest, check_mode: bool) -> None:
-        self.store = store
-        self.request = request
-        self.check_mode = check_mode
-        self.result = PruneResult()
-        self.policy = request.policy
-        self.lease: Lease | None = None
-        self.whole_run_locked = False
-        #: backups that check mode treats as published again
-        self.undone: dict[str, Entry] = {}
-        #: state of the event log when it was last read, and its number of events
-        self.folded = ledger.fold(())
-        self.events_seen = 0
-        #: a backup that was to be kept has failed, so no more backups are deleted
-        self.less_stays = False
-
-    def go(self) -> None:
-        """Clean up after killed runs, compute the plan and delete backups."""
-        result = self.result
-        with contextlib.ExitStack() as stack:
-            self._begin(stack)
-            stale = self._stale()
-            unfinished, undone = self._begun()
-            self.result.notes.extend(
-                f"{entry.id} was unpublished by an interrupted run: it is published again and evaluated again."
-                for entry in undone
-            )
-            if self.check_mode:
-                self.undone = {entry.id: entry for entry in undone}
-            else:
-                for entry in undone:
-                    self.guarded(entry.id, functools.partial(self._republish, entry.id))
-                self._finish(dict.fromkeys(unfinished, ("UNFINISHED",)))
-                for name, path in stale.items():
-                    self.guarded(name, functools.partial(self._clear, name, path))
-            plan = self._plan(Room() if not self.check_mode else self._size(unfinished, stale.values()))
-            result.plan = plan
-            lacking_room = [f"{plan.missing} bytes"] * bool(plan.missing)
-            lacking_room += [f"{plan.missing_files} inodes"] * bool(plan.missing_files)
-            if lacking_room:
-                result.failures.add(
-                    "STORE_FULL",
-                    f"{' and '.join(lacking_room)} are missing for the next backup, and all remaining backups "
-                    "must be kept.",
-                    "Enlarge the disk, remove pins, release golden backups that are not the last of their node, "
-                    "or lower keep.",
-                )
-            going = [*unfinished, *(one.item.id for one in plan.removals)]
-            begun = sorted(entry.id for entry in undone)
-            result.before = {"backups": sorted(going), "incoming": sorted(stale), "unpublished": begun}
-            if self.check_mode:
-                result.removed = [one.item.id for one in plan.removals]
-                result.cleared = [*unfinished, *stale]
-                result.freed = sum(one.item.bytes for one in plan.removals)
-                result.after = {"backups": [], "incoming": [], "unpublished": []}
-                return
-            result.removed = self._finish(self._unpublished(plan.removals))
-            result.after = {
-                "backups": sorted({*going}.intersection(self.store.backup_names())),
-                "incoming": sorted(name for name, path in stale.items() if os.path.lexists(path)),
-                "unpublished": [name for name in begun if self.store.entry(name).state == "removing"],
-            }
-
-    # -- before anything is removed ---------------------------------------------------------------------------------
-    def _begin(self, stack: contextlib.ExitStack) -> None:
-        """Take the lease, or lock this part of the store for the whole run if the disk is too full to write a lease."""
-        if self.check_mode:
-            taken_over = self.store.refuse_if_held()
-        else:
-            try:
-                self.lease = stack.enter_context(self.store.lease(self.request.run_id))
-                taken_over = self.lease.taken_over
-            except Refused as error:
-                if error.code != "STORE_FULL":
-                    raise
-                stack.enter_context(self.store.mutex())
-                taken_over = self.store.refuse_if_held()
-                self.whole_run_locked = True
-            self.guarded("incoming", self.store.take_back)
-        if taken_over:
-            self.result.notes.append(f"Took over the lock of {taken_over}.")
-
-    def _begun(self) -> tuple[list[str], list[Entry]]:
-        """Deletions that a killed run did not finish: ids to delete, because data is missing, and entries to publish
-        again, for the plan to decide. A backup with a bad manifest is always published again: it never counts."""
-        store = self.store
-        bare = [name for name in store.backup_names() if not store.has_manifest(name)]
-        # A backup that was transferred again after pruning is not in ``pruned``. It may be a killed repair.
-        pruned = ledger.fold(store.ledger.chain().events).pruned if bare else ()
-        ending, undone = [], []
-        for name in bare:
-            if name in pruned:
-                ending.append(name)
-            elif store.entry(name).state == "removing":
-                entry = store.entry(name, REMOVED)
-                problem = lacking(store, entry)
-                if problem is None:
-                    undone.append(entry)
-                elif problem.code == "UNREADABLE":
-                    self.result.failures.add(problem.code, problem.message, _REMEDIES[problem.code])
-                else:
-                    ending.append(name)
-        return ending, undone
-
-    def _stale(self) -> dict[str, str]:
-        """Unfinished transfers and repairs, and damaged copies that were replaced, if unchanged for ``incoming_grace``:
-        name -> directory."""
-        store = self.store
-        found = {name: os.path.join(store.incoming_path, name) for name in store.incoming()}
-        found.update((f"repair/{name}", os.path.join(store.repairs_path, name)) for name in store.repairs())
-        for name in store.backup_names():
-            aside = os.path.join(store.backups_path, name, BAD)
-            if BACKUP_ID.match(name) and os.path.isdir(aside) and store.has_manifest(name):
-                found[f"{name}/{BAD}"] = aside
-        limit = time.time() - self.request.incoming_grace
-        return {name: path for name, path in found.items() if _touched(path) < limit}
-
-    def _size(self, unfinished: t.Iterable[str], stale: t.Iterable[str]) -> Room:
-        paths = [os.path.join(self.store.backups_path, name) for name in unfinished]
-        return tree_size(*paths, *stale)
-
-    def _plan(self, will_be_free: Room) -> retention.Plan:
-        """Compute the plan. If a backup that it keeps is incomplete, compute it again without counting that one."""
-        now = time.time()
-        chain = self.store.ledger.trusted()
-        entries = [self.undone.get(entry.id, entry) for entry in self.store.entries()]
-        doubts = lost_history(self.store, chain, entries)
-        self.result.accepted = refuse_unless_accepted(
-            doubts, self.request.accept, "The history of this store is unknown, so nothing was deleted."
-        )
-        self.events_seen = len(chain.events)
-        self.folded = folded = ledger.fold(chain.events)
-        found = items(self.store, keep(self.store, folded, entries), folded, now)
-        by_id = {entry.id: entry for entry in entries}
-        need = self._need(entries, chain.events)
-        self.policy = policy = self.request.policy._replace(need=need.bytes, need_files=need.files)
-        looked_at: set[str] = set()
-        while True:
-            once = counted_once(found, entries, chain.events, folded)
-            counted = complete(self.store, once, entries, self.request.require, policy.keep)
-            free, inodes = self.store.free()
-            plan = retention.plan(
-                counted,
-                policy,
-                now=now,
-                free=free + will_be_free.bytes,
-                free_files=inodes + will_be_free.files,
-                members=members(folded),
-            )
-            if not plan.removals:
-                break
-            floor = [
-                one.item.id
-                for one in plan.decisions
-                if one.item.id not in looked_at and any(reason.code in ("FLOOR", "LAST_PAIR") for reason in one.reasons)
-            ]
-            doubtful = {name: problem for name in floor for problem in [lacking(self.store, by_id[name])] if problem}
-            looked_at.update(floor)
-            if not doubtful:
-                break
-            self.result.failures.extend(
-                Reason(problem.code, problem.message, _REMEDIES[problem.code]) for problem in doubtful.values()
-            )
-            found = [_held(one, doubtful[one.id]) if one.id in doubtful else one for one in found]
-        self.result.notes.extend(
-            f"{one.id} is identical to {one.copy_of}: they count as one." for one in once if one.copy_of
-        )
-        return plan
-
-    def _need(self, entries: t.Sequence[Entry], events: t.Sequence[ledger.Event]) -> Room:
-        """Space for another backup like the newest, and for one that was skipped for lack of space."""
-        if self.request.need is not None:
-            return Room(self.request.need)
-        newest = [entry.manifest for entry in entries if entry.manifest is not None and is_backup(entry.manifest)][-1:]
-        size = int(newest[0].bytes * (1 + self.request.headroom)) if newest else 0
-        files = len(newest[0].files) if newest else 0
-        waiting = ledger.wanted_room(events)
-        return Room(max(size, waiting.bytes), max(files, waiting.files))
-
-    # -- removing ---------------------------------------------------------------------------------------------------
-    def guarded(self, name: str, act: t.Callable[[], None]) -> bool:
-        """Call ``act`` and collect its errors, so that the run goes on. Returns whether it succeeded."""
-        try:
-            act()
-        except DsmError as error:
-            if error.code == "LEASE_LOST":
-                raise
-            self.result.failures.add(error.code, f"{name}: {error.message}", error.remedy)
-        except OSError as error:
-            self.result.failures.add(
-                "REMOVE_FAILED",
-                f"{name} could not be changed: {error.strerror or error} ({error.filename}).",
-                "Check whether it is protected by an immutable flag, a mount or a lock. The next run tries again.",
-            )
-        else:
-            return True
-        return False
-
-    def tell(self) -> None:
-        """Write the index, the retention policy and the metrics."""
-        self.store.refresh_index()
-        _metrics.remember_policy(self.store, self.policy, self.request.require)
-        if self.request.metrics is not None:
-            _metrics.write(self.store, self.request.metrics)
-
-    def _unpublished(self, removals: t.Iterable[retention.Decision]) -> dict[str, list[str]]:
-        """Unpublish the chosen backups until one that was to be kept fails. Returns id -> codes of the reasons."""
-        done = {}
-        for one in removals:
-            if self.less_stays:
-                break
-            if self.guarded(one.item.id, functools.partial(self._unpublish, one)):
-                done[one.item.id] = [reason.code for reason in one.reasons]
-        return done
-
-    def _unpublish(self, chosen: retention.Decision) -> None:
-        """Unpublish a backup, unless it is being read or has become protected since the plan was made."""
-        name = chosen.item.id
-        with contextlib.nullcontext() if self.whole_run_locked else self.store.mutex():
-            entry = self.store.entry(name)
-            self._look_again(entry)
-            # The manifest could not be read when the plan was made, or a verification found the backup intact since.
-            if chosen.item.verdict == "failed" and self._verdict(entry) != "failed":
-                raise Refused(
-                    "it had failed verification when the plan was computed, but no longer does.", "NOT_FAILED", _ANEW
-                )
-            self.request.checkpoint("chosen")
-            if self.lease is not None:
-                self.lease.confirm()
-                self.lease.renew()
-            self.store.unpublish(name)
-        self.request.checkpoint("unpublished")
-
-    def _verdict(self, entry: Entry) -> str:
-        (kept,) = keep(self.store, self.folded, [entry])
-        return kept.verdict
-
-    def _look_again(self, entry: Entry) -> None:
-        """Refuse to remove a backup that was pinned, proved or became golden since the plan was made. Also refuse if a
-        backup that was to stay has failed since (code STAYING_FAILED)."""
-        if self.store.ledger.length() != self.events_seen:
-            events = self.store.ledger.trusted().events
-            self.folded = ledger.fold(events)
-            self._refuse_if_less_stays()
-            self.events_seen = len(events)
-        for now in items(self.store, keep(self.store, self.folded, [entry]), self.folded, time.time()):
-            for hold in (*now.holds, *retention.golden(now, members(self.folded))):
-                raise Refused(f"{hold.message}.", hold.code, "Kept, because this changed after the plan was computed.")
-
-    def _refuse_if_less_stays(self) -> None:
-        for one in self.result.plan.decisions if self.result.plan is not None else ():
-            planned, now = one.item.verdict, self.folded.backups.get(one.item.id, {}).get("verdict")
-            if not one.remove and (planned == "ok" != now or (planned == "unverified" and now == "failed")):
-                self.less_stays = True
-                raise Refused(
-                    f"{one.item.id}, which should be kept, failed a verification after the plan was computed: no "
-                    "more backups are deleted, and unpublished ones are published again.",
-                    "STAYING_FAILED",
-                    _ANEW,
-                )
-
-    def _confirm(self) -> None:
-        """Check the lease: a run that took it over may have published backups again, or be deleting some."""
-        if self.lease is not None:
-            self.lease.confirm()
-
-    def _republish(self, name: str) -> None:
-        self._confirm()
-        self.store.republish(name)
-        self.request.checkpoint("published again")
-
-    def _finish(self, chosen: t.Mapping[str, t.Sequence[str]]) -> list[str]:
-        """Delete the data of unpublished backups, record that, and delete their directories. Returns their ids."""
-        sizes = {name: tree_size(os.path.join(self.store.backups_path, name)).bytes for name in chosen}
-        erased = []
-        for name in chosen:
-            if self.less_stays:
-                self.guarded(name, functools.partial(self._republish, name))
-            elif self.guarded(name, functools.partial(self._erase, name)):
-                erased.append(name)
-        if erased:
-            self._record({name: chosen[name] for name in erased})
-        gone = [name for name in erased if self.guarded(name, functools.partial(self._drop, name))]
-        self.result.freed += sum(sizes[name] for name in gone)
-        return gone
-
-    def _erase(self, name: str) -> None:
-        """Delete the data of a backup for good, or publish it again if it must be kept after all."""
-        self._confirm()
-        if self.result.plan is not None:
-            try:
-                self._look_again(self.store.entry(name, REMOVED))
-            except DsmError:
-                self._republish(name)
-                raise
-        remove_tree(os.path.join(self.store.backups_path, name, "data"))
-        self.request.checkpoint("data removed")
-
-    def _drop(self, name: str) -> None:
-        remove_tree(os.path.join(self.store.backups_path, name))
-        self.request.checkpoint("directory removed")
-
-    def _record(self, chosen: t.Mapping[str, t.Sequence[str]]) -> None:
-        folded = ledger.fold(self.store.ledger.trusted().events)
-        records = []
-        for name, codes in chosen.items():
-            if name in folded.pruned:
-                continue
-            document = remains(self.store, name)
-            source = document.get("source")
-            (kept,) = keep(self.store, folded, [self.store.entry(name, REMOVED)])
-            records.append(
-                (
-                    "pruned",
-                    name,
-                    {
-                        "codes": sorted(set(codes)),
-                        "digest": str(document.get("digest", "")),
-                        "bytes": document.get("bytes", 0),
-                        # A backup that was pruned as failed may be transferred again.
-                        "verdict": kept.verdict,
-                        "key": str(source.get("key", "")) if isinstance(source, dict) else "",
-                    },
-                )
-            )
-        self.store.ledger.append_all(self.request.run_id, records)
-        self.request.checkpoint("recorded")
-
-    def _clear(self, name: str, directory: str) -> None:
-        self.result.freed += tree_size(directory).bytes
-        remove_tree(directory)
-        self.result.cleared.append(name)
-
-
-def _held(item: retention.Item, problem: Problem) -> retention.Item:
-    """Mark an item whose files are missing or cannot be checked. It does not count any more, but is kept until it is
-    verified: if it was deleted before, it would be recorded as good, and never be repaired or transferred again."""
-    if problem.code != "UNREADABLE":
-        return item._replace(verdict="failed", holds=(*item.holds, Problem("WRECK", problem.message)))
-    verdict = "failed" if item.verdict == "failed" else "unverified"
-    return item._replace(verdict=verdict, holds=(*item.holds, problem))
-
-
-def _touched(directory: str) -> float:
-    """Time (s) of the last change in a directory."""
+def _measure(directory: str) -> tuple[Room, float]:
+    """Size of the files below a directory, and the time of its last change. What cannot be read counts as new."""
     try:
-        stamps = [os.lstat(directory).st_mtime]
-        for parent, _directories, files in os.walk(directory):
-            stamps.extend(os.lstat(os.path.join(parent, file)).st_mtime for file in files)
-        return max(stamps)
+        files = [os.lstat(os.path.join(parent, name)) for parent, _below, names in os.walk(directory) for name in names]
+        touched = max(one.st_mtime for one in (os.lstat(directory), *files))
     except OSError:
-        # Unreadable, or being changed right now: treat it as new.
-        return time.time()
+        return Room(), time.time()
+    return Room(sum(one.st_size for one in files), len(files)), touched
 
 
-def described(one: retention.Decision) -> dict[str, t.Any]:
-    """A decision as the module returns it."""
+class Pruning:
+    """One run. It collects errors in :attr:`failures`, so that one backup does not keep the others."""
+
+    def __init__(self, store: ClusterStore, policy: Policy, needed: Needed, run_id: str, write: bool) -> None:
+        self.store, self.policy, self.needed, self.run_id, self.write = store, policy, needed, run_id, write
+        self.failures = Reasons()
+        #: what this run changes
+        self.before: dict[str, list[str]] = {"backups": [], "incoming": [], "unpublished": []}
+        self._cleared: list[str] = []
+        self._freed: list[Room] = []
+        self._entries: dict[str, Entry] = {}
+        self._events = 0  # that the current plan knows
+
+    def run(self, accept: t.Sequence[str]) -> dict[str, t.Any]:
+        """Return the module's results. Raises LOCKED, LEDGER_BROKEN and LEDGER_ROLLED_BACK before any change."""
+        with self.store.locked(self.write):
+            self._read()
+            doubts = self.store.lost_history(self._entries.values())
+            accepted = refuse_unless_accepted(doubts, accept, "Events of this store were lost, so nothing was deleted.")
+            self._tidy_up()
+            if self.policy.need is None:
+                self._estimate_need()
+            self._current = plan = self._plan()
+            if any(plan.missing):
+                message = f"{plan.missing} are missing for the next backup, and all remaining backups must be kept."
+                self.failures.add("STORE_FULL", message, _FULL)
+            removed = []
+            for name, item in plan.going.items():
+                with self.guarded(name):
+                    if self.write:
+                        self._delete(item, plan)
+                    else:
+                        self._freed.append(item.size)
+                    removed.append(name)
+                if self.failures and self.failures[-1].code == "STAYING_FAILED":
+                    break
+        self.before["backups"] = sorted(self.before["backups"] + removed)
+        undone = self.before["unpublished"]
+        notes = [f"{name} was unpublished by an interrupted run: it is published again." for name in undone]
+        notes += [f"{one.id} is identical to {one.copy_of}: they count as one." for one in plan.items if one.copy_of]
+        done = {"removed": removed, "cleared": self._cleared, "freed": total(self._freed).bytes, "notes": notes}
+        return {**_described(plan), **done, "accepted": [one.as_dict() for one in accepted]}
+
+    @contextlib.contextmanager
+    def guarded(self, name: str) -> t.Iterator[None]:
+        """Collect the error of a step."""
+        try:
+            yield
+        except DsmError as error:
+            self.failures.add(error.code, f"{name}: {error.message}", error.remedy)
+        except OSError as error:
+            message = f"{name} could not be changed: {error.strerror or error} ({error.filename})."
+            self.failures.add("REMOVE_FAILED", message, "Check for an immutable flag or a mount, then run this again.")
+
+    def _read(self) -> None:
+        self._events = len(self.store.ledger.trusted().events)
+        self._entries = {one.id: one for one in self.store.entries()}
+
+    def _tidy_up(self) -> None:
+        """Finish or undo interrupted deletions, and delete what transfers and repairs have abandoned."""
+        store = self.store
+        for name in store.incoming():
+            if not store.has_manifest(name):
+                self._entries.pop(name, None)
+        if self.write:
+            with self.guarded("incoming"):
+                store.take_back()
+        for name in [one.id for one in self._entries.values() if one.state == "removing"]:
+            with self.guarded(name):
+                self._resume(store.entry(name, REMOVED))
+        left = {name: os.path.join(store.incoming_path, name) for name in store.incoming()}
+        left.update({f"repair/{name}": os.path.join(store.repairs_path, name) for name in store.repairs()})
+        left.update({f"{one.id}/{BAD}": store.path_of(one.id, BAD) for one in self._entries.values() if one.manifest})
+        for name in sorted(one for one in left if os.path.isdir(left[one])):
+            size, touched = _measure(left[name])
+            if touched < time.time() - self.policy.incoming_grace:
+                with self.guarded(name):
+                    if self.write:
+                        remove_tree(left[name])
+                    self._freed.append(size)
+                    self._cleared.append(name)
+                    self.before["incoming"].append(name)
+
+    def _resume(self, entry: Entry) -> None:
+        problem = self.store.lacking(entry)
+        if problem and problem.code == "UNREADABLE":
+            raise Refused(problem.message, problem.code, _LACKING)
+        if problem or entry.id in self.store.ledger.state().pruned:
+            self._erase(entry, ["UNFINISHED"])
+            self._cleared.append(entry.id)
+            self.before["backups"].append(entry.id)
+            return
+        if self.write:
+            self._rename(entry.id, REMOVED, MANIFEST)
+        self._entries[entry.id] = entry
+        self.before["unpublished"].append(entry.id)
+
+    def _estimate_need(self) -> None:
+        """Ask for space for another backup like the newest, and for one that was skipped for lack of space."""
+        size, files = wanted_room(self.store.ledger.chain().events)
+        for last in [one.manifest for one in self._entries.values() if one.manifest and one.manifest.is_backup][-1:]:
+            size, files = max(size, int(last.bytes * (1 + self.policy.headroom))), max(files, len(last.files))
+        self.policy = self.policy._replace(need=size, need_files=files)
+
+    def _plan(self) -> Plan:
+        """Compute a plan that relies on no backup with missing files. Such a backup is kept until it is verified:
+        otherwise it would be recorded as deleted in good condition, and never be transferred again."""
+        entries, looked_at = dict(self._entries), set()
+        free = total([Room(*self.store.free()), *(() if self.write else self._freed)])
+        while True:
+            plan = decide(self.store, entries.values(), self.policy, self.needed, free)
+            relied = {name for name, why in plan.reasons.items() if why[-1].code == "FLOOR"}
+            relied |= {one.id for one in plan.items if one.needed and one.verdict != "failed"}
+            lacking = {name: found for name in relied - looked_at if (found := self.store.lacking(entries[name]))}
+            if not plan.going or not lacking:
+                return plan
+            looked_at |= relied
+            for name, problem in sorted(lacking.items()):
+                entry, unsure = entries[name], problem.code == "UNREADABLE"
+                problems = [*entry.problems, problem if unsure else problem._replace(code="WRECK")]
+                verdict = "unverified" if unsure and entry.usable else "failed"
+                entries[name] = replace(entry, verdict=verdict, problems=problems)
+                if Reason(*problem, _LACKING) not in self.failures:
+                    self.failures.add(*problem, _LACKING)
+
+    def _delete(self, item: Item, plan: Plan) -> None:
+        """Delete a backup, unless it is being read, or a new plan keeps it after a pin or an event of another run."""
+        name, again = item.id, "Run again to compute a new plan."
+        with self.store.changing(name):
+            entry, news = self.store.entry(name), self.store.ledger.trusted().events[self._events :]
+            if item.verdict == "failed" and entry.usable:
+                raise Refused("it had failed when the plan was computed, but no longer does.", "NOT_FAILED", again)
+            harmless = all(
+                one.kind == "verified" and one.data.get("verdict") == "ok" for one in news if one.kind != "pruned"
+            )
+            planned = self._entries[name]
+            if harmless and (entry.notes, entry.problems) == (planned.notes, planned.problems):
+                self._events += len(news)
+            else:
+                self._read()
+                self._current = self._plan()
+                failed = {one.id for one in self._current.items if one.verdict == "failed"} - set(plan.going)
+                for one in plan.items:
+                    if one.id in failed and one.verdict != "failed":
+                        message = f"{one.id}, which was to stay, has failed a verification: no more are deleted."
+                        raise Refused(message, "STAYING_FAILED", again)
+            why = self._current.reasons.get(name) or entry.problems
+            if name not in self._current.going:
+                raise Refused(f"{why[0].message}.", why[0].code, "Kept, because this changed during the run.")
+            if not os.path.isdir(self.store.path_of(name)):
+                raise Refused("it is not a directory.", "REMOVE_FAILED", "Find out what it is, and move it away.")
+            if self.store.has_manifest(name):
+                self._rename(name, MANIFEST, REMOVED)
+            self._erase(entry, [one.code for one in why])
+
+    def _rename(self, name: str, old: str, new: str) -> None:
+        os.rename(self.store.path_of(name, old), self.store.path_of(name, new))
+        sync_directory(self.store.path_of(name))
+
+    def _erase(self, entry: Entry, codes: t.Iterable[str]) -> None:
+        """Delete the data of an unpublished backup, record that, and delete the rest."""
+        store, manifest = self.store, entry.manifest
+        size, _touched = _measure(store.path_of(entry.id))
+        if self.write:
+            remove_tree(store.data_path(entry.id))
+            # A delivery may be transferred again only if its backup was deleted as failed.
+            data = {"codes": sorted(codes), "verdict": entry.verdict, "digest": "", "bytes": 0, "key": ""}
+            if manifest:
+                data.update(digest=manifest.digest, bytes=manifest.bytes, key=manifest.source["key"])
+            if entry.id not in store.ledger.state().pruned:
+                store.ledger.append_all(self.run_id, [("pruned", entry.id, data)])
+            remove_tree(store.path_of(entry.id))
+        self._freed.append(size)
+
+
+def _described(plan: Plan) -> dict[str, t.Any]:
+    """A plan as the module returns it."""
+    items, rows = [], []
+    for one in plan.items:
+        verdict = "unverified" if one.verdict == "ok" and not one.complete else one.verdict
+        remove, why, age = one.id in plan.going, plan.reasons[one.id], round(plan.ages[one.id]) if plan.ages else None
+        facts = {"id": one.id, "remove": remove, "verdict": verdict, "bytes": one.size.bytes, "age": age}
+        items.append({**facts, "reasons": [reason._asdict() for reason in why]})
+        said = (verdict, "delete" if remove else "keep", "; ".join(map(": ".join, why)))
+        rows.append(tables.Row(one.id, one.size.bytes, said))
     return {
-        "id": one.item.id,
-        "remove": one.remove,
-        "verdict": one.item.verdict,
-        "bytes": one.item.bytes,
-        "age": None if one.age is None else round(one.age),
-        "reasons": [{"code": reason.code, "message": reason.message} for reason in one.reasons],
+        "plan": items,
+        "table": tables.lines(("BACKUP", "BYTES", "VERDICT", "", "WHY"), tables.condensed(rows)),
+        "verified": sum(one.counts for one in plan.items),
+        "verified_after": sum(one.counts for one in plan.items if one.id not in plan.going),
+        "frozen": plan.frozen,
+        "missing": plan.missing.bytes,
+        "missing_inodes": plan.missing.files,
+        "next_expiry": utc_text(plan.next_expiry) if plan.next_expiry else None,
     }
-
-
-def table(plan: retention.Plan) -> list[str]:
-    """The plan as a table for people, without the ages."""
-    rows = []
-    for one in plan.decisions:
-        why = "; ".join(f"{reason.code}: {reason.message}" for reason in one.reasons)
-        rows.append(
-            tables.Row(one.item.id, one.item.bytes, (one.item.verdict, "delete" if one.remove else "keep", why))
-        )
-    return tables.lines(("BACKUP", "BYTES", "VERDICT", "", "WHY"), tables.condensed(rows))

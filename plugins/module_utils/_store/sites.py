@@ -2,13 +2,20 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""How new the backups of one site are, and whether this store is behind the other site. Pure."""
+"""How new the backups of one site are, and whether this store is behind the other site."""
 
 from __future__ import annotations
 
+import os
+import socket
+import time
 from typing import Any, Iterable, NamedTuple
 
-from .._base.documents import Invalid, Problem, digest, load, utc_seconds
+from .._base.disk import read_bytes, write_atomically
+from .._base.documents import Invalid, Problem, digest, load, utc_seconds, utc_text, with_checksum
+from .._base.errors import DsmError
+from .backup_status import Entry, published
+from .store import ClusterStore
 
 
 class Copy(NamedTuple):
@@ -57,30 +64,35 @@ def site(
     )
 
 
-def dump_site(found: Site) -> dict[str, Any]:
-    """The content of ``other.json``: the status of the other site."""
-    value: dict[str, Any] = {"schema": 1, **found._asdict()}
-    return {**value, "checksum": digest(value)}
+def remember(store: ClusterStore, found: Site) -> None:
+    """Store the status of the other site."""
+    write_atomically(os.path.join(store.path, "other.json"), with_checksum({"schema": 1, **found._asdict()}))
 
 
-def parse_site(data: bytes) -> Site:
-    """Parse ``other.json``. Raises :class:`Invalid`."""
-    value = load(data, "other.json")
-    checksum, schema = value.pop("checksum", None), value.get("schema")
-    if schema != 1 or isinstance(schema, bool) or checksum != digest(value):
-        raise Invalid([Problem("UNREADABLE", "other.json is damaged, or of another release")])
-    del value["schema"]
-    return Site(**value)
+def other_site(store: ClusterStore) -> Site | None:
+    """The stored status of the other site; None if there is none or it cannot be read."""
+    try:
+        value = load(read_bytes(os.path.join(store.path, "other.json")), "other.json")
+        return Site(**value) if value.pop("checksum") == digest(value) and value.pop("schema") == 1 else None
+    except (FileNotFoundError, Invalid, DsmError, KeyError, TypeError):
+        return None
+
+
+def sites(store: ClusterStore, entries: Iterable[Entry] = ()) -> list[dict[str, Any]]:
+    """The status of this site, where equal backups count once, and the stored status of the other site."""
+    copies = []
+    for equal in published(entries or store.entries()):
+        best = min(equal, key=lambda one: one.verdict != "ok")
+        copies.append(Copy(best.id, equal[0].first[1], best.verdict))
+    own = site(socket.gethostname(), utc_text(time.time()), copies, ordered=True)
+    both = filter(None, (own, other_site(store)))
+    return [{"cluster_id": store.identity.cluster_id, "here": one is own, **one._asdict()} for one in both]
 
 
 def lag_problems(other: Site | None, now: float, max_lag: float) -> list[Problem]:
     """Why this store may be behind the other site by more than ``max_lag`` (s): NOT_REPLICATED, UNSEEN, BEHIND."""
     if other is None:
-        return [
-            Problem(
-                "NOT_REPLICATED", "the content of the other store is unknown: this store has never replicated from it"
-            )
-        ]
+        return [Problem("NOT_REPLICATED", "this store has never replicated from the other one")]
     found = []
     age = now - utc_seconds(other.looked_at)
     if age > max_lag:

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import math
-from typing import NamedTuple, Sequence
+from typing import Iterable, NamedTuple, Sequence
 
 
 class Room(NamedTuple):
@@ -15,6 +15,13 @@ class Room(NamedTuple):
 
     bytes: int = 0
     files: int = 0
+
+    def __str__(self) -> str:
+        return " and ".join(f"{number} {unit}" for number, unit in zip(self, ("bytes", "inodes")) if number)
+
+
+def total(rooms: Iterable[Room]) -> Room:
+    return Room(*map(sum, zip(*rooms)))
 
 
 def with_headroom(size: int, headroom: float) -> int:

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The backup store on disk: identity, catalogue, publishing, locks, lease and event log file.
+"""One cluster's directory in the store: finds it, lists its backups, and publishes new ones.
 
-The store stays consistent if a run is killed between any two system calls: documents are replaced atomically, the
-manifest is written last, and the next run finds and checks the files that the killed run left.
+Facts of a backup are in its directory, verdicts and facts of the cluster in the event log. A run may be killed between
+any two system calls: files are replaced atomically, and the manifest is written last (safety rule "manifest last").
 """
 
 from __future__ import annotations
@@ -14,61 +14,37 @@ import contextlib
 import fcntl
 import hashlib
 import os
-import socket
+import stat
 import time
 import typing as t
-from dataclasses import dataclass
 
-from .._base.disk import (
-    make_directory,
-    not_written,
-    read_bytes,
-    remove_tree,
-    sync_tree,
-    write_atomically,
-)
-from .._base.documents import Invalid, Problem, utc_text
+from .._base.disk import make_directory, read_bytes, remove_tree, sync_tree, write_atomically
+from .._base.documents import SHA256, Invalid, Problem, utc_text
 from .._base.errors import DsmError, Refused, Unreadable
 from .._base.files import sync_directory
 from .._base.reasons import Reason
-from .._base.supervisor import boot_id, start_time
-from . import catalogue, ledger
+from . import catalogue, events, pins
 from . import manifest as manifests
+from .backup_status import Entry, judged
+from .formats import as_reasons
+from .ledger_file import LedgerFile
+from .locks import flocked, refuse_older_release
 from .manifest import BACKUP_ID, CLUSTER_ID, Manifest
 
-#: Name of the manifest of an unpublished backup until its directory is deleted.
-REMOVED = "removed.json"
-#: Subdirectory of a backup under repair: the damaged copy, kept until the good one is published.
+__all__ = ("ClusterStore", "as_reasons", "identities", "names_in")
+
+#: Names of a manifest: while its backup is published, and while it is being deleted.
+MANIFEST, REMOVED = "manifest.json", "removed.json"
+#: Subdirectory of a backup under repair: the damaged data, kept until the good data is in place.
 BAD = "bad"
-LEASE_SECONDS = 900
-RENEW_SECONDS = 60
-
-Checkpoint = t.Callable[[str], None]
 
 
-def no_checkpoint(_step: str) -> None:
-    """Do nothing. Tests pass a function that kills the process at a chosen step."""
-
-
-def as_reasons(problems: t.Iterable[Problem], remedy: str = "") -> list[Reason]:
-    """Convert problems to hard reasons."""
-    return [Reason(problem.code, problem.message, remedy) for problem in problems]
-
-
-@dataclass(frozen=True)
-class Entry:
-    """One directory of ``backups/``: ``published``, ``incomplete`` (no manifest), ``failed`` (unusable manifest) or
-    ``removing`` (unpublished, some files remain)."""
-
-    id: str
-    state: str
-    manifest: Manifest | None
-    problems: tuple[Problem, ...]
-
-
-def this_process() -> catalogue.Owner:
-    """Host, boot id, pid and start time of this process."""
-    return catalogue.Owner(socket.gethostname(), boot_id(), os.getpid(), start_time(os.getpid()))
+def names_in(*path: str) -> list[str]:
+    """The sorted names in a directory, which may be missing."""
+    try:
+        return sorted(os.listdir(os.path.join(*path)))
+    except (FileNotFoundError, NotADirectoryError):
+        return []
 
 
 def identities(root: str) -> dict[str, catalogue.StoreIdentity]:
@@ -76,58 +52,44 @@ def identities(root: str) -> dict[str, catalogue.StoreIdentity]:
     try:
         names = sorted(os.listdir(root))
     except OSError as error:
-        raise Refused(
-            f"The store {root} cannot be listed: {error.strerror}.",
-            "STORE_MISSING",
-            "Run role backup_store on this host, or correct the option store.",
-        ) from None
+        remedy = "Run role backup_store on this host, or correct the option store."
+        raise Refused(f"The store {root} cannot be listed: {error.strerror}.", "STORE_MISSING", remedy) from None
     found = {}
-    for name in names:
-        if CLUSTER_ID.match(name):
-            with contextlib.suppress(FileNotFoundError):
-                found[name] = _identity(os.path.join(root, name))
+    for name in filter(CLUSTER_ID.match, names):
+        path = os.path.join(root, name, "store.json")
+        try:
+            found[name] = catalogue.parse_identity(read_bytes(path), name)
+        except FileNotFoundError:
+            continue
+        except Invalid as error:
+            reasons = as_reasons(error.problems, "Restore store.json from another copy of the store.")
+            raise Unreadable(f"{path} cannot be trusted.", f"STORE_{reasons[0].code}", reasons=reasons) from None
     return found
-
-
-def _identity(directory: str) -> catalogue.StoreIdentity:
-    path = os.path.join(directory, "store.json")
-    try:
-        return catalogue.parse_identity(read_bytes(path), os.path.basename(directory))
-    except Invalid as error:
-        code = error.problems[0].code
-        raise Unreadable(
-            f"{path} cannot be trusted.",
-            f"STORE_{code}",
-            "Nothing was changed. Restore store.json from another copy of the store, or name another store.",
-            reasons=as_reasons(error.problems),
-        ) from None
 
 
 class ClusterStore:
     """One cluster's part of a store."""
 
-    def __init__(self, root: str, identity: catalogue.StoreIdentity, checkpoint: Checkpoint = no_checkpoint) -> None:
+    def __init__(self, root: str, identity: catalogue.StoreIdentity) -> None:
         self.root = root
         self.identity = identity
-        self.checkpoint = checkpoint
         self.path = os.path.join(root, identity.cluster_id)
         self.backups_path = os.path.join(self.path, "backups")
+        #: Unfinished transfers, and unfinished copies that will replace damaged backups.
         self.incoming_path = os.path.join(self.path, "incoming")
-        self.index = self._read_index()
-        self.ledger = LedgerFile(os.path.join(self.path, "ledger.jsonl"), self.index)
+        self.repairs_path = os.path.join(self.path, "repair")
+        self.ledger = LedgerFile(os.path.join(self.path, "ledger.jsonl"))
 
-    # -- identity ---------------------------------------------------------------------------------------------------
+    # -- the cluster ------------------------------------------------------------------------------------------------
     @classmethod
     def find(cls, root: str, *, cluster_id: str = "", fingerprint: str = "") -> ClusterStore | None:
         """Find a cluster by id or by the fingerprint of any generation. By default, find the only one."""
         known = identities(root)
-        for identity in known.values():
+        for name, identity in known.items():
             found = cls(root, identity)
-            if not cluster_id and not fingerprint and len(known) == 1:
+            if name == cluster_id or (len(known) == 1 and not cluster_id and not fingerprint):
                 return found
-            if identity.cluster_id == cluster_id or (fingerprint and identity.generation_of(fingerprint)):
-                return found
-            if fingerprint and found.missing_generation(fingerprint):
+            if fingerprint and (identity.generation_of(fingerprint) or found._adding(fingerprint)):
                 return found
         return None
 
@@ -136,14 +98,11 @@ class ClusterStore:
         """Like :meth:`find`, but raises :class:`Refused` (UNKNOWN_CLUSTER) if there is no such cluster."""
         found = cls.find(root, cluster_id=cluster_id, fingerprint=fingerprint)
         if found is None:
-            known = ", ".join(identities(root)) or "no cluster"
-            raise Refused(
-                f"The store {root} holds {known}; specify which cluster to use."
-                if not cluster_id and not fingerprint
-                else f"The store {root} has no backups of cluster {cluster_id or fingerprint[:16]}; it has {known}.",
-                "UNKNOWN_CLUSTER",
-                "Correct store, cluster_id or fingerprint.",
-            )
+            known, wanted = ", ".join(identities(root)) or "no cluster", cluster_id or fingerprint[:16]
+            message = f"The store {root} has no backups of cluster {wanted}; it has {known}."
+            if not wanted:
+                message = f"The store {root} holds {known}; specify which cluster to use."
+            raise Refused(message, "UNKNOWN_CLUSTER", "Correct store, cluster_id or fingerprint.")
         return found
 
     @classmethod
@@ -157,177 +116,53 @@ class ClusterStore:
         run_id: str,
         new_cluster: bool,
         create: bool,
-        checkpoint: Checkpoint = no_checkpoint,
     ) -> ClusterStore:
-        """Open the cluster with ``fingerprint``. Create it if the store is empty or ``new_cluster`` is true.
+        """Open the cluster with ``fingerprint``, and add that to ``store.json`` (on disk only with ``create``).
 
-        With ``create`` false (check mode), nothing is written. Raises :class:`Refused` (ANOTHER_CLUSTER, ...).
+        A new cluster needs an empty store or ``new_cluster``. Raises :class:`Refused` (ANOTHER_CLUSTER, ...).
         """
-        try:
-            cluster_id = catalogue.cluster_id_of(fingerprint)
-        except Invalid as error:
-            raise Refused(
-                str(error) + ".", "BAD_FINGERPRINT", "Set cluster.fingerprint to the value from module cluster_info."
-            ) from None
-        known = identities(root)
-        for identity in known.values():
-            found = cls(root, identity, checkpoint)
-            if identity.generation_of(fingerprint):
-                return found
-            event = found.missing_generation(fingerprint)
-            if event:
-                return found._with_generation(fingerprint, uid, members, event, create)
-        problems = catalogue.store_problems(known, fingerprint, may_create=new_cluster)
-        if problems:
-            raise Refused(
-                "This store belongs to a different cluster.",
-                "ANOTHER_CLUSTER",
+        if not SHA256.match(fingerprint):
+            message = f"{fingerprint!r} is not a fingerprint: 64 lower-case hex digits."
+            raise Refused(message, "BAD_FINGERPRINT", "Set cluster.fingerprint to the value from module cluster_info.")
+        store = cls.find(root, fingerprint=fingerprint) or cls(root, catalogue.StoreIdentity(fingerprint[:16], ()))
+        if store.identity.generation_of(fingerprint):
+            return store
+        origin = {"run_id": run_id, "added_at": utc_text(time.time()), "because": "first"}
+        if event := store._adding(fingerprint):
+            told = event.data
+            because = f"restored {told['backup']}" if "backup" in told else f"declared by {told.get('by')}"
+            origin = {"run_id": event.run_id, "added_at": event.time, "because": because}
+        elif problems := catalogue.store_problems(identities(root), fingerprint, may_create=new_cluster):
+            remedy = (
                 "Check store and the member that was queried. After a recovery, the event log must have its event "
-                "'restored' (drill: false) first. To keep a second cluster in the same store, set new_cluster: true "
-                "once.",
-                reasons=as_reasons(problems),
+                "'restored' (drill: false) first. To keep a second cluster in this store, set new_cluster: true once."
             )
-        facts = {"uid": uid, "members": tuple(members), "run_id": run_id, "added_at": utc_text(time.time())}
-        identity = catalogue.StoreIdentity(cluster_id, ()).with_generation(fingerprint, because="first", **facts)
-        made = cls(root, identity, checkpoint)
+            raise Refused("This store belongs to a different cluster.", "ANOTHER_CLUSTER", remedy, as_reasons(problems))
+        store.identity = store.identity.with_generation(fingerprint, uid=uid, members=tuple(members), **origin)
         if create:
-            make_directory(made.path)
-            made.checkpoint("cluster directory")
-            write_atomically(os.path.join(made.path, "store.json"), catalogue.dump_identity(identity))
-            made.checkpoint("store.json")
-        return made
+            store.save_identity()
+        return store
 
-    def missing_generation(self, fingerprint: str) -> ledger.Event | None:
-        """The event that added the generation with this fingerprint, if ``store.json`` does not list it yet."""
-        if self.identity.generation_of(fingerprint):
-            return None
-        for event in self.ledger.chain().events:
-            if ledger.adds_generation(event) and event.data.get("fingerprint") == fingerprint:
-                return event
-        return None
+    def _adding(self, fingerprint: str) -> events.Event | None:
+        """The event that made a cluster a generation of this one."""
+        added = filter(events.adds_generation, self.ledger.chain().events)
+        return next((event for event in added if event.data.get("fingerprint") == fingerprint), None)
 
-    def _with_generation(
-        self, fingerprint: str, uid: str, members: t.Sequence[str], event: ledger.Event, create: bool
-    ) -> ClusterStore:
-        self.identity = self.identity.with_generation(
-            fingerprint,
-            uid=uid,
-            members=tuple(members),
-            run_id=event.run_id,
-            added_at=event.time,
-            because=f"restored {event.data['backup']}"
-            if "backup" in event.data
-            else f"declared by {event.data.get('by')}",
-        )
-        if create:
-            write_atomically(os.path.join(self.path, "store.json"), catalogue.dump_identity(self.identity))
-        return self
+    def save_identity(self) -> None:
+        make_directory(self.path)
+        write_atomically(os.path.join(self.path, "store.json"), catalogue.dump_identity(self.identity))
 
-    # -- catalogue --------------------------------------------------------------------------------------------------
-    def entries(self) -> list[Entry]:
-        """Every directory of ``backups/``, in the order of ids (sequence, not time)."""
-        return [self.entry(name) for name in self.backup_names()]
-
-    def _read_index(self) -> catalogue.Index:
-        try:
-            return catalogue.parse_index(read_bytes(os.path.join(self.path, "index.json")))
-        except (FileNotFoundError, NotADirectoryError, DsmError):
-            return catalogue.NO_INDEX
-
-    def refresh_index(self) -> None:
-        """Update ``index.json``, the cache of validated manifests and events. Write errors are ignored."""
-        manifests_ = {}
-        for entry in self.entries():
-            if entry.manifest is not None:
-                with contextlib.suppress(OSError, DsmError):
-                    data = read_bytes(os.path.join(self.backups_path, entry.id, "manifest.json"))
-                    manifests_[entry.id] = hashlib.sha256(data).hexdigest()
-        index = catalogue.Index(manifests_, *self.ledger.accepted())
-        if index != self.index:
-            with contextlib.suppress(OSError, DsmError):
-                write_atomically(os.path.join(self.path, "index.json"), catalogue.dump_index(index))
-
-    def backup_names(self) -> list[str]:
-        """Every name in ``backups/``, in order."""
-        try:
-            return sorted(os.listdir(self.backups_path))
-        except FileNotFoundError:
-            return []
-
-    def entry(self, name: str, document: str = "manifest.json") -> Entry:
-        """The entry of one directory of ``backups/``; anything that is not fully understood is ``failed``. With
-        document :data:`REMOVED`, the entry that an unpublished backup would have if it was published again."""
-        directory = os.path.join(self.backups_path, name)
-        if not BACKUP_ID.match(name):
-            problem = Problem("UNKNOWN", f"{directory} was not created by this collection")
-            return Entry(name, "failed", None, (problem,))
-        try:
-            data = read_bytes(os.path.join(directory, document))
-            known = self.index.manifests.get(name)
-            if known is not None and known == hashlib.sha256(data).hexdigest():
-                manifest = manifests.parse_known(data)
-            else:
-                manifest = manifests.parse(data, cluster_id=self.identity.cluster_id, backup_id=name)
-        except FileNotFoundError:
-            if os.path.lexists(os.path.join(directory, REMOVED)):
-                return Entry(
-                    name, "removing", None, (Problem("REMOVING", f"{name} was pruned, but some files remain"),)
-                )
-            return Entry(name, "incomplete", None, (Problem("NO_MANIFEST", f"{name} has no manifest"),))
-        except Unreadable as error:
-            return Entry(name, "failed", None, (Problem("UNREADABLE", error.message),))
-        except Invalid as error:
-            return Entry(name, "failed", None, tuple(error.problems))
-        generation = self.identity.generation_of(manifest.fingerprint)
-        if generation is None or generation.generation != manifest.generation:
-            problem = Problem("FOREIGN", f"{name} has a generation that is not in store.json")
-            return Entry(name, "failed", None, (problem,))
-        return Entry(name, "published", manifest, ())
-
-    def published(self, backup_id: str) -> Manifest:
-        """The manifest of a published backup. Raises :class:`Refused` (NOT_PUBLISHED) or :class:`Unreadable`."""
-        if not BACKUP_ID.match(backup_id) or not os.path.isdir(os.path.join(self.backups_path, backup_id)):
-            known = [entry.id for entry in self.entries() if entry.state == "published"]
-            raise Refused(
-                f"There is no backup {backup_id!r} in {self.path}.",
-                "NOT_PUBLISHED",
-                f"Published backups: {', '.join(known[-10:]) or 'none'}.",
-            )
-        entry = self.entry(backup_id)
-        if entry.manifest is None:
-            raise Unreadable(
-                f"Backup {backup_id} cannot be used.",
-                "NOT_PUBLISHED" if entry.state == "incomplete" else "BAD_MANIFEST",
-                "Choose another backup, or transfer it again.",
-                reasons=as_reasons(entry.problems),
-            )
-        return entry.manifest
-
-    def has_manifest(self, backup_id: str) -> bool:
-        """Whether there is a manifest, good or bad."""
-        return os.path.lexists(os.path.join(self.backups_path, backup_id, "manifest.json"))
-
-    def data_path(self, backup_id: str) -> str:
-        """Directory of the files of a published backup."""
-        return os.path.join(self.backups_path, backup_id, "data")
-
-    def incoming(self) -> list[str]:
-        """Ids of unfinished transfers."""
-        return _ids_in(self.incoming_path)
-
-    def repairs(self) -> list[str]:
-        """Ids of unfinished repairs."""
-        return _ids_in(self.repairs_path)
-
-    def seen_ids(self) -> list[str]:
-        """All backup ids that were ever used here, according to the directories and the event log."""
-        shipped = [event.subject for event in self.ledger.chain().events if event.kind == "shipped"]
-        return [*self.backup_names(), *self.incoming(), *shipped]
+    def unmake(self) -> bool:
+        """Delete ``store.json`` if the cluster has no other files. Returns whether it did. Requires the lock."""
+        if not set(os.listdir(self.path)) <= {"store.json", "incoming"} or names_in(self.incoming_path):
+            return False
+        remove_tree(self.incoming_path)
+        os.unlink(os.path.join(self.path, "store.json"))
+        return True
 
     def free(self) -> tuple[int, int]:
         """Free bytes and inodes of the file system for this user."""
-        path = self.path if os.path.isdir(self.path) else self.root
-        found = os.statvfs(path)
+        found = os.statvfs(self.path if os.path.isdir(self.path) else self.root)
         return found.f_bavail * found.f_frsize, found.f_favail if found.f_files else 1 << 62
 
     def capacity(self) -> int:
@@ -335,561 +170,235 @@ class ClusterStore:
         found = os.statvfs(self.path if os.path.isdir(self.path) else self.root)
         return found.f_blocks * found.f_frsize
 
-    # -- publishing -------------------------------------------------------------------------------------------------
-    def publish(self, backup_id: str, manifest: Manifest) -> None:
-        """Move the data to ``backups/``, write the manifest (safety rule "manifest last"), then delete the incoming
-        directory. Raises :class:`Refused` (BAD_MANIFEST)."""
-        document = self._document(manifest)
-        incoming = os.path.join(self.incoming_path, backup_id)
-        target = os.path.join(self.backups_path, backup_id)
-        sync_tree(os.path.join(incoming, "data"))
-        make_directory(self.backups_path)
-        make_directory(target)
-        self.checkpoint("directory made")
-        os.rename(os.path.join(incoming, "data"), os.path.join(target, "data"))
-        sync_directory(target)
-        sync_directory(incoming)
-        self.checkpoint("data moved")
-        write_atomically(os.path.join(target, "manifest.json"), document)
-        self.checkpoint("manifest written")
-        remove_tree(incoming)
-        self.checkpoint("incoming removed")
+    # -- its backups ------------------------------------------------------------------------------------------------
+    def path_of(self, backup_id: str, *inside: str) -> str:
+        return "/".join((self.backups_path, backup_id, *inside))
 
-    def _document(self, manifest: Manifest) -> bytes:
-        """Serialize a manifest. An invalid one is refused, because its backup could never be used."""
-        data = manifests.dump(manifest)
+    def data_path(self, backup_id: str) -> str:
+        return self.path_of(backup_id, "data")
+
+    def has_manifest(self, backup_id: str) -> bool:
+        """Whether there is a manifest, good or bad."""
+        return os.path.lexists(self.path_of(backup_id, MANIFEST))
+
+    def backup_names(self) -> list[str]:
+        return names_in(self.backups_path)
+
+    def incoming(self) -> list[str]:
+        return list(filter(BACKUP_ID.match, names_in(self.incoming_path)))
+
+    def repairs(self) -> list[str]:
+        return list(filter(BACKUP_ID.match, names_in(self.repairs_path)))
+
+    def seen_ids(self) -> list[str]:
+        """All backup ids that were ever used here, according to the directories and the event log."""
+        state = self.ledger.state()
+        return [*self.backup_names(), *self.incoming(), *state.backups, *state.pruned]
+
+    def entries(self, names: t.Sequence[str] = (), document: str = MANIFEST) -> list[Entry]:
+        """Directories of ``backups/``, by default all in the order of their ids."""
+        found = [self._read(name, document) for name in names or self.backup_names()]
+        state, damaged = self.ledger.state(), bool(self.ledger.chain().problems)
+        return [judged(one, state, damaged) if BACKUP_ID.match(one.id) else one for one in found]
+
+    def entry(self, name: str, document: str = MANIFEST) -> Entry:
+        """One directory. With :data:`REMOVED`, what it would be if its deletion was undone."""
+        return self.entries([name], document)[0]
+
+    def _read(self, name: str, document: str) -> Entry:
+        entry, cluster_id = Entry(name, "failed", None, []), self.identity.cluster_id
         try:
-            manifests.parse(data, cluster_id=self.identity.cluster_id, backup_id=manifest.id)
+            if not BACKUP_ID.match(name):
+                raise Invalid([Problem("UNKNOWN", f"{self.path_of(name)} was not created by this collection")])
+            manifest = manifests.parse(read_bytes(self.path_of(name, document)), cluster_id=cluster_id, backup_id=name)
+            generation = self.identity.generation_of(manifest.fingerprint)
+            if generation is None or generation.generation != manifest.generation:
+                raise Invalid([Problem("FOREIGN", f"{name} has a generation that is not in store.json")])
+            entry.state, entry.manifest = "published", manifest
+        except FileNotFoundError:
+            entry.state, entry.problems = "incomplete", [Problem("NO_MANIFEST", f"{name} has no manifest")]
+            if os.path.lexists(self.path_of(name, REMOVED)) or name in self.ledger.state().pruned:
+                entry.state, entry.problems = "removing", [Problem("REMOVING", f"{name} is not completely deleted")]
+        except (Unreadable, Invalid) as error:
+            entry.problems = error.problems if isinstance(error, Invalid) else [Problem(error.code, error.message)]
+        notes = self.path_of(name, "notes.json")
+        try:
+            entry.notes = pins.parse(read_bytes(notes), cluster_id, name)
+        except FileNotFoundError:
+            pass
+        except (Unreadable, Invalid) as error:
+            entry.problems.append(Problem("NOTES_UNREADABLE", f"{notes} counts as a pin: {error}"))
+        return entry
+
+    def published(self, backup_id: str) -> Manifest:
+        """The manifest of a published backup. Raises :class:`Refused` (NOT_PUBLISHED) or :class:`Unreadable`."""
+        if not self._has(backup_id):
+            known = ", ".join([one.id for one in self.entries() if one.manifest][-10:]) or "none"
+            message = f"There is no backup {backup_id!r} in {self.path}."
+            raise Refused(message, "NOT_PUBLISHED", f"Published backups: {known}.")
+        entry = self._read(backup_id, MANIFEST)
+        if entry.manifest is None:
+            code = "NOT_PUBLISHED" if entry.state == "incomplete" else "BAD_MANIFEST"
+            remedy = "Choose another backup, or transfer it again."
+            raise Unreadable(f"Backup {backup_id} cannot be used.", code, remedy, as_reasons(entry.problems))
+        return entry.manifest
+
+    def _has(self, backup_id: str) -> bool:
+        return bool(BACKUP_ID.match(backup_id)) and os.path.isdir(self.path_of(backup_id))
+
+    def lacking(self, entry: Entry) -> Problem | None:
+        """The first file of a backup that is missing or has another size. With UNREADABLE, it may be complete."""
+        for item in entry.manifest.files if entry.manifest else ():
+            try:
+                status = os.lstat(self.path_of(entry.id, "data", item.path))
+            except OSError as error:
+                code = "MISSING_FILE" if isinstance(error, (FileNotFoundError, NotADirectoryError)) else "UNREADABLE"
+                return Problem(code, f"{entry.id}: {item.path}: {error.strerror}")
+            if not stat.S_ISREG(status.st_mode) or status.st_size != item.size:
+                return Problem("WRONG_SIZE", f"{entry.id}: {item.path} differs from its published state")
+        return None
+
+    def other_ledger(self) -> bytes:
+        """The event log of the other site at the last check; empty if there is none."""
+        with contextlib.suppress(FileNotFoundError):
+            return read_bytes(os.path.join(self.path, "other.jsonl"))
+        return b""
+
+    def lost_history(self, entries: t.Iterable[Entry]) -> list[Reason]:
+        """A soft reason if the event that a manifest follows is neither in this event log nor in the other site's.
+
+        Backups that were copied here are ignored: their manifests refer to another event log, which may be lost.
+        """
+        own = [one.manifest for one in entries if one.manifest and events.COPIED_FROM not in one.record]
+        lost = {one.ledger["hash"] for one in own if one.ledger["sequence"]}
+        lost -= {event.hash for event in self.ledger.chain().events}
+        if lost:
+            lost -= {event.hash for event in events.read(self.other_ledger()).events}
+        for one in own:
+            if one.ledger["hash"] in lost:
+                message = f"{one.id} was published after event {one.ledger['sequence']}, which the event log has lost."
+                return [Reason("LEDGER_ROLLED_BACK", message, "Restore the newest copy of ledger.jsonl.", hard=False)]
+        return []
+
+    # -- changes ----------------------------------------------------------------------------------------------------
+    def publish(self, backup_id: str, manifest: Manifest) -> None:
+        """Publish the data of a finished transfer. Requires the lock. Raises :class:`Refused` (BAD_MANIFEST)."""
+        self._install(os.path.join(self.incoming_path, backup_id), manifest)
+
+    def exchange(self, backup_id: str, manifest: Manifest) -> None:
+        """Replace a damaged or lost backup with the copy in :attr:`repairs_path`. If this is killed, the backup is
+        still damaged, and the repair can be repeated. Raises :class:`Refused` (BEING_READ, BAD_MANIFEST)."""
+        with self.changing(backup_id):
+            self._install(os.path.join(self.repairs_path, backup_id), manifest)
+
+    def _install(self, source: str, manifest: Manifest) -> None:
+        name, document = manifest.id, manifests.dump(manifest)
+        try:
+            manifests.parse(document, cluster_id=self.identity.cluster_id, backup_id=name)
         except Invalid as error:
-            raise Refused(
-                f"{manifest.id} cannot be published: its manifest would be invalid.",
-                "BAD_MANIFEST",
-                "Nothing was published, and the transferred data is kept. Fix the problem (the clock of the source, "
-                "an option), then run this again.",
-                reasons=as_reasons(error.problems),
-            ) from None
-        return data
+            remedy = "The transferred data is kept. Fix the clock of the source or the option, then run this again."
+            message = f"{name} cannot be published: its manifest would be invalid."
+            raise Refused(message, "BAD_MANIFEST", remedy, as_reasons(error.problems)) from None
+        refuse_older_release(self.path, "LEASE_LOST")
+        sync_tree(os.path.join(source, "data"))
+        make_directory(self.backups_path)
+        make_directory(self.path_of(name))
+        if os.path.lexists(self.data_path(name)):
+            remove_tree(self.path_of(name, BAD))
+            make_directory(self.path_of(name, BAD))
+            if self.has_manifest(name):
+                os.rename(self.path_of(name, MANIFEST), self.path_of(name, BAD, MANIFEST))
+            os.rename(self.data_path(name), self.path_of(name, BAD, "data"))
+        os.rename(os.path.join(source, "data"), self.data_path(name))
+        sync_directory(self.path_of(name))
+        sync_directory(source)
+        write_atomically(self.path_of(name, MANIFEST), document)
+        remove_tree(self.path_of(name, BAD))
+        remove_tree(source)
 
     def take_back(self) -> None:
-        """Turn backups that a killed run published only in part into unfinished transfers again.
-
-        An error does not stop the others; the first error is raised at the end.
-        """
+        """Turn what a killed run published only in part into unfinished transfers again. Raises after trying all."""
         errors: list[Exception] = []
         for name in self.incoming():
+            incoming = os.path.join(self.incoming_path, name)
             try:
-                self._take_back(name)
+                if self.has_manifest(name):
+                    remove_tree(incoming)
+                elif self._has(name):
+                    if os.path.isdir(self.data_path(name)) and "data" not in names_in(incoming):
+                        os.rename(self.data_path(name), os.path.join(incoming, "data"))
+                    remove_tree(self.path_of(name))
             except (DsmError, OSError) as error:
                 errors.append(error)
         if errors:
             raise errors[0]
 
-    def _take_back(self, name: str) -> None:
-        incoming = os.path.join(self.incoming_path, name)
-        target = os.path.join(self.backups_path, name)
-        if os.path.exists(os.path.join(target, "manifest.json")):
-            remove_tree(incoming)
-        elif os.path.isdir(target):
-            if os.path.isdir(os.path.join(target, "data")) and not os.path.exists(os.path.join(incoming, "data")):
-                os.rename(os.path.join(target, "data"), os.path.join(incoming, "data"))
-            remove_tree(target)
+    def note(self, backup_id: str, state: str, saying: pins.Saying, write: bool) -> tuple[pins.Notes, pins.Notes]:
+        """Pin, unpin, release or annotate a backup, also during a transfer. Returns the notes before and after."""
+        with self.reading(backup_id):
+            if not self._has(backup_id) or self._read(backup_id, MANIFEST).state == "removing":
+                self.published(backup_id)
+            with flocked(self.backups_path, fcntl.LOCK_EX):
+                entry = self._read(backup_id, MANIFEST)
+                for code, message in entry.having("NOTES_UNREADABLE"):
+                    raise Unreadable(message, code, "Read the file, delete it, and set its pins and notes again.")
+                after = entry.notes.said(state, saying)
+                if write and after is not entry.notes:
+                    document = pins.dump(after, self.identity.cluster_id, backup_id)
+                    write_atomically(self.path_of(backup_id, "notes.json"), document)
+        return entry.notes, after
 
-    @property
-    def repairs_path(self) -> str:
-        """Directory of the copies that will replace damaged backups, with one subdirectory per backup id."""
-        return os.path.join(self.path, "repair")
-
-    def exchange(self, backup_id: str, manifest: Manifest) -> None:
-        """Replace a damaged or lost backup with the complete copy in :attr:`repairs_path`.
-
-        The bad manifest is moved away first, and the good one is written last; the damaged data is kept until then.
-        Raises :class:`Refused` (BEING_READ, BAD_MANIFEST).
-        """
-        document = self._document(manifest)
-        source = os.path.join(self.repairs_path, backup_id)
-        target = os.path.join(self.backups_path, backup_id)
-        sync_tree(os.path.join(source, "data"))
-        make_directory(self.backups_path)
-        make_directory(target)
-        with self._backup_lock(backup_id, fcntl.LOCK_EX | fcntl.LOCK_NB):
-            aside = os.path.join(target, BAD)
-            make_directory(aside)
-            for name in ("manifest.json", "data"):
-                with contextlib.suppress(FileNotFoundError):
-                    os.rename(os.path.join(target, name), os.path.join(aside, name))
-                sync_directory(target)
-                sync_directory(aside)
-                self.checkpoint(f"bad {name} aside")
-            os.rename(os.path.join(source, "data"), os.path.join(target, "data"))
-            sync_directory(target)
-            sync_directory(source)
-            self.checkpoint("good data moved")
-            # reads.json tells when the damaged files were last verified.
-            with contextlib.suppress(FileNotFoundError):
-                os.unlink(os.path.join(target, "reads.json"))
-            write_atomically(os.path.join(target, "manifest.json"), document)
-            self.checkpoint("good manifest written")
-            self._exchanged(backup_id)
-
-    def _exchanged(self, backup_id: str) -> None:
-        remove_tree(os.path.join(self.backups_path, backup_id, BAD))
-        self.checkpoint("bad bytes removed")
-        remove_tree(os.path.join(self.repairs_path, backup_id))
-
-    def finish_exchanges(self) -> None:
-        """Clean up after a killed :meth:`exchange`: delete the damaged copy if the good one is published, otherwise
-        move the good data back to :attr:`repairs_path` for the next run. Requires the lease."""
-        for name in self.backup_names():
-            target = os.path.join(self.backups_path, name)
-            aside = os.path.join(target, BAD)
-            if not os.path.isdir(aside) or os.path.lexists(os.path.join(target, REMOVED)):
-                # An unpublished backup already has its good data in place; prune decides about it.
-                continue
-            if self.has_manifest(name):
-                self._exchanged(name)
-            elif os.path.isdir(os.path.join(aside, "data")) and os.path.isdir(os.path.join(target, "data")):
-                landed = os.path.join(self.repairs_path, name, "data")
-                if os.path.isdir(os.path.dirname(landed)) and not os.path.lexists(landed):
-                    os.rename(os.path.join(target, "data"), landed)
-                else:
-                    remove_tree(os.path.join(target, "data"))
-
-    # -- reading and removing ---------------------------------------------------------------------------------------
+    # -- locks ------------------------------------------------------------------------------------------------------
     @contextlib.contextmanager
-    def reading(self, backup_id: str) -> t.Iterator[None]:
-        """Lock a backup against removal while it is read. The lock needs no disk space and ends with the process.
-
-        Load the manifest inside this context: the backup may have been removed before the lock was taken.
-        """
-        with self._backup_lock(backup_id, fcntl.LOCK_SH):
+    def locked(self, write: bool = True) -> t.Iterator[None]:
+        """Be the only run that adds or deletes backups (LOCKED). Without ``write``, only check that none does."""
+        remedy = f"Wait for it to finish ('fuser -v {self.path}' on the store shows it), then run this again."
+        busy = Refused("This part of the store is locked by another run.", "LOCKED", remedy)
+        with contextlib.ExitStack() as held:
+            try:
+                held.enter_context(flocked(self.path, fcntl.LOCK_EX if write else fcntl.LOCK_SH, busy=busy))
+            except FileNotFoundError:
+                if write:
+                    # A run that had nothing to store has just removed the directory.
+                    raise busy from None
+            refuse_older_release(self.path, "LOCKED")
+            if not write:
+                held.close()
             yield
+
+    def reading(self, backup_id: str) -> t.ContextManager[object]:
+        """Keep a backup from being deleted or replaced. Load its manifest afterwards: it may be gone already."""
+        return self._hold(backup_id, fcntl.LOCK_SH, None)
+
+    def changing(self, backup_id: str) -> t.ContextManager[object]:
+        """Keep readers and pins away from a backup. Raises :class:`Refused` (BEING_READ)."""
+        busy = Refused(f"Backup {backup_id} is being read.", "BEING_READ", "The next run tries again.")
+        return self._hold(backup_id, fcntl.LOCK_EX, busy)
+
+    def _hold(self, backup_id: str, operation: int, busy: Refused | None) -> contextlib.ExitStack:
+        held = contextlib.ExitStack()
+        if BACKUP_ID.match(backup_id):
+            with contextlib.suppress(FileNotFoundError, NotADirectoryError):
+                held.enter_context(flocked(self.path_of(backup_id), operation, os.O_DIRECTORY, busy))
+        return held
 
     @contextlib.contextmanager
     def staging(self, backup_id: str, place: str) -> t.Iterator[None]:
-        """Allow only one process of this host to copy a backup to ``place`` at a time (code LOCKED).
-
-        Use this inside :meth:`reading`. The lock ends with the process. If no lock file can be created (the store is
-        full or read-only), no other process can copy this backup to any place.
-        """
-        directory = os.path.join(self.backups_path, backup_id)
-        own = os.path.join(directory, f"staging.{hashlib.sha256(place.encode('utf-8', 'surrogateescape')).hexdigest()}")
-        with contextlib.ExitStack() as stack:
-
-            def hold(path: str, flags: int, operation: int) -> int:
-                descriptor = os.open(path, flags | os.O_RDONLY | os.O_CLOEXEC, 0o600)
-                stack.callback(os.close, descriptor)
-                fcntl.flock(descriptor, operation | fcntl.LOCK_NB)
-                return descriptor
-
-            try:
-                shared = fcntl.LOCK_SH
-                try:
-                    # Try again if the previous owner has deleted the lock file.
-                    while not _is_at(hold(own, os.O_CREAT, fcntl.LOCK_EX), own):
-                        continue
-                    stack.callback(_remove_if_possible, own)
-                except BlockingIOError:
-                    raise
-                except OSError:
-                    shared = fcntl.LOCK_EX
-                hold(os.path.join(directory, "manifest.json"), 0, shared)
-            except BlockingIOError:
-                raise Refused(
-                    f"Another run is copying backup {backup_id} to {place}.",
-                    "LOCKED",
-                    "It may still be running although its Ansible run has ended. Wait until it has finished ('fuser "
-                    f"-v {directory}/*' on the store shows it), or stop it, then run this again.",
-                ) from None
-            yield
-
-    def unpublish(self, backup_id: str) -> None:
-        """Rename the manifest: the directory is no backup any more. Raises :class:`Refused` (BEING_READ)."""
-        with self._backup_lock(backup_id, fcntl.LOCK_EX | fcntl.LOCK_NB):
-            directory = os.path.join(self.backups_path, backup_id)
-            path = os.path.join(directory, "manifest.json")
-            if os.path.lexists(path):
-                os.rename(path, os.path.join(directory, REMOVED))
-            else:
-                os.close(os.open(os.path.join(directory, REMOVED), os.O_WRONLY | os.O_CREAT | os.O_CLOEXEC, 0o600))
-            sync_directory(directory)
-
-    def republish(self, backup_id: str) -> None:
-        """Undo :meth:`unpublish`, as long as no data was deleted. Requires the lease."""
-        directory = os.path.join(self.backups_path, backup_id)
-        path = os.path.join(directory, REMOVED)
-        if os.lstat(path).st_size:
-            os.rename(path, os.path.join(directory, "manifest.json"))
-        else:
-            # unpublish() found no manifest and created an empty file.
-            os.unlink(path)
-        sync_directory(directory)
-
-    @contextlib.contextmanager
-    def _backup_lock(self, backup_id: str, operation: int) -> t.Iterator[None]:
-        if not BACKUP_ID.match(backup_id):
-            yield
-            return
-        try:
-            descriptor = os.open(
-                os.path.join(self.backups_path, backup_id), os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC
-            )
-        except (FileNotFoundError, NotADirectoryError):
-            yield
-            return
-        try:
-            try:
-                fcntl.flock(descriptor, operation)
-            except BlockingIOError:
-                raise Refused(
-                    f"Backup {backup_id} is being read.",
-                    "BEING_READ",
-                    "The next run deletes it if it is not being read then.",
-                ) from None
-            yield
-        finally:
-            os.close(descriptor)
-
-    def unmake(self) -> bool:
-        """Delete ``store.json`` if the cluster has no other files. Returns whether it did. Requires the lease."""
-        if not set(os.listdir(self.path)) <= {"store.json", "incoming", "lock"} or self.incoming():
-            return False
-        with contextlib.suppress(FileNotFoundError):
-            os.rmdir(self.incoming_path)
-        os.unlink(os.path.join(self.path, "store.json"))
-        return True
-
-    # -- lease ------------------------------------------------------------------------------------------------------
-    @contextlib.contextmanager
-    def mutex(self) -> t.Iterator[None]:
-        """Let only one process of this host check or change the lease at a time. The lock ends with the process."""
-        try:
-            descriptor = os.open(self.path, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
-        except FileNotFoundError:
-            raise Refused(
-                f"{self.path} was just removed by another run that had nothing to store there.",
-                "LOCKED",
-                "Run again.",
-            ) from None
-        try:
-            fcntl.flock(descriptor, fcntl.LOCK_EX)
-            yield
-        finally:
-            os.close(descriptor)
-
-    def look_at_lease(self) -> tuple[str, str]:
-        """Whether the lease is available, and why; see :func:`catalogue.decide_lease`."""
-        try:
-            lease: catalogue.Lease | None = catalogue.parse_lease(read_bytes(os.path.join(self.path, "lock")))
-        except FileNotFoundError:
-            lease = None
-        except Invalid as error:
-            # The lock file is written atomically, so an invalid one was damaged, and its owner is unknown.
-            return "held", f"unknown owner: {error}"
-        alive = lease is not None and start_time(lease.owner.pid) == lease.owner.started
-        return catalogue.decide_lease(lease, this_process(), alive, time.time())
-
-    def refuse_if_held(self) -> str:
-        """Raise :class:`Refused` (LOCKED) if another run holds the lease. Returns why an old one can be replaced."""
-        verdict, reason = self.look_at_lease()
-        if verdict == "held":
-            raise Refused(
-                f"This part of the store is locked by another run: {reason}.",
-                "LOCKED",
-                "Wait for it to finish. If you are sure that it no longer runs, delete "
-                f"{os.path.join(self.path, 'lock')}.",
-            )
-        return reason
-
-    @contextlib.contextmanager
-    def lease(self, run_id: str) -> t.Iterator[Lease]:
-        """Hold the lease. Raises :class:`Refused` (code LOCKED)."""
-        with self.mutex():
-            taken_over = self.refuse_if_held()
-            held = Lease(self, run_id, taken_over)
-            held.renew(force=True)
-        try:
-            yield held
-        finally:
-            held.release()
-
-
-class Lease:
-    """Exclusive right to change a cluster's part of the store. It expires unless it is renewed."""
-
-    def __init__(self, store: ClusterStore, run_id: str, taken_over: str) -> None:
-        self.taken_over = taken_over
-        self._store = store
-        self._run_id = run_id
-        self._path = os.path.join(store.path, "lock")
-        self._me = this_process()
-        self._acquired = utc_text(time.time())
-        self._renewed = 0.0
-
-    def renew(self, force: bool = False) -> None:
-        """Renew the lease if the last renewal is more than :data:`RENEW_SECONDS` ago."""
-        if force or time.monotonic() - self._renewed > RENEW_SECONDS:
-            expires = utc_text(time.time() + LEASE_SECONDS)
-            lease = catalogue.Lease(self._run_id, self._me, self._acquired, expires)
-            if not force:
-                self.confirm()
-            write_atomically(self._path, catalogue.dump_lease(lease))
-            self._renewed = time.monotonic()
-
-    def confirm(self) -> None:
-        """Raise :class:`Refused` (LEASE_LOST) if another run took over the lease. Called right before publishing."""
-        try:
-            owner = catalogue.parse_lease(read_bytes(self._path)).owner
-        except (FileNotFoundError, Invalid):
-            owner = None
-        if owner != self._me:
-            raise Refused(
-                "Another run took over the lock of this part of the store; nothing was published.",
-                "LEASE_LOST",
-                "Run this again. If it happens again, two schedulers transfer backups to the same store: stop one.",
-            )
-
-    def release(self) -> None:
-        """Delete the lease if it is still ours. If that fails, it ends with this process."""
-        with self._store.mutex(), contextlib.suppress(OSError, Invalid):
-            if catalogue.parse_lease(read_bytes(self._path)).owner == self._me:
-                os.unlink(self._path)
-
-
-@dataclass(frozen=True)
-class _Read:
-    """An event log file that was read: its state (:func:`_state`), events, number of lines, and the length and hash
-    state of its valid content (``right`` is 0 if the log is damaged)."""
-
-    file: tuple[int, ...]
-    chain: ledger.Chain
-    lines: int
-    right: int
-    sha256: t.Any
-
-
-class LedgerFile:
-    """The event log file ``ledger.jsonl``. It is read again only if it has changed."""
-
-    def __init__(self, path: str, index: catalogue.Index = catalogue.NO_INDEX) -> None:
-        self.path = path
-        self.index = index
-        self._last: _Read | None = None
-
-    def chain(self) -> ledger.Chain:
-        """All events; an absent file has none."""
-        found = self._read()
-        return ledger.Chain((), (), 0) if found is None else found.chain
-
-    def accepted(self) -> tuple[int, str]:
-        """Length and SHA-256 of the event log; ``(0, "")`` if it is damaged, empty or absent."""
-        found = self._read()
-        return (found.right, found.sha256.hexdigest()) if found is not None and found.right else (0, "")
-
-    def length(self) -> int:
-        """Number of lines, valid or not."""
-        found = self._read()
-        return 0 if found is None else found.lines
-
-    def _read(self) -> _Read | None:
-        """Read the file if it has changed; None if it does not exist."""
-        try:
-            # Call fstat() first, to notice a write while reading. Opening the file refreshes the attribute cache of
-            # NFS.
-            with open(self.path, "rb") as opened:
-                file = _state(opened.fileno())
-            # An unfinished last line may have been replaced with another one of the same length.
-            if self._last is None or self._last.file != file or self._last.chain.torn:
-                self._last = self._understood(file, read_bytes(self.path))
-            return self._last
-        except FileNotFoundError:
-            return None
-        except OSError as error:
-            raise Unreadable(
-                f"{self.path} cannot be read: {error.strerror}.", "UNREADABLE", "Check the disk."
-            ) from None
-
-    def _understood(self, file: tuple[int, ...], data: bytes) -> _Read:
-        """Parse the event log. Lines that this process or the index has already validated are not checked again."""
-        known, sha256 = 0, hashlib.sha256()
-        last = self._last
-        begun = _begun(data, last.right, last.sha256.hexdigest()) if last is not None else None
-        if last is not None and begun is not None:
-            known, sha256 = last.right, begun
-            chain = ledger.read_on(last.chain.events, data[known:])
-        else:
-            begun = _begun(data, self.index.ledger_bytes, self.index.ledger_sha256)
-            if begun is not None:
-                known, sha256 = self.index.ledger_bytes, begun
-            chain = ledger.read(data, known)
-        if chain.problems:
-            return _Read(file, chain, data.count(b"\n"), 0, hashlib.sha256())
-        right = len(data) - chain.torn
-        sha256.update(data[known:right])
-        return _Read(file, chain, data.count(b"\n"), right, sha256)
-
-    def trusted(self) -> ledger.Chain:
-        """All events. Raises :class:`Unreadable` (LEDGER_BROKEN) if the event log is damaged."""
-        chain = self.chain()
-        if chain.problems:
-            raise Unreadable(
-                f"The event log {self.path} is damaged after {len(chain.events)} events.",
-                "LEDGER_BROKEN",
-                self.remedy,
-                reasons=as_reasons(chain.problems),
-            )
-        return chain
-
-    @property
-    def remedy(self) -> str:
-        """How to repair a damaged event log."""
-        root, cluster_id = os.path.split(os.path.dirname(self.path))
-        return (
-            f"Repair it: ansible dsm_store -b -m kmsops.fortanix_dsm.ledger -a 'state=repaired store={root} "
-            f"cluster_id={cluster_id}'. This keeps the damaged file, continues with all intact events, and reports "
-            "the lost ones."
+        """Be the only run that copies a backup to ``place`` (LOCKED); on a full or read-only store, to any place."""
+        own = self.path_of(backup_id, f"staging.{hashlib.sha256(os.fsencode(place)).hexdigest()}")
+        remedy = (
+            "It may still be running although its Ansible run has ended. Wait until it has finished "
+            f"('fuser -v {self.path_of(backup_id)}/*' on the store shows it), or stop it, then run this again."
         )
-
-    def _locked_chain(self, descriptor: int | None) -> ledger.Chain:
-        """Like :meth:`trusted`, for the locked file (None: it does not exist). The last event is compared with the
-        file, because its writer may have replaced it with another one of the same length within one tick of the file
-        system's clock."""
-        if descriptor is None:
-            return ledger.Chain((), (), 0)
-        chain = self.trusted()
-        line = chain.head.line() if chain.head is not None else b""
-        at = os.fstat(descriptor).st_size - chain.torn - len(line)
-        if at < 0 or os.pread(descriptor, len(line), at) != line:
-            self._last = None
-            chain = self.trusted()
-        return chain
-
-    def append(
-        self,
-        *,
-        run_id: str,
-        kind: str,
-        subject: str,
-        data: t.Mapping[str, t.Any],
-        write: bool = True,
-        unless: t.Callable[[t.Sequence[ledger.Event]], ledger.Event | None] = lambda _events: None,
-    ) -> tuple[ledger.Event, bool]:
-        """Append one event unless :func:`ledger.repeated` finds it. Returns the event and whether it is new.
-
-        With ``write`` false, nothing is written. If ``unless`` returns an event, that one is returned instead.
-        """
-        with self.locked(write) as descriptor:
-            chain = self._locked_chain(descriptor)
-            known = unless(chain.events) or ledger.repeated(chain.events, run_id, kind, subject, data)
-            if known is not None:
-                return known, False
-            event = self._make(chain.head, run_id, kind, subject, data)
-            if write and descriptor is not None:
-                self._write(descriptor, chain, [event])
-            return event, True
-
-    def append_all(self, run_id: str, records: t.Iterable[tuple[str, str, t.Mapping[str, t.Any]]]) -> None:
-        """Append one event for each (kind, subject, data), all of them or none."""
-        records = list(records)
-        if not records:
-            return
-        with self.locked(True) as descriptor:
-            chain = self._locked_chain(descriptor)
-            events: list[ledger.Event] = []
-            for kind, subject, data in records:
-                events.append(self._make(events[-1] if events else chain.head, run_id, kind, subject, data))
-            if descriptor is not None:
-                self._write(descriptor, chain, events)
-
-    @contextlib.contextmanager
-    def locked(self, write: bool) -> t.Iterator[int | None]:
-        """Open and lock the file; None if it does not exist and ``write`` is false."""
-        flags = os.O_RDWR | os.O_CREAT | os.O_CLOEXEC if write else os.O_RDONLY | os.O_CLOEXEC
-        with contextlib.ExitStack() as stack:
-            while True:
-                try:
-                    descriptor = os.open(self.path, flags, 0o600)
-                except FileNotFoundError:
-                    yield None
-                    return
-                except OSError as error:
-                    if write:
-                        raise not_written(self.path, error) from None
-                    raise
-                stack.callback(os.close, descriptor)
-                fcntl.flock(descriptor, fcntl.LOCK_EX if write else fcntl.LOCK_SH)
-                # A repair may have replaced the file while this process waited for the lock.
-                if _is_at(descriptor, self.path):
-                    yield descriptor
-                    return
-
-    def _make(
-        self, head: ledger.Event | None, run_id: str, kind: str, subject: str, data: t.Mapping[str, t.Any]
-    ) -> ledger.Event:
-        try:
-            return ledger.make(head, time=utc_text(time.time()), run_id=run_id, kind=kind, subject=subject, data=data)
-        except Invalid as error:
-            raise Refused(
-                "This event cannot be recorded.",
-                "BAD_EVENT",
-                "Correct kind, subject and data.",
-                reasons=as_reasons(error.problems),
-            ) from None
-
-    def _write(self, descriptor: int, chain: ledger.Chain, events: t.Sequence[ledger.Event]) -> None:
-        """Append ``events`` to the locked file, whose content is ``chain``."""
-        end = os.fstat(descriptor).st_size - chain.torn
-        line = b"".join(event.line() for event in events)
-        try:
-            # Remove the unfinished line of a writer that was killed.
-            os.ftruncate(descriptor, end)
-            written = 0
-            while written < len(line):
-                written += os.pwrite(descriptor, line[written:], end + written)
-            os.fsync(descriptor)
-            if end == 0:
-                sync_directory(os.path.dirname(self.path))
-        except OSError as error:
+        busy = Refused(f"Another run is copying backup {backup_id} to {place}.", "LOCKED", remedy)
+        with contextlib.ExitStack() as held:
+            operation = fcntl.LOCK_EX
             with contextlib.suppress(OSError):
-                os.ftruncate(descriptor, end)
-            raise not_written(self.path, error) from None
-        last = self._last
-        if last is not None and last.right == end:
-            sha256 = last.sha256.copy()
-            sha256.update(line)
-            now = ledger.Chain((*chain.events, *events), (), 0)
-            self._last = _Read(_state(descriptor), now, len(now.events), end + len(line), sha256)
-
-
-def _is_at(descriptor: int, path: str) -> bool:
-    """Whether an open file is still the one at ``path``."""
-    try:
-        return os.path.samestat(os.fstat(descriptor), os.stat(path))
-    except FileNotFoundError:
-        return False
-
-
-def _remove_if_possible(path: str) -> None:
-    """Delete a file, ignoring errors."""
-    with contextlib.suppress(OSError):
-        os.unlink(path)
-
-
-def _state(descriptor: int) -> tuple[int, ...]:
-    """File attributes that change when the file is written or replaced."""
-    found = os.fstat(descriptor)
-    return found.st_dev, found.st_ino, found.st_size, found.st_mtime_ns, found.st_ctime_ns
-
-
-def _begun(data: bytes, length: int, sha256: str) -> t.Any:
-    """The hash state after the first ``length`` bytes; None if they do not end with a line or have another SHA-256."""
-    if not 0 < length <= len(data) or data[length - 1 : length] != b"\n":
-        return None
-    found = hashlib.sha256(data[:length])
-    return found if found.hexdigest() == sha256 else None
-
-
-def _ids_in(path: str) -> list[str]:
-    try:
-        return sorted(name for name in os.listdir(path) if BACKUP_ID.match(name))
-    except FileNotFoundError:
-        return []
+                held.enter_context(flocked(own, fcntl.LOCK_EX, os.O_CREAT, busy))
+                operation = fcntl.LOCK_SH
+            held.enter_context(flocked(self.path_of(backup_id, MANIFEST), operation, busy=busy))
+            try:
+                yield
+            finally:
+                with contextlib.suppress(OSError):
+                    os.unlink(own)

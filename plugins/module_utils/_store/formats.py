@@ -1,0 +1,115 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Checks documents of the store against their formats (safety rule "unknown is failed"). Pure.
+
+A format looks like the value that it describes: a type, a :class:`Rule`, ``[format]`` for a list, ``{key: format}`` for
+an object, or ``(format, None)`` for a value that may be null.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._base.documents import SHA256, Invalid, Problem, digest, load, utc_seconds, with_checksum
+from .._base.reasons import Reason
+
+SCHEMA = 1
+
+
+class Rule(t.NamedTuple):
+    """Values of a type that pass a test, and their description for error messages."""
+
+    kind: type
+    test: t.Callable[[t.Any], object]
+    told: str
+    code: str = "WRONG_VALUE"
+
+
+def is_time(text: str) -> bool:
+    try:
+        utc_seconds(text)
+    except ValueError:
+        return False
+    return True
+
+
+def one_of(*choices: str) -> Rule:
+    return Rule(str, choices.__contains__, " or ".join(choices))
+
+
+TIME = Rule(str, is_time, "a UTC time like 2026-11-22T00:53:00Z")
+HASH = Rule(str, SHA256.match, "64 lower-case hex digits")
+COUNT = Rule(int, lambda number: number >= 0, "a whole number, 0 or more")
+_TYPES = {str: "a string", int: "a whole number", bool: "true or false", list: "a list", dict: "an object"}
+
+
+def problems(value: t.Any, form: t.Any, where: str, exact: bool = True) -> list[Problem]:
+    """Return all deviations from a format. Unless ``exact``, keys of objects may be missing, null or unknown."""
+    shape = type(form)
+    if shape is tuple:
+        return [] if value is None else problems(value, form[0], where, exact)
+    kind = form.kind if shape is Rule else form if shape is type else shape
+    if type(value) is not kind:
+        return [Problem("WRONG_TYPE", f"{where} must be {form.told if shape is Rule else _TYPES[kind]}")]
+    if shape is Rule:
+        return [] if form.test(value) else [Problem(form.code, f"{where} must be {form.told}")]
+    found: list[Problem] = []
+    if shape is list:
+        for index, item in enumerate(value):
+            found += problems(item, form[0], f"{where}[{index}]", exact)
+    elif shape is dict:
+        if exact and value.keys() != form.keys():
+            found += [Problem("UNKNOWN_KEY", f"{where}.{key} is unknown") for key in value if key not in form]
+            found += [Problem("MISSING_KEY", f"{where}.{key} is missing") for key in form if key not in value]
+        for key, item in value.items():
+            if key in form and type(item) is not form[key] and (exact or item is not None):
+                found += problems(item, form[key], f"{where}.{key}", exact)
+    return found
+
+
+def require(what: str, *conditions: tuple[object, str, str]) -> None:
+    """Raise :class:`Invalid` with the code and the message of each condition that is false."""
+    failed = [Problem(code, f"{what}: {message}") for holds, code, message in conditions if not holds]
+    if failed:
+        raise Invalid(failed)
+
+
+def as_reasons(found: t.Iterable[Problem], remedy: str = "") -> list[Reason]:
+    return [Reason(one.code, one.message, remedy) for one in found]
+
+
+class Document(t.NamedTuple):
+    """A kind of JSON file that carries its kind, the number of its schema and a checksum of itself."""
+
+    kind: str
+    form: t.Mapping[str, t.Any]
+
+    def dump(self, fields: t.Mapping[str, t.Any]) -> bytes:
+        return with_checksum({"schema": SCHEMA, "kind": self.kind, **fields})
+
+    def parse(self, data: bytes, what: str, **place: str) -> tuple[dict[str, t.Any], str]:
+        """Return the fields and the checksum. Raises :class:`Invalid`.
+
+        :param place: values that follow from where the file was found, "" if unknown
+        """
+        value = load(data, what)
+        stated = value.pop("checksum", None)
+        checksum, schema = digest(value), value.pop("schema", None)
+        if value.pop("kind", None) != self.kind:
+            found = [Problem("FOREIGN", "it is not a document of this kind and this collection")]
+        elif type(schema) is not int or schema < 1:
+            found = [Problem("UNKNOWN_SCHEMA", f"schema {schema!r} is unknown")]
+        elif schema > SCHEMA:
+            found = [Problem("NEWER_SCHEMA", f"schema {schema} is newer than {SCHEMA}: update the collection")]
+        else:
+            found = problems(value, self.form, "")
+            if checksum != stated:
+                found.append(Problem("CHECKSUM", "its own checksum does not match: it was changed or damaged"))
+            for key, wanted in place.items():
+                if wanted and value.get(key, wanted) != wanted:
+                    found.append(Problem("FOREIGN", f"its {key} is {value[key]!r} and not {wanted!r}"))
+        if found:
+            raise Invalid(Problem(code, f"{what}: {message.lstrip('.')}") for code, message in found)
+        return value, checksum

@@ -1,0 +1,64 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Locks of the store. They are ``flock`` locks, which end with their process and need no disk space."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import os
+import socket
+import time
+import typing as t
+
+from .._base.disk import read_bytes
+from .._base.documents import load, utc_seconds
+from .._base.errors import Refused
+from .._base.supervisor import boot_id, start_time
+
+#: Attempts, 50 ms apart, before a lock counts as busy: a run in check mode or a pin holds it for a moment.
+_ATTEMPTS = 5
+
+
+@contextlib.contextmanager
+def flocked(path: str, operation: int, flags: int = os.O_RDONLY, busy: Refused | None = None) -> t.Iterator[int]:
+    """Open and lock a file or a directory. Waits for other holders, or raises ``busy``."""
+    attempts = 0
+    while busy is None or attempts < _ATTEMPTS:
+        descriptor = os.open(path, flags, 0o600)
+        try:
+            try:
+                fcntl.flock(descriptor, operation | (fcntl.LOCK_NB if busy else 0))
+                # The previous holder may have replaced or deleted the file.
+                held = os.path.samestat(os.fstat(descriptor), os.stat(path))
+            except (BlockingIOError, FileNotFoundError):
+                held = False
+            if held:
+                yield descriptor
+                return
+        finally:
+            os.close(descriptor)
+        attempts += 1
+        time.sleep(0.05)
+    raise busy
+
+
+def refuse_older_release(directory: str, code: str) -> None:
+    """Refuse while a run of release 0.2 or older works here, as a timer can after an upgrade. It has a lock file."""
+    path = os.path.join(directory, "lock")
+    try:
+        lease = load(read_bytes(path), path)
+        if lease["host"] == socket.gethostname():
+            held = (lease["boot_id"], lease["started"]) == (boot_id(), start_time(lease["pid"]))
+        else:
+            held = utc_seconds(lease["expires"]) > time.time()
+        who = f"run {lease['run_id'] or '?'}, process {lease['pid']} on {lease['host']}"
+    except FileNotFoundError:
+        return
+    except (ValueError, KeyError, TypeError):
+        held, who = True, "its lock file is damaged"
+    if held:
+        remedy = f"Wait for it to finish. If you are sure that it no longer runs, delete {path}."
+        raise Refused(f"An older release of this collection is changing the store ({who}).", code, remedy)
