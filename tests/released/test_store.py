@@ -1,15 +1,17 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""This version reads the same backups and events from a store that release 0.2.0 wrote."""
+"""This version reads the same backups and events from the stores that releases wrote."""
 
 from __future__ import annotations
 
 import tarfile
 from pathlib import Path
 
+import pytest
+from module_run import run
+
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.info import info
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.verify import VerifyRequest, verify
 
 #: id, start of the SHA-256 over all files, and how the backup is paired with each node
 BACKUPS = [
@@ -30,5 +32,15 @@ def test_a_store_of_release_0_2_0_has_the_same_backups_and_events(tmp_path: Path
     assert all((one["state"], one["verdict"], one["reasons"]) == ("published", "ok", []) for one in backups)
     store = ClusterStore.require(root)
     assert " ".join(event.kind for event in store.ledger.trusted().events) == EVENTS
-    read = verify(store, VerifyRequest())
-    assert [one.verdict for one in read.verdicts] == ["ok", "ok"] and read.reasons == []
+
+
+@pytest.mark.parametrize("packed", sorted(Path(__file__).parent.glob("stores/*")), ids=lambda path: path.name)
+def test_a_released_store_is_verified_and_pruned_without_loss(packed: Path, tmp_path: Path) -> None:
+    with tarfile.open(packed) as archive:
+        archive.extractall(tmp_path, filter="data")
+    (identity,) = tmp_path.rglob("store.json")
+    store, names = {"store": str(identity.parents[1])}, sorted(one.name for one in identity.parent.glob("backups/*"))
+    read = run("backup_verify", store).result
+    assert [one["id"] for one in read["verdicts"]] == names and read["reasons"] == []
+    pruned = run("backup_prune", {**store, "keep": 1}).result
+    assert pruned["removed"] == [] and pruned["verified"] == len(names)

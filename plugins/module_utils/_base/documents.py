@@ -16,12 +16,11 @@ import hashlib
 import json
 import math
 import re
-from typing import Any, Iterable, Mapping, NamedTuple, Tuple, Type, Union
+from typing import Any, Iterable, Mapping, NamedTuple
 
 UTC_FORMAT = re.compile(r"^(\d{4})-(\d{2})-(\d{2})T(\d{2}):(\d{2}):(\d{2})(?:\.(\d{1,6}))?(?:Z|\+00:00)\Z", re.ASCII)
 SHA256 = re.compile(r"^[0-9a-f]{64}\Z", re.ASCII)
 _CANONICAL = json.JSONEncoder(sort_keys=True, separators=(",", ":"), ensure_ascii=True, allow_nan=False)
-Kinds = Union[Type[Any], Tuple[Type[Any], ...]]
 
 
 class Problem(NamedTuple):
@@ -108,93 +107,6 @@ def load(data: bytes, what: str) -> dict[str, Any]:
 
 
 def with_checksum(value: Mapping[str, Any]) -> bytes:
-    """Encode a document as readable JSON with a checksum, which :meth:`Checker.document` verifies."""
+    """Encode a document as readable JSON with a checksum of its other values."""
     whole = {**value, "checksum": digest(value)}
     return (json.dumps(whole, indent=1, sort_keys=True, ensure_ascii=True, allow_nan=False) + "\n").encode("ascii")
-
-
-class Checker:
-    """Collects all problems of a document, so that they are reported together."""
-
-    def __init__(self, what: str) -> None:
-        self.what = what
-        self.problems: list[Problem] = []
-
-    def add(self, code: str, message: str) -> None:
-        """Add a problem. Its message gets the name of the document as prefix."""
-        self.problems.append(Problem(code, f"{self.what}: {message}"))
-
-    def document(self, data: bytes, kind: str, newest: int, expected: Mapping[str, Kinds]) -> dict[str, Any]:
-        """Read a document of this collection with a checksum. Kind and schema are checked first, because the keys of a
-        newer schema are unknown.
-
-        :param newest: the newest schema that this release understands
-        :raises Invalid: EMPTY, UNREADABLE, FOREIGN, NEWER_SCHEMA, UNKNOWN_SCHEMA, or keys that are wrong
-        """
-        value = load(data, self.what)
-        schema = value.get("schema")
-        if value.get("kind") != kind:
-            self.add("FOREIGN", "it is not a document of this kind and this collection")
-        elif isinstance(schema, bool) or not isinstance(schema, int) or schema < 1:
-            self.add("UNKNOWN_SCHEMA", f"schema {schema!r} is unknown")
-        elif schema > newest:
-            self.add("NEWER_SCHEMA", f"schema {schema} is newer than {newest}: update the collection")
-        else:
-            self.keys(value, "the document", expected)
-        self.done()
-        if digest({name: item for name, item in value.items() if name != "checksum"}) != value["checksum"]:
-            self.add("CHECKSUM", "its own checksum does not match: it was changed or damaged")
-        return value
-
-    def keys(self, value: Mapping[str, Any], where: str, expected: Mapping[str, Kinds]) -> bool:
-        """Check that an object has exactly the ``expected`` keys and types (bool is not an int)."""
-        if _plainly_right(value, expected):
-            return True
-        before = len(self.problems)
-        for name in sorted(set(value) - set(expected)):
-            self.add("UNKNOWN_KEY", f"{where} has the unknown key {name!r}")
-        for name, kinds in expected.items():
-            if name not in value:
-                self.add("MISSING_KEY", f"{where} lacks {name!r}")
-            elif not isinstance(value[name], kinds) or (isinstance(value[name], bool) and not accepts_bool(kinds)):
-                self.add("WRONG_TYPE", f"{where} has a {type(value[name]).__name__} as {name!r}")
-        return len(self.problems) == before
-
-    def strings(self, value: Any, where: str) -> bool:
-        """Check that a value is a list of strings."""
-        if isinstance(value, list) and all(isinstance(item, str) for item in value):
-            return True
-        self.add("WRONG_TYPE", f"{where} is not a list of strings")
-        return False
-
-    def utc(self, value: str | None, where: str) -> None:
-        """Check that a value is a UTC time or null."""
-        if value is None:
-            return
-        try:
-            utc_seconds(value)
-        except ValueError as error:
-            self.add("WRONG_VALUE", f"{where}: {error}")
-
-    def done(self) -> None:
-        """Raise :class:`Invalid` if anything was wrong."""
-        if self.problems:
-            raise Invalid(self.problems)
-
-
-def _plainly_right(value: Mapping[str, Any], expected: Mapping[str, Kinds]) -> bool:
-    """Check quickly for the usual case: the same keys, and values of exactly the expected types."""
-    if len(value) != len(expected):
-        return False
-    for name, kinds in expected.items():
-        found = type(value.get(name, expected))
-        if found is not kinds and not (isinstance(kinds, tuple) and found in kinds):
-            return False
-        if name not in value:
-            return False
-    return True
-
-
-def accepts_bool(kinds: Kinds) -> bool:
-    """Whether ``kinds`` names bool itself (JSON true must not pass for the number 1)."""
-    return kinds is bool or (isinstance(kinds, tuple) and bool in kinds)

@@ -34,7 +34,7 @@ def needed(entries: t.Sequence[Entry], state: Folded, rotated_at: str) -> dict[s
     found = {one.name: [_UNKNOWN] for one in site.backups if one.name not in known}
     found.update(_reasons(site))
     released = {one.id for one in entries if one.notes.released}
-    return {**{name: why for name, why in found.items() if name not in released}, **_reasons(_as_recorded(entries))}
+    return {**{name: why for name, why in found.items() if name not in released}, **_reasons(as_recorded(entries))}
 
 
 def _for_recovery(entries: t.Sequence[Entry], state: Folded, rotated_at: str) -> Site:
@@ -51,7 +51,7 @@ def _for_recovery(entries: t.Sequence[Entry], state: Folded, rotated_at: str) ->
     return Site({}, {}, Store(backups, accepted))
 
 
-def _as_recorded(entries: t.Sequence[Entry]) -> Site:
+def as_recorded(entries: t.Sequence[Entry]) -> Site:
     """Each backup opens on the nodes that its own manifest or event names, even if the manifest is lost."""
     backups = []
     for number, one in enumerate(entries):

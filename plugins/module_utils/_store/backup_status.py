@@ -86,7 +86,7 @@ def judged(entry: Entry, state: Folded, log_damaged: bool) -> Entry:
 def equals(entries: t.Iterable[Entry]) -> list[list[Entry]]:
     """Group backups by their content, oldest first."""
     groups: dict[str, list[Entry]] = {}
-    for entry in sorted(entries, key=lambda one: one.first):
+    for entry in sorted(entries, key=lambda one: (one.first[0], one.id)):
         groups.setdefault(entry.content or entry.id, []).append(entry)
     return sorted(groups.values(), key=lambda group: max(one.rank for one in group))
 

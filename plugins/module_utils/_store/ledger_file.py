@@ -76,7 +76,8 @@ class LedgerFile:
                     self._stamp = None
                 self.trusted()
                 new = self._following(run_id, records)
-                self._write(descriptor, b"".join(event.line() for event in new))
+                if new:
+                    self._write(descriptor, b"".join(event.line() for event in new))
         except OSError as error:
             raise not_written(self.path, error) from None
         return new

@@ -216,34 +216,43 @@ class Pruning:
                     self.failures.add(*problem, _LACKING)
 
     def _delete(self, item: Item, plan: Plan) -> None:
-        """Delete a backup, unless it is being read, or a new plan keeps it after a pin or an event of another run."""
-        name, again = item.id, "Run again to compute a new plan."
-        with self.store.changing(name):
-            entry, news = self.store.entry(name), self.store.ledger.trusted().events[self._events :]
-            if item.verdict == "failed" and entry.usable:
-                raise Refused("it had failed when the plan was computed, but no longer does.", "NOT_FAILED", again)
-            harmless = all(
-                one.kind == "verified" and one.data.get("verdict") == "ok" for one in news if one.kind != "pruned"
-            )
-            planned = self._entries[name]
-            if harmless and (entry.notes, entry.problems) == (planned.notes, planned.problems):
-                self._events += len(news)
-            else:
-                self._read()
-                self._current = self._plan()
-                failed = {one.id for one in self._current.items if one.verdict == "failed"} - set(plan.going)
-                for one in plan.items:
-                    if one.id in failed and one.verdict != "failed":
-                        message = f"{one.id}, which was to stay, has failed a verification: no more are deleted."
-                        raise Refused(message, "STAYING_FAILED", again)
-            why = self._current.reasons.get(name) or entry.problems
-            if name not in self._current.going:
-                raise Refused(f"{why[0].message}.", why[0].code, "Kept, because this changed during the run.")
-            if not os.path.isdir(self.store.path_of(name)):
-                raise Refused("it is not a directory.", "REMOVE_FAILED", "Find out what it is, and move it away.")
-            if self.store.has_manifest(name):
+        """Unpublish a backup that is not being read, and erase it if it is still to go."""
+        store, name = self.store, item.id
+        if not os.path.isdir(store.path_of(name)):
+            raise Refused("it is not a directory.", "REMOVE_FAILED", "Find out what it is, and move it away.")
+        with store.changing(name):
+            entry, listed = store.entry(name), store.has_manifest(name)
+            if listed:
                 self._rename(name, MANIFEST, REMOVED)
-            self._erase(entry, [one.code for one in why])
+            try:
+                codes = self._confirm(store.entry(name, REMOVED) if entry.manifest else entry, item, plan)
+            except DsmError:
+                if listed:
+                    self._rename(name, REMOVED, MANIFEST)
+                raise
+            self._erase(entry, codes)
+
+    def _confirm(self, entry: Entry, item: Item, plan: Plan) -> list[str]:
+        """Return why a backup goes. Plans again after a pin or an event of another run, and refuses if it stays."""
+        name, again = entry.id, "Run again to compute a new plan."
+        if item.verdict == "failed" and entry.usable:
+            raise Refused("it had failed when the plan was computed, but no longer does.", "NOT_FAILED", again)
+        news, planned = self.store.ledger.trusted().events[self._events :], self._entries.get(name, entry)
+        self._events += len(news)
+        kinds = {one.data.get("verdict") if one.kind == "verified" else one.kind for one in news}
+        if kinds - {"ok", "pruned"} or (entry.notes, entry.problems) != (planned.notes, planned.problems):
+            self._read()
+            self._entries[name] = entry
+            self._current = self._plan()
+            stayed = {one.id for one in plan.items if one.verdict != "failed" and one.id not in plan.going}
+            for one in self._current.items:
+                if one.verdict == "failed" and one.id in stayed:
+                    message = f"{one.id}, which was to stay, has failed a verification: no more are deleted."
+                    raise Refused(message, "STAYING_FAILED", again)
+        why = self._current.reasons.get(name) or entry.problems
+        if name not in self._current.going:
+            raise Refused(f"{why[0].message}.", why[0].code, "Kept, because this changed during the run.")
+        return [one.code for one in why]
 
     def _rename(self, name: str, old: str, new: str) -> None:
         os.rename(self.store.path_of(name, old), self.store.path_of(name, new))

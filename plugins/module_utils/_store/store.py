@@ -227,7 +227,8 @@ class ClusterStore:
         except FileNotFoundError:
             pass
         except (Unreadable, Invalid) as error:
-            entry.problems.append(Problem("NOTES_UNREADABLE", f"{notes} counts as a pin: {error}"))
+            if not os.path.isfile(self.path_of(name)):
+                entry.problems.append(Problem("NOTES_UNREADABLE", f"{notes} counts as a pin: {error}"))
         return entry
 
     def published(self, backup_id: str) -> Manifest:

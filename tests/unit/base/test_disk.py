@@ -16,7 +16,7 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import disk
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import LedgerFile
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger_file import LedgerFile
 
 
 @pytest.mark.parametrize("size", [0, 1, 4095, 4096, 4097, 8191, 8192, 8193, 100_003])

@@ -11,7 +11,6 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import (
-    Checker,
     Invalid,
     canonical,
     load,
@@ -97,19 +96,3 @@ def test_canonical_form_does_not_depend_on_order(value: dict[str, object]) -> No
     backwards = dict(reversed(list(value.items())))
     assert canonical(value) == canonical(backwards)
     assert json.loads(canonical(value)) == value
-
-
-def test_a_checker_collects_everything_at_once() -> None:
-    check = Checker("it")
-    check.keys({"a": True, "x": 1}, "the document", {"a": int, "b": str})
-    check.strings([1], "list")
-    check.utc("yesterday", "time")
-    with pytest.raises(Invalid) as caught:
-        check.done()
-    assert [problem.code for problem in caught.value.problems] == [
-        "UNKNOWN_KEY",
-        "WRONG_TYPE",
-        "MISSING_KEY",
-        "WRONG_TYPE",
-        "WRONG_VALUE",
-    ]

@@ -60,15 +60,14 @@ FORMATS = {
 
 def verdict(path: Path, data: bytes) -> tuple[str, str]:
     path.write_bytes(data)
-    return archive_check.check_file(str(path))
+    return archive_check.check_file(str(path), print)
 
 
 @pytest.mark.parametrize("name", FORMATS)
 def test_only_a_whole_archive_is_complete(name: str, tmp_path: Path) -> None:
     data = FORMATS[name]
-    ticks: list[int] = []
     (tmp_path / name).write_bytes(data)
-    assert archive_check.check(str(tmp_path), [name], lambda: ticks.append(1)) == ("archive", []) and ticks
+    assert archive_check.check(str(tmp_path), [name]) == ("archive", [])
     for end in [len(data) * part // 16 for part in range(1, 16)] + [len(data) - 1][: not name.endswith("tar")]:
         (tmp_path / name).write_bytes(data[:end])
         kind, problems = archive_check.check(str(tmp_path), [name])
@@ -192,9 +191,6 @@ def check(root: Path) -> tuple[str, list[str]]:
 
 def test_a_complete_snapshot_passes(table: Path) -> None:
     assert check(table) == ("snapshot", [])
-    ticks: list[int] = []
-    archive_check.check(str(table), ["t/nb-1-big-Data.db", "t/nb-1-big-Digest.crc32"], lambda: ticks.append(1))
-    assert ticks
 
 
 @pytest.mark.parametrize("component", ["Data.db", "Index.db", "Statistics.db", "Digest.crc32"])

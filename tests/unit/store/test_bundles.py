@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 import shutil
 import subprocess
@@ -12,17 +11,13 @@ from pathlib import Path
 from typing import Any, Callable
 
 import pytest
-from many_backups import CLUSTER, FINGERPRINT, Filler
+from many_backups import FINGERPRINT, Filler, resealed, store_of
+from store_runs import prune, verify
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import Invalid, digest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import bundle_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import put, states
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.info import info
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.prune import PruneRequest, prune
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import Policy
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.verify import VerifyRequest, verify
 
 ROOT = Path(__file__).resolve().parents[3]
 BOTH = ["config", "secrets"]
@@ -37,10 +32,6 @@ def filler(tmp_path: Path) -> Filler:
     return made.close()
 
 
-def store_of(filler: Filler) -> ClusterStore:
-    return ClusterStore.require(str(filler.path.parent))
-
-
 def escrow(filler: Filler, part: str, content: bytes = PEM, write: bool = True) -> Any:
     source = filler.path.parent.parent / part
     source.write_bytes(content)
@@ -53,7 +44,7 @@ def listed(filler: Filler, require: list[str]) -> list[tuple[bool, list[str]]]:
 
 
 def verified(filler: Filler, require: list[str]) -> list[str]:
-    reasons = verify(store_of(filler), VerifyRequest(require=require, newest=True)).reasons
+    reasons = verify(filler, require=require, newest=True).reasons
     assert not any(reason.hard for reason in reasons)
     return [reason.code for reason in reasons]
 
@@ -101,27 +92,26 @@ def test_the_data_is_a_part_too(filler: Filler) -> None:
 
 
 def test_what_is_incomplete_does_not_count(filler: Filler) -> None:
-    request = PruneRequest(Policy(keep=1, max_copies=1), need=0, require=BOTH)
     escrow(filler, "config")
-    assert prune(store_of(filler), request, False).removed == []
+    assert prune(filler, keep=1, max_copies=1, require=BOTH).removed == []
     escrow(filler, "secrets")
-    assert prune(store_of(filler), request, False).removed == filler.ids[:3]
+    assert prune(filler, keep=1, max_copies=1, require=BOTH).removed == filler.ids[:3]
 
 
 def test_the_same_again_is_no_news_and_another_one_counts(filler: Filler) -> None:
     before, predicted = escrow(filler, "config", write=False)
     assert before is None and states(store_of(filler))[FINGERPRINT]["config"] == "missing"
     _before, first = escrow(filler, "config")
-    assert first.sha256 == predicted.sha256 and states(store_of(filler), True)[FINGERPRINT]["config"] == "ok"
+    assert first.sha256 == predicted.sha256 and states(store_of(filler))[FINGERPRINT]["config"] == "ok"
     before, again = escrow(filler, "config")
     assert before == again == first
     _before, second = escrow(filler, "config", PEM + b"\n")
     assert second.id > first.id
     shutil.rmtree(filler.path / "config" / first.id)
-    assert states(store_of(filler), True)[FINGERPRINT] == {"config": "ok", "secrets": "missing"}
+    assert states(store_of(filler))[FINGERPRINT] == {"config": "ok", "secrets": "missing"}
     flip(filler.path / "config" / second.id)
     _before, third = escrow(filler, "config", PEM + b"\n")
-    assert third.id > second.id and states(store_of(filler), True)[FINGERPRINT]["config"] == "ok"
+    assert third.id > second.id and states(store_of(filler))[FINGERPRINT]["config"] == "ok"
 
 
 @pytest.mark.parametrize(
@@ -155,7 +145,7 @@ def test_other_refusals(filler: Filler, tmp_path: Path) -> None:
 
 def test_a_file_where_the_bundles_belong_holds_none_and_is_in_the_way(filler: Filler) -> None:
     (filler.path / "config").write_bytes(b"")
-    assert states(store_of(filler), True)[FINGERPRINT] == {"config": "missing", "secrets": "missing"}
+    assert states(store_of(filler))[FINGERPRINT] == {"config": "missing", "secrets": "missing"}
     assert all(not complete for complete, _codes in listed(filler, ["config"]))
     assert verified(filler, ["config"]) == ["INCOMPLETE"]
     with pytest.raises(DsmError) as caught:
@@ -164,7 +154,7 @@ def test_a_file_where_the_bundles_belong_holds_none_and_is_in_the_way(filler: Fi
         caught.value
     )
     escrow(filler, "secrets")
-    assert states(store_of(filler), True)[FINGERPRINT]["secrets"] == "ok"
+    assert states(store_of(filler))[FINGERPRINT]["secrets"] == "ok"
 
 
 @pytest.mark.parametrize("form", ["PEM", "DER"])
@@ -202,54 +192,18 @@ def test_each_person_opens_a_bundle_with_every_command_that_is_printed(tmp_path:
             opened.unlink()
 
 
-def test_documents(filler: Filler) -> None:
-    bundle = bundle_rules.Bundle(
-        CLUSTER, "config", "00000001-20261122T000000Z", FINGERPRINT, "2026-11-22T00:00:00Z", "r", 5, "ab" * 32
-    )
-    data = bundle_rules.dump(bundle)
-    wanted: dict[str, str] = {"cluster_id": CLUSTER, "part": "config", "bundle_id": bundle.id}
-    assert bundle_rules.parse(data, **wanted) == bundle
-    smallest = bundle_rules.Bundle(**{**bundle.__dict__, "bytes": 1})
-    assert bundle_rules.parse(bundle_rules.dump(smallest), **wanted) == smallest
-
-    def resealed(**changes: Any) -> bytes:
-        value = {**json.loads(data), **changes}
-        value["checksum"] = digest({name: item for name, item in value.items() if name != "checksum"})
-        return json.dumps(value).encode()
-
-    for bad, code in (
-        (b"", "EMPTY"),
-        (data.replace(b'"schema": 1', b'"schema": 2'), "NEWER_SCHEMA"),
-        (data.replace(b"dsm/part", b"dsm/prat"), "FOREIGN"),
-        (data.replace(b'"bytes": 5', b'"bytes": 6'), "CHECKSUM"),
-        (resealed(part="secrets"), "FOREIGN"),
-        (resealed(bytes=0), "WRONG_VALUE"),
-        (resealed(sha256="x"), "WRONG_VALUE"),
-        (resealed(stored_at="x"), "WRONG_VALUE"),
-        (resealed(more=1), "UNKNOWN_KEY"),
-        (resealed(schema=True), "UNKNOWN_SCHEMA"),
-        (json.dumps({name: item for name, item in json.loads(data).items() if name != "id"}).encode(), "MISSING_KEY"),
-    ):
-        with pytest.raises(Invalid) as caught:
-            bundle_rules.parse(bad, **wanted)
-        assert code in [problem.code for problem in caught.value.problems], bad
-    other = bundle_rules.Bundle(**{**bundle.__dict__, "id": "00000002-20261122T000000Z", "fingerprint": "cd" * 32})
-    assert bundle_rules.newest([bundle, other], FINGERPRINT) == bundle and bundle_rules.newest([], FINGERPRINT) is None
+@pytest.mark.parametrize(
+    "change", [{"schema": 2}, {"part": "secrets"}, {"stored_at": "now"}, {"fingerprint": "cd" * 32}]
+)
+def test_a_bundle_that_is_not_understood_or_of_another_generation_is_missing(filler: Filler, change: Any) -> None:
+    resealed(filler.path / "config" / escrow(filler, "config")[1].id / "part.json", **change)
+    assert states(store_of(filler))[FINGERPRINT]["config"] == "missing"
 
 
 def test_the_data_that_failed_are_a_part_that_is_missing(filler: Filler) -> None:
     shutil.rmtree(filler.backups / filler.ids[0] / "data")
-    verify(store_of(filler), VerifyRequest())
+    verify(filler)
     said = info(str(filler.path.parent), "", "")
     told = said["backups"][0]
     assert (told["verdict"], told["complete"], told["parts"]["data"]) == ("failed", False, "failed")
     assert " incomplete " not in said["table"][1]
-
-
-def test_a_bundle_of_the_same_size_with_other_bytes_is_missing_for_all(filler: Filler) -> None:
-    escrow(filler, "config")
-    (stored,) = (filler.path / "config").glob("*/bundle.cms")
-    stored.write_bytes(stored.read_bytes()[::-1])
-    assert verified(filler, ["config"]) and not any(complete for complete, _codes in listed(filler, ["config"]))
-    plan = prune(store_of(filler), PruneRequest(Policy(keep=1), run_id="p", require=["config"]), True).plan
-    assert plan and plan.verified == 0

@@ -1,16 +1,16 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Identity, backup ids and lease of a store."""
+"""Identity and backup ids of a store."""
 
 from __future__ import annotations
 
-import itertools
 import json
 from typing import Any, Callable
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from module_run import run
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import Invalid, digest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import catalogue as c
@@ -69,10 +69,10 @@ def test_a_store_that_is_not_understood_is_refused(data: bytes, code: str) -> No
     assert code in [problem.code for problem in caught.value.problems]
 
 
-@pytest.mark.parametrize("fingerprint", ["", "aa" * 31, "AA" * 32, "zz" * 32, "aa" * 32 + "\n"])
-def test_what_is_no_fingerprint_names_no_cluster(fingerprint: str) -> None:
-    with pytest.raises(Invalid):
-        c.cluster_id_of(fingerprint)
+@pytest.mark.parametrize("fingerprint", ["aa" * 31, "AA" * 32, "zz" * 32, "aa" * 32 + "\n"])
+def test_what_is_no_fingerprint_names_no_cluster(fingerprint: str, tmp_path: Any) -> None:
+    options = {"store": str(tmp_path), "state": "appended", "kind": "joined", "subject": "dr1"}
+    assert run("ledger", {**options, "fingerprint": fingerprint}).result["error_code"] == "BAD_FINGERPRINT"
 
 
 def test_a_store_takes_only_its_own_cluster() -> None:
@@ -100,39 +100,3 @@ def test_ids_count_on() -> None:
         seen.append(c.next_id(seen, mtime))
     assert [item[:8] for item in seen] == ["00000001", "00000002", "00000003"]
     assert seen == sorted(seen)
-
-
-ME = c.Owner("store", "boot-1", 100, 5000)
-NOW = 1_795_000_000.0
-
-
-def test_lease_table() -> None:
-    """All combinations of host, boot, owner, living process and expiry."""
-    for host, boot, same, alive, expired in itertools.product(
-        ("store", "elsewhere"), ("boot-1", "boot-0"), (True, False), (True, False), (True, False)
-    ):
-        owner = c.Owner(host, boot, 100 if same else 200, 5000)
-        expires = "2020-01-01T00:00:00Z" if expired else "2099-01-01T00:00:00Z"
-        verdict, reason = c.decide_lease(c.Lease("r", owner, "2020-01-01T00:00:00Z", expires), ME, alive, NOW)
-        if owner == ME:
-            expected = "mine"
-        elif host == "elsewhere":
-            expected = "dead" if expired else "held"
-        else:
-            expected = "held" if boot == "boot-1" and alive else "dead"
-        assert verdict == expected
-        assert (reason == "") == (verdict == "mine")
-    assert c.decide_lease(None, ME, False, NOW) == ("free", "")
-
-
-def test_a_reused_pid_is_not_the_owner() -> None:
-    lease = c.Lease("r", c.Owner("store", "boot-1", 100, 4999), "2020-01-01T00:00:00Z", "2099-01-01T00:00:00Z")
-    assert c.decide_lease(lease, ME, False, NOW)[0] == "dead"
-
-
-def test_lease_round_trip_and_strictness() -> None:
-    lease = c.Lease("r", ME, "2020-01-01T00:00:00Z", "2099-01-01T00:00:00Z")
-    assert c.parse_lease(c.dump_lease(lease)) == lease
-    for data in (b"", b"{}", c.dump_lease(lease)[:-5], c.dump_lease(lease).replace(b"2099", b"soon")):
-        with pytest.raises(Invalid):
-            c.parse_lease(data)

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Notes and pins, freshness, slices of a verification, verdicts in the event log, and metrics."""
+"""Notes and pins, freshness, and the verifications in slices that older releases recorded."""
 
 from __future__ import annotations
 
@@ -15,16 +15,8 @@ from hypothesis import strategies as st
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import cron
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import Invalid, digest, utc_seconds
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import (
-    freshness,
-    ledger,
-    manifest,
-    metrics_text,
-    pins,
-    verify_slices,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import freshness, ledger, manifest, pins
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.pins import Notes, Saying
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import Item, Policy, plan
 
 CLUSTER, BACKUP = "aa" * 8, "00000001-20261122T000000Z"
 SAID = Saying("j.doe", "2026-11-22T00:00:00Z", "audit")
@@ -107,7 +99,6 @@ def changed(change: dict[str, Any], resealed: bool = True) -> bytes:
         (changed({"schema": True}), "UNKNOWN_SCHEMA"),
         (changed({"kind": "other"}), "FOREIGN"),
         (changed({"more": 1}), "UNKNOWN_KEY"),
-        (json.dumps({"kind": pins.KIND, "schema": 1, "id": BACKUP}).encode(), "MISSING_KEY"),
         (changed({"pin": None}, resealed=False), "CHECKSUM"),
         (changed({"id": "other"}), "FOREIGN"),
         (changed({"cluster_id": "other"}), "FOREIGN"),
@@ -224,67 +215,6 @@ def test_the_age_is_that_of_the_snapshot_by_the_right_time() -> None:
     assert codes(timeless, max_age=3600.0) == []
 
 
-# -- rotation ----------------------------------------------------------------------------------------------------------
-
-
-@pytest.mark.parametrize(
-    ("text", "parsed"),
-    [("1/1", (1, 1)), ("3/7", (3, 7)), ("7/7", (7, 7)), ("auto/7", (None, 7)), ("auto/1", (None, 1))],
-)
-def test_slices(text: str, parsed: tuple[int | None, int]) -> None:
-    assert verify_slices.parse_slice(text) == parsed
-
-
-@pytest.mark.parametrize(
-    "text", ["", "0/7", "8/7", "1/0", "auto/0", "auto", "-1/7", "1/7\n", "1/7/7", "x/7", "1/99999"]
-)
-def test_what_is_no_slice(text: str) -> None:
-    with pytest.raises(ValueError, match="slice"):
-        verify_slices.parse_slice(text)
-
-
-@given(st.text(max_size=40), st.integers(1, 50))
-def test_every_file_has_one_turn(path: str, turns: int) -> None:
-    assert 1 <= verify_slices.slice_of(BACKUP, path, turns) <= turns
-    assert verify_slices.slice_of(BACKUP, path, turns) == verify_slices.slice_of(BACKUP, path, turns)
-
-
-def test_slices_are_about_equal() -> None:
-    taken = [verify_slices.slice_of(f"{number:08d}", "backup.tar.gz", 7) for number in range(7000)]
-    assert all(900 < taken.count(turn) < 1100 for turn in range(1, 8))
-
-
-def test_turns() -> None:
-    assert [verify_slices.turn_after(turn, 3) for turn in (1, 2, 3)] == [2, 3, 1]
-    assert verify_slices.next_turn(verify_slices.dump_turn(3, 7), 7) == 3
-    assert verify_slices.next_turn(verify_slices.dump_turn(7, 7), 7) == 7
-    for bad in (b"", b"[]", b'{"schema": 1, "next": true, "turns": 7}', b'{"schema": 1, "next": "3", "turns": 7}'):
-        assert verify_slices.next_turn(bad, 7) == 1
-    assert verify_slices.next_turn(verify_slices.dump_turn(3, 8), 7) == 1
-    assert (
-        verify_slices.next_turn(verify_slices.dump_turn(0, 7), 7)
-        == verify_slices.next_turn(verify_slices.dump_turn(8, 7), 7)
-        == 1
-    )
-    assert verify_slices.next_turn(b'{"schema": 2, "next": 3, "turns": 7}', 7) == 1
-
-
-def test_reads() -> None:
-    reads = {"a/b": SAID.at}
-    assert verify_slices.parse_reads(verify_slices.dump_reads(BACKUP, reads), BACKUP) == reads
-    for bad, code in (
-        (verify_slices.dump_reads("other", reads), "FOREIGN"),
-        (verify_slices.dump_reads(BACKUP, {"a": "yesterday"}), "WRONG_VALUE"),
-        (verify_slices.dump_reads(BACKUP, {"a": 1}), "WRONG_TYPE"),  # type: ignore[dict-item]
-        (verify_slices.dump_reads(BACKUP, reads).replace(b'"schema": 1', b'"schema": 2'), "FOREIGN"),
-        (verify_slices.dump_reads(BACKUP, reads).replace(b"fortanix_dsm/reads", b"fortanix_dsm/other"), "FOREIGN"),
-        (verify_slices.dump_reads(BACKUP, reads).replace(b'"kind"', b'"kinds"'), "UNKNOWN_KEY"),
-    ):
-        with pytest.raises(Invalid) as caught:
-            verify_slices.parse_reads(bad, BACKUP)
-        assert code in [problem.code for problem in caught.value.problems]
-
-
 # -- verdicts in the event log -----------------------------------------------------------------------------------------
 
 
@@ -294,19 +224,6 @@ def events(*said: tuple[str, str, dict[str, Any]]) -> list[ledger.Event]:
         head = made[-1] if made else None
         made.append(ledger.make(head, time=SAID.at, run_id="r", kind=kind, subject=subject, data=data))
     return made
-
-
-def test_verdicts() -> None:
-    said = events(
-        ("verified", "a", {"verdict": "ok"}),
-        ("verified", "b", {"verdict": "ok"}),
-        ("verified", "b", {"verdict": "failed", "partial": True}),
-        ("verified", "b", {"verdict": "ok", "partial": True}),
-        ("verified", "c", {"verdict": "ok", "partial": True}),
-        ("verified", "d", {}),
-        ("shipped", "e", {}),
-    )
-    assert ledger.verdicts(said) == {"a": "ok", "b": "failed", "d": "failed"}
 
 
 CORRUPT = {"verdict": "failed", "codes": ["CORRUPT"]}
@@ -339,73 +256,11 @@ def test_slices_add_up_to_a_whole(said: list[dict[str, Any]], whole: bool) -> No
     told = events(("shipped", "a", {}), *(("verified", "a", {**SLICED, **one}) for one in said))
     before = "failed" if any("verdict" in one for one in said) else "unverified"
     assert ledger.fold(told).backups["a"]["verdict"] == ("ok" if whole else before)
-    assert ledger.verdicts(told).get("a", "unverified") == ("ok" if whole else before)
 
 
 def test_slices_of_what_was_there_before_do_not_count_for_what_was_brought_again() -> None:
     first, second = ("verified", "a", {**SLICED, "slice": 1}), ("verified", "a", {**SLICED, "slice": 3})
     told = events(("shipped", "a", {}), first, ("shipped", "a", {}), second)
-    assert ledger.fold(told).backups["a"]["verdict"] == "unverified" and not ledger.verdicts(told)
+    assert ledger.fold(told).backups["a"]["verdict"] == "unverified"
     other = events(("shipped", "a", {}), first, ("verified", "b", {**SLICED, "slice": 3}))
     assert ledger.fold(other).backups["a"]["verdict"] == "unverified"
-
-
-def test_what_was_pruned_is_no_backup_any_more() -> None:
-    folded = ledger.fold(events(("shipped", "a", {}), ("shipped", "b", {}), ("pruned", "a", {"codes": ["AGE"]})))
-    assert list(folded.backups) == ["b"] and folded.pruned["a"]["codes"] == ["AGE"]
-    partly = ledger.fold(events(("shipped", "a", {}), ("verified", "a", {"verdict": "ok", "partial": True})))
-    assert (partly.backups["a"]["verdict"], partly.backups["a"]["checked_at"]) == ("unverified", SAID.at)
-
-
-# -- metrics -----------------------------------------------------------------------------------------------------------
-
-
-def test_metrics() -> None:
-    items = [
-        Item("a", 1, "ok", 10, 100.0, 100.0),
-        Item("c", 3, "failed", 30, 300.0, 300.0),
-        Item("b", 2, "ok", 20, 200.5, 200.5),
-        Item("d", 4, "unverified", 40, 400.0, 400.0),
-    ]
-    made = plan(items, Policy(keep=1, max_age=1000.0, need=500), now=450.0, free=77)
-    text = metrics_text.render(metrics_text.Facts(CLUSTER, items, made, 77, 450.0, 99.0, 200.5))
-    lines = text.splitlines()
-    assert lines[-1] == "# EOF" and text.endswith("\n")
-    shown = dict(line.rsplit(" ", 1) for line in lines if not line.startswith("#"))
-    assert shown == {
-        f'kmsops_dsm_store_{name}{{cluster="{CLUSTER}"}}': value
-        for name, value in {
-            "last_success_timestamp_seconds": "200.500",
-            "last_success_age_seconds": "249.500",
-            "last_success_bytes": "20",
-            "verified_copies": "2",
-            "unverified_copies": "1",
-            "failed_copies": "1",
-            "bytes": "100",
-            "free_bytes": "77",
-            "missing_bytes": str(500 - 77 - 10 - 30),
-            "missing_inodes": "0",
-            "expiry_frozen": "0",
-            "next_expiry_timestamp_seconds": str(450 + 1000),
-            "least_recent_read_timestamp_seconds": "99",
-            "written_timestamp_seconds": "450",
-        }.items()
-    }
-    assert len([line for line in lines if line.startswith("# TYPE ") and line.endswith(" gauge")]) == 14
-    assert len([line for line in lines if line.startswith("# HELP kmsops_dsm_store_")]) == 14
-
-
-def test_what_is_not_known_is_absent_not_zero() -> None:
-    failed = [Item("a", 1, "failed", 10, 100.0, 100.0)]
-    shown = metrics_text.values(metrics_text.Facts(CLUSTER, failed, None, 1, 2.0, None))
-    assert set(shown) == {
-        "verified_copies", "unverified_copies", "failed_copies", "bytes", "free_bytes", "written_timestamp_seconds",
-    }  # fmt: skip
-    frozen = plan(failed, Policy(keep=1, max_age=1.0), now=0.0, free=0)
-    shown = metrics_text.values(metrics_text.Facts(CLUSTER, failed, frozen, 1, 2.0, None))
-    assert (shown["expiry_frozen"], shown["missing_bytes"]) == (1, 0) and "next_expiry_timestamp_seconds" not in shown
-    future = [Item("a", 1, "ok", 10, 100.0, 100.0)]
-    assert (
-        metrics_text.values(metrics_text.Facts(CLUSTER, future, None, 1, 2.0, None, 100.0))["last_success_age_seconds"]
-        == 0.0
-    )

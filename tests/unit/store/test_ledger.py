@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import json
-from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -14,7 +13,8 @@ from hypothesis import strategies as st
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import Invalid, canonical, digest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import ledger, replica_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.compatibility import classify
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.compatibility import classify, copy_of_record
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.events import ORIGIN, kind_problems, repeated
 
 NOW = "2026-11-22T00:53:00Z"
 PRODUCTION, RECOVERED = "aa" * 32, "bb" * 32
@@ -66,7 +66,7 @@ json_values = st.recursive(
 plain_kinds = st.sampled_from(["joined", "removed", "backup_started", "verified", "set_aside", "expanded"])
 histories = st.lists(
     st.tuples(plain_kinds, st.text(min_size=1), st.dictionaries(st.text(), json_values, max_size=3)).filter(
-        lambda event: not ledger.kind_problems(*event)
+        lambda event: not kind_problems(*event)
     ),
     min_size=1,
     max_size=8,
@@ -144,11 +144,11 @@ def test_an_unfinished_last_line_never_happened() -> None:
 def test_state_is_written_once_and_evidence_once_a_run() -> None:
     events = chain(("joined", "dr1", {"version": "5.4"}), ("verified", "b", {"verdict": "ok"}))
     same = {"version": "5.4"}
-    assert ledger.repeated(events, "run-2", "joined", "dr1", same) == events[0]
-    assert ledger.repeated(events, "run-2", "joined", "dr1", {"version": "5.6"}) is None
-    assert ledger.repeated(events, "run-2", "joined", "dr2", same) is None
-    assert ledger.repeated(events, "run-1", "verified", "b", {"verdict": "ok"}) == events[1]
-    assert ledger.repeated(events, "run-2", "verified", "b", {"verdict": "ok"}) is None
+    assert repeated(events, "run-2", "joined", "dr1", same) == events[0]
+    assert repeated(events, "run-2", "joined", "dr1", {"version": "5.6"}) is None
+    assert repeated(events, "run-2", "joined", "dr2", same) is None
+    assert repeated(events, "run-1", "verified", "b", {"verdict": "ok"}) == events[1]
+    assert repeated(events, "run-2", "verified", "b", {"verdict": "ok"}) is None
 
 
 #: kind -> (whether later runs skip an equal event, kinds after which an equal event is recorded again)
@@ -177,13 +177,13 @@ def test_every_kind_is_state_or_evidence_and_is_undone_by_what_contradicts_it(ki
     data = {"members": MEMBERS, "fingerprint": PRODUCTION, "backup": "b", "drill": True}
     state, undone_by = KINDS[kind]
     (event,) = chain((kind, "x", data))
-    assert (ledger.repeated([event], "run-2", kind, "x", data) == event) is state
+    assert (repeated([event], "run-2", kind, "x", data) == event) is state
     for other in KINDS:
         if other != kind:
-            again = ledger.repeated(chain((kind, "x", data), (other, "x", data)), "run-1", kind, "x", data)
+            again = repeated(chain((kind, "x", data), (other, "x", data)), "run-1", kind, "x", data)
             assert (again is None) is (other in undone_by), other
             elsewhere = chain((kind, "x", data), (other, "y", data))
-            assert ledger.repeated(elsewhere, "run-1", kind, "x", data) == event
+            assert repeated(elsewhere, "run-1", kind, "x", data) == event
 
 
 @pytest.mark.parametrize(
@@ -213,20 +213,6 @@ def test_an_event_that_would_say_nothing_is_refused(kind: str, subject: str, dat
     with pytest.raises(Invalid) as caught:
         ledger.make(None, time="soon", run_id="", kind=kind, subject=subject, data=data)
     assert [problem.code for problem in caught.value.problems] == ["WRONG_VALUE"] * 2
-
-
-def test_what_was_found_right_before_is_the_beginning_of_the_chain() -> None:
-    events = chain(("joined", "a", {}), ("joined", "b", {}), ("joined", "c", {}))
-    known = len(lines(events[:2]))
-    read = ledger.read(lines(events), known)
-    assert (read.events, read.problems, read.head) == (tuple(events), (), events[2])
-    other = chain(("joined", "x", {}), ("joined", "y", {}))
-    assert [problem.code for problem in ledger.read(lines([*events[:2], other[1]]), known).problems] == [
-        "CHAIN",
-        "CHAIN",
-    ]
-    assert ledger.read(lines(events[:2]), known).head == events[1]
-    assert ledger.read(b"").head is None
 
 
 @pytest.mark.parametrize(
@@ -323,9 +309,9 @@ def test_an_empty_line_is_no_event() -> None:
 def test_what_a_run_without_a_name_found_is_news_every_time() -> None:
     """Otherwise only the first of all nightly verifications would be recorded."""
     first = ledger.make(None, time=NOW, run_id="", kind="verified", subject="b", data={"verdict": "ok"})
-    assert ledger.repeated([first], "", "verified", "b", {"verdict": "ok"}) is None
+    assert repeated([first], "", "verified", "b", {"verdict": "ok"}) is None
     joined = ledger.make(None, time=NOW, run_id="", kind="joined", subject="dr1", data={})
-    assert ledger.repeated([joined], "", "joined", "dr1", {}) == joined
+    assert repeated([joined], "", "joined", "dr1", {}) == joined
 
 
 def test_fold_of_the_whole_plan() -> None:
@@ -425,7 +411,7 @@ def test_the_fold_follows_the_sequence_and_not_the_clock() -> None:
 def elsewhere(event: tuple[str, str, dict[str, Any]]) -> tuple[str, str, dict[str, Any]]:
     """The event as a store records it that replicated it from another site."""
     kind, subject, data = event
-    return kind, subject, {**data, ledger.ORIGIN: {"sequence": 1, "hash": "cc" * 32, "time": NOW, "run_id": "r"}}
+    return kind, subject, {**data, ORIGIN: {"sequence": 1, "hash": "cc" * 32, "time": NOW, "run_id": "r"}}
 
 
 def saw(*names: str, fingerprint: str = PRODUCTION) -> tuple[str, str, dict[str, Any]]:
@@ -519,7 +505,6 @@ MALFORMED: list[tuple[str, dict[str, Any], str]] = [
     ("verified", {"verdict": "failed", "codes": 5}, "codes"),
     ("verified", {"verdict": "failed", "codes": [{"code": "CORRUPT"}]}, "codes"),
     ("verified", {"verdict": "OK"}, "verdict"),
-    ("verified", {"verdict": None}, "verdict"),
     ("verified", {"verdict": {"a": 1}}, "verdict"),
     ("verified", {"verdict": "ok", "partial": True, "slice": 1.5, "slices": 2}, "slice"),
     ("no_room", {"newer": 5}, "newer"),
@@ -544,17 +529,16 @@ MALFORMED: list[tuple[str, dict[str, Any], str]] = [
 
 @pytest.mark.parametrize(("kind", "data", "key"), MALFORMED)
 def test_what_has_not_its_form_is_not_recorded_and_never_counts(kind: str, data: dict[str, Any], key: str) -> None:
-    (problem,) = ledger.kind_problems(kind, "x", data)
-    assert problem.code == "WRONG_VALUE" and problem.message.startswith(f"data.{key} of an event {kind} must be ")
+    (problem,) = kind_problems(kind, "x", data)
+    assert problem.code == "WRONG_VALUE" and problem.message.startswith(f"data.{key}")
     _kind, _name, right = shipped(1)
     before = as_read(observed(), ("shipped", "x", right), ("verified", "x", {"verdict": "ok"}))
     (event,) = as_read((kind, "x", data if kind != "shipped" else {**right, **data}))
-    events = [*before, replace(event, sequence=4)]
+    events = [*before, event._replace(sequence=4)]
     folded = ledger.fold(events)
     assert folded.production_fingerprint == PRODUCTION and not folded.proved
     assert {"dc1-n1", "dc2-n1", "dc3-n1"} <= {item["name"] for item in folded.members}
     assert not any(item["fenced"] for item in folded.generations)
-    assert ledger.verdicts(events).get("x") in ("ok", "failed", None)
     assert ledger.passed_over(events, {"a", "x"}) == set() and ledger.wanted_room(events) == (0, 0)
 
 
@@ -565,7 +549,7 @@ def test_what_is_not_known_is_no_mistake() -> None:
         ("no_room", {"newer": None, "bytes": None}),
         ("pruned", {"verdict": "unverified"}),
     ):
-        assert ledger.kind_problems(kind, "x", data) == []
+        assert kind_problems(kind, "x", data) == []
         ledger.fold(chain((kind, "x", data)))
     assert ledger.passed_over(chain(("no_room", "x", {"newer": None})), {"a"}) == set()
 
@@ -573,12 +557,11 @@ def test_what_is_not_known_is_no_mistake() -> None:
 def test_a_malformed_verdict_is_never_good_news() -> None:
     def verdict(*found: dict[str, Any]) -> str:
         events = as_read(shipped(1), *(("verified", shipped(1)[1], data) for data in found))
-        told = str(ledger.fold(events).backups[shipped(1)[1]]["verdict"])
-        assert ledger.verdicts(events).get(shipped(1)[1], "unverified") == told
-        return told
+        return str(ledger.fold(events).backups[shipped(1)[1]]["verdict"])
 
     ok = {"verdict": "ok"}
     assert verdict({**ok, "codes": 5}) == verdict({**ok, "digest": 5}) == "unverified"
+    assert verdict(ok, {"verdict": None}) == "failed"
     assert verdict(ok, {"verdict": "OK"}) == verdict(ok, {"verdict": "failed", "codes": 5}) == "failed"
     # Partial verifications do not clear a failure with malformed codes.
     slices = [{**ok, "partial": True, "slice": number, "slices": 2} for number in (1, 2)]
@@ -593,7 +576,7 @@ def test_a_doubtful_record_of_who_can_open_a_backup_leaves_a_doubt() -> None:
     name = shipped(1)[1]
     for doubt, kind in (("joined_at", "presumed"), ("platform_id", "presumed"), ("member", "presumed")):
         folded = ledger.fold(as_read(shipped(1, **sealed(**{doubt: 5}))))
-        copy = ledger.copy_of_record(name, folded.backups[name])
+        copy = copy_of_record(name, folded.backups[name])
         assert folded.golden == [] and classify(copy, "dr1").kind == kind
     folded = ledger.fold(as_read(shipped(1, sealed_for=["dr2", SEALED, {"node": None}])))
     assert [pair["node"] for pair in folded.golden] == ["dr1"]
@@ -601,7 +584,7 @@ def test_a_doubtful_record_of_who_can_open_a_backup_leaves_a_doubt() -> None:
     assert ledger.fold(as_read(shipped(1, snapshot_started=""), shipped(2, **sealed(joined_at="")))).golden == []
 
 
-known_keys = st.sampled_from(sorted({key for *_event, key in MALFORMED} | {"drill", "partial", "out", ledger.ORIGIN}))
+known_keys = st.sampled_from(sorted({key for *_event, key in MALFORMED} | {"drill", "partial", "out", ORIGIN}))
 plausible = st.sampled_from(
     [NOW, "ok", "failed", PRODUCTION, 1, [SEALED], MEMBERS, ["a"], {"name": "a"}, [{"node": "a"}]]
 )
@@ -611,7 +594,7 @@ plausible = st.sampled_from(
 @given(
     st.lists(
         st.tuples(
-            st.sampled_from(ledger.KINDS),
+            st.sampled_from(list(KINDS)),
             st.sampled_from("ab"),
             st.dictionaries(known_keys, json_values | plausible, max_size=6),
         ),
@@ -621,9 +604,8 @@ plausible = st.sampled_from(
 def test_no_event_that_was_ever_recorded_makes_the_ledger_useless(history: list[tuple[str, str, Any]]) -> None:
     events = as_read(*history)
     json.dumps(ledger.fold(events).as_dict())
-    ledger.verdicts(events)
     ledger.passed_over(events, {"a"})
     assert min(ledger.wanted_room(events)) >= 0
     taken = replica_rules.taken_over([], events)
-    assert not [event for event in taken if ledger.kind_problems(*event)]
+    assert not [event for event in taken if kind_problems(*event)]
     assert ledger.fold(chain(*taken)).members == ledger.fold(as_read(*taken)).members

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import fcntl
+import os
 import time
 from collections.abc import Callable
 from pathlib import Path
@@ -13,14 +14,11 @@ from typing import Any
 import pytest
 from many_backups import CLUSTER, Filler, golden
 from module_run import run
+from store_runs import Killed
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import events
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import store as _store
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger_repair import repair
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.prune import PruneRequest, prune
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import Policy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.verify import VerifyRequest, verify
 
 Lines = list[bytes]
 
@@ -90,34 +88,27 @@ def test_a_damaged_ledger_is_repaired_once_and_everything_goes_on(store: Path, w
     assert files(store) == after and again["events"] == done["events"]
 
     assert module(store, **event)["changed"]
-    found = verify(ClusterStore.require(str(store)), VerifyRequest())
-    assert found.reasons == [] and [one.verdict for one in found.verdicts] == ["ok"] * 4
-    pruned = prune(ClusterStore.require(str(store)), PruneRequest(Policy(keep=1, max_copies=1), need=0), False)
-    assert pruned.accepted == [] and pruned.removed == [], "every one is golden for dr1, which is set aside"
+    found = run("backup_verify", {"store": str(store)}).result
+    assert found["reasons"] == [] and [one["verdict"] for one in found["verdicts"]] == ["ok"] * 4
+    pruned = run("backup_prune", {"store": str(store), "keep": 1, "max_copies": 1}).result
+    assert pruned["removed"] == [], "every one is golden for dr1, which is set aside"
 
 
 def test_a_repair_that_was_killed_is_ended_by_the_next(store: Path) -> None:
     damaged = damage(store, DAMAGES["a changed byte"][0])
     path = store / CLUSTER / "ledger.jsonl"
 
-    class Killed(BaseException):
-        pass
+    real = os.replace
 
-    def die(at: str) -> Callable[[str], None]:
-        def checkpoint(step: str) -> None:
-            if step == at:
-                raise Killed
+    def replace(old: str, new: str) -> None:
+        if new == str(path):
+            raise Killed
+        real(old, new)
 
-        return checkpoint
-
-    dying = ClusterStore.require(str(store))
-    dying.checkpoint = die("damaged ledger kept")
-    with pytest.raises(Killed):
-        repair(dying, "killed", write=True)
-    assert path.read_bytes() == damaged
-    dying.checkpoint = die("ledger repaired")
-    with pytest.raises(Killed):
-        repair(dying, "killed", write=True)
+    with pytest.MonkeyPatch.context() as patched, pytest.raises(Killed):
+        patched.setattr(os, "replace", replace)
+        module(store, state="repaired")
+    assert path.read_bytes() == damaged and module(store, state="repaired")["changed"]
     assert module(store, state="verified")["problems"] == [] and not module(store, state="repaired")["changed"]
     (kept,) = path.parent.glob("ledger.jsonl.damaged-*")
     assert kept.read_bytes() == damaged
@@ -134,17 +125,15 @@ def test_what_waited_for_the_repair_is_recorded_in_the_new_file(store: Path, mon
             assert repair(ClusterStore.require(str(store)), "other", write=True)[1]
         real(descriptor, operation)
 
-    monkeypatch.setattr(_store.fcntl, "flock", flock)
+    monkeypatch.setattr(fcntl, "flock", flock)
     ClusterStore.require(str(store)).ledger.append(run_id="r", kind="removed", subject="dr1", data={})
     assert waited and ClusterStore.require(str(store)).ledger.trusted().events[-1].kind == "removed"
 
 
 def test_a_ledger_of_a_newer_release_is_not_repaired(store: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    kinds = events.KINDS
-    for place in (events, _store.ledger):
-        monkeypatch.setattr(place, "KINDS", (*kinds, "merged"))
-    assert module(store, state="appended", kind="merged", subject="x")["appended"]
-    monkeypatch.setattr(events, "KINDS", kinds)
+    head = ClusterStore.require(str(store)).ledger.trusted().head
+    newer = events.linked(head, time=head.time, run_id="", kind="merged", subject="x", data={})
+    damage(store, lambda lines: [*lines, newer.line()])
     before = files(store)
     refused = module(store, state="repaired")
     assert refused["error_code"] == "NEWER_RELEASE" and "update the collection" in refused["remedy"]

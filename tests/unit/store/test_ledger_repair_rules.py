@@ -21,11 +21,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.document
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import ledger
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.catalogue import StoreIdentity
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger_repair_rules import (
-    Evidence,
-    Repair,
-    repair,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.events import Chain, is_recovery, shipped_data
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger_repair import Evidence, Repair, rebuilt
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.manifest import FileEntry, Manifest, Sealed
 
 NOW = "2026-12-01T00:00:00Z"
@@ -73,7 +70,7 @@ class Site:
             self.record("removed", node)
 
     def ship(self) -> str:
-        restored = [event for event in self.events if ledger.is_recovery(event)]
+        restored = [event for event in self.events if is_recovery(event)]
         if restored:
             self._generation(f"restored {restored[-1].data['backup']}")
         self.shipped += 1
@@ -89,7 +86,7 @@ class Site:
             files=(FileEntry("a", 1, 1_800_000_000, digest(name)),),
             ledger={"sequence": head.sequence, "hash": head.hash} if head else {"sequence": 0, "hash": "0" * 64},
         )  # fmt: skip
-        self.record("shipped", name, **ledger.shipped_data(self.manifests[name]))
+        self.record("shipped", name, **shipped_data(self.manifests[name]))
         told = {"fingerprint": cluster(self.serving), "version": "5.4", "members": list(members)}
         observed = [event.data for event in self.events if event.kind == "observed_members"]
         if not observed or observed[-1] != told:
@@ -131,7 +128,7 @@ class Site:
 
     def repaired(self, *lines: bytes) -> Repair:
         evidence = Evidence(self.identity, list(self.manifests.values()), frozenset(self.manifests))
-        return repair(b"".join(lines), evidence, aside="ledger.jsonl.damaged-1", time=NOW, run_id="repair")
+        return rebuilt(b"".join(lines), evidence, aside="ledger.jsonl.damaged-1", time=NOW, run_id="repair")
 
 
 def told(events: Any) -> list[tuple[str, str, str]]:
@@ -184,7 +181,7 @@ def test_every_event_that_is_whole_is_kept_and_the_others_are_named(site: Site, 
     now = iter(told(found.events))
     assert all(one in now for one in told(kept)), "all that are kept, in their order"
     text = b"".join(event.line() for event in found.events)
-    assert ledger.read(text) == ledger.Chain(tuple(found.events), (), 0)
+    assert ledger.read(text) == Chain(tuple(found.events), (), 0)
     if not lost:
         assert text == b"".join(site.lines)
     folded = ledger.fold(found.events)

@@ -58,7 +58,6 @@ def codes(data: bytes, **where: str) -> list[str]:
 
 def test_what_is_written_is_read_back() -> None:
     assert m.parse(m.dump(GOOD), cluster_id=GOOD.cluster_id, backup_id=ID) == GOOD
-    assert m.parse_known(m.dump(GOOD)) == GOOD
 
 
 @pytest.mark.parametrize(
@@ -72,7 +71,7 @@ def test_what_is_written_is_read_back() -> None:
 )
 def test_every_kind_of_manifest_is_understood(facts: dict[str, Any]) -> None:
     manifest = dataclasses.replace(GOOD, **facts)
-    assert m.parse(m.dump(manifest)) == m.parse_known(m.dump(manifest)) == manifest
+    assert m.parse(m.dump(manifest)) == manifest
 
 
 def test_the_first_manifest_of_a_store_follows_no_event() -> None:
@@ -213,7 +212,7 @@ def test_all_problems_are_told_at_once() -> None:
         value.update(provenance="believed", generation=0)
         value["files"][0]["path"] = ".."
 
-    assert codes(resealed(change)) == ["WRONG_VALUE", "WRONG_VALUE", "BAD_NAME"]
+    assert sorted(codes(resealed(change))) == ["BAD_NAME", "WRONG_VALUE", "WRONG_VALUE"]
 
 
 def test_the_digest_is_what_sha256sum_would_give(tmp_path: Path) -> None:

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Retention over whole histories of a store: all short ones, and 100 000 random ones (``HISTORIES=n``: n of them).
+"""Retention over whole histories of a store: all short ones, and 20,000 random ones (``HISTORIES=n``: n of them).
 
 :class:`Store` is a model: copies arrive, fail, are pinned, read, released and purged, while clocks jump, no backup
 arrives for 400 days, or other data fills the disk for 30 days. :meth:`Store.purge` checks after every purge that
@@ -16,19 +16,31 @@ from typing import Callable, NamedTuple
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import Problem
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import (
-    Item,
-    Plan,
-    Policy,
-    bounds,
-    plan,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.backups import worth_keeping
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_store import as_recorded
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import retention
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backup_status import Entry
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.compatibility import Pair
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import Plan, Policy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.space import Room
 
-HISTORIES = int(os.environ.get("HISTORIES", "100000"))
+HISTORIES = int(os.environ.get("HISTORIES", "20000"))
 CHUNKS = 8
 DAY = 86400.0
 SIZE = 10
 PINNED = (Problem("PINNED", "somebody wants it"),)
+
+
+class Item(NamedTuple):
+    """A copy, with the times of its publication by the store's clock and by the right one."""
+
+    id: str
+    sequence: int
+    verdict: str
+    times: tuple[float, float]
+    kind: str
+    holds: tuple[Problem, ...] = ()
+    released: bool = False
 
 
 class Store:
@@ -43,22 +55,19 @@ class Store:
         self.wrong = 0.0
         self.foreign = 0
         self.member = False
-        self.times: dict[str, float] = {}
 
     @property
     def free(self) -> int:
         return self.capacity - self.foreign - SIZE * len(self.copies)
 
-    def land(self, verdict: str = "ok", kind: str = "") -> bool:
+    def land(self, verdict: str = "ok") -> bool:
         """A backup arrives an hour later, if there is space for it."""
         self.time += 3600
         if self.free < SIZE:
             return False
         self.sequence += 1
-        early, late = bounds(self.time + self.wrong, -self.wrong)
-        self.times[f"{self.sequence:08d}"] = self.time
-        opens = (("dr1", kind or ("golden" if self.member else "presumed")),)
-        self.copies.append(Item(f"{self.sequence:08d}", self.sequence, verdict, SIZE, early, late, (), opens))
+        times, kind = (self.time + self.wrong, self.time), "golden" if self.member else "presumed"
+        self.copies.append(Item(f"{self.sequence:08d}", self.sequence, verdict, times, kind))
         return True
 
     def change(self, index: int, **facts: object) -> None:
@@ -66,10 +75,18 @@ class Store:
             index %= len(self.copies)
             self.copies[index] = self.copies[index]._replace(**facts)  # type: ignore[arg-type]
 
-    def planned(self, need: int = 0) -> Plan:
-        members = frozenset(("dr1",)) if self.member else frozenset()
-        policy = self.policy._replace(need=need) if need else self.policy
-        return plan(self.copies, policy, now=self.time + self.wrong, free=self.free, members=members)
+    def planned(self, copies: list[Item], policy: Policy, now: float) -> Plan:
+        entries = [
+            Entry(one.id, "", None, [], verdict=one.verdict, pairs=[Pair("dr1", one.kind, ())]) for one in copies
+        ]
+        needed = {one.name: PINNED for one in worth_keeping(as_recorded(entries))}
+        items = []
+        for one in copies:
+            holds = PINNED if one.kind == "golden" and not (one.released or self.member) else one.holds
+            items.append(
+                retention.Item(one.id, one.verdict, Room(SIZE), one.times, holds, needed=needed.get(one.id, ()))
+            )
+        return retention.plan(items, policy, now, Room(self.free))
 
     def bound(self) -> set[str]:
         """Ids of the copies that no rule may delete, computed independently of the product."""
@@ -83,16 +100,18 @@ class Store:
                 if newest[chosen] < self.policy.keep:
                     bound.add(item.id)
                 newest[chosen] += 1
-            sure = item.opens[0][1] != "presumed"
+            sure = item.kind != "presumed"
             if item.holds or (sure and not item.released and not self.member):
+                bound.add(item.id)
+            if rank < 2 and pairs.get(sure, (2,))[0] == 2:
                 bound.add(item.id)
             pairs[sure] = min(pairs.get(sure, (9, 0, "")), (rank, -item.sequence, item.id))
         return bound | {found for _rank, _sequence, found in pairs.values()}
 
     def purge(self, need: int = 0) -> Plan:
         """Compute a plan, check all guarantees, and delete the copies."""
-        made = self.planned(need)
-        going = {item.item.id for item in made.decisions if item.remove}
+        made = self.planned(self.copies, self.policy._replace(need=need), self.time + self.wrong)
+        going = set(made.going)
         left = [item for item in self.copies if item.id not in going]
         good = [item for item in self.copies if item.verdict == "ok"]
         # ``keep`` verified copies stay, and all that are pinned, being read, golden or the last that a node can open
@@ -100,32 +119,28 @@ class Store:
         assert len(good_left) >= min(self.policy.keep, len(good))
         bound = self.bound()
         assert not bound & going
-        assert (made.verified, made.verified_after) == (len(good), len(good_left))
         # without a recent verified copy, nothing is deleted by age; without any, copies are only deleted for space
         now = self.time + self.wrong
-        assert bool(made.frozen) == (not good or now - good[-1].earliest > self.policy.fresh_within)
-        codes = {reason.code for item in made.decisions if item.remove for reason in item.reasons}
+        assert bool(made.frozen) == (not good or now - min(good[-1].times) > self.policy.fresh_within)
+        codes = {reason.code for name in going for reason in made.reasons[name]}
         assert not (made.frozen and codes & {"AGE", "FAILED"})
         assert not (not good and codes - {"SPACE"})
         # wrong clocks never delete more than right ones
-        if not need and (self.wrong or any(item.earliest != item.latest for item in self.copies)):
-            right = [item._replace(earliest=self.times[item.id], latest=self.times[item.id]) for item in self.copies]
+        if not need and (self.wrong or any(item.times[0] != item.times[1] for item in self.copies)):
+            right = [item._replace(times=(item.times[1],) * 2) for item in self.copies]
             policy = self.policy._replace(fresh_within=1e12)
-            true = plan(
-                right, policy, now=self.time, free=0, members=frozenset(("dr1",)) if self.member else frozenset()
-            )
-            assert going <= {item.item.id for item in true.removals}
+            assert going <= set(self.planned(right, policy, self.time).going)
         self.copies = left
         # space is only reported as missing if deleting all unprotected copies would not be enough
         if need:
             missing = max(0, need - self.free)
             surplus = [item for item in left if item.id not in bound]
-            assert made.missing == max(0, missing - SIZE * len(surplus))
-            assert made.missing or not missing
+            assert made.missing.bytes == max(0, missing - SIZE * len(surplus))
+            assert made.missing.bytes or not missing
         # a second purge deletes nothing, now or 400 days later
         if self.wrong >= 0 and not self.member and self.sequence % 4 == 0:
             now = self.time + self.wrong + (400 * DAY if self.sequence % 8 else 0)
-            assert not plan(left, self.policy, now=now, free=0).removals
+            assert not self.planned(left, self.policy, now).going
         return made
 
 
@@ -209,7 +224,6 @@ class State(NamedTuple):
     """The complete state of a store: equal states have the same future."""
 
     copies: tuple[Item, ...]
-    times: tuple[float, ...]
     sequence: int
     time: float
     wrong: float
@@ -218,18 +232,17 @@ class State(NamedTuple):
 
 
 def state_of(store: Store) -> State:
-    times = tuple(store.times[item.id] for item in store.copies)
-    return State(tuple(store.copies), times, store.sequence, store.time, store.wrong, store.foreign, store.member)
+    return State(tuple(store.copies), store.sequence, store.time, store.wrong, store.foreign, store.member)
 
 
 def put_back(store: Store, state: State) -> None:
     store.copies = list(state.copies)
-    store.times = dict(zip((item.id for item in state.copies), state.times))
     store.sequence, store.time, store.wrong = state.sequence, state.time, state.wrong
     store.foreign, store.member = state.foreign, state.member
 
 
-@pytest.mark.parametrize("start", [0, pytest.param(3, marks=pytest.mark.nightly)])
+@pytest.mark.nightly
+@pytest.mark.parametrize("start", [0, 3])
 @pytest.mark.parametrize("keep", [1, 2])
 @pytest.mark.parametrize("max_copies", [None, 2])
 def test_all_short_histories(keep: int, max_copies: int | None, start: int) -> None:

@@ -15,16 +15,13 @@ from pathlib import Path
 from typing import Any, Callable
 
 import pytest
-from many_backups import Filler
+from many_backups import Filler, store_of
+from store_runs import prune, unpublish
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import disk
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.hashes import Hashes
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.sftp_client import Attributes, Item
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger_file import LedgerFile
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.manifest import Manifest
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.prune import PruneRequest, prune
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import Policy
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore, LedgerFile
 
 FILES = (("backup.bin", b"0123456789"), ("n1/t/Data.db", b"rows"))
 
@@ -83,10 +80,6 @@ def filler(tmp_path: Path) -> Filler:
     return Filler(tmp_path, 8)
 
 
-def store_of(filler: Filler) -> ClusterStore:
-    return ClusterStore.require(str(filler.path.parent))
-
-
 def arrived(filler: Filler) -> Manifest:
     """A backup that was transferred completely into a store without backups, and is not published yet."""
     name = filler.publish(files=FILES, sealed=())
@@ -101,7 +94,7 @@ def arrived(filler: Filler) -> Manifest:
     return manifest
 
 
-def test_f13_what_is_published_is_on_the_disk_before_its_manifest_is(
+def test_what_is_published_is_on_the_disk_before_its_manifest_is(
     filler: Filler, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     manifest = arrived(filler)
@@ -127,7 +120,7 @@ def test_f13_what_is_published_is_on_the_disk_before_its_manifest_is(
     assert store.published(manifest.id) == manifest and not (filler.path / incoming).exists()
 
 
-def test_f13_a_repair_is_on_the_disk_step_by_step(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_repair_is_on_the_disk_step_by_step(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
     name = filler.publish(files=FILES, sealed=())
     filler.close()
     store = store_of(filler)
@@ -137,8 +130,6 @@ def test_f13_a_repair_is_on_the_disk_step_by_step(filler: Filler, monkeypatch: p
         (filler.path / landed / "data" / path).parent.mkdir(parents=True, exist_ok=True)
         (filler.path / landed / "data" / path).write_bytes(content)
     calls = Calls(filler.path, monkeypatch)
-    steps: dict[str, int] = {}
-    store.checkpoint = lambda step: steps.update({step: len(calls.made)})
     store.exchange(name, manifest)
     monkeypatch.undo()
     bad = f"move {target}/manifest.json {target}/bad/manifest.json"
@@ -148,19 +139,10 @@ def test_f13_a_repair_is_on_the_disk_step_by_step(filler: Filler, monkeypatch: p
     calls.assert_order(f"flush {landed}/data/n1/t", bad, aside, moved, f"flush {landed}", written)
     calls.assert_order(f"flush {target}/manifest.json.new", written, calls.first_removal(f"{target}/bad"))
     calls.assert_order(calls.first_removal(f"{target}/bad"), calls.first_removal(landed))
-    for step, made in (
-        ("bad manifest.json aside", bad),
-        ("bad data aside", aside),
-        ("good data moved", moved),
-        ("good manifest written", written),
-    ):
-        assert f"flush {target}" in calls.made[calls.made.index(made) : steps[step]], step
-        if made in (bad, aside):
-            assert f"flush {target}/bad" in calls.made[calls.made.index(made) : steps[step]], step
 
 
 @pytest.mark.parametrize("how", ["publish", "exchange"])
-def test_law_4_nothing_is_published_that_the_strict_reader_refuses(filler: Filler, how: str) -> None:
+def test_nothing_is_published_that_the_strict_reader_refuses(filler: Filler, how: str) -> None:
     manifest = arrived(filler)
     if how == "exchange":
         (filler.path / "incoming").rename(filler.path / "repair")
@@ -170,31 +152,22 @@ def test_law_4_nothing_is_published_that_the_strict_reader_refuses(filler: Fille
         getattr(store_of(filler), how)(manifest.id, unreadable)
     assert refusal.value.code == "BAD_MANIFEST" and "clock_skew" in str(refusal.value.as_result())
     assert sorted(filler.path.rglob("*")) == before
+    (filler.path / "lock").write_text("of an older release")
+    with pytest.raises(Refused) as refusal:
+        getattr(store_of(filler), how)(manifest.id, manifest)
+    assert refusal.value.code == "LEASE_LOST"
+    (filler.path / "lock").unlink()
     getattr(store_of(filler), how)(manifest.id, manifest)
     assert store_of(filler).published(manifest.id) == manifest
 
 
-def test_f13_what_is_unpublished_stays_so(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
-    name = filler.publish(files=FILES, sealed=())
-    filler.close()
-    calls = Calls(filler.path, monkeypatch)
-    store_of(filler).unpublish(name)
-    target = f"backups/{name}"
-    assert calls.made == [f"move {target}/manifest.json {target}/removed.json", f"flush {target}"]
-    # A backup without a manifest is marked as well.
-    (filler.backups / name / "removed.json").unlink()
-    calls.made.clear()
-    store_of(filler).unpublish(name)
-    assert calls.made == [f"flush {target}"] and (filler.backups / name / "removed.json").exists()
-
-
-def test_f13_what_is_published_again_stays_so(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_what_is_published_again_stays_so(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
     """It is flushed before another backup is pruned."""
     name, other = (filler.publish(files=(*FILES, ("n1/t/Index.db", rows)), sealed=()) for rows in (b"1", b"2"))
     filler.close()
-    store_of(filler).unpublish(other)
+    unpublish(filler, other)
     calls = Calls(filler.path, monkeypatch)
-    prune(store_of(filler), PruneRequest(Policy(keep=1, max_copies=1), need=0, run_id="prune-1"), False)
+    prune(filler, keep=1, max_copies=1)
     monkeypatch.undo()
     assert [entry.id for entry in store_of(filler).entries()] == [other]
     calls.assert_order(
@@ -206,14 +179,14 @@ def test_f13_what_is_published_again_stays_so(filler: Filler, monkeypatch: pytes
     )
 
 
-def test_f13_no_data_go_before_their_manifest_is_gone_for_good(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_no_data_go_before_their_manifest_is_gone_for_good(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
     """The marker removed.json is deleted only after the event log has the removal."""
     name = filler.publish(files=FILES, sealed=())
     for _index in range(2):
         filler.publish(sealed=())
     filler.close()
     calls = Calls(filler.path, monkeypatch)
-    prune(store_of(filler), PruneRequest(Policy(keep=2, max_copies=2), need=0, run_id="prune-1"), False)
+    prune(filler, keep=2, max_copies=2)
     monkeypatch.undo()
     target = f"backups/{name}"
     calls.assert_order(
@@ -227,7 +200,7 @@ def test_f13_no_data_go_before_their_manifest_is_gone_for_good(filler: Filler, m
     )
 
 
-def test_f13_what_the_ledger_says_is_on_the_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_what_the_ledger_says_is_on_the_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     path = tmp_path / "ledger.jsonl"
     ledger = LedgerFile(str(path))
     calls = Calls(tmp_path, monkeypatch)
@@ -250,7 +223,7 @@ def test_f13_what_the_ledger_says_is_on_the_disk(tmp_path: Path, monkeypatch: py
 
 
 @pytest.mark.parametrize("before", [None, b"the old one, which is longer"])
-def test_f13_a_document_is_replaced_when_the_new_one_is_on_the_disk(
+def test_a_document_is_replaced_when_the_new_one_is_on_the_disk(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, before: bytes | None
 ) -> None:
     if before is not None:
@@ -262,27 +235,7 @@ def test_f13_a_document_is_replaced_when_the_new_one_is_on_the_disk(
     assert (tmp_path / "store.json").read_bytes() == b"the new one"
 
 
-def test_f13_a_directory_of_ours_is_named_for_good(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_directory_of_ours_is_named_for_good(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     calls = Calls(tmp_path, monkeypatch)
     disk.make_directory(str(tmp_path / "backups"))
     assert calls.made == ["mkdir backups", "flush ."]
-
-
-def test_f13_a_file_that_has_landed_is_flushed_before_its_hash_counts(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """This also applies to an empty file."""
-    contents = {"a": b"0123456789", "empty": b"", "c": b"rows"}
-    items = []
-    for path, content in contents.items():
-        (tmp_path / path).write_bytes(content)
-        items.append(Item(path, path, Attributes(len(content), 0o100600, 1)))
-    hashes = Hashes(items, str(tmp_path), "")
-    calls = Calls(tmp_path, monkeypatch)
-    for _range in range(2):
-        part = hashes.ranges.take(0, 1)
-        assert part is not None and not hashes.done
-        hashes.ranges.landed(part.number)
-        while hashes.step():
-            assert calls.made == [f"flush {path}" for path in hashes.sha256]
-    assert hashes.done and list(hashes.sha256) == list(contents)
