@@ -10,32 +10,30 @@
     witnesses_kubeconfig: "{{ backup_parts_kubeconfig }}"
     witnesses_one_is_enough: true
 
-- name: Compute the checksum of config.yaml on the member
-  ansible.builtin.stat:
-    path: "{{ backup_parts_config_path }}"
-    checksum_algorithm: sha256
-    get_mime: false
-    get_attributes: false
+- name: Look at the member
   delegate_to: "{{ __backup_parts_member | default(inventory_hostname, true) }}"
-  no_log: true
   when: __backup_parts_member | length > 0
-  register: __backup_parts_config
+  block:
+    - name: Compute the checksum of config.yaml on the member
+      ansible.builtin.stat:
+        path: "{{ backup_parts_config_path }}"
+        checksum_algorithm: sha256
+        get_mime: false
+        get_attributes: false
+      no_log: true
+      register: __backup_parts_config
 
-- name: Look for an encrypted config.yaml of an earlier run
-  ansible.builtin.stat:
-    path: "{{ backup_parts_directory }}/config.cms"
-    get_checksum: false
-    get_mime: false
-    get_attributes: false
-  delegate_to: "{{ __backup_parts_member | default(inventory_hostname, true) }}"
-  when: __backup_parts_member | length > 0
-  register: __backup_parts_bundle
+    - name: Look for an encrypted config.yaml of an earlier run
+      ansible.builtin.stat:
+        path: "{{ backup_parts_directory }}/config.cms"
+        get_checksum: false
+        get_mime: false
+        get_attributes: false
+      register: __backup_parts_bundle
 
-- name: Read the checksum of the encrypted config.yaml
-  ansible.builtin.slurp:
-    src: "{{ backup_parts_directory }}/config.made_of"
-  delegate_to: "{{ __backup_parts_member | default(inventory_hostname, true) }}"
-  failed_when: false
-  no_log: true
-  when: __backup_parts_member | length > 0
-  register: __backup_parts_made
+    - name: Read the checksum of the encrypted config.yaml
+      ansible.builtin.slurp:
+        src: "{{ backup_parts_directory }}/config.made_of"
+      failed_when: false
+      no_log: true
+      register: __backup_parts_made

@@ -19,3 +19,4 @@ backup_prune_require: "{{ dsm_required_parts | default([], true) | kmsops.fortan
 backup_prune_metrics: "{{ dsm_store_metrics | default('', true) }}"
 backup_prune_accept: "{{ dsm_accept | default([], true) | kmsops.fortanix_dsm.dsm_codes }}"
 backup_prune_run_id: "{{ dsm_run_id | default('', true) | string }}"
+backup_prune_rotated_at: "{{ dsm_master_key_rotated_at | default('', true) | string }}"

@@ -53,3 +53,4 @@ argument_specs:
       backup_prune_metrics: {type: str, description: Taken from C(dsm_store_metrics).}
       backup_prune_accept: {type: list, elements: str, description: Taken from C(dsm_accept).}
       backup_prune_run_id: {type: str, description: Taken from C(dsm_run_id).}
+      backup_prune_rotated_at: {type: str, description: Taken from C(dsm_master_key_rotated_at).}

@@ -4,7 +4,7 @@
 - name: Delete backups that have expired under the retention policy
   kmsops.fortanix_dsm.backup_prune:
     store: "{{ backup_prune_store_path }}"
-    cluster_id: "{{ (backup_prune_cluster_id | length > 0) | ternary(backup_prune_cluster_id, omit) }}"
+    cluster_id: "{{ backup_prune_cluster_id | default(omit, true) }}"
     keep: "{{ backup_prune_keep }}"
     max_copies: "{{ (backup_prune_max_copies | int > 0) | ternary(backup_prune_max_copies, omit) }}"
     max_age: "{{ (backup_prune_max_age | int > 0) | ternary(backup_prune_max_age, omit) }}"
@@ -15,15 +15,20 @@
     headroom: "{{ backup_prune_headroom }}"
     need: "{{ (backup_prune_for_space | bool) | ternary(omit, 0) }}"
     require: "{{ backup_prune_require }}"
-    metrics: "{{ (backup_prune_metrics | length > 0) | ternary(backup_prune_metrics, omit) }}"
+    metrics: "{{ backup_prune_metrics | default(omit, true) }}"
+    rotated_at: "{{ backup_prune_rotated_at }}"
     accept: "{{ backup_prune_accept }}"
     run_id: "{{ backup_prune_run_id }}"
   delegate_to: "{{ backup_prune_store }}"
   register: __backup_prune_result
 
-- name: Show the result for every backup
+- name: Show details of every backup
   ansible.builtin.debug:
     msg: "{{ __backup_prune_result.table }}"
+
+- name: Show the result
+  ansible.builtin.debug:
+    msg: "{{ __backup_prune_result.summary }}"
 
 - name: Return the deleted backups
   ansible.builtin.set_fact:

@@ -82,6 +82,7 @@ __backup_store_timer_names:
   - dsm_backup_schedule
   - dsm_cluster_id
   - dsm_keep
+  - dsm_master_key_rotated_at
   - dsm_max_age
   - dsm_max_copies
   - dsm_max_lag

@@ -4,28 +4,32 @@
 - name: Verify the stored backups
   kmsops.fortanix_dsm.backup_verify:
     store: "{{ backup_verify_store_path }}"
-    cluster_id: "{{ (backup_verify_cluster_id | length > 0) | ternary(backup_verify_cluster_id, omit) }}"
+    cluster_id: "{{ backup_verify_cluster_id | default(omit, true) }}"
     # Unset options are omitted, so that the module can reject combinations that exclude each other.
     ids: "{{ [backup_verify_ids] | select | flatten(levels=1) | default(omit, true) }}"
     newest: "{{ (backup_verify_newest | bool) | ternary(true, omit) }}"
-    slice: "{{ (backup_verify_slice | length > 0) | ternary(backup_verify_slice, omit) }}"
+    slice: "{{ backup_verify_slice | default(omit, true) }}"
     max_age: "{{ (backup_verify_max_age | int > 0) | ternary(backup_verify_max_age, omit) }}"
-    cron_schedule: "{{ (backup_verify_cron_schedule | length > 0) | ternary(backup_verify_cron_schedule, omit) }}"
+    cron_schedule: "{{ backup_verify_cron_schedule | default(omit, true) }}"
     grace: "{{ backup_verify_grace }}"
     max_lag: "{{ (backup_verify_max_lag | int > 0) | ternary(backup_verify_max_lag, omit) }}"
     min_ratio: "{{ backup_verify_min_ratio }}"
-    provenance: "{{ (backup_verify_provenance | length > 0) | ternary(backup_verify_provenance, omit) }}"
+    provenance: "{{ backup_verify_provenance | default(omit, true) }}"
     require: "{{ backup_verify_require }}"
-    metrics: "{{ (backup_verify_metrics | length > 0) | ternary(backup_verify_metrics, omit) }}"
+    metrics: "{{ backup_verify_metrics | default(omit, true) }}"
     report_only: "{{ backup_verify_report_only }}"
     accept: "{{ backup_verify_accept }}"
     run_id: "{{ backup_verify_run_id }}"
   delegate_to: "{{ backup_verify_store }}"
   register: __backup_verify_result
 
-- name: Show the verification results
+- name: Show details of every backup
   ansible.builtin.debug:
     msg: "{{ __backup_verify_result.table }}"
+
+- name: Show the result
+  ansible.builtin.debug:
+    msg: "{{ __backup_verify_result.summary }}"
 
 - name: Return the verification results
   ansible.builtin.set_fact:
