@@ -197,7 +197,8 @@ class Pruning:
     def _plan(self) -> Plan:
         """Compute a plan that relies on no backup with missing files. Such a backup is kept until it is verified:
         otherwise it would be recorded as deleted in good condition, and never be transferred again."""
-        entries, looked_at = dict(self._entries), set()
+        entries = dict(self._entries)
+        looked_at: set[str] = set()
         free = total([Room(*self.store.free()), *(() if self.write else self._freed)])
         while True:
             plan = decide(self.store, entries.values(), self.policy, self.needed, free)

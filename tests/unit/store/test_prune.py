@@ -1012,8 +1012,7 @@ def test_a_wreck_that_the_disk_does_not_tell_about_is_as_young_as_can_be(
         return real(path, **named)
 
     monkeypatch.setattr(os, "lstat", lstat)
-    done = run(filler, check=True)
-    assert done.removed == ids[:2]
+    assert run(filler, {"keep": 1, "max_age": 1.0}, check=True).removed == ids[:2]
     assert metrics(filler)["failed_copies"] == 1
 
 
