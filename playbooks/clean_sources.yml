@@ -15,10 +15,10 @@
   hosts: "{{ dsm_store_group | default('dsm_store', true) }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   tasks:
     - name: Verify the stored copies and delete the originals
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.source_clean
       vars:
-        source_clean_sources: >-
-          {{ groups[dsm_backup_sources_group | default('dsm_backup_sources', true)] | kmsops.fortanix_dsm.dsm_sources(hostvars) }}
+        source_clean_sources: "{{ __dsm_deliveries }}"

@@ -12,18 +12,24 @@
       - "{{ dsm_store_group | default('dsm_store', true) }}"
 
 - name: Gather the cluster state from the production members
-  ansible.builtin.import_playbook: ask_members.yml
+  ansible.builtin.import_playbook: observe.yml
+  vars:
+    # The event log has just been read.
+    __dsm_reuse_seconds: 30
 
 - name: Ship backups to the store
   hosts: "{{ dsm_store_group | default('dsm_store', true) }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   vars:
-    # A restored production may deliver its backups to other hosts.
+    # A restored production may deliver to other hosts, and keeps doing so after the inventory was changed.
+    __dsm_recovery: "{{ dsm_recovery_sources | default([], true) }}"
     __dsm_sources: >-
-      {{ (hostvars.localhost.__dsm_production.outdated and dsm_recovery_sources | default([], true) | length > 0)
-         | ternary(dsm_recovery_sources | default([], true),
-                   groups[dsm_backup_sources_group | default('dsm_backup_sources', true)] | kmsops.fortanix_dsm.dsm_sources(hostvars)) }}
+      {{ __dsm_recovery if hostvars.localhost.__dsm_production.outdated and __dsm_recovery else __dsm_deliveries + __dsm_still_used }}
+    __dsm_still_used: >-
+      {{ (__dsm_recovery | kmsops.fortanix_dsm.dsm_ship_sources([], folded=__dsm_event_log.folded | default({}))).used
+         if __dsm_event_log.folded.generations | default([]) | length > 1 else [] }}
   tasks:
     - name: Set up the store and its access to the delivery hosts
       ansible.builtin.include_role:
@@ -49,3 +55,4 @@
       vars:
         backup_ship_members: "{{ hostvars.localhost.__dsm_production.hosts }}"
         backup_ship_sources: "{{ __dsm_sources }}"
+        __backup_ship_listed: "{{ __observe_deliveries | default({}) }}"

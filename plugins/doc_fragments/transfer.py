@@ -18,11 +18,8 @@ options:
     default: 0.1
   workers:
     description:
-      - Maximum number of parallel connections to one host, 1 to 8. The initial number depends on the latency (two at 10
-        ms, three at 20, eight at 80). More are only added while they increase the throughput, and closed again if they
-        do not.
-      - Each connection is a separate process. All processes together need less than 200 MB of memory, regardless of the
-        size of the backups.
+      - Maximum number of parallel connections to one host, 1 to 8. One is used for each 4 MiB of a backup.
+      - Together they need less than 200 MB of memory, regardless of the size of the backups.
     type: int
     default: 8
   rate_limit:

@@ -93,13 +93,6 @@ def awx_problems(
     return [reason.as_dict() for reason in found]
 
 
-def clean_plan(
-    sources: list[dict[str, t.Any]], store: str, results: list[dict[str, t.Any]] | None = None
-) -> dict[str, t.Any]:
-    """Return the directories from which backups may be deleted, and a summary of the results."""
-    return {"places": source_cleanup.places(sources, store), **source_cleanup.summary(results or [])}
-
-
 def commands_of(
     given: t.Mapping[str, t.Any],
     where: str,
@@ -194,43 +187,6 @@ def resolved(name: str, dns: bool = True) -> str:
     return (node.resolve(str(name)) or [""])[0]
 
 
-def ship_cluster(
-    folded: dict[str, t.Any],
-    seen: dict[str, t.Any] | None = None,
-    only: dict[str, t.Any] | None = None,
-    endpoints: t.Iterable[dict[str, t.Any]] = (),
-) -> dict[str, t.Any]:
-    """Return whose backups are shipped. ``only``: the event log of the store's only cluster, if ``folded`` is empty."""
-    return ship_plan.cluster(folded or ship_plan.lost(only or {}, endpoints), seen or {})
-
-
-def ship_hashes(
-    look: dict[str, t.Any],
-    given: list[dict[str, t.Any]],
-    managed: list[dict[str, t.Any]],
-    answers: list[dict[str, t.Any]] | None = None,
-) -> dict[str, t.Any]:
-    """Return the files to hash on the delivery hosts, and the hashes from there."""
-    return ship_plan.hashes(look, given, managed, answers or [])
-
-
-def ship_report(result: dict[str, t.Any], node: str = "") -> dict[str, t.Any]:
-    """Summarise the result of module ``backup_ship``."""
-    return ship_plan.report(result, node)
-
-
-def ship_sources(
-    given: list[dict[str, t.Any]],
-    hosts: list[str],
-    login: dict[str, str] | None = None,
-    hashes: dict[str, t.Any] | None = None,
-    skews: dict[str, int] | None = None,
-    folded: dict[str, t.Any] | None = None,
-) -> dict[str, t.Any]:
-    """Return the places that backups are pulled from, as options of module ``backup_ship``."""
-    return ship_plan.sources(given, hosts, login or {}, hashes or {}, skews or {}, folded or {})
-
-
 def store_plan(seen: dict[str, t.Any], wish: dict[str, t.Any]) -> dict[str, t.Any]:
     """Plan the setup of a store. Delivery hosts print their ``authorized_keys`` after their host keys."""
     shown = [one["stdout"].partition("authorized:")[2] for one in seen["host_keys"] if "stdout" in one]
@@ -277,7 +233,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "dsm_awx_steps": awx.steps,
     "dsm_backup_choice": released.backup_choice,
     "dsm_backup_size": backup_size.backup_size,
-    "dsm_clean_plan": clean_plan,
+    "dsm_clean_plan": source_cleanup.summary,
     "dsm_cluster_status": _inventory.cluster_status,
     "dsm_codes": reasons.codes,
     "dsm_commands": commands_of,
@@ -318,10 +274,10 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "dsm_sentences": wording.sentences,
     "dsm_setup_report": _setup_report.report,
     "dsm_ship_clocks": released.ship_clocks,
-    "dsm_ship_cluster": ship_cluster,
-    "dsm_ship_hashes": ship_hashes,
-    "dsm_ship_report": ship_report,
-    "dsm_ship_sources": ship_sources,
+    "dsm_ship_cluster": ship_plan.cluster,
+    "dsm_ship_hashes": ship_plan.hashes,
+    "dsm_ship_report": ship_plan.report,
+    "dsm_ship_sources": ship_plan.sources,
     "dsm_sources": _inventory.sources,
     "dsm_standby": _standby.standby,
     "dsm_store_plan": store_plan,

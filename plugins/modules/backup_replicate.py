@@ -184,7 +184,7 @@ workers:
   returned: success
   type: int
 peak_rss:
-  description: Peak memory of all processes of the transfer in bytes.
+  description: Peak memory of the module in bytes.
   returned: success
   type: int
 accepted:
@@ -208,10 +208,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     run_module,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.replicate import replicate
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.replicate_request import replicate_request
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
-    follow,
     login_spec,
     store_spec,
     transfer_spec,
@@ -237,10 +235,10 @@ def argument_spec() -> dict[str, t.Any]:
 
 def body(shell: Shell) -> Outcome:
     """Replicate backups from the other store, or repair damaged ones."""
-    result = replicate(replicate_request(shell.params, follow("backup_replicate")), shell.check_mode)
-    for note in result.notes:
+    before, after, returns = replicate(shell.params, not shell.check_mode)
+    for note in returns["notes"]:
         shell.warn(note)
-    return Outcome(result.changed, before=result.before, after=result.after, **result.returns())
+    return Outcome(before != after, before=before, after=after, **returns)
 
 
 def main() -> None:

@@ -25,6 +25,9 @@ description:
     are stored with the backup, even if they arrive later. Signatures are not verified.
   - Backups smaller than 64 KiB and smaller than a hundredth of the largest one next to them are refused as
     V(TOO_SMALL), unless O(accept) contains that code.
+  - After a recovery, a backup belongs to the cluster that delivers to its directory. In a directory that two clusters
+    share, backups are told apart by their time, with a warning. While the other cluster is known to run, they are
+    refused as V(SHARED_DIRECTORY), unless O(accept) contains that code or O(identify_argv) is set.
   - During a transfer, the progress is written to the system log of the store every ten seconds (C(journalctl -t
     kmsops-backup-ship)).
   - With O(state=staged) it copies one published backup to a node over SFTP. The node only needs C(sshd). Data that
@@ -214,8 +217,7 @@ options:
       - If set, the module waits for that backup and fails if it does not arrive. See O(there_before).
     type: str
   snapshot_clock_skew:
-    description:
-      - Accepted for compatibility, without effect.
+    description: Accepted for compatibility, without effect.
     type: int
   cron_schedule:
     description:
@@ -250,8 +252,7 @@ options:
         type: dict
         required: true
   ahead_of_time:
-    description:
-      - Accepted for compatibility, without effect.
+    description: Accepted for compatibility, without effect.
     type: list
     elements: str
     default: []
@@ -406,6 +407,9 @@ backups:
     already:
       description: Whether the backup was already published before this run.
       type: bool
+    place:
+      description: The host that delivered it, with the port unless that is 22.
+      type: str
     bytes:
       description: Size of all files.
       type: int
@@ -460,8 +464,7 @@ bytes:
   returned: success
   type: int
 resent:
-  description:
-    - Number of these bytes that were transferred more than once or in vain, because a connection was lost.
+  description: Number of these bytes that an interrupted run had transferred, but that were damaged on the disk.
   returned: success
   type: int
 seconds:
@@ -473,7 +476,7 @@ workers:
   returned: success
   type: int
 peak_rss:
-  description: Peak memory of all processes of the transfer in bytes. Shared memory is counted once.
+  description: Peak memory of the module in bytes.
   returned: success
   type: int
 accepted:
@@ -482,7 +485,7 @@ accepted:
   type: list
   elements: dict
 notes:
-  description: Additional information, for example that the lock of an interrupted run was taken over.
+  description: Additional information, for example that an unfinished transfer was discarded.
   returned: state is published
   type: list
   elements: str
@@ -522,8 +525,7 @@ at_sources:
       description: The identity of each backup, by name.
       type: dict
 ahead_of_time:
-  description:
-    - Always empty.
+  description: Always empty.
   returned: state is published
   type: list
   elements: str
@@ -539,11 +541,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import fill_template
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.push import stage
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.request import ship_request, stage_request
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.run import ship
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.ship import ship
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.companions import EXCLUDE
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
-    follow,
     login_spec,
     store_spec,
     transfer_spec,
@@ -613,17 +613,15 @@ def argument_spec() -> dict[str, t.Any]:
 def body(shell: Shell) -> Outcome:
     """Ship backups to the store, or copy one to a node."""
     if shell.params["state"] == "staged":
-        return _staged(shell)
-    result = ship(ship_request(shell.params, _identify(shell), follow("backup_ship")), shell.check_mode)
-    for note in result.notes:
+        changed, returns = stage(shell.params, not shell.check_mode)
+        there = {"staged": returns["staged"]["directory"]}
+        return Outcome(changed, before={"staged": None} if changed else there, after=there, **returns)
+    changed, returns = ship(shell.params, not shell.check_mode, _identify(shell))
+    for note in returns["notes"]:
         shell.warn(note)
-    had = [item["id"] for item in result.backups if item["already"]]
-    return Outcome(
-        result.changed,
-        before={"published": had},
-        after={"published": [item["id"] for item in result.backups]},
-        **result.returns(),
-    )
+    had = [item["id"] for item in returns["backups"] if item["already"]]
+    has = [item["id"] for item in returns["backups"]]
+    return Outcome(changed, before={"published": had}, after={"published": has}, **returns)
 
 
 def _identify(shell: Shell) -> t.Callable[[str], str] | None:
@@ -633,23 +631,6 @@ def _identify(shell: Shell) -> t.Callable[[str], str] | None:
         return None
     fill_template(argv, {"path": "/"}, required=("path",), name="identify_argv")
     return lambda path: shell.runner.run(fill_template(argv, {"path": path}), timeout=3600, reading=True).stdout
-
-
-def _staged(shell: Shell) -> Outcome:
-    result = stage(stage_request(shell.params, follow("backup_ship")), shell.check_mode)
-    directory = result.staged["directory"]
-    return Outcome(
-        result.changed,
-        before={"staged": None if result.changed else directory},
-        after={"staged": directory},
-        cluster_id=result.staged["cluster_id"],
-        staged=result.staged,
-        bytes=result.report.bytes,
-        resent=result.report.resent,
-        seconds=result.seconds,
-        workers=result.report.workers,
-        peak_rss=result.report.peak_rss,
-    )
 
 
 def main() -> None:

@@ -92,21 +92,11 @@ import os
 import time
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason, Reasons
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_cleanup import Delivery, File, plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_files import (
-    Removal,
-    State,
-    difference,
-    remove,
-    state,
-)
-
-#: A delivery to remove, with the state that each of its files had before it was read.
-Going = t.Tuple[Delivery, t.Dict[File, t.Optional[State]]]
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_cleanup import File, plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_files import difference, remove, state
 
 
 def argument_spec() -> dict[str, t.Any]:
@@ -140,66 +130,35 @@ def root_of(params: dict[str, t.Any]) -> str:
     return root
 
 
-def look(shell: Shell, root: str) -> tuple[list[Going], list[dict[str, t.Any]]]:
-    """Compare the files of old deliveries with the store. Return the deliveries to remove, and those that stay."""
-    params = shell.params
-    going: list[Going] = []
-    stays = []
-    for one in plan(
-        params["backups"],
-        host=params["host"],
-        root=root,
-        older_than=params["older_than"],
-        keep=params["keep"],
-        now=time.time(),
-        only=params["only"],
-    ):
-        before = {} if one.reasons else {file: state(file.path) for file in one.files}
-        looked = {file: difference(file, root) for file in before}
-        left = [file for file, problem in looked.items() if problem is None or problem.code != "GONE"]
-        found = [*one.reasons, *(problem for problem in looked.values() if problem and problem.code != "GONE")]
-        if looked and not left:
-            continue
-        if found:
-            stays.append(staying(one, found))
-        else:
-            going.append((one, {file: before[file] for file in left}))
-    return going, stays
-
-
-def staying(one: Delivery, problems: t.Iterable[Problem]) -> dict[str, t.Any]:
-    """An item of ``stays``."""
-    reasons = [{"code": problem.code, "message": problem.message} for problem in problems]
-    return {"id": one.id, "name": one.name, "reasons": reasons}
-
-
 def body(shell: Shell) -> Outcome:
     """Remove the deliveries whose files are identical to verified backups in the store."""
     root = root_of(shell.params)
-    going, stays = look(shell, root)
-    removed, freed, failures = [], 0, []
-    for one, files in going:
-        done = Removal(sum(file.size for file in files), []) if shell.check_mode else remove(one.name, files, root)
-        freed += done.freed
-        if not done.problems:
-            removed.append(one.id)
-            continue
-        stays.append(staying(one, done.problems))
-        failures.extend(problem for problem in done.problems if problem.code == "REMOVE_FAILED")
-    returns = {"removed": removed, "freed": freed, "stays": stays}
+    removed, stays, failures = [], [], Reasons()
+    going: list[File] = []
+    for one, files, reasons in plan(shell.params, root, time.time()):
+        before = {} if reasons else {file: state(file.path) for file in files}
+        for file in list(before):
+            problem = difference(file)
+            if problem and problem.code == "GONE":
+                del before[file]
+            elif problem:
+                reasons.append(problem)
+        if not reasons:
+            going += before
+            reasons.extend([] if shell.check_mode else remove(one["name"], before, root))
+        if reasons:
+            stays.append({**one, "reasons": [problem._asdict() for problem in reasons]})
+            failures += [Reason(code, f"{message}.") for code, message in reasons if code == "REMOVE_FAILED"]
+        elif before:
+            removed.append(one["id"])
+    left = [file for file in going if not shell.check_mode and os.path.lexists(file.path)]
+    returns = {"removed": removed, "freed": sum(file.size for file in set(going) - set(left)), "stays": stays}
     if failures:
-        remedy = (
-            "Check whether it is protected by its directory, an immutable flag or a mount. The next run tries again."
-        )
-        raise Refused(
-            f"This clean-up is not complete ({len(removed)} deleted, {len(failures)} failed).",
-            "REMOVE_FAILED",
-            reasons=[Reason(problem.code, f"{problem.message}.", remedy) for problem in failures],
-            **returns,
-        )
-    before = [file.path for _one, files in going for file in files]
-    after = [path for path in before if not shell.check_mode and os.path.lexists(path)]
-    return Outcome(before != after, before={"files": before}, after={"files": after}, **returns)
+        what = f"This clean-up is not complete ({len(removed)} deleted, {len(failures)} failed)."
+        remedy = "Check whether its directory, an immutable flag or a mount protects it. The next run tries again."
+        raise Refused(what, "REMOVE_FAILED", remedy, failures, **returns)
+    had, has = ({"files": [file.path for file in files]} for files in (going, left))
+    return Outcome(had != has, before=had, after=has, **returns)
 
 
 def main() -> None:

@@ -112,12 +112,12 @@ def body(shell: Shell) -> Outcome:
         raise Refused("Nothing was read.", reasons[0].code, reasons=reasons)
     hashes, unhashed, done = {}, [], 0
     for file in files:
-        sha256, problem = sha256_of(file["path"], file["size"], file["mtime"])
-        if problem is None:
-            hashes[file["path"]] = sha256
+        found = sha256_of(file["path"], file["size"], file["mtime"])
+        if isinstance(found, str):
+            hashes[file["path"]] = found
             done += file["size"]
         else:
-            unhashed.append({"path": file["path"], "code": problem.code, "message": problem.message})
+            unhashed.append({"path": file["path"], **found._asdict()})
     return Outcome(False, hashes=hashes, unhashed=unhashed, bytes=done)
 
 

@@ -58,7 +58,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner i
     OperationResult,
     Runner,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.push import StageRequest, StageResult
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.compatibility import describe
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
@@ -425,19 +424,20 @@ def looked(world: World, args: Mapping[str, Any]) -> str:
 # -- modules ----------------------------------------------------------------------------------------------------------
 
 
-def push(network: Network) -> Callable[[StageRequest, bool], StageResult]:
+def push(network: Network) -> Callable[..., Any]:
     """Return a function that stages a backup by copying it, instead of by SFTP."""
 
-    def stage(request: StageRequest, check_mode: bool) -> StageResult:
-        store = ClusterStore.require(request.store, cluster_id=request.cluster_id, fingerprint=request.fingerprint)
-        manifest = store.published(request.id)
-        directory = f"{request.path}/{manifest.id}"
-        there = TOP / "hosts" / network.reach(request.target.host, 22).name / directory.strip("/")
-        staged = StageResult(describe(manifest), changed=not there.exists())
-        staged.staged.update(directory=directory, path=f"{directory}/data/{staged.staged['archive']}")
-        if staged.changed and not check_mode:
+    def stage(options: dict[str, Any], write: bool) -> tuple[bool, dict[str, Any]]:
+        fingerprint = (options["cluster"] or {}).get("fingerprint", "")
+        store = ClusterStore.require(options["store"], cluster_id=options["cluster_id"] or "", fingerprint=fingerprint)
+        manifest = store.published(options["id"])
+        directory = f"{options['push']['path'].rstrip('/')}/{manifest.id}"
+        there = TOP / "hosts" / network.reach(options["push"]["host"], 22).name / directory.strip("/")
+        staged, changed = describe(manifest), not there.exists()
+        staged.update(directory=directory, path=f"{directory}/data/{staged['archive']}")
+        if changed and write:
             shutil.copytree(Path(store.data_path(manifest.id)).parent, there)
-        return staged
+        return changed, {"cluster_id": manifest.cluster_id, "staged": staged, "bytes": 0, "seconds": 0.0}
 
     return stage
 

@@ -74,8 +74,6 @@ def test_imports_go_one_way() -> None:
     wrong = []
     for name in FILES:
         folder = name.split(".")[0]
-        if folder == "_transfer":  # It only has the documented name of a command.
-            continue
         for other in imports(name) & set(FILES):
             if FOLDERS.index(other.split(".")[0]) < FOLDERS.index(folder):
                 wrong.append(f"{name} imports {other}")

@@ -12,12 +12,10 @@ from __future__ import annotations
 
 import io
 import os
-import stat
 import typing as t
 
 from .._base import certificate, pem, texts
 from .._base.errors import Refused
-from .known_hosts import end_of_field
 
 _USUAL = "Use a private key of type Ed25519, ECDSA or RSA ('ssh-keygen -t ed25519')."
 _AGAIN = "Copy the whole file again from its source; 'ssh-keygen -y -f KEY' shows whether it is right."
@@ -40,124 +38,69 @@ def load_key(library: t.Any, path: str, passphrase: str) -> t.Any:
     from cryptography.exceptions import UnsupportedAlgorithm
     from cryptography.hazmat.primitives import serialization
 
-    found = _whole(path, texts.decode(_read(path)))
+    def refusal(what: str, remedy: str, code: str = "KEY_UNREADABLE") -> Refused:
+        return Refused(f"The key {path} {what}.", code, remedy)
+
+    try:
+        with open(path, "rb") as file:
+            mode, text = os.fstat(file.fileno()).st_mode & 0o7777, texts.decode(file.read())
+        if mode & 0o077:
+            remedy = f"chmod 0600 {path}, and consider creating a new key."
+            raise refusal(f"has mode {mode:04o}: others may read it", remedy, "KEY_PERMISSIONS")
+        found = next(pem.blocks(text, "PRIVATE KEY"))
+    except OSError as error:
+        raise refusal(f"cannot be read: {error.strerror}", "Check key_file on the store.") from None
+    except pem.Damaged as error:
+        mistaken = (told for begin, told in _MISTAKEN.items() if text.lstrip().startswith(begin))
+        raise refusal(*next(mistaken, (f"cannot be used: {error}", _AGAIN))) from None
+    if not _is_complete(found):
+        raise refusal(f"is damaged: a part is missing from the block that begins in line {found.line}", _AGAIN)
+
     # OpenSSH's own format looks like PEM, but needs another loader.
     own = found.content.startswith(_OWN)
     load = serialization.load_ssh_private_key if own else serialization.load_pem_private_key
+    encrypted = not found.content.startswith(_OWN + b"\0\0\0\4none") if own else "ENCRYPTED" in found.text
+    if encrypted and not passphrase:
+        remedy = "Set passphrase, or load the key into an agent and omit key_file."
+        raise refusal("is encrypted and no passphrase was given", remedy, "PASSPHRASE")
+    if passphrase and not encrypted:
+        remedy = f"Omit passphrase, or check key_file. To encrypt this key: 'ssh-keygen -p -f {path}'."
+        raise refusal("is not encrypted, but a passphrase was given", remedy, "PASSPHRASE")
     try:
         key: t.Any = load(found.text.encode("ascii"), passphrase.encode("utf-8") or None)
-    except TypeError:
-        raise _passphrase(path, bool(passphrase)) from None
-    except UnsupportedAlgorithm as error:
-        raise Refused(
-            f"The key {path} cannot be used ({type(error).__name__}).",
-            "KEY_UNREADABLE",
-            f"Encrypt it with a common cipher: 'ssh-keygen -p -Z aes256-ctr -f {path}'.",
-        ) from None
-    except ValueError:
-        if passphrase and _is_encrypted(found):
-            raise Refused(
-                f"The key {path} cannot be opened with the passphrase that was given.",
-                "PASSPHRASE",
-                "Check passphrase; 'ssh-keygen -y -f KEY' asks for it and shows whether it is correct. If no "
-                "passphrase works, copy the whole file again.",
-            ) from None
-        raise Refused(f"The key {path} is damaged: its content is not a valid key.", "KEY_UNREADABLE", _AGAIN) from None
+    except UnsupportedAlgorithm:
+        remedy = f"Encrypt it with a common cipher: 'ssh-keygen -p -Z aes256-ctr -f {path}'."
+        raise refusal("uses an algorithm that is not supported", remedy) from None
+    except (ValueError, TypeError):
+        if encrypted:
+            remedy = f"Check passphrase with 'ssh-keygen -y -f {path}'. If none works, copy the whole file again."
+            raise refusal("cannot be opened with the passphrase that was given", remedy, "PASSPHRASE") from None
+        raise refusal("is damaged: its content is not a valid key", _AGAIN) from None
+
     try:
         public = key.public_key().public_bytes(serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH)
-        takes = _class(library, public.split()[0].decode("ascii"))
-        text = key.private_bytes(
-            serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH, serialization.NoEncryption()
-        )
-    except (ValueError, UnsupportedAlgorithm) as error:
-        raise Refused(f"The key {path} cannot be used for SSH: {error}.", "KEY_UNREADABLE", _USUAL) from None
-    taken = takes.from_private_key(io.StringIO(text.decode("ascii")))
+        kind = {b"ssh-ed": library.Ed25519Key, b"ssh-rs": library.RSAKey, b"ecdsa-": library.ECDSAKey}[public[:6]]
+        form = serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH, serialization.NoEncryption()
+        taken = kind.from_private_key(io.StringIO(key.private_bytes(*form).decode("ascii")))
+    except (ValueError, KeyError, UnsupportedAlgorithm):
+        raise refusal("is of a type that cannot be used for SSH", _USUAL) from None
     if os.path.exists(f"{path}-cert.pub"):
         taken.load_certificate(f"{path}-cert.pub")
     return taken
-
-
-def _whole(path: str, text: str) -> pem.Block:
-    """Find the private key in a text. Raises :class:`Refused` if there is none or a part of it is missing."""
-    try:
-        found = next(pem.blocks(text, "PRIVATE KEY"))
-    except pem.Damaged as error:
-        what, remedy = next(
-            (told for begin, told in _MISTAKEN.items() if text.lstrip().startswith(begin)),
-            (f"cannot be used: {error}", _AGAIN if "BEGIN" in text or not text.strip() else _USUAL),
-        )
-        raise Refused(f"The key {path} {what}.", "KEY_UNREADABLE", remedy) from None
-    if not _is_complete(found):
-        raise Refused(
-            f"The key {path} is damaged: a part is missing from the block that begins in line {found.line}.",
-            "KEY_UNREADABLE",
-            _AGAIN,
-        )
-    return found
 
 
 def _is_complete(key: pem.Block) -> bool:
     """Whether a key has the length that it declares. Traditional encrypted PEM only has to consist of whole blocks."""
     if key.cipher:
         return len(key.content) % (8 if "DES" in key.cipher else 16) == 0
-    try:
-        if not key.content.startswith(_OWN):
-            return certificate.element(key.content).end == len(key.content)
+    if key.content.startswith(_OWN):
         end = len(_OWN)
-        for _cipher_and_its_key in range(3):
-            end = end_of_field(key.content, end)
-        end = end_of_field(key.content, end_of_field(key.content, end + 4))
+        # Five fields begin with their length. The number of keys stands before the fourth.
+        for gap in (0, 0, 0, 4, 0):
+            end += gap + 4 + int.from_bytes(key.content[end + gap : end + gap + 4], "big")
+        # Ciphers with authentication (AEAD) append a tag of 16 bytes.
+        return len(key.content) - end in (0, 16)
+    try:
+        return certificate.element(key.content).end == len(key.content)
     except ValueError:
         return False
-    # Ciphers with authentication (AEAD) append a tag of 16 bytes.
-    return len(key.content) - end in (0, 16)
-
-
-def _is_encrypted(key: pem.Block) -> bool:
-    if key.content.startswith(_OWN):
-        return not key.content.startswith(_OWN + b"\0\0\0\4none")
-    return bool(key.cipher) or key.label.startswith("ENCRYPTED")
-
-
-def _class(library: t.Any, kind: str) -> t.Any:
-    """The class of paramiko for keys of this type. Raises ValueError if it is not supported."""
-    if kind.startswith("ecdsa-sha2-"):
-        return library.ECDSAKey
-    if kind not in ("ssh-ed25519", "ssh-rsa"):
-        raise ValueError(f"{kind} is no longer supported")
-    return library.RSAKey if kind == "ssh-rsa" else library.Ed25519Key
-
-
-def _read(path: str) -> bytes:
-    """Read a private key file. Raises :class:`Refused` if other users may read it, too."""
-    try:
-        with open(path, "rb") as file:
-            mode = stat.S_IMODE(os.fstat(file.fileno()).st_mode)
-            data = file.read()
-    except OSError as error:
-        raise Refused(
-            f"The key {path} cannot be read: {error.strerror}.", "KEY_UNREADABLE", "Check key_file on the store."
-        ) from None
-    if mode & 0o077:
-        raise Refused(
-            f"The key {path} has mode {mode:04o}: others may read it.",
-            "KEY_PERMISSIONS",
-            f"chmod 0600 {path}, and consider creating a new key.",
-        )
-    return data
-
-
-def _passphrase(path: str, given: bool) -> Refused:
-    """The error for a missing passphrase, or for a passphrase that was ``given`` although the key needs none."""
-    if given:
-        return Refused(
-            f"The key {path} is not encrypted, but a passphrase was given.",
-            "PASSPHRASE",
-            "Omit passphrase, or check that key_file is the right key. To encrypt this one: 'ssh-keygen -p -f "
-            f"{path}'.",
-        )
-    return Refused(
-        f"The key {path} is encrypted and no passphrase was given.",
-        "PASSPHRASE",
-        "Set passphrase, or load the key into an agent and omit key_file.",
-    )

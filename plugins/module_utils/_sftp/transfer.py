@@ -2,230 +2,211 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Transfers the files of a plan to this host and hashes them.
+"""Fetches the files of a backup over several connections, and hashes them while they land.
 
-Forked workers (:class:`Pool`) fetch files from another host, while this process gives them orders and hashes what has
-landed. Files of this host are copied by this process itself.
+The files are fetched in their order, in small pieces: each connection takes the next piece. The journal has the hash of
+the beginning of each file, as far as it has landed without a gap. A later run compares it before it goes on from there.
 """
 
 from __future__ import annotations
 
+import collections
 import contextlib
 import errno
+import hashlib
+import json
 import os
+import threading
 import time
 import typing as t
-from dataclasses import dataclass, field
+from pathlib import Path
 
-from .._base.disk import FULL, store_full, store_unwritable
-from .._base.errors import Refused
-from . import scaling
-from .endpoint import Endpoint, SftpEndpoint
-from .hashes import Hashes
-from .local_file import Copying
-from .pool import Member, Pool, no_worker_left
-from .ranges import Ranges
-from .sftp_client import Item
+from .endpoint import Item, Link, at_source
+from .meter import Meter
+from .sftp import Piece
 from .ssh import TRANSIENT
-from .worker import Begin, Connected, Failed, Landed, Rest, Take
 
-#: Seconds between two measurements of the memory of all processes.
-_MEMORY_SECONDS = 10.0
-
-
-@dataclass(frozen=True)
-class TransferPlan:
-    """What to transfer, and how.
-
-    ``directory`` receives the files. ``journal`` is a file that lets a later run continue this one.
-    ``rate_limit`` is in bytes per second, 0: none. ``workers`` is the largest number of connections. ``round_trip`` (s)
-    was measured when the source was listed, 0 if it is unknown.
-    """
-
-    endpoint: Endpoint
-    items: tuple[Item, ...]
-    directory: str
-    journal: str
-    workers: int = 8
-    rate_limit: float = 0.0
-    round_trip: float = 0.0
+#: Bytes for which another connection is worth its login, and attempts without progress before one is given up
+WORTH, ATTEMPTS = 4 << 20, 8
+#: Seconds between two entries in the journal.
+JOURNAL_EVERY = 5.0
 
 
-@dataclass
-class TransferReport:
-    """Figures of a transfer.
+class _Copy:
+    """A file on this disk. Its first ``at`` bytes have landed without a gap, and are hashed."""
 
-    ``bytes``: received bytes, including ``resent``: those that were useless because a connection broke. ``reused``:
-    correct bytes that were on the disk already. ``workers``: most connections at the same time. ``peak_rss``: bytes of
-    memory of all processes together, with shared pages counted once.
-    """
+    def __init__(self, path: Path, size: int) -> None:
+        self.path, self.size = path, size
+        self.at = self.noted = 0
+        self.sha256 = hashlib.sha256()
+        #: start and end of the pieces behind the first gap
+        self._beyond: dict[int, int] = {}
+        path.parent.mkdir(0o700, parents=True, exist_ok=True)
+        with self._open(os.O_CREAT) as file:
+            os.ftruncate(file, size)
 
-    bytes: int = 0
-    resent: int = 0
-    reused: int = 0
-    seconds: float = 0.0
-    workers: int = 0
-    peak_rss: int = 0
-    sha256: dict[str, str] = field(default_factory=dict)
-    notes: list[str] = field(default_factory=list)
-
-    def add(self, other: TransferReport) -> None:
-        """Add another transfer of the same run."""
-        self.bytes += other.bytes
-        self.resent += other.resent
-        self.reused += other.reused
-        self.seconds += other.seconds
-        self.workers = max(self.workers, other.workers)
-        self.peak_rss = max(self.peak_rss, other.peak_rss)
-        self.notes += other.notes
-
-
-#: Called with (bytes landed, bytes of the plan, connections) after every range.
-Progress = t.Callable[[int, int, int], None]
-
-
-def no_progress(_done: int, _total: int, _workers: int) -> None:
-    """Ignore the progress."""
-
-
-def pull(plan: TransferPlan, progress: Progress = no_progress, pool: Pool | None = None) -> TransferReport:
-    """Carry out a plan, with the workers of ``pool`` or with new ones.
-
-    Without a pool, this process must not have any threads or connections yet. Raises ``ConnectionLost``,
-    ``SourceChanged``, ``Refused`` (STORE_FULL, SOURCE_UNREADABLE, ...). After an error with a code in
-    :data:`TRANSIENT`, another call with the same plan continues the transfer.
-    """
-    with contextlib.ExitStack() as stack:
-        if pool is None:
-            pool = stack.enter_context(Pool(plan.workers if plan.endpoint.host else 0))
+    @contextlib.contextmanager
+    def _open(self, flags: int = 0) -> t.Iterator[int]:
+        file = os.open(self.path, os.O_RDWR | os.O_NOFOLLOW | flags, 0o600)
         try:
-            return _pull(plan, progress, pool)
-        except OSError as error:
-            raise local_failure(plan.directory, error) from None
-
-
-def local_failure(directory: str, error: OSError) -> Refused:
-    """The error for a failure of this host's disk."""
-    if error.errno in FULL:
-        return store_full(error.filename or directory, error)
-    if error.errno == errno.EROFS:
-        # Callers keep the transferred data after this error, because a read-only file system does not damage it.
-        return store_unwritable(error.filename or directory, error)
-    return Refused(
-        f"{error.filename or directory}: {error.strerror or error}.",
-        "TRANSFER_FAILED",
-        "Check the disk of the store, and whether this path is protected (immutable flag, read-only mount), then run "
-        "this again.",
-    )
-
-
-def _pull(plan: TransferPlan, progress: Progress, pool: Pool) -> TransferReport:
-    started = time.monotonic()
-    _make_files(plan)
-    hashes = Hashes(plan.items, plan.directory, plan.journal)
-    ranges, reused = hashes.ranges, hashes.ranges.landed_bytes
-    report = TransferReport(sha256=hashes.sha256)
-    source: Copying | _Fetching
-    if isinstance(plan.endpoint, SftpEndpoint):
-        source = _Fetching(plan, plan.endpoint, ranges, report, pool)
-    else:
-        source = Copying(plan.items, plan.directory, ranges, plan.rate_limit)
-    look_at = started + _MEMORY_SECONDS
-    with contextlib.closing(hashes), contextlib.closing(source):
-        while not hashes.done:
-            hashed = hashes.step()
-            for size in source.step(0.0 if hashed else 0.1):
-                report.bytes += size
-                progress(ranges.landed_bytes, ranges.total, report.workers)
-            if time.monotonic() >= look_at:
-                report.peak_rss = max(report.peak_rss, _memory(pool))
-                look_at = time.monotonic() + _MEMORY_SECONDS
-        report.peak_rss = max(report.peak_rss, _memory(pool))
-    again = max(0, source.received - report.bytes)
-    report.bytes += again
-    report.resent = again
-    report.reused = reused - hashes.lost
-    report.seconds = time.monotonic() - started
-    return report
-
-
-def _make_files(plan: TransferPlan) -> None:
-    made = set()
-    for item in plan.items:
-        path = os.path.join(plan.directory, item.path)
-        parent = os.path.dirname(path)
-        if parent not in made:
-            os.makedirs(parent, mode=0o700, exist_ok=True)
-            made.add(parent)
-        descriptor = os.open(path, os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW | os.O_CLOEXEC, 0o600)
-        try:
-            os.ftruncate(descriptor, item.attributes.size)
+            yield file
         finally:
-            os.close(descriptor)
+            os.close(file)
+
+    def resume(self, end: int, sha256: str) -> None:
+        """Use the bytes up to ``end`` that an earlier run has landed, if they and all before them reached the disk."""
+        if self.at == self.noted < end <= self.size:
+            right = self.at, self.sha256.copy()
+            self.hash_to(end)
+            if self.sha256.hexdigest() != sha256:
+                self.at, self.sha256 = right
+        self.noted = min(max(self.noted, end), self.size)
+
+    def write(self, start: int, data: bytes) -> None:
+        """Write a piece. Any thread may do this."""
+        written = 0
+        with self._open() as file:
+            while written < len(data):
+                written += os.pwrite(file, data[written:], start + written)
+        self._beyond[start] = start + written
+
+    def advance(self) -> None:
+        """Hash the bytes up to the next gap."""
+        end = self.at
+        while end in self._beyond:
+            end = self._beyond.pop(end)
+        if end > self.at:
+            self.hash_to(end)
+
+    def hash_to(self, end: int) -> None:
+        """Hash the bytes up to ``end``, and flush the file if it is complete."""
+        with self._open() as file:
+            while self.at < end:
+                data = os.pread(file, min(1 << 20, end - self.at), self.at)
+                if not data:
+                    raise OSError(errno.EIO, "it was cut off while it landed", str(self.path))
+                self.sha256.update(data)
+                # This makes the kernel write the data to the disk now, and not all of it at the end.
+                with contextlib.suppress(OSError):
+                    os.posix_fadvise(file, self.at, len(data), os.POSIX_FADV_DONTNEED)
+                self.at += len(data)
+            if self.at == self.size:
+                os.fsync(file)
 
 
-def _memory(pool: Pool) -> int:
-    """Bytes of memory of all processes. Pages that several processes share are counted once."""
-    total = 0
-    for process in ("self", *(member.pid for member in pool.alive)):
+class Transfer:
+    """The transfer of files into ``place``/data. It continues the one that an earlier run has left there."""
+
+    def __init__(self, items: t.Sequence[Item], place: Path, meter: Meter) -> None:
+        self.meter, self.journal = meter, place / "journal.jsonl"
+        self.copies = {item.path: _Copy(place / "data" / item.path, item.attributes.size) for item in items}
+        for line in self.journal.read_bytes().splitlines() if self.journal.exists() else ():
+            with contextlib.suppress(ValueError, TypeError, KeyError):
+                mark = json.loads(line)
+                self.copies[mark["path"]].resume(mark["bytes"], mark["sha256"])
+        #: what no connection has taken yet, in order
+        self.todo: collections.deque[Piece] = collections.deque()
+        for item, copy in zip(items, self.copies.values()):
+            meter.resent += copy.noted - copy.at
+            if copy.at < copy.size:
+                self.todo.append(Piece(item.source, copy.at, copy.size, item.path))
+            else:
+                copy.hash_to(copy.size)
+        self.missing = sum(piece.end - piece.start for piece in self.todo)
+        #: guards what is left to do, and signals that a connection has ended its work
+        self.lock = threading.Condition()
+        self.noted = time.monotonic()
+        self.unhashed: collections.deque[_Copy] = collections.deque()
+        self.connected: set[Link] = set()
+        self.ended = False
+        self.error: Exception | None = None
+
+    def run(self, name: str, link: Link, most: int) -> dict[str, str]:
+        """Fetch what is missing over at most so many connections. Returns the SHA-256 of each file by its path.
+
+        Raises OSError for a failure of this host's disk, and ``DsmError`` for one of the source.
+        """
+        with self.meter.timing(name, self.missing):
+            for _more in range(min(most - 1, self.missing // WORTH) if link.endpoint.host else 0):
+                threading.Thread(target=self._help, args=(Link(link.endpoint, responded=True),), daemon=True).start()
+            try:
+                while self.missing:
+                    link.retry(lambda: self._fetch(link, hashes=True), ATTEMPTS, lambda: self.missing)
+                    with self.lock:
+                        self.lock.wait_for(lambda: self.todo or self.error or not self.missing)
+                    if self.error:
+                        raise self.error
+            finally:
+                self.ended = True
+                self._hash()
+        return {path: copy.sha256.hexdigest() for path, copy in self.copies.items()}
+
+    def _help(self, link: Link) -> None:
+        """Fetch over another connection. If the host does not allow it, the others do the work."""
         try:
-            with open(f"/proc/{process}/smaps_rollup", "rb") as file:
-                total += sum(int(line.split()[1]) * 1024 for line in file if line.startswith(b"Pss:"))
-        except OSError:
-            # Kernels before 4.14 do not have smaps_rollup.
-            with contextlib.suppress(OSError), open(f"/proc/{process}/statm", "rb") as file:
-                total += int(file.read().split()[1]) * os.sysconf("SC_PAGE_SIZE")
-    return total
+            with contextlib.closing(link):
+                link.retry(lambda: self._fetch(link), ATTEMPTS, lambda: link in self.connected and self.missing)
+        except Exception as error:
+            if getattr(error, "code", "") not in TRANSIENT and link in self.connected:
+                with self.lock:
+                    self.error, self.ended = error, True
+                    self.lock.notify()
 
+    def _fetch(self, link: Link, hashes: bool = False) -> None:
+        """Fetch pieces until none is left. Those that do not arrive are given back. Only one thread ``hashes``."""
+        taken: set[Piece] = set()
 
-class _Fetching:
-    """Workers that fetch the ranges of a transfer."""
+        def arriving() -> t.Iterator[tuple[Piece, bytes]]:
+            session = link.session
+            self.connected.add(link)
+            try:
+                yield from session.fetch(lambda longest: self._take(longest, taken))
+            except OSError as error:
+                raise at_source(error) from None
 
-    def __init__(
-        self, plan: TransferPlan, endpoint: SftpEndpoint, ranges: Ranges, report: TransferReport, pool: Pool
-    ) -> None:
-        self._items, self._ranges, self._report, self._pool = plan.items, ranges, report, pool
-        if not pool.alive:
-            raise no_worker_left()
-        limit = min(plan.workers, len(pool.alive))
-        count = scaling.connections(limit, ranges.open_bytes, plan.round_trip, plan.rate_limit)
-        self._members = set(pool.alive[:count])
-        self._connected: set[Member] = set()
-        self.received = 0
-        for member in self._members:
-            member.send(Begin(endpoint, plan.directory, plan.rate_limit / count))
+        try:
+            for piece, data in arriving() if self.todo and not self.ended else ():
+                if self.ended:
+                    return
+                self.copies[piece.copy].write(piece.start, data)
+                self.unhashed.append(self.copies[piece.copy])
+                taken.remove(piece)
+                with self.lock:
+                    self.missing -= len(data)
+                    self.meter.count(len(data), len(self.connected))
+                if hashes:
+                    self._hash()
+        finally:
+            with self.lock:
+                self.todo.extendleft(sorted(taken, reverse=True))
+                self.lock.notify()
 
-    def step(self, seconds: float) -> list[int]:
-        """Handle messages of the workers, and give them new ranges. Returns the sizes of ranges that have landed."""
-        landed: list[int] = []
-        for member, message in self._pool.hear(seconds):
-            self.received += getattr(message, "received", 0)
-            if isinstance(message, Landed):
-                landed.append(self._ranges.landed(message.number))
-            elif isinstance(message, Connected):
-                self._connected.add(member)
-                self._report.workers = max(self._report.workers, len(self._connected))
-            elif isinstance(message, Failed):
-                self._do_without(member, message.error())
-            elif message is None:
-                how = member.end()
-                self._report.notes.append(f"A worker (process {member.pid}) died: {how}.")
-                self._do_without(member, no_worker_left())
-        for member in self._connected:
-            while (item := self._ranges.take(member.number, len(self._connected))) is not None:
-                member.send(Take(item, self._items[item.file]))
-        return landed
+    def _take(self, longest: int, taken: set[Piece]) -> Piece | None:
+        """The next piece, when the rate limit allows it."""
+        with self.lock:
+            if not self.todo or self.ended:
+                return None
+            piece = self.todo.popleft()
+            length = min(longest, self.meter.longest, piece.end - piece.start)
+            wait = self.meter.delay(length)
+            if piece.start + length < piece.end:
+                self.todo.appendleft(piece._replace(start=piece.start + length))
+                piece = piece._replace(end=piece.start + length)
+        taken.add(piece)
+        if wait:
+            time.sleep(wait)
+        return piece
 
-    def _do_without(self, member: Member, error: Exception) -> None:
-        """Continue without a worker. Raises its error if that is not temporary, or if no worker is left."""
-        self._ranges.give_back(member.number)
-        self._members.discard(member)
-        self._connected.discard(member)
-        if getattr(error, "code", "") not in TRANSIENT or not self._members:
-            raise error
-
-    def close(self) -> None:
-        """Wait until no worker uses the files of this transfer any more."""
-        for member in self._members:
-            member.send(Rest())
-        self.received += self._pool.await_rest(self._members)
+    def _hash(self) -> None:
+        """Hash what has landed, and write to the journal from time to time how far that is."""
+        for _written in range(len(self.unhashed)):
+            self.unhashed.popleft().advance()
+        if time.monotonic() - self.noted < JOURNAL_EVERY and not self.ended:
+            return
+        self.noted = time.monotonic()
+        with contextlib.suppress(OSError), self.journal.open("a", encoding="ascii") as file:
+            for path, copy in self.copies.items():
+                if copy.at != copy.noted:
+                    copy.noted = copy.at
+                    # The newline comes first, because a killed run may have left its last line unfinished.
+                    file.write("\n" + json.dumps({"path": path, "bytes": copy.at, "sha256": copy.sha256.hexdigest()}))

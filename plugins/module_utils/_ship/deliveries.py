@@ -2,285 +2,231 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Finds the deliveries at the sources that are complete, acceptable and new."""
+"""Waits for the deliveries at the sources, and chooses those that are complete, sound and of this cluster."""
 
 from __future__ import annotations
 
-import functools
+import collections
 import posixpath
-import random
-import stat
 import time
-import typing as t
 
-from .._base.errors import DsmError
-from .._base.reasons import Reason
-from .._sftp.endpoint import Session
-from .._sftp.pool import Pool
-from .._sftp.remote_file import changed
-from .._sftp.scaling import connections, pause
-from .._sftp.sftp_client import Item
-from .._sftp.ssh import TRANSIENT, ConnectionLost
-from .._store.companions import LARGEST_SUMS, implausible
+from .._base.documents import utc_seconds
+from .._base.errors import DsmError, Refused
+from .._base.reasons import split
+from .._cluster.event_log import EventLog
+from .._sftp.ssh import TRANSIENT
+from .._store.events import ORIGIN
 from .._store.freshness import MAX_SKEW
-from .glob import Aside
-from .shipment import Job, Looked, Past, ShipRequest, ShipResult
-from .snapshot_match import Claims
-from .sources import LOOK_AGAIN, Source, Unit, discover, settle, tidy, too_small
+from .._store.space import with_headroom
+from . import owners
+from .arguments import path_mistake
+from .history import History
+from .intake import Intake
+from .sources import UNSEEN, Delivery, Source
 
-#: Attempts to list a source if its connection breaks.
-LOOKS = 3
-
-_Answer = t.TypeVar("_Answer")
+#: Additional age (s) that a file needs to count as complete if the clock of its host is unknown.
+SURELY_OLD = 3600
 
 
-class Offers:
-    """The deliveries at the sources of one run, and the connections to these sources."""
+def shown(name: str) -> str:
+    """A name as valid UTF-8. Other bytes are written like ``\\udcff``."""
+    return name.encode("utf-8", "backslashreplace").decode("utf-8")
 
-    def __init__(self, request: ShipRequest, pool: Pool | None, result: ShipResult, past: Past) -> None:
-        self.request = request
-        #: None in check mode
-        self.pool = pool
-        self.result = result
-        self.past = past
-        self.looked = Looked()
-        self.claims = Claims(request, past)
-        self.sessions: dict[int, Session] = {}
-        #: by source, excluded files and checksum files beside its backups
-        self._aside: dict[int, Aside] = {}
-        #: small files that were read, by source and path
-        self._texts: dict[tuple[int, str], bytes] = {}
+
+class Arrivals:
+    """The deliveries of one run."""
+
+    def __init__(self, run: Intake, sources: list[Source], history: History) -> None:
+        self.run, self.options, self.sources, self.history = run, run.options, sources, history
+        self.deadline = time.monotonic() + self.options["patience"]
+        #: all deliveries of each source that could be listed
+        self.listed: dict[Source, list[Delivery]] = {}
+        #: the delivery of the backup that was started for this run
+        self.requested: Delivery | None = None
+        log, mine = run.store.ledger.chain().events, self.options["cluster"]["fingerprint"]
+        known = EventLog(run.store.ledger.state().as_dict()), [one.data for one in log if one.kind == "shipped"]
+        accept = self.options["accept"]
+        self.places = {one: owners.Place(*known, mine, (one.endpoint.host, one.path), accept) for one in sources}
+        restores = (one for one in log if one.kind == "restored" and one.data.get("fingerprint") == mine)
+        self.created = next((one.data.get(ORIGIN, {}).get("time", one.time) for one in restores), "")
         #: bytes of the largest backup, by host and directory
-        self._largest = dict(past.largest)
+        self.largest: collections.Counter[tuple[str, str]] = collections.Counter()
+        for one in history.manifests:
+            self._largest(one.source["host"], one.source["path"], one.bytes)
 
-    def close(self) -> None:
-        """End all connections."""
-        while self.sessions:
-            self.sessions.popitem()[1].close()
-
-    def collect(self) -> list[Job]:
-        """Complete, acceptable backups of all sources, oldest first."""
-        jobs: list[Job] = []
-        deadline = time.monotonic() + self.request.patience
-        total = 0
-        for number, units in self._wait_for_units(deadline).items():
-            source = self.request.sources[number]
-            try:
-                jobs += self._over(number, functools.partial(self._acceptable, units=units, deadline=deadline))
-            except DsmError as error:
-                self.result.reasons.append(tidy(error, source))
-                continue
-            if units:
-                # An empty source does not count as listed: its file system may not be mounted.
-                self.looked.at.add((source.endpoint.place, source.path))
-            total += len(units)
-        if not total and not self.result.reasons:
-            left = self.result.excluded
-            names = f" ({len(left)} skipped by exclude, the first is {left[0]['path']})" if left else ""
-            self.result.reasons.append(
-                Reason(
-                    "SOURCE_EMPTY",
-                    f"No backup was found at {', '.join(source.label for source in self.request.sources)}{names}.",
-                    "Check the path of the source, and whether the backup job of the cluster has run.",
-                )
-            )
-        jobs = self._merged(jobs)
-        jobs.sort(key=lambda job: (job.unit.newest, job.unit.name))
-        self.claims.assign(jobs, self.result)
-        return jobs
-
-    def unchanged(self, job: Job) -> None:
-        """List the source again. Raises ``SourceChanged`` if the backup is no longer the one that was transferred."""
-        time.sleep(max(0.0, min(LOOK_AGAIN, self.request.quiet) - (time.monotonic() - job.seen)))
-        number, name = self.request.sources.index(job.source), frozenset((job.unit.name,))
-        units = self._over(number, lambda session, source: discover(session, source, name))
-        if [unit.state for unit in units] != [job.unit.state]:
-            raise changed(job.unit.name, "a second check had a different result")
-
-    def read(self, job: Job, item: Item) -> bytes:
-        """Read a small file in a backup or beside it. The result is empty if it cannot be read."""
-        number = self.request.sources.index(job.source)
-        if (number, item.source) not in self._texts:
-            self._texts[number, item.source] = self._over(number, functools.partial(_text, item=item))
-        return self._texts[number, item.source]
-
-    def _merged(self, jobs: t.Iterable[Job]) -> list[Job]:
-        """Merge jobs for the same backup, which two sources may list. The hashes of both must agree."""
-        merged: dict[str, Job] = {}
-        contradicted: dict[str, str] = {}
-        for job in jobs:
-            first = merged.setdefault(job.key, job)
-            for path, sha256 in job.hashes.items():
+    def collect(self) -> list[Delivery]:
+        """The deliveries to ship and those that are stored already, oldest first."""
+        self._await_backup()
+        if not any(self.listed.values()) and not self.run.reasons:
+            left = [path for source in self.sources for path in source.excluded]
+            names = f" ({len(left)} skipped by exclude, the first is {left[0]})" if left else ""
+            what = f"No backup was found at {', '.join(source.label for source in self.sources)}{names}."
+            self.run.reasons.add("SOURCE_EMPTY", what, "Check the path, and whether the backup job of DSM has run.")
+        merged: dict[str, Delivery] = {}
+        for one in self._await_quiet([one for source in self.listed for one in self._selected(source)]):
+            first = merged.setdefault(one.key, one)
+            for path, sha256 in one.hashes.items():
                 if first.hashes.setdefault(path, sha256) != sha256:
-                    contradicted.setdefault(job.key, path)
-        for key, path in contradicted.items():
-            self.looked.refuse([merged.pop(key)])
-            self.result.reasons.append(
-                Reason(
-                    "SOURCE_HASH",
-                    f"Two sources give different hashes for {path}.",
-                    "Compute the hash at the source again, and correct sources.",
-                )
-            )
-        return list(merged.values())
+                    first.refuse("SOURCE_HASH", f"Two sources give different hashes for {path}")
+        good = [one for one in merged.values() if self.run.passes(one.reasons)]
+        good.sort(key=lambda one: (one.newest, one.name))
+        if self.options["snapshot_started"]:
+            self._find_requested(good)
+        return [one for one in good if one.key in self.history.stored or one is self.requested or self._is_ours(one)]
 
-    def _over(self, number: int, act: t.Callable[[Session, Source], _Answer]) -> _Answer:
-        """Call ``act`` with the connection to a source. If the connection breaks, connect and call it again."""
-        source = self.request.sources[number]
-        for left in reversed(range(LOOKS)):
-            try:
-                if number not in self.sessions:
-                    self.sessions[number] = source.endpoint.connect()
-                return act(self.sessions[number], source)
-            except DsmError as error:
-                if number in self.sessions:
-                    self.sessions.pop(number).close()
-                # A host that responded before may need a moment until it accepts another connection.
-                again = isinstance(error, ConnectionLost) or (error.code in TRANSIENT and number in self._aside)
-                if not left or not again:
-                    raise
-            time.sleep(pause(LOOKS - left, random.random()))
-        raise AssertionError
+    def _largest(self, host: str, name: str, size: int) -> int:
+        directory = host, posixpath.dirname(name)
+        self.largest[directory] = max(self.largest[directory], size)
+        return self.largest[directory]
 
-    def _wait_for_units(self, deadline: float) -> dict[int, list[Unit]]:
-        """The selected backups of each source. If a backup was requested, wait until it has arrived."""
-        found: dict[int, list[Unit]] = {}
-        asked = dict(enumerate(self.request.sources))
+    def _list(self, source: Source, *only: str) -> list[Delivery]:
+        """The deliveries at a source, each with all reasons against it."""
+        if why := path_mistake(source.path):
+            remedy = "Use an absolute path such as /home/dsmbackup/backup/*; wildcards are * ? and [...]."
+            raise Refused(f"The source path {source.path!r} cannot be used: it {why}.", "BAD_SOURCE", remedy)
+        found = source.deliveries(*only)
+        members, capacity = len(self.options["cluster"]["members"]), self.run.store.capacity()
+        for one in sorted(found, key=lambda one: -one.size):
+            # Earlier releases counted checksum files for the key.
+            if one.identity(one.items) in self.history.complete:
+                one.key = one.identity(one.items)
+            largest = self._largest(source.endpoint.host, one.name, one.size)
+            if not any(reason.hard for reason in one.reasons):
+                one.refuse_small({one.name: one.size}, largest)
+            if source.layout == "per_node" and one.parts < members:
+                one.refuse("PARTS_MISSING", f"{one.name} has {one.parts} parts, the cluster has {members} members")
+            if (need := with_headroom(one.size, self.options["headroom"])) > capacity:
+                one.refuse("TOO_LARGE", f"{one.name} needs {need} bytes with headroom; an empty store has {capacity}")
+            if one.key in self.history.stored:
+                one.reasons.clear()
+        return found
+
+    def _standing(self, one: Delivery) -> set[str]:
+        return {reason.code for reason in split(one.reasons, self.options["accept"])[0]}
+
+    def _selected(self, source: Source) -> list[Delivery]:
+        """All backups of a source, or the newest and each one that may be newer, by the option ``select``."""
+        found = self.listed[source]
+        if self.options["select"] == "newest":
+            odd = [one for one in found if self._standing(one) & {*UNSEEN, "TOO_SMALL"}]
+            dated = [one for one in found if one not in odd]
+            # A backup with a time in the future would always be the newest, so it is ignored if there are others.
+            found = odd + ([one for one in dated if one.newest <= time.time() + MAX_SKEW] or dated)[-1:]
+        elif unused := sorted(set(source.hashes).difference(*(one.hashes for one in found))):
+            self.run.notes.append(f"{len(unused)} hashes do not belong to any file at {source.label}: {unused[0]}.")
+        return [one for one in found if one.key not in self.history.gone]
+
+    # -- waiting ----------------------------------------------------------------------------------------------------
+    def _await_backup(self) -> None:
+        """List the sources. If a backup was requested, do so until it has arrived with all its parts."""
+        before: dict[Source, list[Delivery]] = {}
         while True:
-            waiting = self.request.snapshot_started is not None and time.monotonic() <= deadline
-            for number, source in list(asked.items()):
-                try:
-                    found[number] = self._over(number, functools.partial(self._held, number=number))
-                except DsmError as error:
-                    # A host that responded before may be restarting.
-                    if not (waiting and number in found and error.code in TRANSIENT):
-                        found.pop(number, None)
-                        del asked[number]
-                        self.result.reasons.append(tidy(error, source))
-            if not waiting or not asked or any(self._has_come(asked[number], found[number]) for number in asked):
-                break
+            waiting = self.options["snapshot_started"] and time.monotonic() <= self.deadline
+            for source in before or self.sources:
+                with self.run.attempt(f"{source.label}: "):
+                    try:
+                        self.listed[source] = self._list(source)
+                    except DsmError as error:
+                        # A host that responded before may be restarting.
+                        if not (waiting and before and error.code in TRANSIENT):
+                            raise
+                        self.listed[source] = before[source]
+            sound = (one for found in self.listed.values() for one in found if not self._standing(one))
+            if not waiting or not self.listed or any(self.is_later(one) and not self._doubt(one) for one in sound):
+                return
+            before, self.listed = self.listed, {}
             time.sleep(1.0)
-        for number, aside in sorted(self._aside.items()):
-            host = self.request.sources[number].endpoint.host
-            self.result.excluded += [{"host": host, "path": path, "pattern": why} for path, why in aside.excluded]
-        for number, units in sorted(found.items()):
-            self._tell(asked[number], units)
-        return {number: self._selected(asked[number], units) for number, units in sorted(found.items())}
 
-    def _held(self, session: Session, source: Source, *, number: int) -> list[Unit]:
-        """All backups at a source."""
-        aside = self._aside[number] = Aside()
-        units = discover(session, source, frozenset(), aside)
-        for unit in units:
-            place = _directory(source, unit)
-            self._largest[place] = max(self._largest.get(place, 0), unit.size)
-        return [unit.known_to(source.endpoint.place, self.past.complete) for unit in units]
+    def _await_quiet(self, found: list[Delivery]) -> list[Delivery]:
+        """Wait until the deliveries have not changed for ``quiet`` seconds. Returns them as they are then."""
+        quiet, complete = self.options["quiet"], {*self.history.stored, *self.options["complete"]}
+        # Even after a long wait for a backup, there must be time to see that it does not change.
+        deadline = max(self.deadline, time.monotonic() + min(self.options["patience"], quiet + 1))
+        done: list[Delivery] = []
+        young: list[Delivery] = []
+        for one in found:
+            skew = one.source.clock_skew
+            age = time.time() - one.newest + (-SURELY_OLD if skew is None else skew - 2)
+            (done if one.key in complete or age >= quiet else young).append(one)
+        while young:
+            time.sleep(min(1.0, max(quiet, 0.05)))
+            watched, young = young, []
+            for source in dict.fromkeys(one.source for one in watched):
+                with self.run.attempt(f"{source.label}: "):
+                    before = {one.name: one for one in watched if one.source is source}
+                    for now in self._list(source, *before):
+                        one = before.pop(now.name)
+                        if source.clock_skew is None and now.newest > one.newest:
+                            # The time of a growing file shows the clock of its host.
+                            source.clock_skew = now.newest - round(time.time())
+                        if now.state == one.state and now.listed - one.listed >= quiet:
+                            done.append(now)
+                        else:
+                            young.append(one if now.state == one.state else now)
+                    for one in before.values():
+                        one.refuse("SOURCE_CHANGED", f"{one.name} vanished from {source.endpoint.label}")
+                        done.append(one)
+            if time.monotonic() > deadline:
+                break
+        for one in young:
+            one.reasons.clear()
+            one.refuse("GROWING", f"{one.source.endpoint.label}:{one.name} is still being written (quiet: {quiet:g} s)")
+        return done + young
 
-    def _has_come(self, source: Source, units: t.Iterable[Unit]) -> bool:
-        """Whether the requested backup has arrived. A refused one does not count: it may still be incomplete."""
-        return any(
-            self.claims.is_requested(source, unit)
-            and not self.claims.doubts(source, unit)
-            and (unit.key(source.endpoint.place) in self.past.known or not self._judged(source, unit)[0])
-            for unit in units
-        )
+    # -- the requested backup, and those of other clusters ------------------------------------------------------------
+    def is_later(self, one: Delivery) -> bool:
+        """Whether a delivery arrived after the request. Without a list from before, the times of its files decide."""
+        if not self.options["snapshot_started"] or self.places[one.source].is_foreign:
+            return False
+        if self.options["there_before"] is None:
+            return one.oldest >= int(utc_seconds(self.options["snapshot_started"]))
+        return one.key not in self._before(one)
 
-    def _tell(self, source: Source, units: t.Sequence[Unit]) -> None:
-        """Add the backups at the source to the result of check mode, and a note about hashes that belong to no file."""
-        place = source.endpoint.place
-        if self.pool is None:
-            backups = {unit.shown_name: unit.key(place) for unit in units}
-            self.result.at_sources.append({"place": place, "path": source.path, "backups": backups})
-        named = {item.source for unit in units for item in unit.items}
-        unused = sorted(path for path in source.hashes if path not in named)
-        if unused and self.request.select == "all":
-            self.result.notes.append(
-                f"{len(unused)} hashes in the option for {source.label} do not belong to any file of a backup there: "
-                f"{unused[0]}."
+    def _before(self, one: Delivery) -> set[str]:
+        """Keys of earlier deliveries with this name, or of directories above it that could not be listed."""
+        parts = shown(one.name).split("/")
+        names = {"/".join(parts[: count + 1]) for count in range(len(parts))}
+        looks = [look for look in self.options["there_before"] or () if look["place"] == one.source.endpoint.place]
+        return {look["backups"][name] for look in looks for name in names if name in look["backups"]}
+
+    def _doubt(self, one: Delivery) -> str:
+        """Why a delivery may be older than the request, although it arrived later."""
+        looks, place = self.options["there_before"], (one.source.endpoint.place, one.source.path)
+        if looks is not None and place not in [(look["place"], look["path"]) for look in looks]:
+            return f"{one.source.label} could not be listed before the backup was requested"
+        if self._before(one) - self.history.complete:
+            return "a delivery of this name that was not transferred yet was there before the backup was requested"
+        return ""
+
+    def _find_requested(self, found: list[Delivery]) -> None:
+        """Take the newest one that came after the request. Even a later backup did not start before that time."""
+        later = [one for one in found if self.is_later(one)]
+        new = [one for one in later if one.key not in self.history.stored]
+        sure = [one for one in later if not self._doubt(one)]
+        self.requested = next((one for one in reversed(new) if one in sure), None)
+        if new and not sure:
+            what = f"The start of the snapshot is not recorded for {new[-1].name}, because {self._doubt(new[-1])}."
+            self.run.notes.append(f"{what} Transfer the existing backups, then create another one.")
+        elif not sure and not self.run.reasons:
+            self.run.reasons.add(
+                "NO_NEW_BACKUP",
+                "No backup was delivered since {snapshot_started} (waited {patience:g} s).".format(**self.options),
+                "The backup job started, but delivered nothing: check its log, and the disk and the credentials of the "
+                "delivery host. For a large cluster, increase patience.",
             )
 
-    def _selected(self, source: Source, units: list[Unit]) -> list[Unit]:
-        """All backups, or only the newest, depending on the option ``select``."""
-        if self.request.select == "all":
-            return units
-        small = [] if "TOO_SMALL" in self.request.accept else [unit for unit in units if self._dwarfed(source, unit)]
-        odd = [*small, *(unit for unit in units if unit.ageless and unit not in small)]
-        dated = [unit for unit in units if unit not in odd]
-        # A backup with a time in the future would always be the newest, so it is ignored if there are others.
-        past = [unit for unit in dated if unit.newest <= time.time() + MAX_SKEW] or dated
-        # Each odd backup may be the newest. The run must refuse them all instead of shipping an older one in silence.
-        return odd + past[-1:]
-
-    def _acceptable(self, session: Session, source: Source, *, units: list[Unit], deadline: float) -> list[Job]:
-        """Jobs for stored backups and for new ones. New backups that are empty, odd or still growing are refused."""
-        looked = time.monotonic()
-        place, known = source.endpoint.place, self.past.known
-        stored = [unit for unit in units if unit.key(place) in known]
-        fresh = [unit for unit in units if unit.key(place) not in known and unit.key(place) not in self.past.gone]
-        if fresh and self.pool is not None:
-            size, rate = max(unit.size for unit in fresh), self.request.rate_limit
-            self.pool.connect(source.endpoint, connections(self.request.workers, size, session.round_trip, rate))
-        # Even after a long wait for another source, there must be time to see that this one does not change.
-        least = min(self.request.patience, self.request.quiet + LOOK_AGAIN)
-        patience = max(least, deadline - time.monotonic())
-        complete = [unit for unit in fresh if unit.key(place) in self.request.complete]
-        growing = [unit for unit in fresh if unit not in complete]
-        settled = settle(session, source, growing, self.request.quiet, patience)
-        self.result.reasons.extend(reason for _unit, reason in settled.refused)
-        self.looked.refused.update((place, unit.name) for unit, _reason in settled.refused)
-        skew = self.past.skews.get(source.endpoint.host) if settled.skew is None else settled.skew
-        jobs = [Job(source, unit, skew, None, "unknown", []) for unit in stored]
-        for unit in (*complete, *settled.good):
-            soft = self._refuse(source, unit)
-            if soft is not None:
-                at_once = any(unit is first for first in fresh)
-                seen = looked if at_once else time.monotonic()
-                jobs.append(Job(source, unit, skew, None, "unknown", soft, session.round_trip, seen=seen))
-        return jobs
-
-    def _dwarfed(self, source: Source, unit: Unit) -> list[Reason]:
-        """A reason if a backup is far smaller than others that are in its directory or came from there before."""
-        largest = self._largest.get(_directory(source, unit), 0)
-        return [too_small(unit.name, unit.size, largest)] if implausible({unit.name: unit.size}, largest) else []
-
-    def _refuse(self, source: Source, unit: Unit) -> list[str] | None:
-        """Report why a backup is refused, and return None. Otherwise return the codes of accepted soft reasons."""
-        standing, accepted = self._judged(source, unit)
-        if standing:
-            self.looked.refused.add((source.endpoint.place, unit.name))
-        self.result.reasons.extend(standing)
-        self.result.accepted.extend(accepted)
-        return None if standing else sorted({reason.code for reason in accepted})
-
-    def _judged(self, source: Source, unit: Unit) -> tuple[list[Reason], list[Reason]]:
-        """The reasons to refuse a backup, and the soft reasons that were accepted."""
-        # A backup that is refused anyway may be incomplete, so its size is not checked.
-        small = [] if any(reason.hard for reason in unit.reasons) else self._dwarfed(source, unit)
-        reasons = [*unit.reasons, *small]
-        members = len(self.request.cluster.members)
-        if source.layout == "per_node" and members and unit.parts < members:
-            reasons.append(
-                Reason(
-                    "PARTS_MISSING",
-                    f"{unit.name} has {unit.parts} parts, the cluster has {members} members.",
-                    "Find out which node did not deliver its part; accept PARTS_MISSING only if the parts contain "
-                    "all data.",
-                    hard=False,
-                )
+    def _is_ours(self, one: Delivery) -> bool:
+        """Whether a new delivery counts as one of this cluster. Says so if another cluster delivers there, too."""
+        place = self.places[one.source]
+        if self.options["identify_argv"]:
+            return True
+        if why := place.why_not(one.oldest - (one.source.clock_skew or 0), self.created):
+            self.run.notes.append(f"SHARED_DIRECTORY: {one.name} is left at the source: {why}.")
+            return False
+        doubts = place.doubt(one.name)
+        if place.rival and not doubts:
+            self.run.notes.append(
+                f"SHARED_DIRECTORY: {one.name} counts as a backup of this cluster by its time alone. Cluster "
+                f"{place.rival[:16]} has delivered there, too, and must stay switched off. {owners.REMEDY}"
             )
-        standing = [reason for reason in reasons if reason.hard or reason.code not in self.request.accept]
-        return standing, [reason for reason in reasons if reason not in standing]
-
-
-def _directory(source: Source, unit: Unit) -> tuple[str, str]:
-    return source.endpoint.host, posixpath.dirname(unit.name)
-
-
-def _text(session: Session, _source: Source, *, item: Item) -> bytes:
-    """Read a small regular file. The result is empty for a link, which the delivering host may have put there."""
-    try:
-        known = stat.S_IFMT(item.attributes.mode)
-        mode = item.attributes.mode if known else session.lstat(item.source).mode
-        return session.read(item.source, LARGEST_SUMS) if stat.S_ISREG(mode) else b""
-    except OSError:
-        return b""
+        return self.run.passes(doubts)

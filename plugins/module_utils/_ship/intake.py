@@ -2,165 +2,157 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Common code of the runs that bring backups into a store: from delivery hosts, or from another store."""
+"""What all runs share that bring backups into a store, from delivery hosts or from another store.
+
+A refusal only stops the backup that it is about. All refusals are raised together at the end.
+"""
 
 from __future__ import annotations
 
+import contextlib
+import errno
 import json
-import os
 import typing as t
-from dataclasses import dataclass, field
+from dataclasses import replace
+from pathlib import Path
 
-from .._base.disk import make_directory, remove_strangers, write_atomically
+from .._base import disk
+from .._base.documents import Invalid, load
 from .._base.errors import DsmError, Refused, reasons_of
-from .._base.reasons import Reason
-from .._sftp.endpoint import Endpoint
-from .._sftp.pool import Pool
-from .._sftp.progress import Lines
-from .._sftp.sftp_client import Item
-from .._sftp.transfer import TransferPlan, TransferReport, local_failure, pull
-from .._store import ledger
-from .._store.store import Checkpoint, ClusterStore, Lease, no_checkpoint
+from .._base.reasons import Reason, Reasons, split
+from .._sftp.endpoint import Item, Link
+from .._sftp.meter import Meter
+from .._sftp.transfer import Transfer
+from .._store import events, ledger
+from .._store.options import follow
+from .._store.space import Room, fitting, with_headroom
+from .._store.store import ClusterStore
+from .arguments import Options
+
+Record = t.Tuple[str, str, t.Mapping[str, t.Any]]
 
 
-@dataclass(frozen=True)
-class IntakeRequest:
-    """Options of every such run. ``rate_limit`` is in bytes per second, 0: none."""
-
-    store: str = ""
-    new_cluster: bool = False
-    headroom: float = 0.1
-    workers: int = 8
-    rate_limit: float = 0.0
-    accept: frozenset[str] = frozenset()
-    run_id: str = ""
-    checkpoint: Checkpoint = no_checkpoint
-    say: t.Callable[[str], None] = lambda _line: None
+class Unfit(Refused):
+    """The content of a transferred backup is refused."""
 
 
-@dataclass
-class IntakeResult:
-    """The result of a run, with an item for each backup, and the reasons of all refusals."""
-
-    cluster_id: str = ""
-    backups: list[dict[str, t.Any]] = field(default_factory=list)
-    report: TransferReport = field(default_factory=TransferReport)
-    reasons: list[Reason] = field(default_factory=list)
-    accepted: list[Reason] = field(default_factory=list)
-    notes: list[str] = field(default_factory=list)
-
-    def returns(self) -> dict[str, t.Any]:
-        """Return values of the module."""
-        return {
-            "cluster_id": self.cluster_id,
-            "backups": self.backups,
-            "bytes": self.report.bytes,
-            "resent": self.report.resent,
-            "seconds": round(self.report.seconds, 3),
-            "workers": self.report.workers,
-            "peak_rss": self.report.peak_rss,
-            "accepted": [reason.as_dict() for reason in self.accepted],
-            "notes": self.notes,
-        }
-
-    def attempt(self, act: t.Callable[[], object], place: str) -> bool:
-        """Call ``act``, and return whether it succeeded. :meth:`finish` reports its error at the end of the run."""
-        try:
-            act()
-        except (DsmError, OSError) as caught:
-            error = local_failure(place, caught) if isinstance(caught, OSError) else caught
-            self.reasons += [reason for reason in reasons_of(error) if reason not in self.reasons]
-            return False
-        return True
-
-    def finish(self, what: str, code: str) -> None:
-        """Raise all refusals of the run together, if there are any (:class:`Refused`, details: the result)."""
-        if self.reasons:
-            codes = {reason.code for reason in self.reasons}
-            done = sum(bool(item["published"]) for item in self.backups)
-            raise Refused(
-                f"{what} is not complete ({len(self.reasons)} refused, {done} published).",
-                codes.pop() if len(codes) == 1 else code,
-                reasons=self.reasons,
-                **self.returns(),
-            )
+def read_note(path: Path) -> dict[str, t.Any]:
+    """A document that only saves work; empty if it cannot be read."""
+    try:
+        return load(path.read_bytes(), path.name)
+    except (OSError, Invalid):
+        return {}
 
 
 class Intake:
-    """One run. ``pool`` is None in check mode."""
+    """One run of a module. Unless ``write`` is set (check mode), it only says what would happen."""
 
-    def __init__(self, request: IntakeRequest, result: IntakeResult, pool: Pool | None) -> None:
-        self._options, self._result, self.pool = request, result, pool
-        self.broken_ledger = False
+    def __init__(self, module: str, options: Options, store: ClusterStore, write: bool) -> None:
+        self.options, self.store, self.write = options, store, write
+        self.meter = Meter(follow(module), options["rate_limit"])
+        self.backups: list[dict[str, t.Any]] = []
+        self.notes: list[str] = []
+        self.reasons, self.accepted = Reasons(), Reasons()
 
-    def note_takeover(self, who: str) -> None:
-        """Add a note if the lock of a dead run was taken over."""
-        if who:
-            self._result.notes.append(f"Took over the lock of {who}.")
+    def begin(self, copied: t.Callable[[str], Options] = lambda _hash: {}) -> None:
+        """Finish what a killed run has left. ``copied`` adds to the record of a backup, by the event before it."""
+        chain, known = self.store.ledger.chain(), self.store.ledger.state().backups
+        if chain.problems:
+            what = f"The event log of this store is damaged after {len(chain.events)} events."
+            remedy = f"{self.store.ledger.remedy} Backups are still transferred, but not recorded until then."
+            self.passes([Reason("LEDGER_BROKEN", what, remedy, hard=False)])
+        if self.write:
+            with self.attempt():
+                self.store.take_back()
+        for one in [self.store.entry(name).manifest for name in self.store.backup_names() if name not in known]:
+            if one is not None:
+                self.record(("shipped", one.id, {**events.shipped_data(one), **copied(one.ledger["hash"])}))
 
-    def refuse_softly(self, reason: Reason) -> None:
-        """Add a soft reason to the refusals, or to the accepted reasons if the options accept its code."""
-        (self._result.accepted if reason.code in self._options.accept else self._result.reasons).append(reason)
+    def passes(self, reasons: t.Sequence[Reason]) -> bool:
+        """Report reasons. Returns whether all of them are soft and accepted."""
+        standing, accepted = split(list(dict.fromkeys(reasons)), self.options["accept"])
+        self.reasons += standing
+        self.accepted += accepted
+        return not standing
 
-    def check_ledger(self, store: ClusterStore) -> t.Sequence[ledger.Event]:
-        """The events of the store. If its event log is damaged, this run records nothing in it."""
-        chain = store.ledger.chain()
-        self.broken_ledger = bool(chain.problems)
-        if self.broken_ledger:
-            self.refuse_softly(
-                Reason(
-                    "LEDGER_BROKEN",
-                    f"The event log of this store is damaged after {len(chain.events)} events; nothing is recorded in "
-                    "it.",
-                    f"{store.ledger.remedy} Backups are still transferred, but not recorded until then.",
-                    hard=False,
-                )
+    @contextlib.contextmanager
+    def attempt(self, about: str = "") -> t.Iterator[None]:
+        """Report the error of a block, and go on after it. An OSError is a failure of this host's disk."""
+        try:
+            yield
+        except (DsmError, OSError) as caught:
+            error = self._disk_failure(caught) if isinstance(caught, OSError) else caught
+            for one in reasons_of(error):
+                self.reasons.append(replace(one, message=about + one.message, remedy=one.remedy or error.remedy))
+
+    def _disk_failure(self, error: OSError) -> Refused:
+        path = str(error.filename or self.store.path)
+        if error.errno in disk.FULL:
+            return disk.store_full(path, error)
+        if error.errno == errno.EROFS:
+            return disk.store_unwritable(path, error)
+        remedy = "Check the disk of the store, and whether this path is immutable ('lsattr -d'), then run this again."
+        return Refused(f"{path}: {error.strerror or error}.", "TRANSFER_FAILED", remedy)
+
+    def record(self, *records: Record) -> None:
+        """Record events (kind, subject, data), unless the event log is damaged."""
+        if self.write and not self.store.ledger.chain().problems:
+            self.store.ledger.append_all(self.options["run_id"], records)
+
+    def room_for(self, wanted: t.Sequence[tuple[str, str, str, Room]], spare: int, skip: bool) -> int:
+        """How many backups (key, name, host, size; newest first) fit if ``spare`` more bytes count as free.
+
+        If none does, the event log tells pruning what the newest needs. With ``skip``, it notes the older ones that
+        give way to newer ones: they are never shipped later, because the backup that comes last counts as the newest.
+        """
+        (free, inodes), headroom = self.store.free(), self.options["headroom"]
+        count = fitting([size for *_names, size in wanted], free + spare, inodes, headroom)
+        left, log = wanted[count:], self.store.ledger.chain().events
+        if left:
+            why = (
+                f"{sum(size.bytes for *_names, size in wanted)} bytes and {headroom:.0%} headroom are needed, "
+                f"{free + spare} bytes and {inodes} inodes are free; {count} fit, {len(left)} backups are "
+                + ("older and are skipped permanently" if skip and count else "waiting")
             )
-        return chain.events
+            self.reasons += reasons_of(disk.store_full(self.store.path, OSError(why)))
+        for key, name, host, size in left[:1] if not count else left if skip else ():
+            need = Room(with_headroom(size.bytes, headroom), size.files)
+            data = {"name": name, "host": host, **need._asdict(), "newer": [one[0] for one in wanted[:count]]}
+            known = events.repeated(log, "", "no_room", key, data) if count else ledger.wanted_room(log) == need
+            if not known:
+                with self.attempt():
+                    self.record(("no_room", key, data))
+        return count
 
-    def record(self, store: ClusterStore, records: t.Sequence[tuple[str, str, t.Mapping[str, t.Any]]]) -> None:
-        """Record events: kind, subject and data of each."""
-        if records and not self.broken_ledger:
-            store.ledger.append_all(self._options.run_id, records)
+    @contextlib.contextmanager
+    def landed(self, place: Path, note: Options, link: Link, items: t.Sequence[Item]) -> t.Iterator[dict[str, str]]:
+        """Transfer files into ``place``/data, and give their SHA-256 by path to a block that checks them.
 
-    def land(
-        self,
-        place: str,
-        noted: t.Mapping[str, t.Any],
-        endpoint: Endpoint,
-        items: tuple[Item, ...],
-        *,
-        name: str,
-        round_trip: float,
-        lease: Lease,
-    ) -> TransferReport:
-        """Transfer the files of a backup into ``place``/data. ``noted`` tells a later run which backup this is."""
-        at, data = self._options.checkpoint, os.path.join(place, "data")
-        make_directory(os.path.dirname(place))
-        make_directory(place)
-        at("incoming made")
-        write_atomically(os.path.join(place, "source.json"), json.dumps(noted).encode("utf-8"))
-        make_directory(data)
-        at("source noted")
-        remove_strangers(data, {item.path for item in items})
-        lines = Lines(name, self._options.say)
+        After an error, the data is kept for a run with the same ``note``, unless it is useless or fills the disk.
+        """
+        if read_note(place / "source.json") != note:
+            disk.remove_tree(str(place))
+        try:
+            for directory in (place.parent, place, place / "data"):
+                disk.make_directory(str(directory))
+            disk.write_atomically(str(place / "source.json"), json.dumps(note).encode("ascii"))
+            disk.remove_strangers(str(place / "data"), {item.path for item in items})
+            yield Transfer(items, place, self.meter).run(note["name"], link, self.options["workers"])
+        except (DsmError, OSError) as caught:
+            error = self._disk_failure(caught) if isinstance(caught, OSError) else caught
+            link.close()
+            if isinstance(error, Unfit) or error.code in ("SOURCE_CHANGED", "STORE_FULL", "TRANSFER_FAILED"):
+                with self.attempt():
+                    disk.remove_tree(str(place))
+            raise
 
-        def progress(done: int, total: int, workers: int) -> None:
-            lease.renew()
-            lines(done, total, workers)
-            at("range landed")
-
-        plan = TransferPlan(
-            endpoint=endpoint,
-            items=items,
-            directory=data,
-            journal=os.path.join(place, "journal.jsonl"),
-            workers=self._options.workers,
-            rate_limit=self._options.rate_limit,
-            round_trip=round_trip,
-        )
-        report = pull(plan, progress, self.pool)
-        self._result.report.add(report)
-        self._result.notes += report.notes
-        at("pulled")
-        return report
+    def finish(self, what: str, code: str, **returns: t.Any) -> dict[str, t.Any]:
+        """The return values of the module. If anything was refused, they are the details of a :class:`Refused`."""
+        returns.update(self.meter.returns(), cluster_id=self.store.identity.cluster_id, backups=self.backups)
+        returns.update(accepted=[reason.as_dict() for reason in self.accepted], notes=self.notes)
+        reasons = list(dict.fromkeys(self.reasons))
+        if reasons:
+            codes, done = {reason.code for reason in reasons}, sum(item["published"] for item in self.backups)
+            what = f"{what} is not complete ({len(reasons)} refused, {done} published)."
+            raise Refused(what, codes.pop() if len(codes) == 1 else code, reasons=reasons, **returns)
+        return returns

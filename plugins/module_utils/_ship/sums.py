@@ -6,96 +6,74 @@
 
 from __future__ import annotations
 
+import contextlib
+import functools
 import hashlib
-import os
 import posixpath
+import stat
 import typing as t
-from dataclasses import dataclass, field
+from pathlib import Path
 
 from .._base.disk import make_directory, pieces, write_atomically
-from .._sftp.sftp_client import Item
+from .._base.reasons import Reasons
+from .._sftp.endpoint import Item, Link
 from .._store import companions
-from .._store.store import ClusterStore
-from .sources import Unit
+from .sources import Delivery
 
 #: Subdirectory for them in the directory of a backup.
 BESIDE = "beside"
-
-
-@dataclass
-class Checked:
-    """The result of checking a backup with its checksum files."""
-
-    #: messages about hashes that differ
-    contradictions: list[str] = field(default_factory=list)
-    #: paths of files whose SHA-256 is confirmed
-    confirmed: set[str] = field(default_factory=set)
-    #: content of the checksum files and signatures that belong to the backup, by name
-    kept: dict[str, bytes] = field(default_factory=dict)
+_REMEDY = (
+    "If that checksum belongs to an earlier backup of the same name, delete it at the source. Otherwise run this "
+    "again. If it happens again, create another backup, and check the memory of both hosts."
+)
 
 
 def check(
-    unit: Unit,
-    data: str,
-    sha256: t.Mapping[str, str],
-    read: t.Callable[[Item], bytes],
-    tick: t.Callable[[], None],
-) -> Checked:
-    """Compare the files in ``data``, whose ``sha256`` is known by path, with all checksum files at the source.
+    one: Delivery, files: t.Sequence[Item], data: Path, sha256: t.Mapping[str, str]
+) -> tuple[Reasons, dict[str, bytes]]:
+    """Compare the copy in ``data``, whose ``sha256`` is known by path, with ``one.hashes`` and with checksum ``files``.
 
-    ``read`` returns a small file at the source; empty if it cannot be read.
+    Returns the contradictions, and the files that belong to the backup by name. Adds to ``one.hashes`` what they say.
     """
-    found = Checked()
-    inside = [item for item in unit.items if companions.is_sums(item.path, item.attributes.size)]
-    files = {item.source: item for item in unit.items if item.path in sha256 and item not in inside}
-    said: dict[str, dict[str, set[tuple[str, str]]]] = {}
-    for one in (*unit.beside, *inside):
-        text = read(one)
-        claims = companions.claims(one.source, companions.read_sums(text), files)
-        for file, values in claims.items():
-            said.setdefault(file, {})[one.source] = values
-        if one not in inside and (claims or companions.signed(one.path) == posixpath.basename(unit.name)):
-            found.kept[one.path] = text
-    for one in unit.beside:
-        if companions.signed(one.path) in found.kept:
-            found.kept[one.path] = read(one)
-    for file, sums in said.items():
-        item = files[file]
-        wanted = {algorithm for values in sums.values() for algorithm, _value in values}
-        real = {"sha256": sha256[item.path], **_hashes(os.path.join(data, item.path), wanted - {"sha256"}, tick)}
-        for path, values in sums.items():
-            for algorithm in sorted({algorithm for algorithm, _value in values}):
-                if (algorithm, real[algorithm]) in values:
-                    found.confirmed.update([item.path] if algorithm == "sha256" else ())
-                    continue
-                says = ", ".join(sorted(value for one, value in values if one == algorithm))
-                found.contradictions.append(f"{path} says {algorithm} {says} of {file}, which has {real[algorithm]}")
-    return found
+    paths = {item.source: item.path for item in one.items if item.path in sha256 and item not in files}
+    said = [("The source", file, {("sha256", value)}) for file, value in one.hashes.items() if file in paths]
+    reasons = Reasons()
+    kept: dict[str, bytes] = {}
+    for item in sorted(files, key=lambda item: item.source):
+        name, text = posixpath.basename(item.path), _read(one.source.link, item)
+        claims = companions.claims(item.source, companions.read_sums(text), paths)
+        said += [(item.source, file, values) for file, values in claims.items()]
+        if item.path not in sha256 and (claims or companions.signed(name) in (posixpath.basename(one.name), *kept)):
+            kept[name] = text
+    for speaker, file, values in said:
+        for algorithm, value in dict(sorted(values)).items():
+            real = sha256[paths[file]] if algorithm == "sha256" else _hash(data / paths[file], algorithm)
+            if (algorithm, real) not in values:
+                reasons.add("SOURCE_HASH", f"{speaker} says {algorithm} {value} of {file}, which has {real}.", _REMEDY)
+            elif algorithm == "sha256":
+                one.hashes[file] = real
+    return reasons, kept
 
 
-def _hashes(path: str, algorithms: t.Collection[str], tick: t.Callable[[], None]) -> dict[str, str]:
-    """The hashes (hex) of a file, which is read once."""
+@functools.lru_cache(maxsize=2 * companions.MOST_COMPANIONS)
+def _read(link: Link, item: Item) -> bytes:
+    """A small file at the source, which may be about many backups; empty if it is a link or cannot be read."""
+    with contextlib.suppress(OSError):
+        if stat.S_ISREG(item.attributes.mode):
+            return link.retry(lambda: link.session.read(item.source, companions.LARGEST_SUMS))
+    return b""
+
+
+def _hash(path: Path, algorithm: str) -> str:
     # In FIPS mode, MD5 is only allowed if it is not used for security.
-    hashes = {algorithm: hashlib.new(algorithm, usedforsecurity=False) for algorithm in algorithms}
-    for piece in pieces(path) if hashes else ():
-        tick()
-        for one in hashes.values():
-            one.update(piece)
-    return {algorithm: one.hexdigest() for algorithm, one in hashes.items()}
+    whole = hashlib.new(algorithm, usedforsecurity=False)
+    for piece in pieces(str(path)):
+        whole.update(piece)
+    return whole.hexdigest()
 
 
-def kept(store: ClusterStore, backup_id: str) -> set[str]:
-    """Names of the files that are kept beside a backup."""
-    try:
-        return set(os.listdir(os.path.join(store.backups_path, backup_id, BESIDE)))
-    except (FileNotFoundError, NotADirectoryError):
-        return set()
-
-
-def keep(store: ClusterStore, backup_id: str, files: t.Mapping[str, bytes]) -> None:
-    """Store files beside a published backup. Raises :class:`Refused` (STORE_FULL, STORE_UNWRITABLE) or OSError."""
-    directory = os.path.join(store.backups_path, backup_id, BESIDE)
-    if files:
-        make_directory(directory)
+def keep(backup: Path, files: t.Mapping[str, bytes]) -> None:
+    """Store files beside a published backup, which is valid without them."""
     for name, content in files.items():
-        write_atomically(os.path.join(directory, name), content)
+        make_directory(str(backup / BESIDE))
+        write_atomically(str(backup / BESIDE / name), content)

@@ -1,15 +1,55 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Find out which cluster the backups belong to, and where they are delivered
-  ansible.builtin.include_tasks:
-    file: whose.yml
+- name: Reset the results of an earlier backup in this play
+  ansible.builtin.set_fact:
+    __backup_ship_started: {}
+    __backup_ship_look: {}
+    __backup_ship_expected: {}
+    __backup_ship_hashes: {}
+    backup_ship_unhashed: []
+
+- name: Gather the cluster state and read the event log
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.witnesses
+  vars:
+    witnesses_members: "{{ backup_ship_members }}"
+    witnesses_kubeconfig: "{{ backup_ship_kubeconfig }}"
+    witnesses_one_is_enough: true
+    witnesses_store: "{{ backup_ship_store }}"
+    witnesses_store_path: "{{ backup_ship_store_path }}"
+    witnesses_cluster_id: "{{ backup_ship_cluster_id }}"
+
+# When production is lost, the delivery host may still hold a backup that is newer than all others.
+- name: Read the event log of the only cluster in the store
+  kmsops.fortanix_dsm.ledger:
+    store: "{{ backup_ship_store_path }}"
+    state: read
+    events: false
+  delegate_to: "{{ backup_ship_store }}"
+  failed_when: false
+  when:
+    - witnesses_cluster.fingerprint is not defined
+    - backup_ship_cluster_id | length == 0
+  register: __backup_ship_only
+
+- name: Fail if the cluster of the backups is unknown
+  ansible.builtin.fail:
+    msg: >-
+      CLUSTER_UNKNOWN: none of {{ __backup_ship_members | join(', ') }} responds, and the event log of the store names no cluster.
+      What to do: start a cluster member, or set dsm_cluster_id.
+  when: __backup_ship_whose.cluster.fingerprint | length == 0
+
+- name: Fail if only a former production delivers to the sources
+  ansible.builtin.fail:
+    msg: "{{ __backup_ship_from.reasons | kmsops.fortanix_dsm.dsm_sentences(dsm_accept | default([], true)) | join('\n') }}"
+  when: __backup_ship_from.reasons | length > 0
 
 - name: Show the plan
   ansible.builtin.debug:
     msg: >-
-      {{ backup_ship_store }}: {{ (backup_ship_now | bool) | ternary('start a backup -> ', '') }}pull from
-      {{ __backup_ship_from.places | join(', ') }} -> publish -> verify
+      {{ (backup_ship_now | bool) | ternary('A backup is started. ', '') }}{{ backup_ship_store }} copies new backups from
+      {{ __backup_ship_from.places | join(', ') }} and verifies them.
 
 # If the event log has no production yet, this cluster is recorded as the first one.
 - name: Label the nodes of production with its generation
@@ -37,9 +77,59 @@
     - __backup_ship_from.managed | length > 0
     - not ansible_check_mode
 
-- name: Pull, publish and verify new backups
-  ansible.builtin.include_tasks:
-    file: pull.yml
+- name: Ship new backups
+  block:
+    - name: Pull new backups from the delivery hosts
+      kmsops.fortanix_dsm.backup_ship:
+        store: "{{ backup_ship_store_path }}"
+        cluster: "{{ __backup_ship_whose.cluster }}"
+        sources: "{{ __backup_ship_from.options }}"
+        sealed_for: "{{ __backup_ship_whose.sealed_for }}"
+        snapshot_started: "{{ __backup_ship_started.snapshot_started | default(omit) }}"
+        cron_schedule: "{{ (backup_ship_cron_schedule | length > 0) | ternary(backup_ship_cron_schedule, omit) }}"
+        there_before: "{{ __backup_ship_looks_before | first | default(omit) }}"
+        quiet: "{{ backup_ship_quiet }}"
+        complete: "{{ __backup_ship_hashing.complete if __backup_ship_waited | bool else [] }}"
+        patience: "{{ __backup_ship_patience }}"
+        workers: "{{ backup_ship_workers }}"
+        rate_limit: "{{ (backup_ship_rate_limit | int == 0) | ternary(omit, backup_ship_rate_limit) }}"
+        extend_exclude: "{{ backup_ship_exclude }}"
+        accept: "{{ backup_ship_accept }}"
+        run_id: "{{ backup_ship_run_id }}"
+      delegate_to: "{{ backup_ship_store }}"
+      vars:
+        ansible_python_interpreter: "{{ backup_ship_store_python }}"
+      when: not (__backup_ship_ahead | bool)
+      register: __backup_ship_result
+  rescue:
+    - name: Fail with the reason of the failed transfer
+      ansible.builtin.fail:
+        msg: "{{ __backup_ship_result.msg }} What to do: {{ __backup_ship_result.remedy | default('See the failed task above.') }}"
+  always:
+    - name: Verify every byte of the new backups in the store
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.backup_verify
+      vars:
+        backup_verify_store: "{{ backup_ship_store }}"
+        backup_verify_store_path: "{{ backup_ship_store_path }}"
+        backup_verify_cluster_id: "{{ __backup_ship_report.cluster_id }}"
+        backup_verify_ids: "{{ __backup_ship_report.published }}"
+        backup_verify_run_id: "{{ backup_ship_run_id }}"
+        backup_verify_metrics: "{{ backup_ship_metrics }}"
+        # Only check the backups that were just shipped.
+        backup_verify_slice: ''
+        backup_verify_cron_schedule: ''
+        backup_verify_max_age: 0
+        backup_verify_max_lag: 0
+        backup_verify_require: []
+      when:
+        - not ansible_check_mode
+        - __backup_ship_report.published | length > 0
+
+- name: Show the result
+  ansible.builtin.debug:
+    msg: "{{ __backup_ship_report.lines }}"
+  when: not (__backup_ship_ahead | bool)
 
 - name: Return the shipped backups
   ansible.builtin.set_fact:

@@ -10,17 +10,19 @@ __backup_ship_whose: >-
 __backup_ship_from: >-
   {{ backup_ship_sources | kmsops.fortanix_dsm.dsm_ship_sources(
        groups['all'], login={'key_file': backup_ship_key_file, 'known_hosts': backup_ship_known_hosts},
-       hashes=__backup_ship_hashes | default({}), folded=witnesses_ledger.folded | default({})) }}
+       hashes=__backup_ship_hashes | default({}), folded=witnesses_ledger.folded | default({}),
+       fingerprint=witnesses_cluster.fingerprint | default(''), accept=backup_ship_accept) }}
 # The backups on the delivery hosts before the new backup was started. Not used if a running backup was joined, because it may
 # have been delivered before the list was made. If a backup was discarded and started again, the list counts as unknown.
 __backup_ship_looks_before: >-
   {{ [] if __backup_ship_started.attached | default(false) or not __backup_ship_look else
      [[]] if __backup_ship_started.discarded | default([]) else
      [__backup_ship_look.at_sources | default((__backup_ship_look.details | default({})).at_sources | default([]))] }}
+__backup_ship_waited: "{{ __backup_ship_expected | length > 0 and __backup_ship_expected is not skipped }}"
 # Seconds. The checksum task has already waited for the new backup, so the transfer only waits for unchanged files.
-__backup_ship_patience: "{{ (__backup_ship_expected | length > 0) | ternary(backup_ship_quiet | int + 60, backup_ship_wait) }}"
+__backup_ship_patience: "{{ __backup_ship_waited | bool | ternary(backup_ship_quiet | int + 60, backup_ship_wait) }}"
 __backup_ship_hashing: >-
-  {{ __backup_ship_expected | kmsops.fortanix_dsm.dsm_ship_hashes(
+  {{ (__backup_ship_expected if __backup_ship_waited | bool else __backup_ship_listed | default({})) | kmsops.fortanix_dsm.dsm_ship_hashes(
        backup_ship_sources, __backup_ship_from.managed, __backup_ship_hashed.results | default([])) }}
 # In check mode, the result cannot be predicted if the real run would first set up the store or start a backup.
 __backup_ship_ahead: >-

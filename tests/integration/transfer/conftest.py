@@ -4,13 +4,17 @@
 
 from __future__ import annotations
 
+import functools
+import random
+import socket
+import syslog
 from pathlib import Path
 from typing import Any, Callable, Iterator
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import scaling
-from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import SSHD, Proxy, Site, Sshd
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import endpoint, sftp, transfer
+from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import RANGE, SSHD, Proxy, Site, Sshd
 
 
 def pytest_exception_interact(call: pytest.CallInfo[Any], report: pytest.TestReport) -> None:
@@ -21,9 +25,29 @@ def pytest_exception_interact(call: pytest.CallInfo[Any], report: pytest.TestRep
 
 
 @pytest.fixture(autouse=True)
-def near(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Start every transfer with the fewest connections: the latency that a busy test machine measures is random."""
-    monkeypatch.setattr(scaling, "MOST", scaling.FEWEST)
+def logged(monkeypatch: pytest.MonkeyPatch) -> list[str]:
+    """Keep the tests away from the name server, the SSH agent and the system log. Returns the lines for that log."""
+    lines: list[str] = []
+    numeric = functools.partial(socket.getaddrinfo, flags=socket.AI_NUMERICHOST)
+    monkeypatch.setattr(socket, "getaddrinfo", numeric)
+    monkeypatch.delenv("SSH_AUTH_SOCK", raising=False)
+    monkeypatch.setattr(syslog, "syslog", lambda _level, line: lines.append(line))
+    return lines
+
+
+@pytest.fixture
+def small_ranges(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Transfer a small backup like a large one: in many pieces, over several connections."""
+    for module in (endpoint, sftp):
+        monkeypatch.setattr(module, "LONGEST", RANGE)
+    monkeypatch.setattr(transfer, "WORTH", RANGE)
+    monkeypatch.setattr(transfer, "JOURNAL_EVERY", 0.0)
+
+
+@pytest.fixture
+def impatient(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Reconnect without a pause."""
+    monkeypatch.setattr(random, "uniform", lambda _least, _most: 0.0)
 
 
 @pytest.fixture(scope="session")

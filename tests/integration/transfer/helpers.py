@@ -5,12 +5,13 @@
 from __future__ import annotations
 
 import contextlib
-import dataclasses
 import getpass
 import hashlib
+import itertools
 import json
 import os
 import random
+import re
 import shutil
 import signal
 import socket
@@ -23,15 +24,15 @@ import time
 import traceback
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any, Callable, Iterator
 
+import module_run
 import pytest
 from ansible.module_utils.testing import patch_module_args
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError, Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import ssh
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import sources
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.request import ship_request
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.run import ShipResult, ship
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.sftp import Sftp
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.manifest import Manifest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import (
@@ -57,6 +58,7 @@ OTHER = hashlib.sha256(b"another cluster").hexdigest()
 CANARY = "canary-7f3a-passphrase"
 #: Seconds to wait for an event before a test fails.
 PATIENCE = 120.0
+RANGE = 64 << 10
 MEMBERS = [{"name": f"dc{n}-n1", "addresses": [f"192.0.2.{n}"], "host_id": f"host-{n}"} for n in (1, 2, 3)]
 
 
@@ -102,11 +104,6 @@ def _parents() -> dict[int, list[int]]:
     return found
 
 
-def children(pid: int) -> list[int]:
-    """Return the children of a process, including zombies."""
-    return _parents().get(pid, [])
-
-
 def descendants(pid: int) -> list[int]:
     """Return the children of a process, their children, and so on."""
     parents = _parents()
@@ -114,14 +111,6 @@ def descendants(pid: int) -> list[int]:
     for child in found:
         found.extend(parents.get(child, []))
     return found
-
-
-def ended(pid: int) -> bool:
-    """Whether a process has ended. A zombie counts, because its files are closed."""
-    try:
-        return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0] in "ZX"
-    except OSError:
-        return True
 
 
 @dataclass
@@ -221,12 +210,6 @@ class Sshd:
             "known_hosts": str(self.known_hosts),
             **changes,
         }
-
-
-def ssh_target(login: dict[str, Any]) -> ssh.SshTarget:
-    """Return the SSH target that login options describe."""
-    names = ("host", "user", "port", "key_file", "known_hosts")
-    return ssh.SshTarget(**{name: login[name] for name in names})
 
 
 class Proxy:
@@ -351,6 +334,93 @@ def _child(module: str, args: dict[str, Any], check: bool, request: dict[str, An
         os._exit(code)
 
 
+#: The steps of a run, as its calls to the file system and to the SFTP server show them.
+STEPS = {
+    "cluster directory": r"mkdir .*/[0-9a-f]{16}",
+    "store.json": r"replace .*/store.json",
+    "incoming made": r"mkdir .*/(incoming|repair)/[^/]+",
+    "source noted": r"replace .*/source.json",
+    "range landed": r"pwrite .*/data/.*",
+    "pulled": r"fsync .*/data/.*",
+    "directory made": r"mkdir .*/backups/[^/]+",
+    "bad data aside": r"rename .*/bad/data",
+    "data moved": r"rename .*/backups/[^/]+/data",
+    "manifest written": r"replace .*/manifest.json",
+    "document written": r"replace .*",
+    "incoming removed": r"rmdir .*/incoming/[^/]+",
+    "recorded": r"fsync .*/ledger.jsonl",
+    "node directory made": r"mkdir .*\.incoming",
+    "pushed": r"write .*/data/.*",
+    "manifest pushed": r"write .*/manifest.json",
+    "old one removed": r"rmdir .*/node/[^./]+",
+    "renamed": r"rename .*/node/[^/]+",
+}
+
+
+@contextlib.contextmanager
+def watched(at: Callable[[str], Any]) -> Iterator[None]:
+    """Call ``at`` after each of the :data:`STEPS`."""
+
+    def watch(owner: Any, name: str) -> None:
+        real = getattr(owner, name)
+
+        def call(*given: Any, **named: Any) -> Any:
+            result = real(*given, **named)
+            paths = [one for one in given if isinstance(one, (str, Path))]
+            done = f"{name} {paths[-1] if paths else os.readlink(f'/proc/self/fd/{given[0]}')}"
+            for step in [step for step, pattern in STEPS.items() if re.fullmatch(pattern, done)][:1]:
+                at(step)
+            return result
+
+        patch.setattr(owner, name, call)
+
+    with pytest.MonkeyPatch.context() as patch:
+        for name in ("mkdir", "rmdir", "rename", "replace", "pwrite", "fsync"):
+            watch(os, name)
+        for name in ("mkdir", "rmdir", "rename", "write"):
+            watch(Sftp, name)
+        yield
+
+
+def run_here(module: str, args: dict[str, Any], at: Callable[[str], Any] = str, check: bool = False) -> Result:
+    """Run a module in this process, so that a test can act at each step. A failure is raised as an error."""
+    with watched(at):
+        value = module_run.run(module, args, check=check).result
+    if value.get("failed"):
+        reasons = [Reason(**reason) for reason in value["reasons"]]
+        raise DsmError(value["msg"], value["error_code"], value["remedy"], reasons, **value["details"])
+    return Result(value, json.dumps(value))
+
+
+def before_listing(monkeypatch: pytest.MonkeyPatch, directory: Path, act: Callable[[int], Any]) -> None:
+    """Call ``act`` with a count from 1 each time that a directory is about to be listed over SFTP."""
+    listdir, count = Sftp.listdir, itertools.count(1)
+
+    def listing(session: Sftp, path: str) -> Any:
+        if path == str(directory):
+            act(next(count))
+        return listdir(session, path)
+
+    monkeypatch.setattr(Sftp, "listdir", listing)
+
+
+def through(site: Site, link: Proxy) -> dict[str, Any]:
+    """Return the source of a site with a login through a proxy."""
+    hosts = site.sshd.directory / f"known_hosts_{link.port}"
+    hosts.write_text(site.sshd.pinned(link.port))
+    return site.sshd.login(path=f"{site.source}/*", port=link.port, known_hosts=str(hosts))
+
+
+def staging(site: Site, target: Path, **login: Any) -> dict[str, Any]:
+    return {
+        "state": "staged",
+        "store": str(site.store),
+        "cluster_id": FINGERPRINT[:16],
+        "id": "newest",
+        "push": site.sshd.login(path=str(target), **login),
+    }
+
+
 def spoil(path: Path) -> bytes:
     """Flip a bit in the last byte of a file. Returns the old content."""
     good = path.read_bytes()
@@ -397,13 +467,9 @@ class Site:
             **changes,
         }
 
-    def run(self, checkpoint: Callable[[str], None] = lambda _step: None, **changes: Any) -> ShipResult:
+    def run(self, checkpoint: Callable[[str], None] = lambda _step: None, **changes: Any) -> Result:
         """Ship in this process, so that a test can act at every step. Raises the error that the module would report."""
-        defaults = {name: spec.get("default") for name, spec in backup_ship.argument_spec().items()}
-        options = {**defaults, **self.args(**changes)}
-        login = {name: spec.get("default") for name, spec in backup_ship.login_spec().items()}
-        options["sources"] = [{"layout": "single", **login, **source} for source in options["sources"]]
-        return ship(dataclasses.replace(ship_request(options), checkpoint=checkpoint), False)
+        return run_here("backup_ship", self.args(**{"workers": 2, **changes}), checkpoint)
 
     def published(self) -> dict[str, Manifest]:
         """Return the manifests of all published backups."""
@@ -430,21 +496,14 @@ class Site:
 
 def growing(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Let a file grow before every look at the source."""
-    look = sources.discover
 
-    def grow() -> None:
+    def grow(_count: int) -> None:
         with open(path, "ab") as file:
             file.write(b"x" * 1000)
         # The file never looks old enough to be complete, however slow the machine is.
         os.utime(path, (time.time() + 3600,) * 2)
 
-    def grown(*arguments: Any) -> Any:
-        grow()
-        return look(*arguments)
-
-    grow()
-
-    monkeypatch.setattr(sources, "discover", grown)
+    before_listing(monkeypatch, path.parent, grow)
 
 
 def tree(root: Path) -> dict[str, str]:

@@ -11,7 +11,7 @@ from typing import Any, Callable
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import companions
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import Result, Site, run_module, tree
 
@@ -250,6 +250,6 @@ def test_what_is_kept_beside_a_backup_goes_with_it_to_the_second_store(site: Sit
 
 def test_a_checksum_file_alone_is_never_published(site: Site) -> None:
     companion = sums(nights(site, 1)[0])
-    with pytest.raises(Refused) as refusal:
+    with pytest.raises(DsmError) as refusal:
         site.run(sources=[site.sshd.login(path=str(companion))])
     assert [reason.code for reason in refusal.value.reasons] == ["SOURCE_EMPTY"] and not site.published()

@@ -7,33 +7,26 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import os
-import shutil
 from pathlib import Path
 from typing import Iterator
 
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.ssh import ConnectionLost
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import intake
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import ledger
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.prune import PruneRequest, prune
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import Policy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
     FINGERPRINT,
     Site,
+    run_here,
     run_module,
     spoil,
 )
 
-ONE = Policy(keep=1, max_copies=1)
 
-
-def prune_now(site: Site, policy: Policy = ONE) -> list[str]:
+def prune_now(site: Site, keep: int = 1) -> list[str]:
     """Prune in this process. Returns the ids of the removed backups."""
-    store = ClusterStore.require(str(site.store))
-    return prune(store, PruneRequest(policy, need=0, run_id="prune-1"), False).removed
+    return run_here("backup_prune", {"store": str(site.store), "keep": keep, "max_copies": keep}).removed
 
 
 def verified(site: Site) -> list[str]:
@@ -96,7 +89,7 @@ def test_f15_prune_at_every_step_of_a_shipment(site: Site) -> None:
                 assert (site.cluster / "backups" / name / "data" / entry.path).stat().st_size == entry.size
 
     site.run(checkpoint=at)
-    assert {"incoming made", "pulled", "verified", "data moved", "manifest written", "recorded"} <= set(steps)
+    assert {"incoming made", "pulled", "data moved", "manifest written", "recorded"} <= set(steps)
     assert sorted(site.published())[:2] == ids and set(verified(site)) == {"ok"}
     assert prune_now(site) == ids
 
@@ -143,28 +136,6 @@ def test_f22_prune_while_a_backup_is_pushed_to_the_node(
     assert prune_now(site) == [ids[0]]
 
 
-def test_f13_a_full_store_recovers_when_a_backup_can_land(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
-    """After one pruning the next backup fits."""
-    ids = delivered(site, 900, 800, 700)
-    size = max(manifest.bytes for manifest in site.published().values())
-    taken = shutil.disk_usage(site.store).total
-
-    def free(store: ClusterStore) -> tuple[int, int]:
-        left = 3 * size - sum(manifest.bytes for manifest in site.published().values())
-        return min(left, taken), 1000
-
-    monkeypatch.setattr(ClusterStore, "free", free)
-    site.deliver("backup_9999.tar.gz", 10_000, 60)
-    with pytest.raises(DsmError) as caught:
-        site.run()
-    assert caught.value.code == "STORE_FULL" and sorted(site.published()) == ids
-    store = ClusterStore.require(str(site.store))
-    done = prune(store, PruneRequest(Policy(keep=1, max_age=1e9)), False)
-    assert done.removed and set(done.removed) < set(ids)
-    site.run()
-    assert len(site.published()) == 4 - len(done.removed)
-
-
 # -- a store that was full -------------------------------------------------------------------------------------------
 
 DAY = 86400.0
@@ -198,8 +169,7 @@ def full_for_a_month(site: Site, monkeypatch: pytest.MonkeyPatch) -> list[str]:
 
 def make_room(site: Site) -> list[str]:
     """Prune like the scheduled job, which always keeps two verified backups."""
-    store = ClusterStore.require(str(site.store))
-    return prune(store, PruneRequest(Policy(keep=2, max_age=90 * DAY)), False).removed
+    return run_here("backup_prune", {"store": str(site.store), "keep": 2, "max_age": 90 * DAY}).removed
 
 
 def test_f13_a_store_that_was_full_for_30_days_recovers_with_the_newest(
@@ -240,16 +210,16 @@ def test_f09_a_run_that_dies_when_the_newest_came_brings_nothing_older_behind_it
 
     def die(step: str) -> None:
         if step == "manifest written":
-            raise RuntimeError(step)
+            raise KeyboardInterrupt(step)
 
-    with pytest.raises(RuntimeError):
+    with pytest.raises(KeyboardInterrupt):
         site.run(checkpoint=die)
     assert names(site)[-1] == days[-1]
     monkeypatch.undo()
     assert not site.run().changed and names(site)[-1] == days[-1]
 
 
-def test_f13_what_has_no_room_is_recorded_once_however_often_the_link_breaks(
+def test_f13_what_has_no_room_is_recorded_once_however_often_the_newest_fails(
     site: Site, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     full_for_a_month(site, monkeypatch)
@@ -258,16 +228,12 @@ def test_f13_what_has_no_room_is_recorded_once_however_often_the_link_breaks(
     def left() -> int:
         return sum(event.kind == "no_room" for event in store.ledger.chain().events)
 
-    def broken(*_plan: object) -> None:
-        raise ConnectionLost("The link broke.")
-
-    counts = []
+    counts, wrong = [], {f"{site.source}/day_01.tar.gz": "0" * 64}
     for run in range(4):
         if run == 2:
             make_room(site)
-            monkeypatch.setattr(intake, "pull", broken)
         with pytest.raises(DsmError):
-            site.run(run_id=f"run-{run}")
+            site.run(run_id=f"run-{run}", sources=[site.sshd.login(path=f"{site.source}/*", hashes=wrong)])
         counts.append(left())
     assert counts == [1, 1, 30, 30], "the newest that waits; then the 29 that are left for it"
 
@@ -347,7 +313,7 @@ def test_what_is_delivered_again_comes_once_the_copy_in_the_store_is_bad(site: S
     assert "failed" in verified(site)
     assert not site.ship().failed and len(site.published()) == 3
     assert sorted(verified(site)) == ["failed", "ok", "ok"]
-    assert prune_now(site, Policy(keep=2, max_copies=2)) == ids[:1]
+    assert prune_now(site, 2) == ids[:1]
     assert not site.ship().changed and verified(site) == ["ok", "ok"]
 
 

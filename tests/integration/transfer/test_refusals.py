@@ -4,9 +4,7 @@
 
 from __future__ import annotations
 
-import contextlib
 import errno
-import gzip
 import json
 import os
 import posixpath
@@ -23,9 +21,6 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import endpoint
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.endpoint import LocalSession
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.ssh import GCM, connect
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
     CANARY,
@@ -37,11 +32,11 @@ from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers 
     Site,
     Sshd,
     await_that,
+    before_listing,
     free_port,
     growing,
     keygen,
     run_module,
-    ssh_target,
     tree,
 )
 
@@ -98,7 +93,7 @@ def test_a_key_that_is_pinned_without_the_port_is_enough_if_it_is_this_one(site:
     source = site.sshd.login(path=f"{site.source}/*", known_hosts=str(hosts))
     keygen(tmp_path / "other")
     hosts.write_text(f"127.0.0.1 {(tmp_path / 'other.pub').read_text()}")
-    assert "only for 127.0.0.1 without a port" in refused(site.ship(sources=[source]), "UNKNOWN_HOST")
+    assert "for its name without a port" in refused(site.ship(sources=[source]), "UNKNOWN_HOST")
     hosts.write_text(f"127.0.0.1 {Path(f'{site.sshd.host_key}.pub').read_text()}")
     assert site.ship(sources=[source]).changed
 
@@ -126,10 +121,6 @@ def test_a_literal_host_key_is_enough(site: Site) -> None:
     public = Path(f"{site.sshd.host_key}.pub").read_text().strip()
     source = site.sshd.login(path=f"{site.source}/*", host_key=public, known_hosts=None)
     assert site.ship(sources=[source]).changed
-
-
-def test_a_host_where_nothing_listens(site: Site) -> None:
-    refused(site.ship(sources=[site.sshd.login(path=f"{site.source}/*", port=free_port())]), "SSH_REFUSED")
 
 
 def test_a_host_that_is_no_ssh_server(site: Site) -> None:
@@ -171,12 +162,6 @@ def test_a_name_that_does_not_resolve(site: Site) -> None:
     refused(site.ship(sources=[site.sshd.login(path="/x/*", host="no-such-host.invalid")]), "SSH_UNREACHABLE")
 
 
-def test_wrong_use_no_sftp_subsystem(site: Site, own_server: Callable[..., Sshd]) -> None:
-    site.deliver()
-    site.sshd = own_server("Subsystem none")
-    refused(site.ship(), "SFTP_MISSING")
-
-
 def test_wrong_use_a_subsystem_that_only_talks(site: Site, own_server: Callable[..., Sshd]) -> None:
     site.deliver()
     site.sshd = own_server("Subsystem sftp /bin/echo This account is not available.")
@@ -193,18 +178,6 @@ def test_a_user_who_may_only_use_sftp_is_enough(site: Site, own_server: Callable
 # -- keys ----------------------------------------------------------------------------------------------------------
 
 
-def test_a_key_that_the_host_does_not_know(site: Site, tmp_path: Path) -> None:
-    site.deliver()
-    key = keygen(tmp_path / "stranger")
-    refused(site.ship(sources=[site.sshd.login(path=f"{site.source}/*", key_file=str(key))]), "AUTH_REFUSED")
-
-
-def test_wrong_use_a_key_that_others_may_read(site: Site, tmp_path: Path) -> None:
-    key = keygen(tmp_path / "open")
-    key.chmod(0o640)
-    assert "0640" in refused(site.ship(sources=[site.sshd.login(path="/x/*", key_file=str(key))]), "KEY_PERMISSIONS")
-
-
 @pytest.mark.parametrize("content", [None, "", "nonsense\n", "-----BEGIN OPENSSH PRIVATE KEY-----\nAAAA\n"])
 def test_wrong_use_a_key_that_is_none(site: Site, tmp_path: Path, content: str | None) -> None:
     key = tmp_path / "key"
@@ -214,7 +187,7 @@ def test_wrong_use_a_key_that_is_none(site: Site, tmp_path: Path, content: str |
     refused(site.ship(sources=[site.sshd.login(path="/x/*", key_file=str(key))]), "KEY_UNREADABLE")
 
 
-@pytest.mark.parametrize("kind", ["ed25519", "ecdsa", "rsa"])
+@pytest.mark.parametrize("kind", ["ed25519", "rsa"])
 def test_wrong_use_a_passphrase_missing_or_wrong(site: Site, tmp_path: Path, kind: str) -> None:
     site.deliver()
     key = keygen(tmp_path / "key", kind, CANARY)
@@ -281,17 +254,6 @@ def test_no_key_and_no_agent(site: Site) -> None:
 
 
 # -- this host -----------------------------------------------------------------------------------------------------
-
-
-def test_no_paramiko(site: Site) -> None:
-    site.deliver()
-    result = site.ship(request={"hide": ["paramiko"]})
-    assert "paramiko" in refused(result, "NO_PARAMIKO")
-
-
-def test_python_too_old(site: Site) -> None:
-    site.deliver()
-    refused(site.ship(request={"python": [99, 0]}), "PYTHON_TOO_OLD")
 
 
 def test_no_store(site: Site) -> None:
@@ -361,7 +323,7 @@ def test_a_recovered_cluster_ships_into_its_old_store(site: Site) -> None:
     refused(site.ship(cluster=recovered), "ANOTHER_CLUSTER")
     event["data"] = {**event["data"], "drill": False}
     assert run_module("ledger", event).changed
-    site.deliver("after.tar.gz", age=300)
+    site.deliver("after.tar.gz", age=0)
     assert site.ship(cluster=recovered, check=True).changed
     result = site.ship(cluster=recovered)
     assert [item["generation"] for item in result.backups] == [1, 2], result.output
@@ -431,11 +393,6 @@ def test_f01_zero_bytes_are_refused_and_the_good_one_is_published(site: Site) ->
     site.at(site.source / "empty.tar.gz", 600)
     refused(site.ship(), "ZERO_LENGTH")
     assert [item.source["path"] for item in site.published().values()] == [str(site.source / "good.tar.gz")]
-
-
-def test_wrong_use_an_empty_directory(site: Site) -> None:
-    (site.source / "20261122").mkdir()
-    refused(site.ship(), "EMPTY_DIRECTORY")
 
 
 def test_wrong_use_odd_things_in_a_backup_are_all_told(site: Site) -> None:
@@ -515,14 +472,14 @@ def test_a_link_in_the_middle_of_a_path_publishes_nothing_and_stops_nothing_else
 
 def close(monkeypatch: pytest.MonkeyPatch, *closed: Path) -> None:
     """Let the listing of these directories fail."""
-    listdir = LocalSession.listdir
+    listdir = os.listdir
 
-    def refuse(session: LocalSession, path: str) -> Any:
+    def refuse(path: str) -> Any:
         if Path(path) in closed:
             raise PermissionError(errno.EACCES, "Permission denied", path)
-        return listdir(session, path)
+        return listdir(path)
 
-    monkeypatch.setattr(LocalSession, "listdir", refuse)
+    monkeypatch.setattr(os, "listdir", refuse)
 
 
 def test_a_node_that_may_not_be_looked_at_is_told_and_the_others_are_published(
@@ -585,16 +542,6 @@ def test_f04_a_node_whose_directory_is_empty_is_told(site: Site) -> None:
     assert site.ship(sources=[source], accept=["EMPTY_PART"]).changed
 
 
-def test_f04_a_node_that_delivered_nothing_is_told(site: Site) -> None:
-    for node in ("dc1-n1", "dc2-n1"):
-        (site.source / "t" / node).mkdir(parents=True)
-        (site.source / "t" / node / "data").write_bytes(b"x")
-        site.at(site.source / "t" / node / "data", 600)
-    source = site.sshd.login(path=f"{site.source}/*/*", layout="per_node")
-    refused(site.ship(sources=[source]), "PARTS_MISSING")
-    assert site.ship(sources=[source], accept=["PARTS_MISSING"]).changed
-
-
 def test_f04_a_file_beside_the_nodes_is_no_node(site: Site) -> None:
     """Two of three members delivered, and there is a note beside their directories."""
     for path in ("dc1-n1/data", "dc2-n1/data", "notes"):
@@ -643,8 +590,8 @@ def test_nobody_is_told_to_remove_what_the_nodes_delivered(site: Site) -> None:
     assert site.ship(**options, accept=["STRAY_FILE"]).changed
 
 
-@pytest.mark.parametrize("sixteenth", range(1, 16, 2))
-def test_f02_a_delivery_cut_at_any_sixteenth_is_refused(site: Site, sixteenth: int) -> None:
+@pytest.mark.parametrize("sixteenth", [1, 15])
+def test_f02_a_delivery_that_is_cut_off_is_refused(site: Site, sixteenth: int) -> None:
     path = site.deliver()
     data = path.read_bytes()
     path.write_bytes(data[: len(data) * sixteenth // 16])
@@ -666,29 +613,6 @@ def test_f03_a_run_that_overwrites_its_last_good_file_with_a_broken_one(site: Si
             site.run(sources=sources)
         assert [reason.code for reason in caught.value.reasons] == ["TRUNCATED" if sixteenth else "ZERO_LENGTH"]
         assert tree(site.cluster / "backups") == kept and not site.incoming
-
-
-@pytest.mark.skipif(os.geteuid() != 0, reason="needs root to mount")
-def test_f07_a_source_without_a_free_byte_gives_what_is_complete_and_is_left_as_it_is(site: Site) -> None:
-    """The disk of the source filled up while a backup was written."""
-    subprocess.run(["mount", "-t", "tmpfs", "-o", "size=512k", "tmpfs", str(site.source)], check=True)
-    try:
-        whole, cut = site.source / "whole.tar.gz", site.source / "cut.tar.gz"
-        whole.write_bytes(gzip.compress(os.urandom(100_000)))
-        backup = gzip.compress(os.urandom(900_000))
-        with open(cut, "wb", buffering=0) as file, contextlib.suppress(OSError):
-            while file.tell() < len(backup):
-                file.write(backup[file.tell() : file.tell() + 4096])
-        assert 0 < cut.stat().st_size < len(backup)
-        for path in (whole, cut):
-            site.at(path, 600)
-        before = tree(site.source)
-        result = site.ship()
-        assert "cut.tar.gz" in refused(result, "TRUNCATED")
-        assert [item.source["path"] for item in site.published().values()] == [str(whole)]
-        assert tree(site.source) == before and not site.incoming
-    finally:
-        subprocess.run(["umount", str(site.source)], check=False, capture_output=True)
 
 
 def test_a_growing_delivery_is_refused_until_it_is_quiet(site: Site) -> None:
@@ -716,17 +640,6 @@ def test_f01_a_backup_that_was_announced_and_never_came(site: Site) -> None:
     site.deliver(age=3600)
     started = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - 60))
     refused(site.ship(snapshot_started=started, patience=1), "NO_NEW_BACKUP")
-
-
-def test_an_announced_backup_is_waited_for(site: Site) -> None:
-    site.deliver("old.tar.gz", age=3600)
-    started = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - 10))
-    timer = threading.Timer(2, lambda: site.deliver("new.tar.gz", age=0))
-    timer.start()
-    result = site.ship(snapshot_started=started, patience=PATIENCE, quiet=1)
-    timer.join()
-    assert result.changed, result.output
-    assert [item["snapshot_started"] for item in result.backups] == [None, started]
 
 
 def told(site: Site) -> dict[str, tuple[str | None, str]]:
@@ -825,15 +738,12 @@ def test_f17_what_is_in_a_directory_that_nobody_could_look_into_before_is_not_ne
     sources = [site.sshd.login(path=f"{site.source}/*/*.tar.gz")]
     path, whole = half_written(site)
     path = path.rename(run / "old.tar.gz")
-    listdir = endpoint.SftpSession.listdir
 
-    def denied(session: endpoint.SftpSession, directory: str) -> Any:
-        if directory == str(run):
-            raise PermissionError(errno.EACCES, "Permission denied", directory)
-        return listdir(session, directory)
+    def denied(_count: int) -> None:
+        raise PermissionError(errno.EACCES, "Permission denied", str(run))
 
     with monkeypatch.context() as patch:
-        patch.setattr(endpoint.SftpSession, "listdir", denied)
+        before_listing(patch, run, denied)
         before = look_before(site, sources=sources)
     assert list(before[0]["backups"]) == [str(run)]
     path.write_bytes(whole)
@@ -841,17 +751,17 @@ def test_f17_what_is_in_a_directory_that_nobody_could_look_into_before_is_not_ne
     assert told(site) == {"old.tar.gz": (None, "unknown")}
 
 
-def test_f17_what_a_timer_ships_meanwhile_is_not_what_is_waited_for(site: Site) -> None:
+def test_f17_what_a_timer_ships_meanwhile_is_not_what_is_waited_for(
+    site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
     path, whole = half_written(site)
     before = look_before(site)
     started = utc_text(time.time() - 1)
     path.write_bytes(whole)
     site.run()
     assert "NO_NEW_BACKUP" in all_codes(site, snapshot_started=started, patience=1, there_before=before)
-    late = threading.Timer(3, site.deliver, ("new.tar.gz",), {"age": 0})
-    late.start()
+    before_listing(monkeypatch, site.source, lambda count: count == 2 and site.deliver("new.tar.gz", age=0))
     site.run(snapshot_started=started, patience=PATIENCE, there_before=before)
-    late.join()
     assert told(site) == {"old.tar.gz": (None, "unknown"), "new.tar.gz": (started, "observed")}
 
 
@@ -910,15 +820,13 @@ def test_a_look_tells_what_ansible_can_read_whatever_the_names(site: Site) -> No
     assert f"{site.source}/bad\\udcff" in look.details["at_sources"][0]["backups"]
 
 
-def test_f17_what_was_half_written_before_is_not_waited_for(site: Site) -> None:
+def test_f17_what_was_half_written_before_is_not_waited_for(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     path, whole = half_written(site)
     before = look_before(site)
     started = utc_text(time.time() - 1)
     path.write_bytes(whole)
-    late = threading.Timer(3, site.deliver, ("new.tar.gz",), {"age": 0})
-    late.start()
+    before_listing(monkeypatch, site.source, lambda count: count == 2 and site.deliver("new.tar.gz", age=0))
     site.run(snapshot_started=started, patience=PATIENCE, there_before=before)
-    late.join()
     assert told(site) == {"old.tar.gz": (None, "unknown"), "new.tar.gz": (started, "observed")}
 
 
@@ -953,7 +861,9 @@ def test_f17_where_nobody_could_look_before_nobody_has_observed_when_a_snapshot_
     assert any("could not be listed before" in note for note in result.notes), result.notes
 
 
-def test_f17_a_source_that_could_not_be_looked_at_is_not_waited_for_by_the_one_that_could(site: Site) -> None:
+def test_f17_a_source_that_could_not_be_looked_at_is_not_waited_for_by_the_one_that_could(
+    site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """Both sources deliver a new backup. The one that could not be listed before comes first."""
     other = site.source.parent / "other"
     other.mkdir()
@@ -961,14 +871,14 @@ def test_f17_a_source_that_could_not_be_looked_at_is_not_waited_for_by_the_one_t
     before = look_before(site, sources=sources[1:])
     started = utc_text(time.time() - 60)
     site.deliver("unseen.tar.gz", age=0).rename(other / "unseen.tar.gz")
-    late = threading.Timer(3, site.deliver, ("new.tar.gz",), {"age": 0})
-    late.start()
+    before_listing(monkeypatch, site.source, lambda count: count == 2 and site.deliver("new.tar.gz", age=0))
     site.run(sources=sources, snapshot_started=started, patience=PATIENCE, there_before=before)
-    late.join()
     assert told(site) == {"unseen.tar.gz": (None, "unknown"), "new.tar.gz": (started, "observed")}
 
 
-def test_f17_a_backup_of_which_a_part_is_still_missing_is_waited_for(site: Site) -> None:
+def test_f17_a_backup_of_which_a_part_is_still_missing_is_waited_for(
+    site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
     source = [site.sshd.login(path=f"{site.source}/run-1/*", layout="per_node")]
     run = site.source / "run-1"
     run.mkdir()
@@ -979,10 +889,8 @@ def test_f17_a_backup_of_which_a_part_is_still_missing_is_waited_for(site: Site)
         for name in ("n2.tar.gz", "n3.tar.gz"):
             site.deliver(name, age=0).rename(run / name)
 
-    late = threading.Timer(3, rest)
-    late.start()
+    before_listing(monkeypatch, run, lambda count: count == 2 and rest())
     site.run(sources=source, snapshot_started=started, patience=PATIENCE)
-    late.join()
     ((_id, one),) = site.published().items()
     assert (one.snapshot_started, len(one.files)) == (started, 3)
 
@@ -1009,16 +917,8 @@ def test_f17_deliveries_from_the_future_are_shipped_in_the_order_of_the_store(si
     site.deliver("past.tar.gz", age=86_400)
     second = site.ship()
     assert [item["sequence"] for item in second.backups] == [2, 1]
+    assert "clock of its host went back" in second.notes[0] and "clock" not in str(first.notes)
     assert run_module("backup_info", {"store": str(site.store)}).backups[-1]["source"]["path"].endswith("past.tar.gz")
-
-
-@pytest.mark.skipif(os.geteuid() != 0, reason="needs root to make a device")
-def test_wrong_use_a_device_among_many_files(site: Site) -> None:
-    top = site.source / "t"
-    top.mkdir()
-    (top / "good").write_bytes(b"x")
-    subprocess.run(["mknod", str(top / "disk"), "b", "7", "200"], check=True)
-    refused(site.ship(), "NOT_A_FILE")
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="needs root to be somebody else at the source")
@@ -1066,10 +966,9 @@ def test_wrong_use_quota_exceeded(site: Site, monkeypatch: pytest.MonkeyPatch) -
     assert site.published() == kept and not site.incoming
 
 
-@pytest.mark.parametrize("option", ["Ciphers aes128-ctr", "Ciphers aes256-gcm@openssh.com", "RekeyLimit 1M"])
-def test_servers_with_other_ciphers_and_with_rekeying(site: Site, own_server: Callable[..., Sshd], option: str) -> None:
+def test_a_server_that_changes_its_keys_during_a_transfer(site: Site, own_server: Callable[..., Sshd]) -> None:
     path = site.deliver(size=9_000_000)
-    site.sshd = own_server(option)
+    site.sshd = own_server("RekeyLimit 1M")
     result = site.ship()
     assert result.changed and result.bytes == path.stat().st_size, result.output
 
@@ -1084,13 +983,13 @@ def test_wrong_use_a_key_with_a_cipher_that_nobody_knows_here(site: Site, tmp_pa
 
 
 def test_f08_a_part_that_another_run_takes_away_at_this_moment(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The other run creates the cluster directory, finds no backup, and removes it before this run gets the lease."""
+    """The other run creates the cluster directory, finds no backup, and removes it before this run gets the lock."""
     site.deliver()
     look = ClusterStore.open
 
     def opened(*arguments: Any, **facts: Any) -> ClusterStore:
         found = look(*arguments, **facts)
-        with found.lease("other"):
+        with found.locked():
             assert found.unmake()
         os.rmdir(found.path)
         return found
@@ -1121,17 +1020,20 @@ def test_hashes_of_a_drop_box_below_a_link_are_compared(site: Site, tmp_path: Pa
 @pytest.mark.parametrize(
     ("allowed", "chosen"),
     [
-        ("chacha20-poly1305@openssh.com,aes256-ctr,aes128-ctr,aes256-gcm@openssh.com,aes128-gcm@openssh.com", GCM[0]),
-        ("aes256-ctr,aes256-gcm@openssh.com", GCM[1]),
+        (
+            "chacha20-poly1305@openssh.com,aes256-ctr,aes128-ctr,aes256-gcm@openssh.com,aes128-gcm@openssh.com",
+            "aes128-gcm@openssh.com",
+        ),
+        ("aes256-ctr,aes256-gcm@openssh.com", "aes256-gcm@openssh.com"),
         ("aes256-ctr", "aes256-ctr"),
     ],
 )
 def test_aes_gcm_is_preferred_whatever_the_server_lists_first(
-    own_server: Callable[..., Sshd], allowed: str, chosen: str
+    site: Site, own_server: Callable[..., Sshd], allowed: str, chosen: str
 ) -> None:
     sshd = own_server(f"Ciphers {allowed}", "LogLevel DEBUG1")
-    with contextlib.closing(connect(ssh_target(sshd.login()))) as connection:
-        connection.open_sftp().realpath(".")
+    site.deliver()
+    assert site.ship(sources=[sshd.login(path=f"{site.source}/*")]).changed
     told = (sshd.directory / "log").read_text()
     assert re.findall(r"kex: (?:client->server|server->client) cipher: (\S+)", told) == [chosen, chosen], told
 

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import dataclasses
 import errno
 import hashlib
 import os
@@ -17,35 +16,25 @@ from typing import Any, Callable, Iterator
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import hashes, ranges, scaling, sftp_client
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import pool as _pool
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import deliveries
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.push import StageResult, stage
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.request import stage_request
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import store
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
-from ansible_collections.kmsops.fortanix_dsm.plugins.modules import backup_ship
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
     FINGERPRINT,
+    RANGE,
     Proxy,
+    Result,
     Site,
     Sshd,
+    before_listing,
+    run_here,
     run_module,
+    staging,
+    through,
     tree,
 )
 
 MEBI = 1 << 20
 PAGE = 4096
-RANGE = 64 << 10
-
-
-@pytest.fixture(autouse=True)
-def small_ranges(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Use small ranges, so that a small backup is transferred by several workers like a large one."""
-    monkeypatch.setattr(ranges, "RANGE", RANGE)
-    monkeypatch.setattr(scaling, "WORTH", RANGE)
-    for name in ("JOURNAL_AFTER", "JOURNAL_EVERY"):
-        monkeypatch.setattr(hashes, name, 0.0)
+pytestmark = pytest.mark.usefixtures("small_ranges")
 
 
 def delivered(site: Site, name: str, size: int, age: float = 600) -> Path:
@@ -133,23 +122,11 @@ def test_f13_the_next_backup_is_thought_of(site: Site, monkeypatch: pytest.Monke
 # -- to the node -----------------------------------------------------------------------------------------------------
 
 
-def pushed(site: Site, target: Path, checkpoint: Callable[[str], None] = lambda _step: None) -> StageResult:
-    defaults = {name: spec.get("default") for name, spec in backup_ship.argument_spec().items()}
-    push = {name: spec.get("default") for name, spec in backup_ship.login_spec().items()}
-    push.update(site.sshd.login(path=str(target)))
-    options: dict[str, Any] = {
-        **defaults,
-        "store": str(site.store),
-        "cluster_id": FINGERPRINT[:16],
-        "id": "newest",
-        "sources": [],
-        "push": push,
-        "workers": 2,
-    }
-    return stage(dataclasses.replace(stage_request(options), checkpoint=checkpoint), False)
+def pushed(site: Site, target: Path, at: Callable[[str], Any] = str) -> Result:
+    return run_here("backup_ship", staging(site, target), at)
 
 
-STEPS = ["directory made", "piece sent", "pushed", "manifest written", "old one removed", "renamed"]
+STEPS = ["node directory made", "pushed", "manifest pushed", "old one removed", "renamed"]
 
 
 def test_f09_killed_at_every_step_on_the_way_to_the_node(site: Site, tmp_path: Path) -> None:
@@ -192,7 +169,7 @@ def pushed_meanwhile(site: Site, target: Path) -> str:
     child = os.fork()
     if child == 0:
         try:
-            pushed(site, target, lambda at: os._exit(0) if at == "directory made" else None)
+            pushed(site, target, lambda at: os._exit(0) if at == "node directory made" else None)
         except DsmError as error:
             os.write(writing, error.code.encode())
         finally:
@@ -204,7 +181,7 @@ def pushed_meanwhile(site: Site, target: Path) -> str:
 
 
 @pytest.mark.parametrize("alone", [False, True])
-@pytest.mark.parametrize("step", ["directory made", "pushed"])
+@pytest.mark.parametrize("step", ["node directory made", "pushed"])
 def test_f08_one_run_at_a_time_pushes_a_backup_to_a_place(
     site: Site, node: Path, monkeypatch: pytest.MonkeyPatch, step: str, alone: bool
 ) -> None:
@@ -239,7 +216,7 @@ def test_what_somebody_else_changed_on_the_node_is_not_taken_for_the_backup(
     """Another store does not share the locks of this one, so its run can change the files on the node."""
 
     def change(at: str) -> None:
-        if at == "manifest written":
+        if at == "manifest pushed":
             (path,) = node.glob(".*.incoming/data/backup.bin")
             path.unlink()
             if size is not None:
@@ -257,53 +234,27 @@ def test_what_somebody_else_changed_on_the_node_is_not_taken_for_the_backup(
 # -- the link ------------------------------------------------------------------------------------------------------
 
 
-def through(site: Site, link: Proxy) -> dict[str, Any]:
-    """Return the source of a site with a login through a proxy."""
-    hosts = site.sshd.directory / f"known_hosts_{link.port}"
-    hosts.write_text(site.sshd.pinned(link.port))
-    return site.sshd.login(path=f"{site.source}/*", port=link.port, known_hosts=str(hosts))
-
-
 def test_f11_a_link_that_is_cut_while_the_source_is_looked_at(
     site: Site, proxy: Callable[..., Proxy], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The source is listed up to three times. If the connection is lost each time, no transfer is started."""
     delivered(site, "backup.bin", 100_000)
     link = proxy(site.sshd.port, lambda _seen, data: data)
-    discover, looks = deliveries.discover, 0
-
-    def look(*arguments: Any) -> Any:
-        nonlocal looks
-        looks += 1
-        if looks <= lost:
-            link.cut()
-        return discover(*arguments)
-
-    monkeypatch.setattr(deliveries, "discover", look)
-    lost = 3
+    before_listing(monkeypatch, site.source, lambda count: count <= 5 and link.cut())
     with pytest.raises(DsmError) as caught:
         site.run(sources=[through(site, link)])
-    assert looks == 3 and [reason.code for reason in caught.value.reasons] == ["CONNECTION_LOST"]
+    assert link.connections == 3 and [reason.code for reason in caught.value.reasons] == ["CONNECTION_LOST"]
     assert not site.published() and not site.incoming
-    lost, looks = 2, 0
     assert site.run(sources=[through(site, link)]).changed
-    assert looks == 4, "two that failed, one that did not, and the second look"
 
 
 def test_f11_all_connections_are_lost_when_the_last_byte_is_here(
     site: Site, proxy: Callable[..., Proxy], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Workers survive the loss of their connections, and the next backup is shipped without a wait."""
+    """The next backup is shipped over new connections."""
     for name in ("one", "two"):
         delivered(site, name, MEBI)
     link = proxy(site.sshd.port, lambda _seen, data: data)
-    alive: list[int] = []
-    close = _pool.Pool.close
-
-    def closed(pool: _pool.Pool) -> None:
-        alive.append(len(pool.alive))
-        close(pool)
-
     landed: list[str] = []
 
     def step(name: str) -> None:
@@ -311,76 +262,26 @@ def test_f11_all_connections_are_lost_when_the_last_byte_is_here(
         if name == "range landed" and landed.count(name) % (MEBI // RANGE) == 0:
             link.cut()
 
-    monkeypatch.setattr(_pool.Pool, "close", closed)
     result = site.run(checkpoint=step, sources=[through(site, link)], workers=2)
-    assert alive == [2] and result.report.notes == []
-    assert result.report.resent <= 2 * 2 * MEBI
+    assert result.bytes == 2 * MEBI
     assert len(site.published()) == 2
 
 
 # -- transferred data ----------------------------------------------------------------------------------------------
 
 
-def _lost_lease(site: Site, monkeypatch: pytest.MonkeyPatch, **_unused: Any) -> dict[str, Any]:
-    """Delete the lock file, as an operator might do."""
-    monkeypatch.setattr(store, "RENEW_SECONDS", -1)
-    return {"step": lambda: (site.cluster / "lock").unlink(missing_ok=True), "code": "LEASE_LOST"}
-
-
-def _no_login(
-    site: Site, own_server: Callable[..., Sshd], proxy: Callable[..., Proxy], **_unused: Any
-) -> dict[str, Any]:
-    """Refuse all logins, as a host does while it shuts down."""
-    server = own_server()
-    allowed = server.directory / "authorized"
-    key = allowed.read_text()
-    link = proxy(server.port, lambda _seen, data: data)
-    known = server.directory / "known of the link"
-    known.write_text(server.pinned(link.port))
-
-    def step() -> None:
-        allowed.write_text("")
-        link.cut()
-
-    login = server.login(path=f"{site.source}/*", port=link.port, known_hosts=str(known))
-    return {
-        "step": step,
-        "code": "AUTH_REFUSED",
-        "mend": lambda: allowed.write_text(key),
-        "sources": [login],
-        "rate_limit": 3e6,
-    }
-
-
-@pytest.mark.parametrize("happens", [_lost_lease, _no_login], ids=lambda case: case.__name__.strip("_"))
-def test_f09_what_landed_outlives_whatever_says_nothing_about_it(
-    site: Site,
-    monkeypatch: pytest.MonkeyPatch,
-    own_server: Callable[..., Sshd],
-    proxy: Callable[..., Proxy],
-    happens: Callable[..., dict[str, Any]],
+def test_f09_what_landed_outlives_a_refused_login(
+    site: Site, own_server: Callable[..., Sshd], proxy: Callable[..., Proxy]
 ) -> None:
-    delivered(site, "one", 2 * MEBI)
-    case = happens(site=site, monkeypatch=monkeypatch, own_server=own_server, proxy=proxy)
-    code, step, mend = case.pop("code"), case.pop("step"), case.pop("mend", lambda: None)
-    landed: list[str] = []
-
-    def at(name: str) -> None:
-        if name == "range landed":
-            landed.append(name)
-            if len(landed) == 3:
-                step()
-
-    options = {"sources": [{"path": f"{site.source}/*"}], "quiet": 0, **case}
-    with pytest.raises(DsmError) as caught:
-        site.run(at, **options)
-    assert {reason.code for reason in caught.value.reasons} | {caught.value.code} >= {code}, caught.value
-    (left,) = site.incoming
-    assert (left / "journal.jsonl").read_bytes().count(b"\n") >= 3
-    monkeypatch.undo()
-    mend()
-    again = site.run(**options)
-    assert len(site.published()) == 1 and not site.incoming and again.report.bytes < 2 * MEBI
+    """A host refuses all logins while it shuts down."""
+    delivered(site, "one", 4 * MEBI)
+    site.sshd = own_server()
+    link, allowed = proxy(site.sshd.port, lambda _seen, data: data), site.sshd.directory / "authorized"
+    key, options = allowed.read_text(), {"sources": [through(site, link)], "workers": 1}
+    with pytest.raises(DsmError, match="AUTH_REFUSED"):
+        site.run(lambda step: step == "range landed" and (allowed.write_text(""), link.cut()), **options)
+    allowed.write_text(key)
+    assert site.run(**options).bytes < 4 * MEBI and len(site.published()) == 1 and not site.incoming
 
 
 def test_f09_what_landed_outlives_a_tool_that_is_missing(site: Site) -> None:
@@ -399,14 +300,7 @@ def test_another_staging_that_ends_meanwhile_is_in_nobodys_way(site: Site, monke
     node = site.store.parent / "node"
     other = node / ".00000077-20261122T005300Z.incoming"
     other.mkdir(parents=True)
-    plain = sftp_client.Sftp.listdir
-
-    def listdir(self: sftp_client.Sftp, path: str) -> Any:
-        if path == str(other):
-            other.rmdir()
-        return plain(self, path)
-
-    monkeypatch.setattr(sftp_client.Sftp, "listdir", listdir)
+    before_listing(monkeypatch, other, lambda _count: other.rmdir())
     args = {"state": "staged", "store": str(site.store), "cluster_id": site.cluster.name, "id": "newest"}
     result = run_module("backup_ship", {**args, "push": site.sshd.login(path=str(node))})
     assert result.changed and not other.exists(), result.output

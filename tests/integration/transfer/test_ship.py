@@ -4,14 +4,9 @@
 
 from __future__ import annotations
 
-import contextlib
 import hashlib
 import json
 import os
-import pty
-import signal
-import subprocess
-import sys
 import tempfile
 import time
 from pathlib import Path
@@ -19,21 +14,10 @@ from typing import Callable
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import hashes
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.endpoint import (
-    LocalEndpoint,
-    SftpEndpoint,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import fetch_cli
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.fetch_cli import fetch
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.sources import Source
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
-    PATIENCE,
     Site,
     Sshd,
     run_module,
-    ssh_target,
 )
 
 SEALED = [
@@ -80,6 +64,12 @@ def test_bytes_behind_a_complete_archive_are_told_and_refuse_nothing(site: Site)
     verified = run_module("backup_verify", {"store": str(site.store), "run_id": "run-1"})
     assert [item["verdict"] for item in verified.verdicts] == ["ok"]
     assert verified.notes[0].startswith(f"{shipped.backups[0]['id']}: {told}")
+
+
+def test_the_progress_is_in_the_system_log(site: Site, logged: list[str]) -> None:
+    path = site.deliver()
+    site.run()
+    assert logged[-1].startswith(f"{path}: 293.") and " KB of 293." in logged[-1]
 
 
 def test_a_second_run_changes_nothing(site: Site) -> None:
@@ -226,23 +216,6 @@ def test_what_landed_goes_to_the_disk_while_the_rest_is_still_coming(
     assert [at + length for at, length in given] == [*(at for at, _length in given[1:]), 5_000_000]
 
 
-def test_the_engine_without_a_store_shows_how_far_it_is(
-    site: Site, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(hashes, "JOURNAL_AFTER", 0.0)
-    archive = site.deliver(size=3_000_000)
-    login = site.sshd.login()
-    directory = site.store / "plain"
-    report = fetch(Source(SftpEndpoint(ssh_target(login)), str(archive)), str(directory), workers=2)
-    assert (directory / "data" / archive.name).read_bytes() == archive.read_bytes()
-    assert report.sha256 == {archive.name: hashlib.sha256(archive.read_bytes()).hexdigest()}
-    assert 0 < report.peak_rss < 200 << 20
-    shown = capfd.readouterr()
-    assert shown.out == "" and "(100 %)" in shown.err and archive.name in shown.err
-    again = fetch(Source(SftpEndpoint(ssh_target(login)), str(archive)), str(directory), workers=2)
-    assert again.bytes == 0 and again.reused == archive.stat().st_size and again.sha256 == report.sha256
-
-
 def test_overlapping_sources_are_one_backup(site: Site) -> None:
     site.deliver()
     overlapping = [site.sshd.login(path=f"{site.source}/{end}") for end in ("*", "sdkms*")]
@@ -273,106 +246,6 @@ def test_files_of_one_name_of_several_nodes_are_one_backup(site: Site) -> None:
         f"{node}/data.db": hashlib.sha256((site.source / node / "data.db").read_bytes()).hexdigest()
         for node in ("n1", "n2")
     }
-
-
-@pytest.mark.parametrize("size", [4_000_000, 8_000_000])
-def test_a_directory_is_for_one_version_of_one_backup(tmp_path: Path, size: int) -> None:
-    """An interrupted transfer is continued only if the source is unchanged."""
-    source, out = tmp_path / "backup", tmp_path / "out"
-    first = os.urandom(8_000_000)
-    source.write_bytes(first)
-
-    def stop(done: int, _total: int, _workers: int) -> None:
-        if done > 2_000_000:
-            raise KeyboardInterrupt
-
-    with pytest.raises(KeyboardInterrupt):
-        fetch(Source(LocalEndpoint(), str(source)), str(out), workers=2, progress=stop)
-    moment = source.stat().st_mtime
-    source.write_bytes(os.urandom(size))
-    os.utime(source, (1, 1))
-    with pytest.raises(Refused, match="contains something else"):
-        fetch(Source(LocalEndpoint(), str(source)), str(out), workers=2)
-    source.write_bytes(first)
-    os.utime(source, (moment, moment))
-    fetch(Source(LocalEndpoint(), str(source)), str(out), workers=2)
-    assert (out / "data" / "backup").read_bytes() == first
-    stranger = tmp_path / "stranger"
-    (stranger / "data").mkdir(parents=True)
-    (stranger / "data" / "backup").write_bytes(b"mine")
-    with pytest.raises(Refused, match="contains something else"):
-        fetch(Source(LocalEndpoint(), str(source)), str(stranger), workers=2)
-    with pytest.raises(Refused) as caught:
-        fetch(Source(LocalEndpoint(), str(out / "data" / "backup")), str(out), workers=2)
-    assert caught.value.code == "SOURCE_IS_STORE" and (stranger / "data" / "backup").read_bytes() == b"mine"
-
-
-class Terminal:
-    """The command line of the transfer engine, with a terminal as its stderr."""
-
-    def __init__(self, collections: Path, *words: str, stdout: str = "") -> None:
-        self.screen, theirs = pty.openpty()
-        # Ctrl-C is ignored in processes that were started in the background, as this test may be.
-        argv = ["env", "--default-signal=INT", sys.executable, "-m", fetch_cli.__name__, *words]
-        environment = {**os.environ, "PYTHONPATH": str(collections), "SSH_AUTH_SOCK": ""}
-        self.process = subprocess.Popen(
-            argv,
-            stdout=os.open(stdout, os.O_WRONLY) if stdout else subprocess.PIPE,
-            stderr=theirs,
-            env=environment,
-            text=True,
-            start_new_session=True,
-        )
-        os.close(theirs)
-        self.shown = ""
-
-    def look(self) -> bool:
-        """Read new output. Returns False at its end."""
-        with contextlib.suppress(OSError):
-            piece = os.read(self.screen, 65536).decode()
-            self.shown += piece
-            return bool(piece)
-        return False
-
-    def end(self) -> tuple[int, str]:
-        """Wait for the end. Returns the exit code and stdout."""
-        while self.look():
-            pass
-        os.close(self.screen)
-        told, _nothing = self.process.communicate(timeout=PATIENCE)
-        return self.process.returncode, told
-
-
-def test_at_a_terminal_there_is_a_bar_and_what_was_interrupted_goes_on(site: Site, tmp_path: Path) -> None:
-    # With the rate limit the transfer takes half a minute, which is enough time to interrupt it.
-    archive = site.deliver(size=30_000_000)
-    place = f"127.0.0.1:{archive}"
-    login = ["--port", str(site.sshd.port), "--key", str(site.sshd.client_key)]
-    known = ["--known-hosts", str(site.sshd.known_hosts)]
-    collections = tmp_path / "collections"
-    (collections / "ansible_collections" / "kmsops").mkdir(parents=True)
-    here = Path(fetch_cli.__file__).parents[3]
-    (collections / "ansible_collections" / "kmsops" / "fortanix_dsm").symlink_to(here)
-    stranger = Terminal(collections, place, str(tmp_path), *login, "--known-hosts", os.devnull)
-    assert stranger.end() == (1, "") and "is unknown" in stranger.shown and "What to do: " in stranger.shown
-    interrupted = Terminal(collections, place, str(tmp_path), *login, *known, "--rate-limit", "1e6")
-    while f"{archive.name} [" not in interrupted.shown:
-        assert interrupted.look(), interrupted.shown
-    os.killpg(interrupted.process.pid, signal.SIGINT)
-    assert interrupted.end() == (130, "") and "stopped. Run the same command again" in interrupted.shown
-    fetched = Terminal(collections, place, str(tmp_path), *login, *known)
-    code, told = fetched.end()
-    assert code == 0 and f"\r{archive.name} [{'#' * 24}]" in fetched.shown and "Traceback" not in fetched.shown
-    full = Terminal(collections, place, str(tmp_path), *login, *known, stdout="/dev/full")
-    assert full.end()[0] == 1 and "stdout: No space left" in full.shown and "Traceback" not in full.shown
-    wrong = Terminal(collections, place, f"{tmp_path}/a\nb", *login, *known)
-    assert wrong.end() == (2, "") and "control characters" in wrong.shown
-    (tmp_path / "link").symlink_to(archive.parent)
-    linked = Terminal(collections, str(tmp_path / "link" / archive.name), str(tmp_path / "linked"))
-    assert linked.end()[0] == 0
-    checked = subprocess.run(["sha256sum", "-c"], input=told, capture_output=True, text=True, check=True)
-    assert checked.stdout == f"{tmp_path / 'data' / archive.name}: OK\n"
-    assert (tmp_path / "data" / archive.name).read_bytes() == archive.read_bytes()
 
 
 def test_hashes_hold_for_every_source_that_names_the_file(site: Site) -> None:

@@ -1,23 +1,19 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Hosts that stop responding or print too much. Paramiko is the server, because sshd cannot be made to do this."""
+"""Hosts that stop responding or end the session. Paramiko is the server, because sshd cannot be made to do this."""
 
 from __future__ import annotations
 
 import base64
 import contextlib
-import os
 import socket
 import struct
 import threading
-from pathlib import Path
 from typing import Any, Callable, Iterator
 
 import paramiko
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.ssh import WINDOW
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.transfer import TRANSIENT
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import PATIENCE, Site
 
 
@@ -46,39 +42,11 @@ class Host(paramiko.ServerInterface):
         self._pass("subsystem")
         return super().check_channel_subsystem_request(channel, name)
 
-    def check_channel_exec_request(self, channel: Any, command: bytes) -> bool:
-        return False
 
-
-class Mute(paramiko.Transport):
-    """Never sends MSG_CHANNEL_FAILURE (100), so the client does not learn that its command was refused."""
-
-    def _send_user_message(self, data: Any) -> None:
-        if data.asbytes()[0] != 100:
-            super()._send_user_message(data)
-
-
-class Files(paramiko.SFTPServerInterface):
-    def list_folder(self, path: str) -> Any:
-        return [paramiko.SFTPAttributes.from_stat(os.lstat(f"{path}/{n}"), n) for n in os.listdir(path)]
-
-    def lstat(self, path: str) -> Any:
-        return paramiko.SFTPAttributes.from_stat(os.lstat(path))
-
-    def open(self, path: str, flags: int, attributes: Any) -> Any:
-        handle = paramiko.SFTPHandle(flags)
-        handle.readfile = Path(path).open("rb")  # type: ignore[attr-defined]  # noqa: SIM115 - SFTPHandle.close() closes it
-        handle.stat = lambda: self.lstat(path)  # type: ignore[method-assign]
-        return handle
-
-
-class Loud(paramiko.SFTPServer):
-    """Prints more than the window of a channel holds before it responds."""
-
+class Expired(paramiko.SFTPServer):
     def start_subsystem(self, name: str, transport: paramiko.Transport, channel: paramiko.Channel) -> None:
-        for _mebibyte in range(2 * (WINDOW >> 20)):
-            channel.sendall_stderr(b"!" * (1 << 20))
-        super().start_subsystem(name, transport, channel)
+        channel.sendall_stderr(b"Your password has expired.\n")
+        channel.close()
 
 
 @pytest.fixture
@@ -92,9 +60,9 @@ def silent(site: Site) -> Iterator[Callable[[str], dict[str, Any]]]:
         with contextlib.suppress(OSError):
             while True:
                 client, _address = listener.accept()
-                transport = (Mute if where == "command" else paramiko.Transport)(client)
+                transport = paramiko.Transport(client)
                 transport.add_server_key(key)
-                transport.set_subsystem_handler("sftp", Loud if where == "print" else paramiko.SFTPServer, Files)
+                transport.set_subsystem_handler("sftp", Expired if where == "password" else paramiko.SFTPServer)
                 transport.start_server(event=threading.Event(), server=Host(where, over))
 
     def make(where: str) -> dict[str, Any]:
@@ -119,15 +87,12 @@ def test_f11_a_host_that_falls_silent_is_given_up_and_may_be_tried_again(
     """A timeout is a transient error, after which the transferred data is kept."""
     site.deliver()
     result = site.ship(sources=[silent(where)], connect_timeout=1, stall_timeout=1)
-    assert result.failed and set(result.codes) <= TRANSIENT and result.remedy, result.output
+    assert result.failed and result.codes == ["STALLED"] and result.remedy, result.output
 
 
-def test_a_host_that_never_says_whether_it_tells_its_clock_is_not_waited_for(
-    site: Site, silent: Callable[[str], dict[str, Any]]
-) -> None:
-    site.deliver()
-    result = site.ship(sources=[silent("command")], connect_timeout=5, stall_timeout=5)
-    assert result.backups[0]["published"], result.output
+def test_an_expired_password_is_no_missing_subsystem(site: Site, silent: Callable[[str], dict[str, Any]]) -> None:
+    result = site.ship(sources=[silent("password")])
+    assert result.codes == ["SESSION_ENDED"] and "password has expired" in result.msg
 
 
 # -- the agent -----------------------------------------------------------------------------------------------------
@@ -191,5 +156,5 @@ def test_an_agent_that_does_not_do_its_work_is_told_and_stops_no_other_source(
     )
     assert result.failed and result.codes == ["AUTH_REFUSED"] and result.remedy, result.output
     (reason,) = result.reasons
-    assert path in reason["message"] and ("sign" in defect) == ("does not sign" in reason["message"]), reason
+    assert path in reason["message"] and "ssh-add" in reason["remedy"], reason
     assert len(site.published()) == 1

@@ -109,7 +109,7 @@ def test_wrong_use_what_would_not_fit_into_the_empty_store_holds_nothing_else_up
 
 
 def test_wrong_use_store_full_to_the_last_byte(tiny: None, kept: Site) -> None:
-    """There is not even room for the lease."""
+    """There is not even room for an event."""
     kept.deliver()
     with open(kept.store / "filler", "wb", buffering=0) as file, contextlib.suppress(OSError):
         while True:

@@ -169,8 +169,8 @@ def meanwhile(monkeypatch: pytest.MonkeyPatch, last: str, act: Callable[[], None
     """Call ``act`` right after the file whose path ends with ``last`` was read."""
     real = source_clean.difference
 
-    def difference(file: Any, root: str) -> Any:
-        found = real(file, root)
+    def difference(file: Any) -> Any:
+        found = real(file)
         if file.path.endswith(last):
             act()
         return found
@@ -179,13 +179,13 @@ def meanwhile(monkeypatch: pytest.MonkeyPatch, last: str, act: Callable[[], None
 
 
 @pytest.mark.parametrize("change", [written_to, replaced, overwritten, moved_away, Path.unlink])
-def test_a_delivery_that_changes_while_others_are_read_stays_as_a_whole(
+def test_a_delivery_that_changes_after_it_was_read_stays_as_a_whole(
     drop: Path, monkeypatch: pytest.MonkeyPatch, change: Callable[[Path], None]
 ) -> None:
     backups = [deliver(drop, 1, directory=True), deliver(drop, 2), deliver(drop, 3)]
-    meanwhile(monkeypatch, "backup_2", lambda: change(drop / "backup_1" / "n1" / "t2" / "Data.db"))
+    meanwhile(monkeypatch, "t2/Data.db", lambda: change(drop / "backup_1" / "n1" / "t2" / "Data.db"))
     done = clean(drop, backups)
-    assert done.result["removed"] == ["b2"] and done.result["freed"] == 2
+    assert done.result["removed"] == ["b2"]
     assert reasons(done) == {"b1": ["CHANGED"], "b3": ["NEWEST"]}
     assert (drop / "backup_1" / "n1" / "t1" / "Data.db").exists()
     assert done.result["diff"]["after"]["files"][0] == str(drop / "backup_1" / "n1" / "t1" / "Data.db")
@@ -296,5 +296,5 @@ def test_only_the_file_that_was_read_goes(
     path = tmp_path / "sdkms.tar.gz"
     path.write_bytes(b"backup")
     file = source_files.File(str(path), 6, 0, "")
-    assert source_files.remove(str(path), {file: read}, str(tmp_path)).freed == (6 if goes else 0)
+    assert bool(source_files.remove(str(path), {file: read}, str(tmp_path))) is not goes
     assert path.exists() is not goes

@@ -28,6 +28,7 @@ def test_the_role_that_ships_hands_its_decisions_what_they_need(decide_all):
         "backup_ship_sources": [source, {"path": "/local/*"}],
         "backup_ship_key_file": "/key",
         "backup_ship_known_hosts": "/known",
+        "backup_ship_accept": [],
         "backup_ship_golden_for": "dr1",
         "witnesses_member": "dc1-n1",
         "witnesses_cluster": {"fingerprint": "f", "nodes": [{"name": "dr1"}]},
@@ -36,7 +37,9 @@ def test_the_role_that_ships_hands_its_decisions_what_they_need(decide_all):
         "__backup_ship_started": {"snapshot_started": "2026-01-02T00:00:00Z"},
         "__backup_ship_hashes": {at: {"/b/x": "0" * 64}},
         "__backup_ship_expected": {
-            "backups": [{**new, "source": {"host": "192.0.2.50", "path": "/b/x", "key": "k"}, "files": [file]}]
+            "backups": [
+                {**new, "place": at, "source": {"host": "192.0.2.50", "path": "/b/x", "key": "k"}, "files": [file]}
+            ]
         },
         "__backup_ship_hashed": {"results": [{"__backup_ship_host": dict(LANDING, address=at), "msg": "no Python"}]},
         "__backup_ship_result": {"msg": "no room", "details": {"backups": [new], "cluster_id": "c"}},

@@ -7,22 +7,21 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
+import paramiko
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.known_hosts import (
-    fingerprint,
-    host_pattern,
-    lookup,
-    parse_key,
-    parse_keys,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.known_hosts import Pinned
 
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBkQkQ1y8l3cQ3mX9n8mQm5b8o1n7G3q8G6b7Vn3Tq0Y"
 OTHER = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIC2l3cQ3mX9n8mQm5b8o1n7G3q8G6b7Vn3Tq0YBkQkQ1"
 
 
-def found(text: str, host: str = "landing", port: int = 22) -> list[str]:
-    return [f"{key.kind} {len(key.blob)}" for key in lookup(text, host, port).keys]
+def lookup(text: str, host: str = "", port: int = 22) -> Pinned:
+    return Pinned(paramiko, "known_hosts", text, host, port)
+
+
+def found(text: str, host: str = "", port: int = 22) -> list[paramiko.PKey]:
+    return lookup(text, host, port).keys
 
 
 @pytest.mark.parametrize(
@@ -56,23 +55,23 @@ def test_patterns(line: str, host: str, port: int, matches: bool) -> None:
 def test_an_entry_without_a_port_counts_where_the_port_has_none() -> None:
     """Like ``ssh``, which looks for ``[landing]:2222`` and then for ``landing``."""
     pinned = lookup(f"landing {KEY}\n", "Landing", 2222)
-    assert pinned.keys == () and [key.blob for key in pinned.accepted] == [parse_key(KEY).blob]
+    assert pinned.keys == [] and pinned.accepted == found(KEY)
     pinned = lookup(f"landing {KEY}\n[landing]:2222 {OTHER}\n", "Landing", 2222)
-    assert [key.blob for key in pinned.accepted] == [parse_key(OTHER).blob]
-    assert lookup(f"[landing]:2222 {KEY}\n", "landing", 22).accepted == ()
+    assert pinned.accepted == found(OTHER)
+    assert lookup(f"[landing]:2222 {KEY}\n", "landing", 22).accepted == []
     assert lookup(f"@revoked landing {KEY}\n", "landing", 2222).revoked
 
 
 def test_revoked_keys_are_kept_apart() -> None:
     pinned = lookup(f"landing {KEY}\n@revoked * {OTHER}\n", "landing", 22)
-    assert [key.blob for key in pinned.keys] == [parse_key(KEY).blob]
-    assert [key.blob for key in pinned.revoked] == [parse_key(OTHER).blob]
+    assert pinned.keys == found(KEY)
+    assert pinned.revoked == found(OTHER)
 
 
 @pytest.mark.parametrize(
     ("line", "why"),
     [
-        ("landing ssh-ed25519 !!!!", "not base64"),
+        ("landing ssh-ed25519 !!!!", "not a key"),
         (f"landing {KEY[:50]}", "cut off"),
         (f"landing {KEY[:-4]}", "cut off"),
     ],
@@ -84,43 +83,37 @@ def test_lines_that_cannot_be_read_are_named(line: str, why: str) -> None:
 
 def test_line_ends_as_text_are_line_ends() -> None:
     text = f"landing {KEY}\\nother {OTHER}\\n"
-    assert [key.blob for key in lookup(text, "other", 22).keys] == [parse_key(OTHER).blob]
-    assert parse_keys(f"{KEY}\\n") == parse_keys(f"landing {KEY} comment\r\n") == ((parse_key(KEY),), (), (), ())
+    assert lookup(text, "other", 22).keys == found(OTHER)
+    assert found(f"{KEY}\\n") == found(f"landing {KEY} comment\r\n") != []
 
 
 def test_a_host_may_have_several_keys() -> None:
-    pinned = parse_keys(f"{KEY}\n{KEY[:50]}\n\n{OTHER}\n{KEY} again\n")
-    assert pinned.accepted == (parse_key(KEY), parse_key(OTHER))
-    assert pinned.unread == ("line 2 cannot be read: the host key is cut off",)
+    pinned = lookup(f"{KEY}\n{KEY[:50]}\n\n{OTHER}\n{KEY} again\n")
+    assert set(pinned.accepted) == {*found(KEY), *found(OTHER)}
+    assert [one[:17] for one in pinned.unread] == ["line 2 is cut off"]
 
 
 @pytest.mark.parametrize("kind", ["rsa", "ecdsa", "ed25519"])
 def test_a_key_that_is_cut_off_is_never_another_key(kind: str, tmp_path: Path) -> None:
     subprocess.run(["ssh-keygen", "-q", "-t", kind, "-N", "", "-f", str(tmp_path / "key")], check=True)
     whole = " ".join((tmp_path / "key.pub").read_text().split()[:2])
-    assert parse_key(whole).kind == whole.split()[0]
+    assert found(whole)[0].get_name() == whole.split()[0]
     for length in range(len(whole)):
-        with pytest.raises(ValueError):
-            parse_keys(whole[:length])
+        assert not found(whole[:length])
 
 
 @pytest.mark.parametrize(
     "text", ["", "ssh-ed25519", "ssh-ed25519 ????", "ssh-rsa " + KEY.split()[1], "ssh-ed25519 AAAA"]
 )
 def test_what_is_no_public_key_is_refused(text: str) -> None:
-    with pytest.raises(ValueError):
-        parse_key(text)
-
-
-def test_names_with_a_port() -> None:
-    assert (host_pattern("h", 22), host_pattern("h", 2222)) == ("h", "[h]:2222")
+    assert not found(text)
 
 
 def test_agrees_with_ssh_keygen(tmp_path: Path) -> None:
     subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(tmp_path / "key")], check=True)
     public = (tmp_path / "key.pub").read_text()
     listed = subprocess.check_output(["ssh-keygen", "-lf", str(tmp_path / "key.pub")], text=True)
-    assert fingerprint(parse_key(public).blob) == listed.split()[1]
+    assert found(public)[0].fingerprint == listed.split()[1]
     hosts = tmp_path / "known_hosts"
     hosts.write_text(f"[192.0.2.9]:2222 {public}dsm-dr1.example.com {public}2001:db8::11 {public}")
     subprocess.run(["ssh-keygen", "-q", "-H", "-f", str(hosts)], check=True, capture_output=True)

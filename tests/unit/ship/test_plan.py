@@ -7,11 +7,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.wording import sentences
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.endpoint import SftpEndpoint
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.sftp_client import Attributes, Item
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.ssh import SshTarget
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.sources import Unit
 
 ONE = {"path": "backup_7.tar.gz", "size": 7, "mtime": 1700000000}
 TREE = [{"path": "n1/Data.db", "size": 8, "mtime": 1700000001}, {"path": "n2/Data.db", "size": 9, "mtime": 1700000002}]
@@ -27,13 +23,8 @@ def expected(place, files, host="192.0.2.50", already=False):
     return {"already": already, "source": {"host": host, "path": place, "key": place}, "files": there}
 
 
-def keyed(host, port, place, files, known=False):
-    """The same with its key; if ``known``, the store knows it by the key that includes checksum files."""
-    backup = expected(place, files, host)
-    items = tuple(Item("", file["path"], Attributes(file["size"], 0, file["mtime"])) for file in files)
-    at = SftpEndpoint(SshTarget(host, "u", port=port)).place
-    key = Unit(place, items, ()).known_to(at, lambda _key: known).key(at)
-    return {**backup, "source": {**backup["source"], "key": key}}
+def keyed(host, port, place, files):
+    return {**expected(place, files, host), "place": host if port == 22 else f"[{host}]:{port}"}
 
 
 def sources(*given, hosts=("landing",), hashes=None, skews=None):
@@ -69,7 +60,7 @@ LOST = {"members": [{"name": "fra-dsm1", "addresses": ["192.0.2.11"]}]}
     ],
 )
 def test_the_only_cluster_in_a_store_may_be_another_one(endpoint, same):
-    assert plan.lost(LOST, [endpoint]) == (LOST if same else {})
+    assert plan.cluster({}, {}, LOST, [endpoint])["cluster"]["members"] == (LOST["members"] if same else [])
 
 
 SEEN = {"fingerprint": "new", "version": "5.4", "uid": None, "nodes": [{"name": "b"}]}
@@ -146,16 +137,15 @@ def test_two_hosts_behind_one_address_have_clocks_hashes_and_deliveries_of_their
         keyed("192.0.2.50", 2202, "/b/x", [dict(x, size=8)]),
         keyed("192.0.2.50", 2202, "/b/t\u00e4g", TREE),
         keyed("192.0.2.50", 22, "/b/y", [dict(ONE, path="y")]),
-        # The key does not include the checksum file, unless the store already knows the backup by such a key.
         keyed("192.0.2.50", 2201, "/b/1", summed),
-        keyed("192.0.2.50", 2202, "/b/2", summed, known=True),
+        keyed("192.0.2.50", 2202, "/b/2", summed),
     ]
     at = ["[192.0.2.50]:2201", "[192.0.2.50]:2202"]
     answers = [{"__backup_ship_host": {"address": one, "name": "landing"}, "hashes": {"/b/x": one}} for one in at]
     found = sources(*given, skews={at[0]: -30, at[1]: 5}, hashes={at[0]: {"/b/x": "0" * 64}})
-    assert [one.get("clock_skew") for one in found["options"]] == [-30, 5, 5, None, None]
-    assert [one["host"] for one in found["options"]] == ["192.0.2.50"] * 5
-    assert ["hashes" in one for one in found["options"]] == [True, False, False, False, False]
+    assert [one.get("clock_skew") for one in found["options"]] == [-30, 5, None, None]
+    assert [one["host"] for one in found["options"]] == ["192.0.2.50"] * 4
+    assert ["hashes" in one for one in found["options"]] == [True, False, False, False]
     hashed = hashes({"backups": backups}, *given, answers=answers)
     for managed in (found["managed"], hashed["hosts"]):
         assert [one["address"] for one in managed] == at
@@ -248,7 +238,7 @@ def shipped(name, already=False, published=True, kind="golden"):
     }  # fmt: skip
 
 
-BACKUPS = [shipped("1", already=True), shipped("2", kind="proved"), shipped("3", published=False, kind="stale")]
+BACKUPS = [shipped("1", already=True), shipped("2", kind="proved"), shipped("3", published=False, kind="impossible")]
 
 
 def test_what_is_new_is_verified_also_where_the_module_refused_something():
@@ -262,9 +252,9 @@ def test_what_is_new_is_verified_also_where_the_module_refused_something():
 def test_a_report_has_a_line_for_each_new_backup_and_names_the_golden_ones():
     found = plan.report({"backups": BACKUPS, "bytes": 14, "seconds": 1.26}, "dr1")
     assert found["lines"] == [
-        "2, 7 bytes, published, dr1: proved",
-        "3, 7 bytes, to be published, dr1: stale",
         "2 of 3 backups at the sources are new, 14 bytes transferred in 1.3 s",
+        "2, 7 bytes, published, dr1 has opened it",
+        "3, 7 bytes, to be published, dr1 cannot open it",
     ]
     assert found["golden"] == ["1", "2"] and plan.report({"backups": BACKUPS}, "dr2")["golden"] == []
     assert plan.report({"backups": [], "bytes": 0}, "")["lines"] == ["0 of 0 backups at the sources are new"]

@@ -7,7 +7,6 @@ from __future__ import annotations
 import os
 import stat
 import subprocess
-from dataclasses import replace
 from pathlib import Path
 from typing import Any, Callable
 
@@ -15,17 +14,15 @@ import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.endpoint import LocalEndpoint, LocalSession
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.sftp_client import Attributes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.sftp import Attributes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import sources
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.glob import Aside
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.sources import Source, discover
 
 
 class Asked(LocalSession):
-    """Local files. Records all requests; without ``kinds``, listings do not have the types of files."""
+    """Local files. Records all requests."""
 
-    def __init__(self, kinds: bool) -> None:
-        self.kinds = kinds
+    def __init__(self) -> None:
         self.questions: list[str] = []
 
     def lstat(self, path: str) -> Attributes:
@@ -34,26 +31,20 @@ class Asked(LocalSession):
 
     def listdir(self, path: str) -> list[tuple[str, Attributes]]:
         self.questions.append(f"listdir {Path(path).name}")
-        found = [
-            (name, LocalSession().lstat(f"{path}/{name}")) for name in sorted(p.name for p in Path(path).iterdir())
-        ]
-        return [(name, item if self.kinds else item._replace(mode=0)) for name, item in found]
+        return LocalSession().listdir(path)
 
 
-@pytest.mark.parametrize(
-    ("kinds", "questions"), [(True, ["listdir in"]), (False, ["listdir in", "lstat a", "lstat b", "lstat link"])]
-)
-def test_a_match_is_looked_at_once(tmp_path: Path, kinds: bool, questions: list[str]) -> None:
+def test_a_match_is_looked_at_once(tmp_path: Path) -> None:
     source = tmp_path / "in"
     source.mkdir()
     for name in ("a", "b"):
         (source / name).write_bytes(b"x")
     (source / "link").symlink_to("a")
-    session = Asked(kinds)
+    session = Asked()
     units = discover(session, Source(LocalEndpoint(), f"{source}/*"))
     assert [Path(unit.name).name for unit in units] == ["a", "b"]
     assert [stat.S_IFMT(unit.items[0].attributes.mode) for unit in units] == [stat.S_IFREG] * 2
-    assert session.questions == questions
+    assert session.questions == ["listdir in"]
 
 
 class Endless(LocalSession):
@@ -146,7 +137,7 @@ def test_what_vanishes_while_a_directory_is_listed_is_not_there(
 
 def test_a_name_without_wildcards_is_asked_for_itself(tmp_path: Path) -> None:
     (tmp_path / "a").write_bytes(b"x")
-    session = Asked(kinds=True)
+    session = Asked()
     assert len(discover(session, Source(LocalEndpoint(), f"{tmp_path}/a"))) == 1
     assert session.questions == ["lstat a"]
 
@@ -281,8 +272,10 @@ def test_how_old_it_is_is_known_of_what_was_seen_as_a_whole(tmp_path: Path, at: 
     node(tmp_path / "d", "n2")
     source = Source(LocalEndpoint(), f"{tmp_path}/*")
     session = Closed("listdir", Path(f"{tmp_path}/d{at}"), PermissionError(13, "Permission denied"))
-    assert [unit.ageless for unit in discover(session, source)] == [True]
-    assert [unit.ageless for unit in discover(LocalSession(), source)] == [False]
+    assert [any(one.code in sources.UNSEEN for one in unit.reasons) for unit in discover(session, source)] == [True]
+    assert [any(one.code in sources.UNSEEN for one in unit.reasons) for unit in discover(LocalSession(), source)] == [
+        False
+    ]
 
 
 @pytest.mark.parametrize(
@@ -298,9 +291,13 @@ def test_f17_a_backup_of_which_not_all_was_seen_has_no_age(tmp_path: Path, odd: 
     (tmp_path / "day").mkdir()
     (tmp_path / "day" / "backup.bin").write_bytes(b"x")
     source = Source(LocalEndpoint(), f"{tmp_path}/*")
-    assert [unit.ageless for unit in discover(LocalSession(), source)] == [False]
+    assert [any(one.code in sources.UNSEEN for one in unit.reasons) for unit in discover(LocalSession(), source)] == [
+        False
+    ]
     odd(tmp_path / "day" / "data")
-    assert [unit.ageless for unit in discover(LocalSession(), source)] == [True]
+    assert [any(one.code in sources.UNSEEN for one in unit.reasons) for unit in discover(LocalSession(), source)] == [
+        True
+    ]
 
 
 def test_a_path_that_was_written_and_cannot_be_looked_at_is_refused_as_the_whole_source(tmp_path: Path) -> None:
@@ -327,7 +324,7 @@ def test_f04_a_loose_file_beside_directories_is_no_part(tmp_path: Path, layout: 
         (tmp_path / "b" / name).write_bytes(b"x")
     source = Source(LocalEndpoint(), f"{tmp_path}/b/*", layout)
     (unit,) = discover(LocalSession(), source)
-    assert (unit.parts, unit.reasons) == (2, ())
+    assert (unit.parts, unit.reasons) == (2 if layout == "per_node" else 1, [])
     for parts, name in enumerate(("n3", "n4", "n5"), 1):
         node(tmp_path / "b", name)
         (unit,) = discover(LocalSession(), source)
@@ -357,7 +354,7 @@ def test_a_file_that_was_replaced_by_one_of_its_size_and_time_is_another(tmp_pat
     os.replace(other, path)
     (after,) = discover(LocalSession(), source)
     assert before.state == again.state != after.state
-    assert before.key("h") == after.key("h"), "what the store has published keeps its name"
+    assert before.key == after.key, "what the store has published keeps its name"
 
 
 # -- files that are not backups --------------------------------------------------------------------------------------
@@ -372,11 +369,10 @@ def deliver(top: Path, *names: str, size: int = 1000) -> None:
             path.write_bytes(b"x" * size)
 
 
-def look(pattern: str, layout: str = "single", **more: Any) -> tuple[list[sources.Unit], list[str]]:
+def look(pattern: str, layout: str = "single", **more: Any) -> tuple[list[sources.Delivery], list[str]]:
     """The backups that a pattern matches, and the names of the excluded files."""
-    aside = Aside()
-    units = discover(LocalSession(), Source(LocalEndpoint(), pattern, layout, **more), frozenset(), aside)
-    return units, sorted(Path(path).name for path, _pattern in aside.excluded)
+    source = Source(LocalEndpoint(), pattern, layout, **more)
+    return discover(LocalSession(), source), sorted(Path(path).name for path in source.excluded)
 
 
 def test_temporary_and_system_files_are_left_out_and_told(tmp_path: Path) -> None:
@@ -411,7 +407,7 @@ def test_checksum_files_are_with_their_backup_also_where_the_pattern_leaves_them
     deliver(tmp_path, "a.tar", "b.tar", "a.tar.sha256", "b.tar.asc", "SHA256SUMS", "gone.tar.md5")
     deliver(tmp_path, "b.tar.done", size=0)
     found = {Path(unit.name).name: [item.path for item in unit.beside] for unit in look(f"{tmp_path}/{pattern}")[0]}
-    assert found == {"a.tar": ["a.tar.sha256", "SHA256SUMS"], "b.tar": ["b.tar.asc", "SHA256SUMS"]}
+    assert found == {"a.tar": ["SHA256SUMS", "a.tar.sha256"], "b.tar": ["SHA256SUMS", "b.tar.asc"]}
 
 
 @pytest.mark.parametrize("layout", ["per_node", "together"])
@@ -421,12 +417,10 @@ def test_checksum_files_are_no_parts_and_give_a_backup_no_other_identity(tmp_pat
     deliver(tmp_path, "b/n1.tar.sha256", "b/SHA256SUMS", "b/Thumbs.db")
     deliver(tmp_path, "b/n2.tar.sha256", size=0)
     ((after,), excluded) = look(f"{tmp_path}/b/*", layout)
-    assert (after.key("h"), after.state, after.newest) == (before.key("h"), before.state, before.newest)
-    assert after.reasons == () and excluded == ["Thumbs.db"]
+    assert (after.key, after.state, after.newest) == (before.key, before.state, before.newest)
+    assert after.reasons == [] and excluded == ["Thumbs.db"]
     assert len(after.items) == 5, "they stay with the backup"
     assert layout == "together" or after.parts == 2
-    everything = replace(after, items=after.items, known_as="").known_to("h", lambda _identity: True)
-    assert everything.key("h") != before.key("h"), "what an earlier release knew it by"
 
 
 def test_a_directory_comes_as_it_is_but_for_what_systems_leave(tmp_path: Path) -> None:
@@ -455,7 +449,7 @@ def test_a_part_that_is_far_too_small_beside_the_others_is_told(tmp_path: Path) 
     assert [(reason.code, reason.hard) for reason in unit.reasons] == [("TOO_SMALL", False)]
     assert f"{tmp_path}/n3 has 999 bytes" in unit.reasons[0].message
     deliver(tmp_path, "n3/data.db", size=1000)
-    assert look(f"{tmp_path}/*", "per_node")[0][0].reasons == ()
+    assert look(f"{tmp_path}/*", "per_node")[0][0].reasons == []
 
 
 def table(directory: Path, *, listed: str, **sizes: int) -> None:

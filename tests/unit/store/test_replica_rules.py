@@ -1,105 +1,34 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decisions of a second store: the complete table, and properties that hold for any two stores."""
+"""Which cluster and which events a second store takes from the first one."""
 
 from __future__ import annotations
 
 import itertools
-import json
 from typing import Any
 
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import Invalid
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import ledger, replica_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.catalogue import StoreIdentity
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.replica_rules import (
-    Here,
-    Step,
-    There,
-    candidates,
     choose,
     follow,
     merged,
-    plan,
     taken_over,
-    unresolved,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.sites import (
     Copy,
     Site,
-    dump_site,
     lag_problems,
-    parse_site,
     site,
 )
 
 NOW = 1_795_305_600.0  # 2026-11-22T00:00:00Z
 A, B, C = "a" * 64, "b" * 64, "c" * 64
-HERE = {
-    "nothing": None, "good": Here("good", A), "good, nothing known": Here("good"), "bad": Here("bad", A),
-    "bad, nothing known": Here("bad"), "pruned": Here("pruned"), "held": Here("held"),
-}  # fmt: skip
-THERE = {
-    "nothing": None, "same": There("good", A), "different": There("good", B), "not looked at": There("good"),
-    "bad": There("bad", A, "why"), "unclear": There("unclear", "", "why"),
-}  # fmt: skip
-#: state in this store -> expected step for each state of THERE, in the same order
-TABLE = {
-    "nothing": ["-", "bring", "bring", "bring", "OTHER_FAILED", "OTHER_UNCLEAR"],
-    "good": ["keep", "keep", "DIVERGED", "keep", "keep", "keep"],
-    "good, nothing known": ["keep", "keep", "keep", "keep", "keep", "keep"],
-    "bad": ["NO_OTHER_COPY", "repair", "DIVERGED", "repair", "BOTH_FAILED", "BOTH_FAILED"],
-    "bad, nothing known": ["NO_OTHER_COPY", "repair", "repair", "repair", "BOTH_FAILED", "BOTH_FAILED"],
-    "pruned": ["-", "-", "-", "-", "-", "-"],
-    "held": ["HELD", "HELD", "HELD", "HELD", "HELD", "HELD"],
-}
-
-
-@pytest.mark.parametrize(("mine", "other"), list(itertools.product(HERE, THERE)))
-def test_the_whole_table(mine: str, other: str) -> None:
-    here = {name: found for name, found in [("x", HERE[mine])] if found is not None}
-    there = {name: found for name, found in [("x", THERE[other])] if found is not None}
-    for only_repair in (False, True):
-        steps = plan(here, there, only_repair=only_repair)
-        told = [step.problem.code if step.problem else step.action for step in steps] or ["-"]
-        wanted = TABLE[mine][list(THERE).index(other)]
-        assert told == ["-" if only_repair and mine == "nothing" else wanted]
-        assert all((step.action == "leave") == (step.problem is not None) for step in steps)
-
-
-IDS = st.sampled_from([f"{number:08d}-20261122T000000Z" for number in range(1, 6)])
-DIGESTS = st.sampled_from(["", A, B])
-MINE = st.dictionaries(IDS, st.builds(Here, st.sampled_from(["good", "bad", "pruned", "held"]), DIGESTS))
-THEIRS = st.dictionaries(IDS, st.builds(There, st.sampled_from(["good", "bad", "unclear"]), DIGESTS))
-
-
-@settings(max_examples=150, deadline=None)
-@given(MINE, THEIRS, st.booleans())
-def test_no_good_copy_is_ever_touched_and_no_bad_one_is_forgotten(
-    here: dict[str, Here], there: dict[str, There], only_repair: bool
-) -> None:
-    steps = plan(here, there, only_repair=only_repair)
-    assert [step.id for step in steps] == sorted({step.id for step in steps}, reverse=True)
-    touched = [step for step in steps if step.action in ("bring", "repair")]
-    for step in touched:
-        mine, other = here.get(step.id), there[step.id]
-        assert other.state == "good" and (mine is None or mine.state == "bad")
-        assert mine is None or not (mine.digest and other.digest and mine.digest != other.digest)
-        assert (step.action == "bring") == (mine is None) and not (only_repair and mine is None)
-        assert step.id in candidates(here, there, only_repair=only_repair)
-    bad = {name for name, mine in here.items() if mine.state == "bad"}
-    new = set() if only_repair else set(there) - set(here)
-    assert candidates(here, there, only_repair=only_repair) == sorted((bad | new) & set(there), reverse=True)
-    assert bad <= {step.id for step in touched} | {step.id for step in steps if step.problem in unresolved(steps)}
-    # A second run has nothing to do. If the other store loses its backups, none is deleted or copied here.
-    after = {**here, **{step.id: Here("good", there[step.id].digest) for step in touched}}
-    assert not [step for step in plan(after, there, only_repair=only_repair) if step.action in ("bring", "repair")]
-    assert {step.action for step in plan(after, {}, only_repair=only_repair)} <= {"keep", "leave"}
-    good = {name for name, mine in after.items() if mine.state == "good"}
-    assert good == {step.id for step in plan(after, {}, only_repair=only_repair) if step.action == "keep"}
 
 
 def identity(*fingerprints: str) -> StoreIdentity:
@@ -115,23 +44,27 @@ def known(*identities: StoreIdentity) -> dict[str, StoreIdentity]:
     return {one.cluster_id: one for one in identities}
 
 
+def meant(mine: Any, theirs: Any, **options: Any) -> str:
+    usual = {"cluster_id": None, "fingerprint": None, "new_cluster": False, "state": "replicated"}
+    return choose(mine, theirs, {**usual, **options}).cluster_id
+
+
 def test_which_cluster_is_meant() -> None:
     a, ab, c = identity(A), identity(A, B), identity(C)
-    assert choose({}, known(a)) == choose(known(a), known(ab, c)) == a.cluster_id
-    assert choose(known(a, c), known(a, c), fingerprint=C) == choose({}, known(a, c), cluster_id=C[:16]) == C[:16]
-    assert choose(known(a), known(c), may_create=True) == C[:16]
+    assert meant({}, known(a)) == meant(known(a), known(ab, c)) == a.cluster_id
+    assert meant(known(a, c), known(a, c), fingerprint=C) == meant({}, known(a, c), cluster_id=C[:16]) == C[:16]
+    assert meant(known(a), known(c), new_cluster=True) == C[:16]
     for mine, theirs, options, code in (
         (known(a), known(c), {}, "ANOTHER_CLUSTER"),
         ({}, known(a, c), {}, "UNKNOWN_CLUSTER"),
         (known(a, c), known(a, c), {}, "UNKNOWN_CLUSTER"),
         (known(a), known(a), {"fingerprint": B}, "UNKNOWN_CLUSTER"),
-        (known(a), {}, {}, "UNKNOWN_CLUSTER"),
+        ({}, known(a), {"state": "repaired"}, "UNKNOWN_CLUSTER"),
         (known(a), known(a, c), {"cluster_id": C[:16]}, "ANOTHER_CLUSTER"),
     ):
-        with pytest.raises(Invalid) as caught:
-            choose(mine, theirs, **options)  # type: ignore[arg-type]
-        assert [problem.code for problem in caught.value.problems] == [code]
-        assert theirs or "holds no cluster" in caught.value.problems[0].message
+        with pytest.raises(Refused) as caught:
+            meant(mine, theirs, **options)  # type: ignore[arg-type]
+        assert caught.value.code == code
 
 
 def test_generations_are_followed_and_never_forked() -> None:
@@ -145,9 +78,9 @@ def test_generations_are_followed_and_never_forked() -> None:
     assert merged(identity(A), identity(A, B), **facts).generations[1].fingerprint == B
     for same in (identity(A), identity(A, B)):
         assert merged(same, identity(A), **facts) is same
-    with pytest.raises(Invalid, match="two recoveries") as caught:
+    with pytest.raises(Refused, match="two recoveries") as caught:
         merged(identity(A, B), identity(A, C), **facts)
-    assert [problem.code for problem in caught.value.problems] == ["ANOTHER_CLUSTER"]
+    assert caught.value.code == "ANOTHER_CLUSTER"
 
 
 def chain(*events: tuple[str, str, dict[str, Any]]) -> list[ledger.Event]:
@@ -178,7 +111,7 @@ def test_a_ledger_is_followed_as_long_as_it_only_grows() -> None:
     text = lines(events)
     for count in range(len(events) + 1):
         seen = lines(events[:count])
-        assert follow(seen, text) == (ledger.Chain(tuple(events), (), 0), [])
+        assert follow(seen, text) == (replica_rules.Chain(tuple(events), (), 0), [])
         assert follow(seen, text + b'{"torn')[1] == []
         if count < len(events):
             assert [problem.code for problem in follow(text, seen)[1]] == ["OTHER_LEDGER_ROLLED_BACK"]
@@ -300,12 +233,6 @@ def test_how_new_a_site_is() -> None:
         "2026-11-21T01:00:00Z",
     )  # fmt: skip
     assert site("oor", "t", []) == Site("oor", "t", 0, 0, None, None, None, None, 0, None)
-    data = json.dumps(dump_site(found)).encode()
-    assert parse_site(data) == found
-    for wrong in (b"", b"{}", data.replace(b"oor", b"oos"), data.replace(b'"schema": 1', b'"schema": 2')):
-        with pytest.raises(Invalid) as caught:
-            parse_site(wrong)
-        assert [problem.code for problem in caught.value.problems] == ["EMPTY" if not wrong else "UNREADABLE"]
 
 
 def test_lag() -> None:
@@ -320,13 +247,6 @@ def test_lag() -> None:
     assert [problem.code for problem in lag_problems(behind, NOW + 61, 60)] == ["UNSEEN", "BEHIND"]
     (unknown,) = lag_problems(behind._replace(missing_since=None), NOW, 60)
     assert unknown.code == "BEHIND" and "it is unknown since when" in unknown.message
-
-
-def test_only_what_can_be_done_here_is_asked_of_a_person() -> None:
-    there = {"a": There("bad", why="its verification failed there"), "b": There("good"), "d": There("unclear")}
-    steps = plan({"c": Here("bad")}, there, only_repair=False)
-    assert [problem.code for problem in unresolved(steps)] == ["OTHER_UNCLEAR", "NO_OTHER_COPY"]
-    assert Step("b", "bring") in steps
 
 
 def test_a_report_tells_what_was_done_then_how_new_each_site_is() -> None:

@@ -9,46 +9,21 @@ import hashlib
 import json
 import os
 import shutil
-import subprocess
 import time
-from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 import pytest
-from many_backups import CLUSTER, FINGERPRINT, SEALED, Filler, bytes_of, golden, resealed
+from many_backups import CLUSTER, FINGERPRINT, SEALED, Filler, golden, resealed
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.disk import store_full
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import digest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import drills
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import endpoint
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.endpoint import LocalEndpoint
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.transfer import (
-    Progress,
-    TransferPlan,
-    TransferReport,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import intake
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.remote_store import Site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.replicate import (
-    ReplicateRequest,
-    ReplicateResult,
-    replicate,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import catalogue, ledger, replica_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import store as _store
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import verify as _verify
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backup_status import say
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import adopt, bundles, put, states
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.info import info
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger_repair import repair
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.pins import Saying
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.prune import PruneRequest, prune
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.replica_status import remember
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import Policy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import catalogue, events, ledger, sites
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import adopt, bundles, put
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.verify import VerifyRequest, verify
+from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import Result, run_here, spoil
 
 
 class Killed(BaseException):
@@ -83,13 +58,14 @@ class Stores:
         shutil.rmtree(root)
         root.mkdir()
 
-    def run(self, check: bool = False, *, here: str = "second", **request: Any) -> ReplicateResult:
-        there = {"second": self.first, "first": self.second}[here]
-        chosen = {"workers": 1, "run_id": "replicate-1", **request}
-        store = str(self.second if here == "second" else self.first)
-        return replicate(
-            ReplicateRequest(store=store, other=Site(LocalEndpoint(), str(there), "elsewhere"), **chosen), check
-        )
+    def run(self, check: bool = False, *, here: str = "second", checkpoint: Any = str, **options: Any) -> Result:
+        store, there = (self.second, self.first) if here == "second" else (self.first, self.second)
+        given = {"store": str(store), "other": {"path": str(there), "name": "elsewhere"}, "run_id": "replicate-1"}
+        return run_here("backup_replicate", {**given, **options}, checkpoint, check)
+
+    def do(self, module: str, here: str = "second", **options: Any) -> Result:
+        """Run another module on one of the stores."""
+        return run_here(module, {"store": str(getattr(self, here)), **options})
 
     def killed_at(self, step: str) -> None:
         """Kill a run right after this step."""
@@ -100,8 +76,6 @@ class Stores:
 
         with pytest.raises(Killed):
             self.run(checkpoint=at)
-        # The next run takes over the lock of a killed process.
-        (self.second / CLUSTER / "lock").unlink(missing_ok=True)
 
     def refused(self, **request: Any) -> DsmError:
         with pytest.raises(DsmError) as caught:
@@ -115,7 +89,7 @@ class Stores:
         return ledger.fold(self.store(here).ledger.trusted().events)
 
     def verdicts(self, here: str = "second") -> dict[str, str]:
-        backups = info(str(self.second if here == "second" else self.first), "", "")["backups"]
+        backups = self.do("backup_info", here).backups
         return {item["id"]: item["verdict"] for item in backups}
 
     def damage(self, name: str, here: str = "second", verified: bool = True) -> Path:
@@ -125,8 +99,7 @@ class Stores:
         data[0] ^= 1
         path.write_bytes(data)
         if verified:
-            (verdict,) = verify(self.store(here), VerifyRequest(ids=[name], run_id="v")).verdicts
-            assert verdict.verdict == "failed"
+            assert self.do("backup_verify", here, ids=[name], report_only=True).verdicts[0]["verdict"] == "failed"
         return path
 
 
@@ -138,7 +111,7 @@ def stores(tmp_path: Path) -> Stores:
 @pytest.fixture
 def quick(monkeypatch: pytest.MonkeyPatch) -> None:
     """Skip fsync, which is slow and only matters after a power failure."""
-    monkeypatch.setattr(_store.os, "fsync", lambda _descriptor: None)
+    monkeypatch.setattr(os, "fsync", lambda _descriptor: None)
 
 
 def tree(root: Path) -> dict[str, bytes]:
@@ -159,7 +132,11 @@ def test_a_second_store_has_what_the_first_has_and_its_own_evidence(stores: Stor
     assert list(stores.second.iterdir()) == [] and planned.changed
     done = stores.run()
     assert tree(stores.first) == before
-    assert (planned.before, planned.after, planned.parts) == (done.before, done.after, done.parts)
+    assert (planned.diff["before"], planned.diff["after"], planned.parts) == (
+        done.diff["before"],
+        done.diff["after"],
+        done.parts,
+    )
     assert [item["id"] for item in done.backups] == ids[::-1] and all(item["published"] for item in done.backups)
     there, here = stores.store("first"), stores.store()
     assert [entry.manifest for entry in here.entries()] == [entry.manifest for entry in there.entries()]
@@ -170,10 +147,9 @@ def test_a_second_store_has_what_the_first_has_and_its_own_evidence(stores: Stor
     assert stores.folded().joins["dr1"]["joined_at"] == joined["joined_at"]
     assert [one["id"] for one in stores.folded().golden] == [one["id"] for one in stores.folded("first").golden]
     (event,) = (event for event in here.ledger.trusted().events if event.kind == "joined")
-    assert event.data[ledger.ORIGIN]["hash"] == there.ledger.trusted().events[-1].hash
+    assert event.data[events.ORIGIN]["hash"] == there.ledger.trusted().events[-1].hash
     assert (stores.second / CLUSTER / "other.jsonl").read_bytes() == before[f"{CLUSTER}/ledger.jsonl"]
-    result = verify(here, VerifyRequest(run_id="v"))
-    assert not result.reasons and {verdict.verdict for verdict in result.verdicts} == {"ok"}
+    assert {one["verdict"] for one in stores.do("backup_verify").verdicts} == {"ok"}
     kept = tree(stores.second)
     again = stores.run()
     assert not again.changed and again.kept == 3 and again.backups == [] and again.events == 0
@@ -183,13 +159,13 @@ def test_a_second_store_has_what_the_first_has_and_its_own_evidence(stores: Stor
 def test_it_follows_the_first_but_not_into_removal(stores: Stores, quick: None) -> None:
     ids = stores.fill("ok", "ok", "ok", sealed=())
     stores.run()
-    prune(stores.store("first"), PruneRequest(Policy(keep=1, max_copies=1), need=0), False)
+    stores.do("backup_prune", "first", keep=1, max_copies=1)
     (new,) = stores.fill("ok", sealed=())
     done = stores.run()
     assert [item["id"] for item in done.backups] == [new]
     assert list(stores.verdicts()) == [*ids, new]
     # A backup that the second store pruned is not copied again, although the first store still has it.
-    prune(stores.store(), PruneRequest(Policy(keep=1, max_copies=1), need=0), False)
+    stores.do("backup_prune", keep=1, max_copies=1)
     assert list(stores.verdicts()) == [new]
     assert not stores.run().changed
 
@@ -202,16 +178,16 @@ def test_a_bad_copy_is_replaced_by_the_good_one_of_either_site(stores: Stores) -
         stores.damage(ids[0], here)
         pin = Path(stores.store(here).backups_path) / ids[0] / "notes.json"
         pin.write_bytes(b"kept")
-        planned = stores.run(check=True, here=here, only_repair=True)
-        assert (planned.before["bad"], planned.after["bad"]) == ([ids[0]], [])
-        done = stores.run(here=here, only_repair=True)
-        assert done.before["bad"] == [ids[0]] and done.after == planned.after
+        planned = stores.run(check=True, here=here, state="repaired")
+        assert (planned.diff["before"]["bad"], planned.diff["after"]["bad"]) == ([ids[0]], [])
+        done = stores.run(here=here, state="repaired")
+        assert done.diff["before"]["bad"] == [ids[0]] and done.diff["after"] == planned.diff["after"]
         assert tree(Path(stores.store(here).data_path(ids[0]))) == good and pin.read_bytes() == b"kept"
         pin.unlink()
         assert stores.verdicts(here) == dict.fromkeys(ids, "ok")
-        assert sorted(os.listdir(pin.parent)) == ["data", "manifest.json", "reads.json"]
+        assert sorted(os.listdir(pin.parent)) == ["data", "manifest.json"]
         assert os.listdir(stores.store(here).repairs_path) == []
-        assert not stores.run(here=here, only_repair=True).changed
+        assert not stores.run(here=here, state="repaired").changed
 
 
 @pytest.mark.parametrize("wreck", ["manifest", "data", "all", "swapped"])
@@ -224,16 +200,16 @@ def test_whatever_is_left_of_a_copy_it_comes_back_whole(stores: Stores, quick: N
         (backup / "manifest.json").write_bytes(b"{}")
     elif wreck == "data":
         shutil.rmtree(backup / "data")
-        verify(stores.store(), VerifyRequest(ids=[ids[1]]))
+        stores.do("backup_verify", ids=[ids[1]], report_only=True)
     elif wreck == "all":
         shutil.rmtree(backup)
     else:
         (backup / "manifest.json").unlink()
     if wreck == "manifest":
         # The backup may be of a newer release or of another cluster, so it is not changed.
-        assert codes(stores.refused(only_repair=True)) == ["HELD"]
+        assert codes(stores.refused(state="repaired")) == ["HELD"]
         return
-    stores.run(only_repair=True)
+    stores.run(state="repaired")
     assert (tree(backup / "data"), (backup / "manifest.json").read_bytes()) == whole
     assert stores.verdicts() == dict.fromkeys(ids, "ok")
 
@@ -260,7 +236,7 @@ def test_a_copy_that_is_bad_there_is_not_taken(stores: Stores) -> None:
     assert codes(error) == ["OTHER_CORRUPT"] and ids[0] in str(error.reasons[0].message)
     assert list(stores.verdicts()) == [ids[2]] and stores.store().incoming() == []
     assert any(ids[1] in note for note in error.details["notes"])
-    assert [site["missing"] for site in info(str(stores.second), "", "")["sites"]] == [0, 1]
+    assert [site["missing"] for site in stores.do("backup_info").sites] == [0, 1]
 
 
 def test_what_is_not_understood_there_is_not_passed_over(stores: Stores, quick: None) -> None:
@@ -276,28 +252,7 @@ def test_what_is_not_understood_there_is_not_passed_over(stores: Stores, quick: 
         ids[0][:8],
     ]
     assert list(stores.verdicts()) == ids[3:]
-    assert info(str(stores.second), "", "")["sites"][1]["missing"] == 2
-
-
-def test_f09_a_repair_that_was_not_tidied_up_does_not_cost_what_prune_unpublished_since(
-    stores: Stores, quick: None
-) -> None:
-    """The repaired data is kept, even if the damaged data is still next to it."""
-    ids = stores.fill("ok", "ok", sealed=())
-    stores.run()
-    stores.damage(ids[0])
-    stores.killed_at("good manifest written")
-    kept = stores.second / CLUSTER / "backups" / ids[0]
-    assert (kept / "bad" / "data").is_dir()
-    good = (kept / "data" / "backup.bin").read_bytes()
-    stores.store().unpublish(ids[0])
-    for _again in range(2):
-        stores.run()
-        assert (kept / "data" / "backup.bin").read_bytes() == good
-    prune(stores.store(), PruneRequest(Policy(keep=2), run_id="p", need=0), False)
-    assert stores.store().published(ids[0]) and (kept / "data" / "backup.bin").read_bytes() == good
-    stores.run()
-    assert not (kept / "bad").exists() and stores.store().published(ids[0])
+    assert stores.do("backup_info").sites[1]["missing"] == 2
 
 
 def test_f25_a_manifest_that_was_changed_is_repaired_and_never_brought(stores: Stores, quick: None) -> None:
@@ -308,7 +263,7 @@ def test_f25_a_manifest_that_was_changed_is_repaired_and_never_brought(stores: S
     error = stores.refused()
     assert codes(error) == ["OTHER_UNCLEAR"] and list(stores.verdicts()) == ids[:1]
     assert "the event log there knows (manifest, sealed_for)" in error.reasons[0].message
-    (site,) = [site for site in info(str(stores.second), "", "")["sites"] if not site["here"]]
+    (site,) = [site for site in stores.do("backup_info").sites if not site["here"]]
     assert (site["newest_verified"], site["verified"], site["missing"]) == (ids[0], 1, 1)
     there.write_bytes(right)
     stores.run()
@@ -344,20 +299,6 @@ def test_f25_a_bad_copy_is_not_repaired_with_a_manifest_that_this_ledger_does_no
     assert path.read_bytes() == before and stores.verdicts() == {name: "ok"}
 
 
-def test_f25_what_an_older_release_repaired_with_another_manifest_of_the_same_bytes_is_good(
-    stores: Stores, quick: None
-) -> None:
-    """An older release repaired a backup with the manifest of the other store, which may have another source."""
-    name = stores.filler.publish("ok", sealed=())
-    stores.filler.forget("manifest")
-    stores.filler.close()
-    path = stores.filler.backups / name / "manifest.json"
-    resealed(path, source={**json.loads(path.read_text())["source"], "host": "192.0.2.7"})
-    assert stores.verdicts("first") == {name: "ok"}
-    resealed(path, version="5.4.2032")
-    assert stores.verdicts("first") == {name: "failed"}
-
-
 def test_two_stores_that_both_were_shipped_into_are_not_mixed(stores: Stores, quick: None) -> None:
     ids = stores.fill("ok", sealed=())
     stores.run()
@@ -385,7 +326,7 @@ def test_another_cluster_is_refused(stores: Stores, quick: None) -> None:
     stores.fill("ok")
     assert stores.refused().code == "ANOTHER_CLUSTER"
     assert stores.refused(cluster_id=CLUSTER).code == "UNKNOWN_CLUSTER"
-    assert stores.refused(only_repair=True, new_cluster=True).code in ("ANOTHER_CLUSTER", "UNKNOWN_CLUSTER")
+    assert stores.refused(state="repaired", new_cluster=True).code in ("ANOTHER_CLUSTER", "UNKNOWN_CLUSTER")
     assert tree(stores.second) == before
     assert stores.run(new_cluster=True).changed
     assert sorted(path.name for path in stores.second.iterdir()) == sorted([CLUSTER, fingerprint[:16]])
@@ -422,8 +363,8 @@ def test_a_ledger_that_lost_events_is_refused_until_a_person_says_so(stores: Sto
     assert tree(stores.second) == before
     stores.filler.head = None
     (new,) = stores.fill("ok", sealed=())
-    done = stores.run(accept=frozenset(["OTHER_LEDGER_ROLLED_BACK"]))
-    assert [reason.code for reason in done.accepted] == ["OTHER_LEDGER_ROLLED_BACK"]
+    done = stores.run(accept=["OTHER_LEDGER_ROLLED_BACK"])
+    assert [reason["code"] for reason in done.accepted] == ["OTHER_LEDGER_ROLLED_BACK"]
     assert new in stores.verdicts() and (stores.second / CLUSTER / "other.jsonl").read_bytes() == b"".join(lines)
 
 
@@ -442,15 +383,15 @@ def test_a_store_that_was_filled_again_from_the_other_knows_what_it_knew(stores:
     assert (after.joins.keys(), after.removed.keys(), after.members) == (
         before.joins.keys(), before.removed.keys(), before.members,
     )  # fmt: skip
-    pruned = prune(stores.store("first"), PruneRequest(Policy(keep=2, max_copies=2), need=0), False)
+    pruned = stores.do("backup_prune", "first", keep=2, max_copies=2)
     assert pruned.removed == [ids[1]]
-    assert not verify(stores.store("first"), VerifyRequest()).reasons
+    assert not stores.do("backup_verify", "first").failed
     # The second store refuses the new event log until its copy of the old one is moved away.
     assert stores.refused().code == "OTHER_LEDGER_ROLLED_BACK"
     (stores.second / CLUSTER / "other.jsonl").rename(stores.second / CLUSTER / "other.jsonl.old")
     assert stores.run().events == 0
-    assert not verify(stores.store(), VerifyRequest()).reasons
-    assert prune(stores.store(), PruneRequest(Policy(keep=2, max_copies=2), need=0), False).removed == [ids[1]]
+    assert not stores.do("backup_verify").failed
+    assert stores.do("backup_prune", keep=2, max_copies=2).removed == [ids[1]]
     stores.filler.event("joined", "dr3", {}, time.time())
     stores.filler.close()
     assert [stores.run(here=here).events for here in ("second", "first", "second", "first")] == [1, 0, 0, 0]
@@ -470,13 +411,12 @@ def test_a_ledger_that_was_repaired_is_followed_and_gets_back_what_the_other_kno
     lines = whole.splitlines(keepends=True)
     path.write_bytes(b"".join([*lines[:2], b"?\n", *lines[3:6], lines[6].replace(b"dr3", b"dr2")]))
     assert stores.refused().code == "OTHER_LEDGER_BROKEN"
-    (lost, guessed) = repair(stores.store("first"), "on-call", write=True)[0].lost
-    assert (lost.line, guessed.line, guessed.subject) == (3, 7, "dr2")
+    assert [one["line"] for one in stores.do("ledger", "first", state="repaired").lost] == [3, 7]
     assert "dr3" not in stores.folded("first").joins
 
     # The repaired event log adds no events here, and changes nothing that this store knows.
     assert stores.run(run_id="2").events == 0
-    assert stores.folded() == known and not verify(stores.store(), VerifyRequest()).reasons
+    assert stores.folded().as_dict() == known.as_dict() and not stores.do("backup_verify").failed
     assert copy.read_bytes() == path.read_bytes()
     (kept,) = copy.parent.glob("other.jsonl.before-repair-*")
     assert kept.read_bytes() == whole
@@ -484,7 +424,7 @@ def test_a_ledger_that_was_repaired_is_followed_and_gets_back_what_the_other_kno
     # The first store gets its lost event back, once.
     assert [stores.run(here="first", run_id="3").events for _again in range(2)] == [1, 0]
     assert stores.folded("first").joins["dr3"]["joined_at"] == SEALED.joined_at
-    assert not verify(stores.store("first"), VerifyRequest()).reasons
+    assert not stores.do("backup_verify", "first").failed
     (new,) = stores.fill_anchored(1, sealed=())
     assert stores.run(run_id="4").events == 0 and stores.verdicts()[new] == "ok"
 
@@ -503,9 +443,9 @@ def test_a_second_store_whose_own_ledger_was_repaired_follows_as_before(stores: 
     lines = path.read_bytes().splitlines(keepends=True)
     (joined,) = (number for number, line in enumerate(lines) if b'"kind":"joined"' in line)
     path.write_bytes(b"".join([*lines[:joined], b"?\n", *lines[joined + 1 :]]))
-    assert repair(stores.store(), "on-call", write=True)[1]
+    assert stores.do("ledger", state="repaired").changed
     assert stores.run(run_id="2").events == 1 and "dr2" in stores.folded().joins
-    assert stores.run(run_id="3").events == 0 and not verify(stores.store(), VerifyRequest()).reasons
+    assert stores.run(run_id="3").events == 0 and not stores.do("backup_verify").failed
     assert stores.verdicts() == dict.fromkeys(ids, "ok")
 
 
@@ -523,13 +463,13 @@ def test_an_older_word_of_the_other_site_costs_no_golden_copy(stores: Stores, qu
     stores.filler.event(told, subject, data, time.time())
     stores.filler.close()
     assert stores.run(run_id="2").events == 1
-    assert gold not in prune(stores.store(), PruneRequest(Policy(keep=2, max_copies=2), need=0), False).removed
+    assert gold not in stores.do("backup_prune", keep=2, max_copies=2).removed
     # Neither does a query of the members that was made here before the removal and recorded after it.
     stores.store().ledger.append(run_id="ship", kind="observed_members", subject=CLUSTER, data=seen)
-    assert gold not in prune(stores.store(), PruneRequest(Policy(keep=2, max_copies=2), need=0), False).removed
+    assert gold not in stores.do("backup_prune", keep=2, max_copies=2).removed
     # If the node is added to production again, its golden copy need not be kept.
     stores.store().ledger.append(run_id="dr", kind="expanded", subject="dr1", data={})
-    assert gold in prune(stores.store(), PruneRequest(Policy(keep=2, max_copies=2), need=0), False).removed
+    assert gold in stores.do("backup_prune", keep=2, max_copies=2).removed
 
 
 def test_a_look_at_the_old_cluster_does_not_undo_a_recovery(stores: Stores, quick: None) -> None:
@@ -561,7 +501,7 @@ def test_a_ledger_that_lost_events_is_found_whatever_came_since(stores: Stores, 
     # The loss is also found without the copy of the other event log.
     (stores.first / CLUSTER / "other.jsonl").unlink()
     with pytest.raises(DsmError) as caught:
-        prune(stores.store("first"), PruneRequest(Policy(keep=1), need=0), False)
+        stores.do("backup_prune", "first", keep=1)
     assert caught.value.code == "LEDGER_ROLLED_BACK"
 
 
@@ -569,10 +509,10 @@ def test_a_copy_that_was_brought_and_recorded_late_is_known_to_be_brought(stores
     stores.fill_anchored(2, sealed=())
 
     for _backup in range(2):
-        stores.killed_at("published")
+        stores.killed_at("incoming removed")
     stores.run()
     (stores.second / CLUSTER / "other.jsonl").unlink()
-    assert len(stores.folded().backups) == 2 and not verify(stores.store(), VerifyRequest()).reasons
+    assert len(stores.folded().backups) == 2 and not stores.do("backup_verify").failed
 
 
 def test_a_new_generation_comes_with_the_first_store(stores: Stores, quick: None) -> None:
@@ -608,8 +548,7 @@ def test_bundles_come_and_are_repaired(stores: Stores, tmp_path: Path) -> None:
     assert bundles(stores.store("first"), "config") == [bundle]
     path = stores.second / CLUSTER / "config" / bundle.id / "bundle.cms"
     path.write_bytes(b"-----BEGIN CMS-----\ny")
-    assert states(stores.store(), read=True)[FINGERPRINT]["config"] == "failed"
-    assert stores.run(only_repair=True).parts == done.parts
+    assert stores.run(state="repaired").parts == done.parts
     assert path.read_bytes() == secret.read_bytes()
     with pytest.raises(DsmError, match="differs from what was stored"):
         adopt(stores.store(), bundle, b"-----BEGIN CMS-----\nz")
@@ -642,23 +581,21 @@ def test_what_does_not_fit_waits_and_the_newest_comes_first(stores: Stores, monk
 def test_f18_freshness_of_both_sites_is_told_and_one_behind_is_no_success(stores: Stores, quick: None) -> None:
     ids = stores.fill("ok", "", sealed=())
     stores.run()
-    here, other = info(str(stores.second), "", "")["sites"]
+    here, other = stores.do("backup_info").sites
     assert (here["here"], other["here"], other["site"]) == (True, False, "elsewhere")
     assert here["newest"] == other["newest"] == here["newest_verified"] == ids[1]
     assert (other["newest_verified"], other["verified"], other["copies"], other["missing"]) == (ids[0], 1, 2, 0)
-    assert not verify(stores.store(), VerifyRequest(max_lag=60.0)).reasons
-    (told,) = verify(stores.store(), VerifyRequest(newest=True)).verdicts
-    assert verify(stores.store(), VerifyRequest(ids=[told.id])).sites[1] == other
+    assert not stores.do("backup_verify", max_lag=60.0).failed
     then = "2026-01-01T00:00:00Z"
-    remember(stores.store(), replica_rules.site("elsewhere", then, [], [replica_rules.Copy("x", then, "ok")]))
-    behind = verify(stores.store(), VerifyRequest(max_lag=60.0)).reasons
-    assert [(reason.code, reason.hard) for reason in behind] == [("UNSEEN", False), ("BEHIND", False)]
+    sites.remember(stores.store(), sites.site("elsewhere", then, [], [sites.Copy("x", then, "ok")]))
+    with pytest.raises(DsmError, match=r"UNSEEN.*BEHIND"):
+        stores.do("backup_verify", max_lag=60)
     path = stores.second / CLUSTER / "other.json"
     whole = path.read_bytes()
     path.write_bytes(whole.replace(b"elsewhere", b"elsewherf"))
-    (reason,) = verify(stores.store(), VerifyRequest(max_lag=60.0)).reasons
-    assert (reason.code, reason.hard) == ("NOT_REPLICATED", False)
-    assert [site["here"] for site in info(str(stores.second), "", "")["sites"]] == [True]
+    with pytest.raises(DsmError, match="NOT_REPLICATED"):
+        stores.do("backup_verify", max_lag=60)
+    assert [site["here"] for site in stores.do("backup_info").sites] == [True]
 
 
 def test_it_may_die_at_every_step(stores: Stores, quick: None, tmp_path: Path) -> None:
@@ -681,8 +618,6 @@ def test_it_may_die_at_every_step(stores: Stores, quick: None, tmp_path: Path) -
         try:
             stores.run(checkpoint=at)
         except Killed:
-            # The next run takes over the lock of a killed process.
-            (stores.second / CLUSTER / "lock").unlink(missing_ok=True)
             return False
         return True
 
@@ -691,8 +626,7 @@ def test_it_may_die_at_every_step(stores: Stores, quick: None, tmp_path: Path) -
         assert set(stores.verdicts().values()) <= {"ok", "unverified"} and list(stores.verdicts()) == ids
         assert set(stores.folded().backups) == {*ids}
         assert {name: tree(Path(stores.store().data_path(name))) for name in ids} == original
-        events = stores.store().ledger.trusted().events
-        assert sum(event.kind == "joined" for event in events) == 1
+        assert sum(event.kind == "joined" for event in stores.store().ledger.trusted().events) == 1
         assert not list(stores.second.rglob("bad")) and stores.store().incoming() == []
         assert not stores.run().changed
 
@@ -716,7 +650,7 @@ def test_it_may_die_at_every_step(stores: Stores, quick: None, tmp_path: Path) -
         step += 1
         if ended:
             break
-    assert step > 10
+    assert step > 7
 
 
 def test_what_its_site_removes_meanwhile_is_no_failure(stores: Stores) -> None:
@@ -743,33 +677,13 @@ def test_a_copy_that_is_being_read_is_exchanged_at_the_next_run(stores: Stores) 
     assert stores.verdicts() == {name: "ok"}
 
 
-@pytest.mark.parametrize("where", ["on the way", "on the disk", "beside them", "nowhere to be found", "not given back"])
-def test_bytes_that_are_damaged_never_count(
-    stores: Stores, quick: None, monkeypatch: pytest.MonkeyPatch, where: str
+@pytest.mark.parametrize(("step", "code"), [("range landed", "OTHER_CORRUPT"), ("pulled", "DAMAGED")])
+def test_bytes_that_are_damaged_before_or_after_they_are_hashed_never_count(
+    stores: Stores, step: str, code: str
 ) -> None:
     stores.fill("ok", sealed=())
-    copy = intake.pull
-
-    def damaging(plan: TransferPlan, progress: Progress, pool: Any) -> TransferReport:
-        report = copy(plan, progress, pool)
-        if where == "on the way":
-            report.sha256 = dict.fromkeys(report.sha256, "0" * 64)
-        elif where == "on the disk":
-            (Path(plan.directory) / plan.items[0].path).write_bytes(b"9876543210")
-        elif where == "beside them":
-            (Path(plan.directory) / "more").write_bytes(b"")
-        elif where == "nowhere to be found":
-            (Path(plan.directory) / plan.items[0].path).unlink()
-        return report
-
-    def broken_disk(*_arguments: Any) -> None:
-        if where == "not given back":
-            raise OSError(errno.EIO, "the disk is broken")
-
-    monkeypatch.setattr(intake, "pull", damaging)
-    monkeypatch.setattr(_verify.os, "posix_fadvise", broken_disk)
-    assert codes(stores.refused()) == ["OTHER_CORRUPT" if where == "on the way" else "DAMAGED"]
-    assert stores.verdicts() == {} and stores.store().incoming() == []
+    error = stores.refused(checkpoint=lambda at: at == step and spoil(next(stores.second.rglob("backup.bin"))))
+    assert codes(error) == [code] and stores.verdicts() == {} and stores.store().incoming() == []
 
 
 @pytest.mark.parametrize("number", [errno.EIO, errno.EPERM])
@@ -790,7 +704,7 @@ def test_a_copy_whose_place_cannot_be_written_stops_no_other(
         rename(old, new)
 
     with monkeypatch.context() as patch:
-        patch.setattr(_store.os, "rename", renamed)
+        patch.setattr(os, "rename", renamed)
         for run_id in ("1", "2"):
             error = stores.refused(run_id=run_id)
             assert codes(error) == ["TRANSFER_FAILED"] and str(stuck) in error.reasons[0].message
@@ -800,61 +714,14 @@ def test_a_copy_whose_place_cannot_be_written_stops_no_other(
     assert set(stores.verdicts().values()) == {"ok"} and os.listdir(stores.store().repairs_path) == []
 
 
-def test_a_run_that_a_half_done_exchange_cannot_be_mended_for_does_the_rest(
-    stores: Stores, quick: None, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    (first,) = stores.fill("ok", sealed=())
-    stores.run()
-    stores.damage(first)
-
-    stores.killed_at("good data moved")
-    (new,) = stores.fill("ok", sealed=())
-    bad = Path(stores.store().backups_path) / first / "bad" / "data"
-    rename = os.rename
-
-    def renamed(old: str, new: str) -> None:
-        if first in str(old):
-            raise OSError(errno.EIO, "the disk is broken", str(old))
-        rename(old, new)
-
-    with monkeypatch.context() as patch:
-        patch.setattr(_store.os, "rename", renamed)
-        assert codes(stores.refused()) == ["TRANSFER_FAILED"]
-    assert stores.verdicts()[new] == "ok" and bad.is_dir()
-    stores.run()
-    assert stores.verdicts() == {first: "ok", new: "ok"}
-
-
-@pytest.mark.parametrize("file", ["reads.json", "ledger.jsonl"])
-def test_a_copy_that_cannot_be_recorded_is_here_nevertheless(
-    stores: Stores, quick: None, monkeypatch: pytest.MonkeyPatch, file: str
-) -> None:
-    """If the disk is too full to record a backup, it is kept, and the next run records it."""
+def test_a_copy_that_cannot_be_recorded_is_here_and_is_recorded_by_the_next_run(stores: Stores) -> None:
     ids = stores.fill("ok", "ok", sealed=())
-    stores.run(check=True)
-    write = _verify.write_atomically
 
-    def written(path: str, data: bytes) -> None:
-        if file == os.path.basename(path):
-            raise store_full(path, OSError(errno.ENOSPC, "no space"))
-        write(path, data)
+    def full(step: str) -> None:
+        if step == "recorded":
+            raise OSError(errno.ENOSPC, "no space")
 
-    append = _store.LedgerFile.append_all
-
-    def append_all(self: _store.LedgerFile, run_id: str, records: Any) -> Any:
-        if any(kind == "shipped" for kind, _subject, _data in records):
-            raise store_full(file, OSError(errno.ENOSPC, "no space"))
-        return append(self, run_id, records)
-
-    with monkeypatch.context() as patch:
-        patch.setattr(_verify, "write_atomically", written)
-        if file == "ledger.jsonl":
-            patch.setattr(_store.LedgerFile, "append_all", append_all)
-            error = stores.refused()
-            assert "STORE_FULL" in codes(error)
-            assert all((stores.second / CLUSTER / "backups" / name / "manifest.json").exists() for name in ids)
-        else:
-            stores.run()
+    assert codes(stores.refused(checkpoint=full)) == ["STORE_FULL"] and list(stores.verdicts()) == ids
     stores.run()
     assert set(stores.folded().backups) == {*ids} and "failed" not in stores.verdicts().values()
 
@@ -879,101 +746,40 @@ def test_events_of_an_older_release_that_say_nonsense_stop_nobody(stores: Stores
         with path.open("ab") as file:
             file.write(ledger.Event(hash=digest(fields), **fields).line())
     assert stores.verdicts("first") == {ids[0]: "failed", ids[1]: "ok"}
-    assert prune(stores.store("first"), PruneRequest(Policy(keep=1), need=0), False).removed == []
-    verify(stores.store("first"), VerifyRequest(run_id="v"))
+    assert stores.do("backup_prune", "first", keep=1).removed == []
+    stores.do("backup_verify", "first", run_id="v", report_only=True)
     # Only the valid event is copied, without its invalid field.
     assert stores.run().events == 1
     assert stores.folded().joins["dr1"]["version"] == "5.4" and "addresses" not in stores.folded().joins["dr1"]
     assert not stores.run().changed and stores.run().events == 0
 
 
-def test_it_waits_for_whoever_works_on_the_store(stores: Stores) -> None:
+def test_it_is_refused_while_another_run_has_the_store(stores: Stores) -> None:
     stores.fill("ok", sealed=())
     stores.run()
-    stores.fill("ok", sealed=())
-    somebody = subprocess.Popen(["sleep", "600"])
-    try:
-        owner = replace(_store.this_process(), pid=somebody.pid, started=_start(somebody.pid))
-        lease = catalogue.Lease("", owner, "2026-11-22T00:00:00Z", "2026-11-22T00:15:00Z")
-        (stores.second / CLUSTER / "lock").write_bytes(catalogue.dump_lease(lease))
+    with stores.store().locked():
         assert [stores.refused(check=check).code for check in (False, True)] == ["LOCKED", "LOCKED"]
-    finally:
-        somebody.kill()
-        somebody.wait()
-    done = stores.run()
-    assert done.changed and "Took over the lock" in done.notes[0]
 
 
-def _start(pid: int) -> int:
-    return int(Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[19])
-
-
-def test_a_copy_on_paper_is_not_pruned_as_a_good_one_and_comes_home(stores: Stores, quick: None) -> None:
-    ids = stores.fill("ok", "ok", sealed=(SEALED,)) + stores.fill("ok", "ok", sealed=())
+def test_a_copy_that_was_pruned_as_damaged_comes_again_if_the_other_store_has_it(stores: Stores) -> None:
+    ids = stores.fill("ok", "ok", "ok", sealed=())
     stores.run()
-    verify(stores.store(), VerifyRequest(run_id="v"))
-    shutil.rmtree(stores.store().data_path(ids[1]))
-    request = PruneRequest(Policy(keep=2, max_copies=2), need=0, run_id="p")
-    with pytest.raises(DsmError) as caught:
-        prune(stores.store(), request, False)
-    assert codes(caught.value) == ["MISSING_FILE"] and not stores.folded().pruned
-    verify(stores.store(), VerifyRequest(ids=[ids[1]], run_id="v2"))
-    prune(stores.store(), request, False)
-    assert stores.folded().pruned[ids[1]]["verdict"] == "failed"
-    done = stores.run(run_id="again")
-    assert ids[1] in [item["id"] for item in done.backups if item["published"]]
-    assert (Path(stores.store().data_path(ids[1])) / "backup.bin").read_bytes() == bytes_of(ids[1])
+    shutil.rmtree(stores.filler.backups / ids[0])
+    stores.damage(ids[0])
+    assert codes(stores.refused()) == ["NO_OTHER_COPY"]
+    stores.damage(ids[1])
+    assert stores.do("backup_prune", keep=1, max_copies=1).removed == ids[:2]
+    assert not stores.run(state="repaired").changed
+    assert [(one["id"], one["action"]) for one in stores.run().backups] == [(ids[1], "bring")]
 
 
-def test_what_a_killed_prune_unpublished_is_not_brought_and_is_kept_once_it_is_published_again(
-    stores: Stores, quick: None
-) -> None:
+def test_what_a_killed_prune_unpublished_is_not_brought(stores: Stores, quick: None) -> None:
     ids = stores.fill("ok", "ok", sealed=())
     stores.run()
-    verify(stores.store(), VerifyRequest(run_id="v"))
-    stores.store().unpublish(ids[0])
+    stores.do("backup_verify", run_id="v", report_only=True)
+    backup = Path(stores.store().backups_path, ids[0])
+    (backup / "manifest.json").rename(backup / "removed.json")
     assert not any(item["published"] for item in stores.run(run_id="2").backups)
-    stores.damage(ids[1])
-    prune(stores.store(), PruneRequest(Policy(keep=1, max_copies=1), need=0, run_id="p"), False)
-    assert stores.verdicts() == {ids[0]: "ok", ids[1]: "failed"}
-    stores.run(run_id="3")
-    assert stores.store().entry(ids[0]).state == stores.store().entry(ids[1]).state == "published"
-
-
-def test_a_pinned_copy_whose_repair_was_killed_is_no_unfinished_removal(stores: Stores, quick: None) -> None:
-    ids = stores.fill("ok", "ok", "ok", sealed=(golden(),))
-    stores.run()
-    policy = Policy(keep=1, failed_grace=0.0)
-    first = ids[0]
-    # The copy was damaged here, released, and pruned.
-    stores.damage(first)
-    say(stores.store(), first, "released", Saying("j", "2026-11-22T00:00:00Z", "w"), True)
-    assert prune(stores.store(), PruneRequest(policy, need=0, run_id="p"), False).removed == [first]
-    # It was copied again, and pinned.
-    stores.run()
-    say(stores.store(), first, "pinned", Saying("j", "2026-11-22T00:00:00Z", "w"), True)
-    # It is damaged again, and its repair is killed.
-    stores.damage(first)
-
-    stores.killed_at("bad data aside")
-    done = prune(stores.store(), PruneRequest(Policy(keep=1), need=0, run_id="p2"), False)
-    assert (done.removed, done.cleared) == ([], [])
-    assert os.path.isdir(os.path.join(stores.store().backups_path, first))
-
-
-def test_a_golden_copy_whose_repair_was_killed_stays_golden(stores: Stores, quick: None) -> None:
-    (gold,) = stores.fill("ok", sealed=(golden(),))
-    stores.fill("ok", "ok", "ok", sealed=())
-    stores.run()
-    stores.damage(gold)
-
-    stores.killed_at("good data moved")
-    # Without free space, failed copies are pruned first.
-    free = stores.store().free()[0]
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(ClusterStore, "free", lambda _self: (0, 1000))
-        done = prune(stores.store(), PruneRequest(Policy(keep=1), need=5, run_id="p"), False)
-    assert gold not in done.removed and free
 
 
 # -- a failure does not stop the rest of the run -----------------------------------------------------------------------
@@ -984,7 +790,7 @@ def test_f13_a_second_store_makes_room_for_a_larger_backup(
     stores.fill(*["ok"] * 5, sealed=(), files=(("x", b"x" * 1000),))
     stores.run()
     for name in stores.verdicts():
-        verify(stores.store(), VerifyRequest(ids=[name], run_id="v"))
+        stores.do("backup_verify", ids=[name], run_id="v", report_only=True)
     (large,) = stores.fill("ok", sealed=(), files=(("x", b"x" * 2000),))
 
     def free(self: ClusterStore) -> tuple[int, int]:
@@ -996,7 +802,7 @@ def test_f13_a_second_store_makes_room_for_a_larger_backup(
         assert stores.refused().code == "STORE_FULL"
         told = [event for event in stores.store().ledger.trusted().events if event.kind == "no_room"]
         assert [(event.subject, event.data["bytes"]) for event in told] == [(large, 2200)]
-    prune(stores.store(), PruneRequest(Policy(keep=2), run_id="p"), False)
+    stores.do("backup_prune", keep=2)
     stores.run()
     assert large in stores.verdicts() and len(stores.verdicts()) == 5
 

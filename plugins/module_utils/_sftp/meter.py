@@ -1,0 +1,61 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Counts the bytes of a run, limits their rate, and reports the progress."""
+
+from __future__ import annotations
+
+import contextlib
+import resource
+import time
+import typing as t
+
+from ansible.module_utils.common.text.formatters import bytes_to_human
+
+
+class Meter:
+    """The figures of all transfers of a run. ``rate_limit`` is in bytes per second."""
+
+    def __init__(self, say: t.Callable[[str], None], rate_limit: int | None = None) -> None:
+        self.say, self.rate_limit = say, rate_limit
+        #: bytes of one request. 512 of them may be under way, which should not be a burst of many seconds.
+        self.longest = max(4096, rate_limit // 512) if rate_limit else 1 << 30
+        self.bytes = self.resent = self.workers = 0
+        self.seconds = self._due = 0.0
+
+    def delay(self, count: int) -> float:
+        """Seconds to wait before so many more bytes are transferred."""
+        now = time.monotonic()
+        wait = max(0.0, self._due - now)
+        if self.rate_limit:
+            self._due = now + wait + count / self.rate_limit
+        return wait
+
+    @contextlib.contextmanager
+    def timing(self, name: str, total: int) -> t.Iterator[None]:
+        """Measure one transfer of ``total`` bytes."""
+        self._name, self._total, self._done = name, total, 0
+        self._began = self._said = time.monotonic()
+        self.say(f"{name}: {bytes_to_human(total)} to transfer")
+        try:
+            yield
+        finally:
+            self.seconds += time.monotonic() - self._began
+
+    def count(self, count: int, connections: int = 1) -> None:
+        """Count transferred bytes. Says how far the transfer is, every ten seconds and at its end."""
+        self.bytes += count
+        self._done += count
+        self.workers = max(self.workers, connections)
+        now, left = time.monotonic(), self._total - self._done
+        if not left or now - self._said >= 10:
+            self._said, rate = now, self._done / max(now - self._began, 0.001)
+            done = f"{bytes_to_human(self._done)} of {bytes_to_human(self._total)}"
+            self.say(f"{self._name}: {done}, {bytes_to_human(rate)}/s, about {left / rate / 60:.0f} min left")
+
+    def returns(self) -> dict[str, t.Any]:
+        """The figures as return values of a module."""
+        peak = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * 1024
+        counted = {"bytes": self.bytes, "resent": self.resent, "workers": self.workers}
+        return {**counted, "seconds": round(self.seconds, 3), "peak_rss": peak}

@@ -1,0 +1,364 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""A client for SFTP version 3 over an SSH channel.
+
+``paramiko.SFTPClient`` would read 2.5 times slower (measured), and a single name that is not UTF-8 breaks its listings.
+Specification: draft-ietf-secsh-filexfer-02, and OpenSSH's PROTOCOL for the extensions.
+"""
+
+from __future__ import annotations
+
+import errno
+import os
+import posixpath
+import stat
+import struct
+import typing as t
+
+from .._base.errors import DsmError
+
+_INIT, _OPEN, _CLOSE, _READ, _WRITE, _LSTAT, _OPENDIR, _READDIR, _REMOVE = 1, 3, 4, 5, 6, 7, 11, 12, 13
+_MKDIR, _RMDIR, _REALPATH, _STAT, _RENAME, _EXTENDED = 14, 15, 16, 17, 18, 200
+_VERSION, _STATUS, _HANDLE, _DATA, _NAME, _ATTRS, _EXTENDED_REPLY = 2, 101, 102, 103, 104, 105, 201
+_EOF = 1
+#: Status codes that have an errno of their own. Even a full disk is a general failure.
+_ERRORS = {2: errno.ENOENT, 3: errno.EACCES}
+#: Bytes of one request: what fits into the largest packet of OpenSSH, and what every server returns in one response.
+LONGEST, SHORTEST = 255 << 10, 32 << 10
+#: Limits for what a session has requested and not received yet: bytes, and pieces.
+AHEAD, TOGETHER = 10 * LONGEST, 64
+#: Limit for the names in one directory, in bytes with 64 more for each: endless listings must not fill the memory.
+LONGEST_LISTING = 128 << 20
+#: The first character of a line that ``ls -l`` prints, and the type of the file
+_TYPES = {b"-": stat.S_IFREG, b"d": stat.S_IFDIR, b"l": stat.S_IFLNK}
+
+
+class Attributes(t.NamedTuple):
+    """Attributes of a file, with times in seconds since the epoch by the clock of its host.
+
+    ``changed_ns``: ctime in ns; 0 over SFTP, which does not have it. It cannot be set, so it reveals a replaced file of
+    the same size and mtime. The inode would not do: on some mounts the inode of a file may change at any time.
+    """
+
+    size: int
+    mode: int
+    mtime: int
+    changed_ns: int = 0
+
+
+class Piece(t.NamedTuple):
+    """Bytes ``start`` to ``end`` of a file. ``copy`` is its path in the stored backup."""
+
+    path: str
+    start: int
+    end: int
+    copy: str = ""
+
+
+class ConnectionLost(DsmError):
+    """The connection ended or stalled; the same transfer may be tried again."""
+
+    default_code = "CONNECTION_LOST"
+
+
+class ProtocolError(ConnectionLost):
+    """The other side does not speak SFTP version 3."""
+
+    def __init__(self, why: str) -> None:
+        super().__init__(f"The SFTP server sent an invalid response ({why}).", "", "Read the log of sshd there.")
+
+
+class EndOfFile(OSError):
+    """There is nothing more to read."""
+
+
+def text(value: str | bytes) -> bytes:
+    """Encode a string: its length, then its bytes. Names need not be UTF-8."""
+    data = value.encode("utf-8", "surrogateescape") if isinstance(value, str) else value
+    return struct.pack(">I", len(data)) + data
+
+
+class _Body:
+    """Takes fields from the body of a packet."""
+
+    def __init__(self, data: memoryview) -> None:
+        self.rest = data
+
+    def take(self, count: int) -> bytes:
+        if count > len(self.rest):
+            raise ProtocolError("a packet is shorter than its fields")
+        taken, self.rest = self.rest[:count], self.rest[count:]
+        return bytes(taken)
+
+    def number(self, size: int = 4) -> int:
+        return int.from_bytes(self.take(size), "big")
+
+    def text(self) -> bytes:
+        return self.take(self.number())
+
+    def attributes(self) -> Attributes:
+        flags = self.number()
+        size = self.number(8) if flags & 1 else 0
+        self.take(8 if flags & 2 else 0)
+        mode = self.number() if flags & 4 else 0
+        mtime = self.number(8) & 0xFFFFFFFF if flags & 8 else 0
+        for _index in range(2 * self.number() if flags & 0x80000000 else 0):
+            self.text()
+        return Attributes(size, mode, mtime)
+
+
+class Sftp:
+    """One SFTP session. Errors of a file are OSError with its path, those of the connection :class:`ConnectionLost`,
+    which ``lost`` makes of any exception."""
+
+    def __init__(self, channel: t.Any, lost: t.Callable[[BaseException], ConnectionLost]) -> None:
+        self._channel, self._lost = channel, lost
+        self._data = memoryview(b"")
+        self._number = 0
+        #: bytes that the server returns for one request: ``sftp-server`` before OpenSSH 8.6 has a limit of 64 KiB
+        self._longest = LONGEST
+        channel.sendall(struct.pack(">IBI", 5, _INIT, 3))
+        kind, body = self._packet()
+        if kind != _VERSION or body.number() != 3:
+            raise ProtocolError("the response is not from a server for SFTP version 3")
+        self._extensions = bytes(body.rest)
+
+    def close(self) -> None:
+        """End the connection."""
+        self._channel.get_transport().close()
+
+    # -- packets ----------------------------------------------------------------------------------------------------
+    def _fill(self, count: int) -> None:
+        parts, have = [self._data], len(self._data)
+        while have < count:
+            parts.append(self._channel.recv(1 << 20))
+            if not parts[-1]:
+                raise EOFError
+            have += len(parts[-1])
+        if len(parts) > 1:
+            self._data = memoryview(b"".join(parts))
+
+    def _packet(self) -> tuple[int, _Body]:
+        self._fill(5)
+        length, kind = struct.unpack_from(">IB", self._data)
+        if not 1 <= length <= 1 << 28:
+            raise ProtocolError(f"the response is not from an SFTP server: {printed(bytes(self._data))}")
+        self._fill(4 + length)
+        body, self._data = self._data[5 : 4 + length], self._data[4 + length :]
+        return kind, _Body(body)
+
+    def _send(self, kind: int, payload: bytes) -> int:
+        """Send a request. Returns its number."""
+        self._number += 1
+        try:
+            self._channel.sendall(struct.pack(">IBI", len(payload) + 5, kind, self._number) + payload)
+        except Exception as error:
+            raise self._lost(error) from None
+        return self._number
+
+    def _receive(self, waiting: t.Container[int]) -> tuple[int, int, _Body]:
+        """The next response to one of these requests: its number, its type and its fields. Others are ignored."""
+        try:
+            while True:
+                kind, body = self._packet()
+                number = body.number()
+                if number in waiting:
+                    return number, kind, body
+        except ConnectionLost:
+            raise
+        except Exception as error:
+            raise self._lost(error) from None
+
+    def _expect(self, expected: int, kind: int, body: _Body, path: str) -> _Body:
+        """Raise the error in a response: :class:`EndOfFile`, OSError, or that of a broken connection."""
+        if kind == _STATUS:
+            code = body.number()
+            if code == _EOF:
+                raise EndOfFile(errno.ENODATA, "it ended early", path)
+            if code or expected != _STATUS:
+                number = _ERRORS.get(code, errno.EIO)
+                raise OSError(number, printed(body.text()) or os.strerror(number), path)
+        elif kind != expected:
+            raise ProtocolError(f"packet type {kind} instead of {expected}")
+        return body
+
+    def _call(self, kind: int, payload: bytes, expected: int, path: str) -> _Body:
+        number = self._send(kind, payload)
+        return self._expect(expected, *self._receive((number,))[1:], path)
+
+    # -- metadata ---------------------------------------------------------------------------------------------------
+    def _lstat(self, path: str) -> Attributes:
+        return self._call(_LSTAT, text(path), _ATTRS, path).attributes()
+
+    def lstat(self, path: str) -> Attributes:
+        """Attributes without following a symbolic link."""
+        found = self._lstat(path)
+        above, name = posixpath.split(path.rstrip("/"))
+        if stat.S_IFMT(found.mode) or not name:
+            return found
+        # Such a server tells the type of a file only when it lists the directory.
+        return next((one for entry, one in self.listdir(above or ".") if entry == name), found)
+
+    def realpath(self, path: str) -> str:
+        """The canonical path."""
+        body = self._call(_REALPATH, text(path), _NAME, path)
+        body.number()
+        return body.text().decode("utf-8", "surrogateescape")
+
+    def listdir(self, path: str) -> list[tuple[str, Attributes]]:
+        """Names and attributes of the entries of a directory, sorted by name. Links are not followed."""
+        handle = self._call(_OPENDIR, text(path), _HANDLE, path).text()
+        found: list[tuple[str, Attributes]] = []
+        waiting: set[int] = set()
+        size, more = 0, True
+        while more or waiting:
+            while more and len(waiting) < 4:
+                waiting.add(self._send(_READDIR, text(handle)))
+            number, kind, body = self._receive(waiting)
+            waiting.discard(number)
+            try:
+                self._expect(_NAME, kind, body, path)
+            except EndOfFile:
+                more = False
+                continue
+            count = body.number()
+            if not count:
+                raise ProtocolError("a part of a directory without names")
+            for _index in range(count):
+                name, line = body.text(), body.text()
+                size += 64 + len(name)
+                attributes = body.attributes()
+                if not stat.S_IFMT(attributes.mode):
+                    # Some servers tell the type of a file only in the line for people.
+                    attributes = attributes._replace(mode=attributes.mode | _TYPES.get(line[:1], 0))
+                found.append((name.decode("utf-8", "surrogateescape"), attributes))
+            if size > LONGEST_LISTING:
+                raise OSError(errno.EFBIG, f"the names in it have more than {LONGEST_LISTING >> 20} MiB", path)
+        # The response is not awaited: an error would change nothing.
+        self._send(_CLOSE, text(handle))
+        # Some servers list names without any attributes.
+        return sorted(
+            (name, its if its.mode else self._lstat(f"{path}/{name}")) for name, its in found if name not in (".", "..")
+        )
+
+    def mkdir(self, path: str) -> None:
+        """Make a directory for this user only."""
+        self._call(_MKDIR, text(path) + struct.pack(">II", 4, 0o700), _STATUS, path)
+
+    def remove(self, path: str) -> None:
+        """Remove a file."""
+        self._call(_REMOVE, text(path), _STATUS, path)
+
+    def rmdir(self, path: str) -> None:
+        """Remove an empty directory."""
+        self._call(_RMDIR, text(path), _STATUS, path)
+
+    def rename(self, old: str, new: str) -> None:
+        """Rename a file or directory."""
+        self._call(_RENAME, text(old) + text(new), _STATUS, new)
+
+    def space(self, path: str) -> tuple[int, int] | None:
+        """Free bytes and inodes of a file system for this user; None if the server cannot tell."""
+        if b"statvfs@openssh.com" not in self._extensions:
+            return None
+        body = self._call(_EXTENDED, text("statvfs@openssh.com") + text(path), _EXTENDED_REPLY, path)
+        values = [body.number(8) for _index in range(8)]
+        return values[1] * values[4], values[7]
+
+    # -- files ------------------------------------------------------------------------------------------------------
+    def read(self, path: str, limit: int) -> bytes:
+        """Read a small file. Raises OSError (EFBIG if it has more than ``limit`` bytes)."""
+        size = self._call(_STAT, text(path), _ATTRS, path).attributes().size
+        if size > limit:
+            raise OSError(errno.EFBIG, f"has more than {limit} bytes", path)
+        return b"".join(self.stream(path, size))
+
+    def stream(self, path: str, size: int) -> t.Iterator[bytes]:
+        """The first ``size`` bytes of a file, in order."""
+        pieces = (Piece(path, start, min(start + LONGEST, size)) for start in range(0, size, LONGEST))
+        at, early = 0, {}
+        for piece, data in self.fetch(lambda _longest: next(pieces, None)):
+            early[piece.start] = data
+            while at in early:
+                yield early[at]
+                at += len(early.pop(at))
+
+    def fetch(self, following: t.Callable[[int], Piece | None]) -> t.Iterator[tuple[Piece, bytes]]:
+        """Read pieces of files, and yield each with its bytes. The order may change.
+
+        Many requests are under way at the same time, and files are opened while others are read. ``following`` returns
+        the next piece, at best of so many bytes. Raises :class:`EndOfFile` if a file is shorter than its piece.
+        """
+        handles: dict[str, bytes] = {}
+        #: the pieces that are under way, with their bytes so far
+        have: dict[Piece, bytes] = {}
+        waiting: dict[int, Piece] = {}
+
+        def ask(piece: Piece) -> None:
+            at = piece.start + len(have[piece])
+            waiting[self._send(_READ, handles[piece.path] + struct.pack(">QI", at, piece.end - at))] = piece
+
+        while True:
+            while len(have) < TOGETHER and sum(one.end - one.start for one in have) < AHEAD:
+                piece = following(self._longest)
+                if piece is None:
+                    break
+                have[piece] = b""
+                if piece.path not in handles:
+                    handles[piece.path] = b""
+                    waiting[self._send(_OPEN, text(piece.path) + struct.pack(">II", 1, 0))] = piece
+                elif handles[piece.path]:
+                    ask(piece)
+            for path in handles.keys() - {one.path for one in have}:
+                self._send(_CLOSE, handles.pop(path))
+            if not waiting:
+                return
+            number, kind, body = self._receive(waiting)
+            piece = waiting.pop(number)
+            if not handles[piece.path]:
+                handles[piece.path] = text(self._expect(_HANDLE, kind, body, piece.path).text())
+                for one in [one for one in have if one.path == piece.path]:
+                    ask(one)
+                continue
+            data = self._expect(_DATA, kind, body, piece.path).text()
+            have[piece] += data
+            if not data or piece.start + len(have[piece]) > piece.end:
+                raise ProtocolError("another part of a file")
+            if piece.start + len(have[piece]) == piece.end:
+                yield piece, have.pop(piece)
+            else:
+                self._longest = max(SHORTEST, len(data))
+                ask(piece)
+
+    def write(self, path: str, pieces: t.Iterable[bytes]) -> None:
+        """Write a new file with mode 0600, and flush it to the disk if the server can."""
+        handle = text(self._call(_OPEN, text(path) + struct.pack(">III", 0x1A, 4, 0o600), _HANDLE, path).text())
+        waiting: set[int] = set()
+        at = 0
+        try:
+            for whole in pieces:
+                for start in range(0, len(whole), LONGEST):
+                    part = whole[start : start + LONGEST]
+                    waiting.add(self._send(_WRITE, handle + struct.pack(">Q", at) + text(part)))
+                    at += len(part)
+                    while len(waiting) >= AHEAD // LONGEST:
+                        self._written(waiting, path)
+            while waiting:
+                self._written(waiting, path)
+            if b"fsync@openssh.com" in self._extensions:
+                self._call(_EXTENDED, text("fsync@openssh.com") + handle, _STATUS, path)
+        finally:
+            self._call(_CLOSE, handle, _STATUS, path)
+
+    def _written(self, waiting: set[int], path: str) -> None:
+        number, kind, body = self._receive(waiting)
+        waiting.discard(number)
+        self._expect(_STATUS, kind, body, path)
+
+
+def printed(data: bytes) -> str:
+    """What a host printed, as part of a sentence."""
+    told = " ".join(data.decode("utf-8", "replace").split())[:300]
+    return "".join(one for one in told if one.isprintable()).rstrip(".")

@@ -1,0 +1,108 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Checks the options of ``backup_ship`` and ``backup_replicate``, and makes endpoints and sources of them."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import math
+import os
+import typing as t
+
+from .._base.documents import SHA256, utc_seconds
+from .._base.errors import Refused
+from .._base.reasons import Reason
+from .._sftp.endpoint import Endpoint, LocalEndpoint, LocalSession, SftpEndpoint
+from .._sftp.ssh import SshTarget, require_python
+from .._store.manifest import path_problem
+from .glob import Glob, split
+from .sources import Source
+
+Options = t.Mapping[str, t.Any]
+#: By default, sshd allows ten logins at the same time (MaxStartups).
+MAX_WORKERS = 8
+
+
+def check(options: Options, logins: t.Mapping[str, Options], more: t.Iterable[str]) -> None:
+    """Refuse invalid numbers and logins together with ``more`` mistakes (code BAD_OPTION)."""
+    require_python()
+    found = list(more)
+    if not 1 <= options["workers"] <= MAX_WORKERS:
+        found.append(f"workers is {options['workers']}; use 1 to {MAX_WORKERS}")
+    for name in ("quiet", "patience", "headroom"):
+        if not 0 <= options.get(name, 0) < math.inf:
+            found.append(f"{name} is {options[name]}; it must not be negative")
+    for name in ("connect_timeout", "stall_timeout", "rate_limit"):
+        if options[name] is not None and not 0 < options[name] < math.inf:
+            found.append(f"{name} is {options[name]}; use more than 0, or omit it")
+    for name, login in logins.items():
+        if not 0 < login["port"] < 65536:
+            found.append(f"{name}.port is {login['port']}")
+        if login["host"] and not login["user"]:
+            found.append(f"{name} has a host, but no user")
+    if found:
+        reasons = [Reason("BAD_OPTION", f"{one}.", "See ansible-doc for the valid values.") for one in found]
+        raise Refused("Invalid module options.", "BAD_OPTION", reasons=reasons)
+
+
+def _shipping_mistakes(options: Options) -> t.Iterator[str]:
+    if not options["sources"]:
+        yield "sources is empty, so it is unknown where backups are delivered to"
+    for option, table in (("sources", "hashes"), ("there_before", "backups")):
+        for index, item in enumerate(options[option] or ()):
+            for path, value in (item[table] or {}).items():
+                if not SHA256.match(str(value)):
+                    yield f"{option}[{index}].{table}: {value!r} of {path} is not a SHA-256 in lower-case hex"
+    times = {f"sealed_for[{index}].joined_at": one["joined_at"] for index, one in enumerate(options["sealed_for"])}
+    for name, value in {"snapshot_started": options["snapshot_started"], **times}.items():
+        try:
+            utc_seconds(value or "1970-01-01T00:00:00Z")
+        except ValueError as error:
+            yield f"{name}: {error}"
+    for index, member in enumerate(options["cluster"]["members"]):
+        if not isinstance(member.get("name"), str) or not member["name"]:
+            yield f"cluster.members[{index}] has no name"
+
+
+def path_mistake(path: str) -> str | None:
+    """Why a path cannot be used, as the end of a sentence about it."""
+    return path_problem(path.strip("/")) if path.startswith("/") else "is not absolute"
+
+
+def endpoint(login: Options, options: Options) -> Endpoint:
+    """The host of a login, or this one if it names none."""
+    given = {**options, **login}
+    target: Options = {field.name: given[field.name] or "" for field in dataclasses.fields(SshTarget)}
+    return SftpEndpoint(SshTarget(**target)) if login["host"] else LocalEndpoint()
+
+
+def sources(options: Options) -> list[Source]:
+    """The sources of a run that ships. Raises :class:`Refused` (BAD_OPTION, SOURCE_IS_STORE)."""
+    logins = {f"sources[{index}]": one for index, one in enumerate(options["sources"])}
+    check(options, logins, _shipping_mistakes(options))
+    found, exclude = [], (*options["exclude"], *options["extend_exclude"])
+    for one in options["sources"]:
+        path, hashes, skew = one["path"], one["hashes"] or {}, one["clock_skew"] if one["host"] else 0
+        if not one["host"] and not path_mistake(path):
+            # Links above the first wildcard are the operator's. Delivered ones are refused later, one by one.
+            top, below = split(path)
+            real = os.path.realpath(top)
+            path, matches = os.path.join(real, *below), []
+            hashes = {os.path.join(real, os.path.relpath(name or top, top)): sha256 for name, sha256 in hashes.items()}
+            with contextlib.suppress(Refused):
+                matches = [match.path for match in Glob(LocalSession(), path, exclude).matches if not match.left]
+            refuse_overlap(options["store"], path, *matches)
+        found.append(Source(endpoint(one, options), path, one["layout"], hashes, skew, exclude))
+    return found
+
+
+def refuse_overlap(store: str, *paths: str) -> None:
+    """Refuse a local source that contains the store or lies in it."""
+    real = os.path.realpath(store)
+    for path in paths:
+        if os.path.commonpath([path, real]) in (path, real):
+            remedy = "Use separate directories that do not contain each other."
+            raise Refused(f"The source {path} and the destination {store} overlap.", "SOURCE_IS_STORE", remedy)

@@ -1,0 +1,308 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""How a backup gets from the delivery host into the store.
+
+1. :func:`ship` locks the store.
+2. :meth:`Shipment.go` lists the sources and waits until their backups are complete (:mod:`.deliveries`), and takes
+   the newest ones that fit.
+3. :meth:`Shipment.bring` transfers each into ``incoming/``, checks it, publishes it in ``backups/`` and records it.
+
+A run may be killed at any point: a directory without a manifest is not a backup, and the next run continues it.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import time
+import typing as t
+from dataclasses import replace
+from pathlib import Path
+
+from .._base import cron
+from .._base.disk import landed_bytes, remove_tree
+from .._base.documents import utc_seconds, utc_text
+from .._cluster import versions
+from .._sftp.endpoint import changed
+from .._store import archive_check, companions, events
+from .._store.catalogue import next_id
+from .._store.compatibility import describe
+from .._store.freshness import MAX_SKEW, scheduled_start
+from .._store.manifest import FileEntry, Manifest, Sealed
+from .._store.space import Room, with_headroom
+from .._store.store import ClusterStore, as_reasons, identities
+from . import arguments, owners, sums
+from .deliveries import Arrivals, shown
+from .history import History
+from .intake import Intake, Unfit, read_note
+from .sources import Delivery, Source
+
+#: Asks the operator's command which cluster the backup at a path belongs to.
+Identify = t.Optional[t.Callable[[str], str]]
+
+
+def ship(options: arguments.Options, write: bool, identify: Identify) -> tuple[bool, dict[str, t.Any]]:
+    """Ship every backup that the store lacks. Returns whether the store changed, and the results of the module."""
+    sources, cluster = arguments.sources(options), options["cluster"]
+    clusters = identities(options["store"])
+    store = ClusterStore.open(
+        options["store"],
+        cluster["fingerprint"],
+        uid=cluster["uid"],
+        members=[member["name"] for member in cluster["members"]],
+        run_id=options["run_id"],
+        new_cluster=options["new_cluster"],
+        create=write,
+    )
+    with store.locked(write), contextlib.ExitStack() as links:
+        for source in sources:
+            links.callback(source.link.close)
+        run = Shipment(options, store, write, sources, identify)
+        run.go()
+        if write and store.identity.cluster_id not in clusters and store.unmake():
+            with contextlib.suppress(OSError):
+                os.rmdir(store.path)
+        elif write and not clusters:
+            run.notes.append("This is a new store. If it had backups before, mount its disk.")
+    excluded = [
+        {"host": source.endpoint.host, "path": shown(path), "pattern": pattern}
+        for source in sources
+        for path, pattern in source.excluded.items()
+    ]
+    listed = [
+        {"place": source.endpoint.place, "path": source.path, "backups": {shown(one.name): one.key for one in found}}
+        for source, found in run.arrivals.listed.items()
+        if not write
+    ]
+    returns = run.finish("The transfer", "SHIP_INCOMPLETE", excluded=excluded, at_sources=listed, ahead_of_time=[])
+    return run.changed, returns
+
+
+class Shipment(Intake):
+    """One run of :func:`ship`."""
+
+    def __init__(
+        self, options: arguments.Options, store: ClusterStore, write: bool, sources: list[Source], identify: Identify
+    ) -> None:
+        super().__init__("backup_ship", options, store, write)
+        self.begin()
+        self.identify, self.changed, self.history = identify, False, History(store)
+        self.arrivals = Arrivals(self, sources, self.history)
+        self.cluster = {**options["cluster"], "members": [_member(one) for one in options["cluster"]["members"]]}
+        self.observed = [event.data for event in store.ledger.chain().events if event.kind == "observed_members"]
+
+    def go(self) -> None:
+        """Ship the new backups, oldest first, because the one that arrives last counts as the newest."""
+        found = self.arrivals.collect()
+        ids = self._admit([one for one in found if one.key not in self.history.stored])
+        for one in found:
+            with self.attempt(f"{one.source.label}: "):
+                if one in ids:
+                    self.bring(one, ids[one])
+                elif one.key in self.history.stored:
+                    self._report(one, self.history.stored[one.key], already=True)
+                    self._check_late_sums(one, self.history.stored[one.key])
+        if self.cluster["members"] and self.history.manifests and self.observed[-1:] != [self.cluster]:
+            self.record(("observed_members", self.store.identity.cluster_id, self.cluster))
+
+    def bring(self, one: Delivery, backup_id: str) -> None:
+        """Transfer, check, publish and record one backup."""
+        expected = self._manifest(one, backup_id, {item.path: one.hashes.get(item.source, "") for item in one.items})
+        if self._is_repeated(one, expected):
+            return
+        self.changed = True
+        if not self.write:
+            self._report(one, expected, already=False)
+            return
+
+        incoming = Path(self.store.incoming_path, backup_id)
+        with self.landed(incoming, _note(one), one.source.link, one.items) as sha256:
+            self._check_unchanged(one)
+            inside = [item for item in one.items if companions.is_sums(item.path, item.attributes.size)]
+            contradictions, beside = sums.check(one, [*one.beside, *inside], incoming / "data", sha256)
+            if contradictions:
+                raise Unfit(f"{one.name} does not match its checksum.", reasons=contradictions)
+            structure, problems = archive_check.check(str(incoming / "data"), list(sha256), remark=self.notes.append)
+            if problems:
+                remedy = "The backup job of the cluster was interrupted while it was writing. Start it again."
+                raise Unfit(f"{one.name} is not complete.", reasons=as_reasons(problems, remedy))
+            manifest = replace(self._manifest(one, backup_id, sha256), structure=structure)
+            self._check_cluster(manifest, incoming / "data")
+        if self._is_repeated(one, manifest):
+            remove_tree(str(incoming))
+            return
+
+        self.store.publish(backup_id, manifest)
+        self._report(one, manifest, already=False)
+        self._check_clock(one)
+        self.history.manifests.append(manifest)
+        self.record(("shipped", backup_id, events.shipped_data(manifest)))
+        sums.keep(Path(self.store.backups_path, backup_id), beside)
+
+    def _admit(self, new: list[Delivery]) -> dict[Delivery, str]:
+        """Give ids to the newest backups that fit, and discard the unfinished transfers that are of no use."""
+        top, used = Path(self.store.incoming_path), self.store.seen_ids()
+        notes = {name: read_note(top / name / "source.json") for name in self.store.incoming()}
+        sizes = {name: landed_bytes(str(top / name)) for name in notes}
+        wanted = [(one.key, one.name, one.source.endpoint.host, Room(one.size, len(one.items))) for one in new]
+        coming = new[len(new) - self.room_for(wanted[::-1], sum(sizes.values()), skip=True) :]
+        ids = {one: name for one in coming for name in notes if notes[name] == _note(one)}
+        need, headroom = sum(one.size for one in coming), self.options["headroom"]
+        free = self.store.free()[0] + sum(sizes[name] for name in ids.values())
+        for name in sorted(notes.keys() - ids.values(), key=lambda name: (self._may_come(notes[name], coming), name)):
+            useful = self._may_come(notes[name], coming)
+            if self.write and (not useful or with_headroom(need, headroom) > free):
+                with self.attempt():
+                    remove_tree(str(top / name))
+                    free += sizes[name]
+                    why = "its space is needed for other backups" if useful else "its source is no longer the same"
+                    self.notes.append(f"Discarded the unfinished transfer {name}: {why}.")
+        largest = max((one.size for one in coming), default=0)
+        if with_headroom(largest, headroom) > free - need:
+            self.notes.append(
+                f"After this run, {free - need} bytes are free in {self.store.path}: the next backup of {largest} "
+                "bytes will not fit. Delete expired backups (playbook prune_backups) or enlarge the file system."
+            )
+        for one in coming:
+            used.append(ids.setdefault(one, next_id(used, one.newest)))
+        return ids
+
+    def _may_come(self, note: arguments.Options, coming: list[Delivery]) -> bool:
+        """Whether a later run may continue a transfer. An empty source proves nothing: it may not be mounted."""
+        for source, found in self.arrivals.listed.items():
+            if found and (source.endpoint.place, source.path) == (note.get("place"), note.get("path")):
+                left = {one.name for one in found if one.key not in self.history.complete} - {c.name for c in coming}
+                return any(f"{note.get('name')}/".startswith(f"{name}/") for name in left)
+        return bool(note)
+
+    # -- checks -----------------------------------------------------------------------------------------------------
+    def _is_repeated(self, one: Delivery, manifest: Manifest) -> bool:
+        """Whether the store has this content already, or had it until retention deleted it."""
+        same = self.history.same(manifest.content)
+        if one is self.arrivals.requested or not (same or manifest.digest in self.history.deleted):
+            return False
+        what = f"the same as {same.id}" if same else "a backup that was deleted from the store earlier"
+        self.notes.append(f"{one.name} is {what}: it is not published again.")
+        if same:
+            self._report(one, same, already=True)
+        if self.write:
+            self.history.remember(one.key, (same or manifest).digest)
+        return True
+
+    def _check_unchanged(self, one: Delivery) -> None:
+        """List a backup again, a second after the last time at the earliest: a file may grow and keep its time."""
+        time.sleep(max(0.0, one.listed + min(1.0, self.options["quiet"]) - time.monotonic()))
+        if [now.state for now in one.source.deliveries(one.name)] != [one.state]:
+            raise changed(one.name, "a second check had a different result")
+
+    def _check_cluster(self, manifest: Manifest, data: Path) -> None:
+        """Refuse a backup if the operator's command does not recognise it, or if another cluster has the same one."""
+        what = f"{manifest.source['path']} is not a backup of this cluster"
+        if self.identify is not None:
+            said = self.identify(str(data / manifest.archive.path if manifest.archive else data))
+            if not any(mark and mark in said for mark in (self.cluster["fingerprint"], self.cluster["uid"])):
+                remedy = "Check sources, and run the command of identify_argv manually."
+                raise Unfit(f"{what}: identify_argv prints neither its fingerprint nor its uid.", "FOREIGN", remedy)
+        for name, identity in identities(self.store.root).items():
+            for entry in ClusterStore(self.store.root, identity).entries() if name != manifest.cluster_id else ():
+                if entry.manifest and entry.manifest.digest == manifest.digest:
+                    raise Unfit(f"{what}: it is backup {entry.id} of cluster {name}.", "FOREIGN", "Correct sources.")
+
+    def _check_clock(self, one: Delivery) -> None:
+        """Say if a new backup has an earlier time than the one that came from its source before it."""
+        at = one.source.endpoint.host, one.source.path
+        last = next((other for other in reversed(self.history.manifests) if owners.is_from(other.source, *at)), None)
+        if last and one.key not in self.history.complete and one.newest < min(f.mtime for f in last.files) - MAX_SKEW:
+            self.notes.append(
+                f"{one.name} arrived after backup {last.id} and counts as newer, but has an earlier time "
+                f"({utc_text(one.newest)}). The clock of its host went back, or an old backup was copied there."
+            )
+
+    def _check_late_sums(self, one: Delivery, manifest: Manifest) -> None:
+        """Check and store checksum files that were delivered after their backup had been published."""
+        backup, sha256 = Path(self.store.backups_path, manifest.id), {file.path: file.sha256 for file in manifest.files}
+        late = [item for item in one.items if item.path not in sha256]
+        late = [item for item in (*one.beside, *late) if not (backup / sums.BESIDE / Path(item.path).name).exists()]
+        if late and self.write and manifest.source["key"] == one.key:
+            wrong, beside = sums.check(one, late, backup / "data", sha256)
+            self.passes([replace(it, message=f"{manifest.id} is published. {it.message}", hard=False) for it in wrong])
+            sums.keep(backup, {} if wrong else beside)
+
+    # -- what is recorded about a backup ----------------------------------------------------------------------------
+    def _manifest(self, one: Delivery, backup_id: str, sha256: t.Mapping[str, str]) -> Manifest:
+        fingerprint, version, host = self.cluster["fingerprint"], self.cluster["version"], one.source.endpoint.host
+        generation, head = self.store.identity.generation_of(fingerprint), self.store.ledger.chain().head
+        requested = one is self.arrivals.requested
+        observed = requested and self.options["there_before"] is not None
+        # After an upgrade, a backup may be older than it. A wrong release would hide the backup to go back with.
+        releases = [str(seen.get("version") or "") for seen in self.observed if seen.get("fingerprint") == fingerprint]
+        unsure = releases and versions.same(releases[-1], version) is False and not observed
+        skews = [other.source["clock_skew"] for other in self.history.manifests if other.source["host"] == host]
+        manifest = Manifest(
+            cluster_id=self.store.identity.cluster_id,
+            fingerprint=fingerprint,
+            generation=generation.generation if generation else 1,
+            id=backup_id,
+            sequence=int(backup_id.split("-")[0]),
+            published_at=utc_text(time.time()),
+            run_id=self.options["run_id"],
+            version="" if unsure else version,
+            members=tuple(self.cluster["members"]),
+            snapshot_started=self.options["snapshot_started"] if requested else None,
+            snapshot_source="observed" if observed else "attested" if requested else "unknown",
+            sealed_for=tuple(Sealed(**{**n, "joined_at": n["joined_at"] or None}) for n in self.options["sealed_for"]),
+            provenance="by_template" if self.identify else "by_source",
+            structure="unknown",
+            source={
+                "host": host,
+                "path": one.name,
+                "layout": one.source.layout,
+                "key": one.key,
+                "hash": "sha256" if all(item.source in one.hashes for item in one.core) else "none",
+                "clock_skew": skews[-1] if skews and one.source.clock_skew is None else one.source.clock_skew,
+            },
+            files=tuple(FileEntry(path, its.size, its.mtime, sha256[path]) for _source, path, its in one.items),
+            accepted=tuple(sorted({reason.code for reason in one.reasons})),
+            ledger={"sequence": head.sequence, "hash": head.hash} if head else {"sequence": 0, "hash": "0" * 64},
+        )
+        if self.arrivals.is_later(one) or any(other.content == manifest.content for other in self.history.manifests):
+            return manifest
+        return _scheduled(manifest, self.options["cron_schedule"], one.oldest - (manifest.source["clock_skew"] or 0))
+
+    def _report(self, one: Delivery, manifest: Manifest, already: bool) -> None:
+        told, there = describe(manifest), {item.path: item.source for item in one.items}
+        told["files"] = [{**file, "source_path": there.get(file["path"], one.name)} for file in told["files"]]
+        told.update(published=already or self.write, already=already, place=one.source.endpoint.place)
+        if not told["published"]:
+            told.update(sha256=None, digest=None, published_at=None)
+        self.backups.append(told)
+
+
+def _scheduled(manifest: Manifest, schedule: str | None, written: float) -> Manifest:
+    """Add the scheduled start of the snapshot, unless a node joined since: the backup would seem too old for it.
+
+    The schedule does not prove that a node was a member at that time. Only a requested backup can prove it.
+    """
+    try:
+        started = scheduled_start(cron.parse(schedule), written) if schedule else None
+    except cron.CronError:
+        return manifest
+    if started is None or written > time.time() + MAX_SKEW:
+        return manifest
+    joins = [utc_seconds(node.joined_at) for node in manifest.sealed_for if node.joined_at]
+    if any(utc_seconds(started) - MAX_SKEW <= join <= written + MAX_SKEW for join in joins):
+        return manifest
+    sealed_for = tuple(replace(node, member=False) for node in manifest.sealed_for)
+    return replace(manifest, snapshot_started=started, snapshot_source="attested", sealed_for=sealed_for)
+
+
+def _member(node: arguments.Options) -> dict[str, t.Any]:
+    addresses = [str(address) for address in node.get("addresses") or ()]
+    return {"name": node["name"], "addresses": addresses, "host_id": str(node.get("host_id") or "")}
+
+
+def _note(one: Delivery) -> dict[str, str]:
+    """What tells a later run whose unfinished transfer it has found."""
+    return {"state": one.state, "name": one.name, "place": one.source.endpoint.place, "path": one.source.path}

@@ -1,0 +1,89 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A backup belongs to the cluster whose directory it was delivered to, also after a recovery."""
+
+from __future__ import annotations
+
+import time
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
+    FINGERPRINT,
+    MEMBERS,
+    OTHER,
+    Result,
+    Site,
+    run_here,
+)
+
+OLD = {"fingerprint": FINGERPRINT, "members": MEMBERS}
+NEW = {"fingerprint": OTHER, "members": [{"name": "dr1"}]}
+
+
+def record(site: Site, kind: str, **data: Any) -> None:
+    event = {"state": "appended", "kind": kind, "subject": "dr1", "data": {"fingerprint": OTHER, **data}}
+    run_here("ledger", {"store": str(site.store), **event})
+
+
+def ship(site: Site, cluster: dict[str, Any], *names: str, now: bool = False, **more: Any) -> Result:
+    """Deliver backups, and ship from both places, ``home-*`` and ``away-*``. ``now``: a backup was requested."""
+    sources = [{"path": f"{site.source}/{place}-*"} for place in ("home", "away")]
+    options = {"cluster": cluster, "sources": sources, "quiet": 0, **more}
+    if now:
+        look = site.ship(check=True, **options).value
+        options.update(there_before=look.get("details", look)["at_sources"], snapshot_started=utc_text(time.time()))
+    for name in names:
+        site.deliver(name, 1000, age=0)
+    return site.ship(**options)
+
+
+def of(site: Site, cluster: dict[str, Any]) -> list[str]:
+    mine = [one for one in site.published().values() if one.fingerprint == cluster["fingerprint"]]
+    return [Path(one.source["path"]).name for one in mine]
+
+
+@pytest.fixture(autouse=True)
+def restored(site: Site) -> None:
+    record(site, "restored", backup=ship(site, OLD, "home-1").backups[0]["id"], drill=False)
+
+
+def test_in_a_shared_directory_backups_are_told_apart_by_their_time(site: Site) -> None:
+    record(site, "accepted", by="operator")
+    site.deliver("home-2", 1000, age=600)
+    left, taken = ship(site, NEW, "home-3").notes
+    assert of(site, NEW) == ["home-3"] and "home-2 is left at the source" in left
+    assert taken.startswith("SHARED_DIRECTORY") and "home-3 counts as a backup of this cluster by its time" in taken
+
+
+def test_a_directory_that_an_open_recovery_shares_is_refused_until_that_is_cancelled(site: Site) -> None:
+    assert not ship(site, NEW, "home-2", now=True).failed
+    assert ship(site, OLD, "home-3").codes == ["SHARED_DIRECTORY"] and of(site, OLD) == ["home-1"]
+    record(site, "trial_reset", called_off=True, by="operator")
+    assert ship(site, OLD).notes == [] and of(site, OLD) == ["home-1", "home-3"]
+
+
+def test_a_shared_directory_is_refused_once_the_replaced_production_is_known_to_run(site: Site) -> None:
+    record(site, "accepted", by="operator")
+    ship(site, NEW, "home-2")
+    assert not ship(site, OLD, "home-3", "home-4", now=True).failed and of(site, OLD) == ["home-1", "home-4"]
+    assert ship(site, NEW).codes == ["SHARED_DIRECTORY"]
+    assert not ship(site, NEW, accept=["SHARED_DIRECTORY"]).failed and of(site, NEW) == ["home-2", "home-3"]
+
+
+def test_each_cluster_gets_what_is_in_its_own_place_until_the_old_one_is_dismantled(site: Site) -> None:
+    record(site, "accepted", by="operator")
+    ship(site, NEW, "away-1")
+    ship(site, OLD, "home-2", "away-2", now=True)
+    ship(site, NEW, "home-3")
+    assert (of(site, OLD), of(site, NEW)) == (["home-1", "home-2"], ["away-1", "away-2"])
+    # Its nodes join the present production, which takes over the directory. home-3 is from before that.
+    site.deliver("away-3", 1000, age=-10)
+    ship(site, {**NEW, "members": MEMBERS})
+    site.deliver("home-4", 1000, age=-20)
+    for _again in range(2):
+        ship(site, {**NEW, "members": MEMBERS})
+    assert of(site, NEW) == ["away-1", "away-2", "away-3", "home-4"]
