@@ -30,7 +30,7 @@
               message: correcting the event log requires the name of a person who confirms it
               remedy: add -e dsm_attested_by=YOUR-NAME
 
-    - name: Show which cluster is production
+    - name: Show the result
       ansible.builtin.debug:
         msg: >-
           Production is {{ carry_out_plan.members | join(', ') }}. Now run ship_backups, and prepare_dr_node for each DR node.

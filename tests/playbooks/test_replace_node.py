@@ -101,12 +101,12 @@ def test_no_node_is_replaced_while_quorum_is_lost(broken: Site) -> None:
     played = broken.play("replace_node", dsm_broken_node="dc2-n1", dsm_new_node="spare2")
     assert played.code != 0 and "QUORUM_LOST" in played.codes, played.output
     assert "changes etcd, the database of Kubernetes, which needs more than half of its members" in played.output
-    assert "start fail_over in isolation or call the vendor (Installation Guide, section 8)." in played.output
+    assert "fail over (docs/disaster-runbook.md) or call the vendor (Installation Guide, section 8)." in played.output
     assert played.ran("cluster_remove", "cluster_join") == []
 
 
 @pytest.mark.nightly
-def test_a_dr_node_that_was_taken_into_production_is_not_prepared_again(prepared: Site) -> None:
+def test_a_dr_node_that_was_taken_into_production_is_not_wiped(prepared: Site) -> None:
     """The controller that prepares DR nodes still has the old inventory."""
     before = {group: list(hosts) for group, hosts in prepared.groups.items()}
     prepared.world.hosts["dc2-n1"].alive = False
@@ -118,3 +118,10 @@ def test_a_dr_node_that_was_taken_into_production_is_not_prepared_again(prepared
     played = prepared.play("prepare_dr_node", dsm_confirm="dr1")
     assert played.code != 0 and "NODE_IN_PRODUCTION" in played.codes, played.output
     assert prepared.cluster_on("dr1") == prepared.production
+    # Now all other nodes burn. dr1 has newer data than any backup, although the event log once had it set aside.
+    prepared.deliver_scheduled("monday")
+    shipped = prepared.play("ship_backups")
+    assert shipped.code == 0, shipped.output
+    prepared.lose_production()
+    refused = prepared.play("fail_over", dsm_confirm="dr1")
+    assert "STRANDED_MEMBER" in refused.codes and refused.ran("cluster_reset") == [], refused.output

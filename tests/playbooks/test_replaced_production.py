@@ -54,7 +54,7 @@ def test_a_replaced_production_that_runs_again_is_told_first(replaced: Site, gro
     replaced.bring_production_back()
     told = answer(replaced.play("cluster_status"))
     assert told[0].startswith("TWO CLUSTERS RUN"), told
-    assert "ssh 192.0.2.11 sudo poweroff  # dc1-n1" in told and "nothing to do" not in " ".join(told), told
+    assert "ssh 192.0.2.11 sudo poweroff  # dc1-n1" in told and "Next: nothing to do" not in " ".join(told), told
 
 
 def test_the_watcher_gets_the_nodes_of_the_replaced_production(replaced: Site) -> None:
@@ -179,3 +179,15 @@ def test_a_person_corrects_which_cluster_is_production(replaced: Site) -> None:
     marks = replaced.world.clusters[replaced.production].marks
     assert marks == {name: {"kmsops-generation": "3"} for name in NODES}
     assert "INVENTORY_OUTDATED" not in replaced.play("label_datacenters", dsm_datacenter="dc1").codes
+
+
+@pytest.mark.nightly
+def test_a_node_that_was_production_for_a_day_becomes_a_dr_node_again(replaced: Site) -> None:
+    replaced.bring_production_back()
+    replaced.world.service, replaced.world.hosts["dr1"].alive = replaced.production, False
+    declared = replaced.play("declare_production", dsm_attested_by="Ada")
+    assert declared.code == 0, declared.output
+    replaced.world.hosts["dr1"].alive = True
+    played = replaced.play("prepare_dr_node", dsm_confirm="dr1", dsm_attested_by="Ada")
+    assert played.code == 0 and replaced.cluster_on("dr1") == "", played.output
+    assert replaced.events("joined", "set_aside")[-1] == ("set_aside", "dr1")

@@ -31,7 +31,7 @@ TRIAL_ROLES = ("dr", "spare", "rollback")
 NO_REMOVAL_WITHOUT_QUORUM = (
     "Removing a node changes etcd, the database of Kubernetes, which needs more than half of its members for that. "
     "Start other nodes first: they rejoin on reboot. If they are permanently lost, leave the read-only data centre "
-    "serving, and start fail_over in isolation or call the vendor (Installation Guide, section 8)."
+    "serving, and fail over (docs/disaster-runbook.md) or call the vendor (Installation Guide, section 8)."
 )
 
 _REMOVE_THERE = "Remove it on another member of that cluster first. If this is the wrong host, correct the inventory."

@@ -64,7 +64,7 @@
       {{ cluster_status_found | kmsops.fortanix_dsm.dsm_missing_nodes(__recover_nodes_waits.results | default([])) }}
   run_once: true
 
-- name: Show that all nodes are healthy
+- name: Show the result
   ansible.builtin.debug:
     msg: "All {{ cluster_status_found.nodes | length }} nodes have rejoined. Their pods and databases are healthy."
   run_once: true

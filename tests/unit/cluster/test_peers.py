@@ -277,7 +277,7 @@ def test_a_host_that_may_be_silent_is_skipped_only_by_the_tasks_of_this_collecti
 
 
 def test_what_the_plan_accepted_for_its_step_counts_only_for_the_tasks_of_this_collection(action):
-    Box().put("plan", "", {"do": "remove", "accepted": ["BELOW_MINIMUM"]})
+    Box().put("plan", "", {"do": "remove", "waived": ["BELOW_MINIMUM"]})
     task = Task({"accept": ["NODE_UNKNOWN"]})
     assert action("cluster_remove", task, {})[1][0]["module_args"]["accept"] == ["NODE_UNKNOWN"]
     task.path = f"{plugins._ROOT}/roles/carry_out/tasks/steps/remove.yml"

@@ -24,7 +24,9 @@ REPORT = "report_failover.yml"
 FIRST_DAY = {"check_setup.yml", "discover.yml"}
 #: imported by playbooks that have checked the inventory or need none
 IMPORTED = {"ask_members.yml", "observe.yml"}
-NOT_CHECKED = {FIRST, REPORT, *IMPORTED, *WITHOUT_INVENTORY, *FIRST_DAY}
+#: run on hosts of any group, and refuse every --limit
+MOVES = {"fail_back.yml", "move_production.yml"}
+NOT_CHECKED = {FIRST, REPORT, *MOVES, *IMPORTED, *WITHOUT_INVENTORY, *FIRST_DAY}
 PLAYBOOKS = sorted(path for path in (ROOT / "playbooks").glob("*.yml") if path.name not in NOT_CHECKED)
 #: groups that a playbook does not need
 OPTIONAL = {
