@@ -185,7 +185,7 @@ def _confirmed(known: Situation, code: str, name: str, message: str, proofs: t.S
     if not counting:
         return None
     at, source, who = max(counting)
-    then = f"{message}: what {who} showed is {PROOF_LASTS // 86400} days old"
+    then = f"the proof that {message} expires"
     told = f"{message} ({who}, {utc_text(at)[:10]})"
     return Fact(code, name, GOOD, source, told, "", utc_text(at), utc_text(at + PROOF_LASTS), then)
 

@@ -26,7 +26,7 @@ def lines(reports: t.Sequence[Report]) -> list[str]:
     told = [line({**first, "sentence": f"{first['verdict'].upper().replace('_', ' ')}.{where}"})]
     if loss["seconds"] is not None:
         told.append(f"Data loss: {duration(loss['seconds'])}{_target(loss)}")
-    if time["low"] is not None:
+    if found["node"] and time["low"] is not None:
         told.append(f"Recovery time: {between(time['low'], time['high'])}{_target(time)}")
     wrong = [one for one in first["facts"] if one["state"] != "good"]
     for remedy in dict.fromkeys(one["remedy"] for one in wrong):

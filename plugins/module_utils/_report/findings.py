@@ -38,7 +38,7 @@ def _repairs(drill: Record) -> list[Html]:
     again = playbooks.rehearse(node) if rehearsed else playbooks.command("fail_over", dsm_confirm=node)
     return [
         *(marked("bad", _remedy(one)) for one in reasons),
-        marked("at_risk", _remedy(f"When that is solved, run it again: {again}")),
+        marked("at_risk", _remedy(f"Then run it again, with the same options: {again}")),
     ]
 
 
