@@ -159,7 +159,7 @@ def _successor(
     production: t.Sequence[str],
     wanted: t.Mapping[str, t.Sequence[str]],
 ) -> discovery.Successor:
-    """Return the production that has replaced the one in the inventory, with its variables there."""
+    """Return the production that has replaced the one in the inventory, with what becomes ``dsm_former_sources``."""
     former = [one.name for one in seen if groups["dsm_nodes"] in one.groups]
     new = {ours: wanted[groups[ours]] for ours in ("dsm_dr_nodes", discovery.HOME) if groups[ours] in wanted}
     if set(former) & set(new.get("dsm_dr_nodes", ())):
@@ -172,6 +172,7 @@ def _successor(
         given.get("dsm_recovery_sources") or (),
         bool(given.get("dsm_recovery_backup")) or "dsm_recovery_backup" in broken,
         new or {discovery.HOME: former},
+        sources([one.name for one in seen if groups["dsm_backup_sources"] in one.groups], hostvars),
     )
 
 

@@ -82,10 +82,9 @@ def _kept(kind: str, text: str, found: discovery.Inventory, successor: discovery
         before, after = (_plain(yaml.compose(one)) for one in (text, changed or ""))
     except yaml.YAMLError:
         raise Unkept("it is not YAML") from None
-    if changed is None or after != {
-        **before,
-        **({"dsm_backup": before["dsm_recovery_backup"]} if successor.backup else {}),
-    }:
+    if successor.backup:
+        before["dsm_backup"] = before.get("dsm_recovery_backup")
+    if changed is None or {**after, discovery.FORMER: None} != {**before, discovery.FORMER: None}:
         raise Unkept("dsm_recovery_backup is missing from it, or was generated from dsm_backup")
     return changed
 

@@ -109,6 +109,7 @@ def test_the_inventory_follows_a_recovery(completed: Site) -> None:
     assert "# second floor" in text
     known = yaml.safe_load((completed.top / "inventory" / "group_vars" / "all" / "dsm.yml").read_text())
     assert known["dsm_backup"] == known["dsm_recovery_backup"]
+    assert [one["address"] for one in known["dsm_former_sources"]] == [LANDING.address]
 
     again = completed.play("discover")
     assert again.code == 0 and " changed=1 " not in again.output, again.output
@@ -134,7 +135,11 @@ def test_the_inventory_follows_production_home(completed: Site) -> None:
 
     completed.bring_production_back()
     names = {"dsm_confirm": "dr1,spare1,spare2", "dsm_attested_by": "Ada", "dsm_accepted_by": "Ada"}
-    for playbook, given in (("fail_back", {**names, "dsm_open_service": True}), ("discover", {})):
+    # The simulated site has no SFTP, so the former production delivers to the store.
+    for playbook, given in (
+        ("fail_back", {**names, "dsm_open_service": True, "dsm_former_sources": []}),
+        ("discover", {}),
+    ):
         played = completed.play(playbook, **given)
         print(played.output.partition("\nSUMMARY ")[2])
         assert played.code == 0, played.output

@@ -361,6 +361,7 @@ VARIABLES = (
         "",
         "The places where a restored cluster delivers its backups. Each is like `dsm_backup_source`.",
     ),
+    Variable("dsm_former_sources", "list", "", "Where a replaced production delivers. `discover` records it."),
     Variable(
         "dsm_rehearsal_allowed",
         "bool",

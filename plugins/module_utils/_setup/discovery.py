@@ -26,8 +26,8 @@ GROUPS = {
     "dsm_backup_sources": "where DSM delivers its backups",
     "dsm_store": "pulls backups from the delivery hosts and keeps them, out of region",
 }
-#: A group that exists only while production is away from home
-HOME = "dsm_home_nodes"
+#: The group and the variable that the way home needs
+HOME, FORMER = "dsm_home_nodes", "dsm_former_sources"
 #: Examples for groups without hosts
 _EXAMPLES = {
     "dsm_nodes": "dsm1: {ansible_host: 192.0.2.11}",
@@ -92,6 +92,7 @@ class Successor(t.NamedTuple):
     :param sources: ``dsm_recovery_sources``, to which the recovered cluster delivers its backups
     :param backup: whether the inventory has ``dsm_recovery_backup``
     :param groups: the new hosts of groups of other nodes, by their default names
+    :param former_sources: where the replaced production delivers, from where ``fail_back`` fetches its last backup
     """
 
     hosts: t.Sequence[str]
@@ -99,6 +100,7 @@ class Successor(t.NamedTuple):
     sources: t.Sequence[Result] = ()
     backup: bool = False
     groups: t.Mapping[str, t.Sequence[str]] = {}
+    former_sources: t.Sequence[Result] = ()
 
 
 class Inventory(t.NamedTuple):
@@ -303,6 +305,10 @@ def succeeded(text: str, cluster: Result, successor: Successor) -> str | None:
         old = blocks.get("dsm_backup") or new._replace(end=new.start)
         copied = lines[new.start : new.end]
         lines[old.start : old.end] = [copied[0].replace("dsm_recovery_backup", "dsm_backup", 1), *copied[1:]]
+    # A repeated run would derive them from the new dsm_backup.
+    if successor.former_sources and cluster["fingerprint"] not in text:
+        lines = [line for line in lines if not line.startswith(f"{FORMER}: [")]
+        lines += [f"{FORMER}: {json.dumps(successor.former_sources)}", ""]
     told = "\n".join(_cluster_lines(cluster))
     return _CLUSTER_LINES.sub(lambda _found: told, "\n".join(lines), 1)
 
@@ -330,6 +336,7 @@ def by_hand(found: Inventory, groups: t.Mapping[str, str], successor: Successor,
             f"dsm_backup_source of {name}: {json.dumps(given['dsm_backup_source'])}"
             for name, given in found.hosts["dsm_backup_sources"].items()
         ]
+        lines.append(f"{FORMER}: {json.dumps(successor.former_sources)}")
     if successor.backup:
         lines.append("dsm_backup: the value that dsm_recovery_backup has")
     return [*lines, *_afterwards(successor)]

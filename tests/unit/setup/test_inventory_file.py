@@ -62,7 +62,7 @@ dsm_recovery_backup:
 dsm_keep: 7
 """
 SOURCE = {"path": "/srv/drop/*"}
-SUCCESSOR = Successor(["dr1"], ["dc1-n1", "dc2-n1"], [SOURCE], True, {discovery.HOME: ["dc1-n1"]})
+SUCCESSOR = Successor(["dr1"], ["dc1-n1", "dc2-n1"], [SOURCE], True, {discovery.HOME: ["dc1-n1"]}, [{"path": "/old"}])
 
 
 def host(name: str, address: str, group: str, *nodes: str, **more: Any) -> Seen:
@@ -118,7 +118,7 @@ def test_what_a_person_wrote_follows_the_new_production() -> None:
     assert "#   store2" not in texts[HOSTS]
 
     before, after = yaml.safe_load(GIVEN), yaml.safe_load(texts[VARIABLES])
-    assert after == {**before, "dsm_backup": before["dsm_recovery_backup"]}
+    assert after == {**before, "dsm_backup": before["dsm_recovery_backup"], discovery.FORMER: [{"path": "/old"}]}
     assert (
         "# 2 nodes, fingerprint of the Kubernetes CA: of ('dr1', 'spare1')\n\ndsm_backup:\n  # to Madrid\n"
         in texts[VARIABLES]
