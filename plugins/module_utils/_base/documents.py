@@ -53,7 +53,7 @@ def utc_seconds(text: str) -> float:
     match = UTC_FORMAT.match(text)
     if not match:
         raise ValueError(f"{text!r} is not a UTC time like 2026-11-22T00:53:00Z")
-    year, month, day, hour, minute, second = (int(match.group(index)) for index in range(1, 7))
+    year, month, day, hour, minute, second = map(int, match.groups()[:6])
     moment = datetime.datetime(year, month, day, hour, minute, second, tzinfo=datetime.timezone.utc)
     fraction = float(f"0.{match.group(7)}") if match.group(7) else 0.0
     return moment.timestamp() + fraction

@@ -41,11 +41,21 @@ def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, time
     found: list[Backup] = []
     # Sealed copies stay in the database until the master key is rotated, so later backups have them, too.
     copies: dict[int, Seats] = {}
+    before = None
     for one in published:
         taken, release = taken_at(one), str(one.get("version") or "")
         era = int(rotated is not None and taken is not None and taken >= rotated)
-        sealed = _sealed(one, known, ("golden", "proved"))
-        later = _sealed(one, known, ("presumed",), gone if era else ())
+        facts = (
+            era,
+            release,
+            one.get("members"),
+            one.get("sealed_for"),
+            [each["kind"] for each in one.get("pairs") or ()],
+        )
+        # Thousands of backups in a row have the same seats.
+        if facts != before:
+            before, sealed = facts, _sealed(one, known, ("golden", "proved"))
+            later = _sealed(one, known, ("presumed",), gone if era else ())
         copies[era] = copies.get(era, NO_SEATS) | sealed | later
         found.append(
             Backup(

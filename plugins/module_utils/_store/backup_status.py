@@ -84,16 +84,17 @@ def judged(entry: Entry, state: Folded, log_damaged: bool) -> Entry:
 
 
 def equals(entries: t.Iterable[Entry]) -> list[list[Entry]]:
-    """Group backups by their content, oldest first."""
+    """Group backups by their content, oldest first. The first copy tells whose backup it is."""
     groups: dict[str, list[Entry]] = {}
     for entry in sorted(entries, key=lambda one: (one.first[0], one.id)):
         groups.setdefault(entry.content or entry.id, []).append(entry)
-    return sorted(groups.values(), key=lambda group: max(one.rank for one in group))
+    return sorted(groups.values(), key=lambda group: group[0].rank)
 
 
 def published(entries: t.Iterable[Entry]) -> list[list[Entry]]:
     """Like :func:`equals`, for published backups, without those that a replaced production went on delivering."""
-    return equals(one for one in entries if one.manifest and one.manifest.is_backup and one.rank != STRAY)
+    groups = equals(one for one in entries if one.manifest and one.manifest.is_backup)
+    return [group for group in groups if group[0].rank != STRAY]
 
 
 def distinct(entries: t.Iterable[Entry]) -> list[Entry]:

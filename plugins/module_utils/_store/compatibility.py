@@ -81,7 +81,7 @@ def classify(
     if against:
         return Pair(node, "impossible", against)
     if (copy.id, node) in proved:
-        return Pair(node, "proved", ())
+        return Pair(node, "proved", found)
     return Pair(node, "presumed" if found else "golden", found)
 
 

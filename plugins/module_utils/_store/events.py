@@ -16,7 +16,7 @@ import json
 from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence, Tuple
 
 from .._base.documents import Invalid, Problem, canonical, digest, load
-from .formats import COUNT, TIME, Rule, is_time, one_of, problems
+from .formats import COUNT, TIME, Rule, fits, is_time, one_of, problems
 from .manifest import Manifest
 
 #: Kind, subject and data of an event that is to be recorded.
@@ -39,10 +39,10 @@ class _Kind(NamedTuple):
 
 
 def _named(key: str, form: Mapping[str, Any]) -> Rule:
-    def fits(items: list[Any]) -> bool:
-        return not problems(items, [form], "", False) and all(item.get(key) for item in items)
+    def test(items: list[Any]) -> bool:
+        return all(fits(item, form, False) and item.get(key) for item in items)
 
-    return Rule(list, fits, f"a list of objects with {', '.join(form)}, as in the manifest of a backup")
+    return Rule(list, test, f"a list of objects with {', '.join(form)}, as in the manifest of a backup")
 
 
 #: Templates render an unknown time as an empty string.
@@ -150,9 +150,10 @@ def understood(event: Event) -> Event | None:
 
     A malformed value is never good news: it voids a verdict ``ok``, and hides no node that may open a backup.
     """
-    if not kind_problems(event.kind, event.subject, event.data):
+    kind = KINDS[event.kind]
+    if not kind.needs and fits(event.data, kind.form, False):
         return event
-    data = _well_formed(event.data, KINDS[event.kind].form)
+    data = _well_formed(event.data, kind.form)
     if event.kind == "shipped" and isinstance(event.data.get("sealed_for"), list):
         nodes = (_well_formed(one, _SEALED) for one in event.data["sealed_for"] if isinstance(one, dict))
         data["sealed_for"] = [one for one in nodes if one.get("node")]
@@ -161,7 +162,7 @@ def understood(event: Event) -> Event | None:
 
 
 def _well_formed(data: Mapping[str, Any], form: Mapping[str, Any]) -> dict[str, Any]:
-    return {name: value for name, value in data.items() if not problems({name: value}, form, "", False)}
+    return {name: value for name, value in data.items() if fits({name: value}, form, False)}
 
 
 def read(data: bytes, before: Sequence[Event] = ()) -> Chain:
@@ -182,8 +183,8 @@ def parse(lines: Iterable[bytes], head: Event | None = None) -> Iterator[Event]:
             return
         what = f"event log line {number}"
         value = load(line, what)
-        if found := problems(value, _EVENT, f"{what}: event"):
-            raise Invalid(found)
+        if not fits(value, _EVENT, True):
+            raise Invalid(problems(value, _EVENT, f"{what}: event"))
         event = Event(**value)
         # A line is in canonical form, so it is what was hashed once the hash itself is cut out.
         start, _hash, end = line[:-1].rpartition(b'"hash":"%s",' % event.hash.encode("ascii", "replace"))

@@ -45,26 +45,46 @@ COUNT = Rule(int, lambda number: number >= 0, "a whole number, 0 or more")
 _TYPES = {str: "a string", int: "a whole number", bool: "true or false", list: "a list", dict: "an object"}
 
 
+def fits(value: t.Any, form: t.Any, exact: bool) -> bool:
+    """This runs for every value in a store, so it builds no messages and checks plain values without a call."""
+    shape = type(form)
+    if shape is dict:
+        if type(value) is not dict or (exact and value.keys() != form.keys()):
+            return False
+        for key, inner in form.items():
+            item = value.get(key)
+            if type(item) is not inner and (exact or item is not None) and not fits(item, inner, exact):
+                return False
+        return True
+    if shape is Rule:
+        return type(value) is form.kind and bool(form.test(value))
+    if shape is list and type(value) is list:
+        return False not in [type(item) is form[0] or fits(item, form[0], exact) for item in value]
+    return type(value) is form or (shape is tuple and (value is None or fits(value, form[0], exact)))
+
+
 def problems(value: t.Any, form: t.Any, where: str, exact: bool = True) -> list[Problem]:
     """Return all deviations from a format. Unless ``exact``, keys of objects may be missing, null or unknown."""
+    if fits(value, form, exact):
+        return []
     shape = type(form)
     if shape is tuple:
-        return [] if value is None else problems(value, form[0], where, exact)
+        return problems(value, form[0], where, exact)
     kind = form.kind if shape is Rule else form if shape is type else shape
     if type(value) is not kind:
         return [Problem("WRONG_TYPE", f"{where} must be {form.told if shape is Rule else _TYPES[kind]}")]
     if shape is Rule:
-        return [] if form.test(value) else [Problem(form.code, f"{where} must be {form.told}")]
+        return [Problem(form.code, f"{where} must be {form.told}")]
     found: list[Problem] = []
     if shape is list:
         for index, item in enumerate(value):
             found += problems(item, form[0], f"{where}[{index}]", exact)
     elif shape is dict:
-        if exact and value.keys() != form.keys():
+        if exact:
             found += [Problem("UNKNOWN_KEY", f"{where}.{key} is unknown") for key in value if key not in form]
             found += [Problem("MISSING_KEY", f"{where}.{key} is missing") for key in form if key not in value]
         for key, item in value.items():
-            if key in form and type(item) is not form[key] and (exact or item is not None):
+            if key in form and (exact or item is not None):
                 found += problems(item, form[key], f"{where}.{key}", exact)
     return found
 

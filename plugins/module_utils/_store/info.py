@@ -61,12 +61,16 @@ def _described(
         read = entry.record.get("verified_at")
         item.update(notes, verified_at=read, last_full_read=read if item["verified"] else None)
         item["parts"] = {"data": "ok" if entry.usable else "failed", **parts}
-    if manifest and details:
+    if manifest is None:
+        return item
+    # A changed manifest is followed by the pairs from the event log.
+    pairs = entry.pairs[: len(manifest.sealed_for)]
+    if details:
         data, archive = store.data_path(entry.id), manifest.archive
-        item.update(describe(manifest, entry.pairs), path=os.path.join(data, archive.path) if archive else data)
-    elif manifest:
+        item.update(describe(manifest, pairs), path=os.path.join(data, archive.path) if archive else data)
+    else:
         item.update({name: getattr(manifest, name) for name in _LISTED})
-        item["pairs"] = [{"node": one.node, "kind": one.kind} for one in entry.pairs]
+        item["pairs"] = [{"node": one.node, "kind": one.kind} for one in pairs]
     return item
 
 

@@ -11,14 +11,11 @@ master key the database held when the snapshot started.
 
 from __future__ import annotations
 
-import functools
 import hashlib
-import posixpath
 import re
 from dataclasses import dataclass, field
 from typing import Any, Iterable, Mapping
 
-from .._base.documents import digest
 from .companions import is_companion
 from .formats import COUNT, HASH, SCHEMA, TIME, Document, Rule, one_of, require
 
@@ -105,30 +102,19 @@ class Manifest:
     #: Checksum of the document that was read; '' for a new manifest.
     checksum: str = field(default="", compare=False)
 
-    @property
-    def bytes(self) -> int:
-        """Sum of the sizes of all files."""
-        return sum(entry.size for entry in self.files)
-
-    @functools.cached_property
-    def digest(self) -> str:
-        """The hash of the whole backup, see :func:`tree_digest`."""
-        return tree_digest(self.files)
-
-    @functools.cached_property
-    def content(self) -> str:
-        """The same for all backups of equal content, see :func:`content_of`."""
-        return content_of((entry.path, entry.size, entry.sha256) for entry in self.files)
+    def __post_init__(self) -> None:
+        self.bytes = sum(one.size for one in self.files)
+        self.digest = tree_digest(self.files)
+        core = [one for one in self.files if not is_companion(one.path.rpartition("/")[2], one.size)]
+        #: Old releases published checksum files and signatures as backups of their own.
+        self.is_backup = bool(core)
+        #: The same for backups with equal content, regardless of names and of checksum files, which may arrive later.
+        self.content = hashlib.sha256("".join(sorted(one.sha256 for one in core or self.files)).encode()).hexdigest()
 
     @property
     def archive(self) -> FileEntry | None:
         """The file of a backup that is a single file, else None."""
         return self.files[0] if len(self.files) == 1 and "/" not in self.files[0].path else None
-
-    @functools.cached_property
-    def is_backup(self) -> bool:
-        """Whether it has more than checksum files and signatures, which old releases published separately."""
-        return not all(is_companion(posixpath.basename(one.path), one.size) for one in self.files)
 
     def as_dict(self) -> dict[str, Any]:
         """The document without its checksum, as it is returned to playbooks and hashed."""
@@ -143,16 +129,6 @@ def tree_digest(files: Iterable[FileEntry]) -> str:
     for entry in sorted(files, key=lambda item: item.path.encode("utf-8")):
         total.update(f"{entry.sha256}  {entry.path}\n".encode())
     return total.hexdigest()
-
-
-def content_of(files: Iterable[tuple[str, int, str]]) -> str:
-    """A digest of the contents of all files (path, size, SHA-256), regardless of their names.
-
-    Checksum files and signatures are left out, because they may be delivered later, unless there is nothing else.
-    """
-    files = list(files)
-    core = [sha256 for path, size, sha256 in files if not is_companion(posixpath.basename(path), size)]
-    return digest(sorted(core or [sha256 for _path, _size, sha256 in files]))
 
 
 def path_problem(path: str) -> str | None:

@@ -44,6 +44,10 @@ def decide(store: ClusterStore, entries: t.Iterable[Entry], policy: Policy, need
     incomplete = {cluster for cluster, found in parts.items() if bundles.missing(found, policy.require)}
     groups = equals(one for one in ours.values() if one.id not in incoming)
     items = [item for group in groups for item in _items(store, group, state, incomplete)]
+    # Equal backups get the best rank among them. A failed copy has lost that content, so it keeps its own place.
+    ranks = {one.content: one.rank for one in sorted(ours.values(), key=lambda one: one.rank) if one.usable}
+    places = {one.id: (ranks[one.content], group[0].first[0]) for group in groups for one in group if one.usable}
+    items.sort(key=lambda one: places.get(one.id) or (ours[one.id].rank, int(one.id[:8])))
     holds = needed([ours[one.id] for one in items], state, policy.rotated_at)
     items = [one._replace(needed=holds[one.id]) if one.id in holds else one for one in items]
     return retention.plan(items, policy, time.time(), free)
@@ -56,7 +60,7 @@ def _items(store: ClusterStore, equal: list[Entry], state: Folded, incomplete: t
     counted = best.id if best.verdict == "ok" else ""
     if counted:
         pins[counted] += [pin for one in equal if not one.usable for pin in pins[one.id]]
-    for one in sorted(equal, key=lambda one: (one.usable, one is best)):
+    for one in sorted(equal, key=lambda one: (one.usable, one is best, -int(one.id[:8]))):
         holds, manifest = pins[one.id] + one.having(*FOREIGN, "WRECK"), one.manifest
         if manifest is None:
             size, touched = _measure(store.path_of(one.id))

@@ -342,6 +342,17 @@ def test_what_is_shipped_again_is_no_new_backup(filler: Filler, pruned: bool) ->
     assert float(told["last_success_taken_timestamp_seconds"]) <= float(told["last_success_timestamp_seconds"])
 
 
+def test_an_old_backup_that_arrives_again_after_a_failover_is_not_the_newest(filler: Filler) -> None:
+    new, same = "bb" * 32, [("night", b"1")]
+    _old, newest = fill(filler, "ok", files=same) + fill(filler, "ok")
+    filler.event("accepted", "dr1", {"fingerprint": new, "declared": True}, 0)
+    fill(filler, "ok", files=same, fingerprint=new, generation=2)
+    store = ClusterStore.open(
+        str(filler.path.parent), new, uid="", members=(), run_id="", new_cluster=False, create=True
+    )
+    assert push.newest(store) == newest == verify(filler).sites[0].newest
+
+
 def test_a_much_smaller_one_is_noticed(filler: Filler) -> None:
     filler.publish(files=(("a", bytes(100)),))
     fill(filler, "ok", files=(("a", bytes(50)),))
