@@ -11,7 +11,6 @@ inserted lines are detected. :mod:`ledger` computes the state of the cluster fro
 from __future__ import annotations
 
 import hashlib
-import io
 import json
 from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence, Tuple
 
@@ -169,7 +168,7 @@ def read(data: bytes, before: Sequence[Event] = ()) -> Chain:
     """Parse an event log file, or the part of it that follows the events ``before``."""
     events, torn = list(before), len(data) - data.rfind(b"\n") - 1
     try:
-        for event in parse(io.BytesIO(data), before[-1] if before else None):
+        for event in parse((line + b"\n" for line in data.split(b"\n")[:-1]), before[-1] if before else None):
             events.append(event)
     except Invalid as error:
         return Chain(tuple(events), tuple(error.problems), torn)
