@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Run the modules of the collection as processes, with their arguments in a file.
 
-The measured time includes everything that the module does on the store: finding the backup, taking the lease, pulling,
+The measured time includes everything that the module does on the store: finding the backup, taking the lock, pulling,
 hashing, checking, flushing, publishing and recording. It does not include the time of Ansible to start the module.
 """
 

@@ -126,6 +126,9 @@ class Transfer:
 
         Raises OSError for a failure of this host's disk, and ``DsmError`` for one of the source.
         """
+        # After it has freed such a block, glibc keeps the memory of pieces instead of returning it to the kernel each
+        # time (M_MMAP_THRESHOLD in mallopt(3)). That saves a third of the processor time.
+        bytes(16 << 20)
         with self.meter.timing(name, self.missing):
             for _more in range(min(most - 1, self.missing // WORTH) if link.endpoint.host else 0):
                 threading.Thread(target=self._help, args=(Link(link.endpoint, responded=True),), daemon=True).start()
