@@ -29,7 +29,8 @@ class Place:
         self, log: EventLog, shipped: t.Sequence[Record], mine: str, at: tuple[str, str], accept: t.Container[str]
     ) -> None:
         self._log, self._mine = log, mine
-        self._users = [str(one.get("fingerprint")) for one in shipped if is_from(one.get("source"), *at)]
+        here = [one for one in shipped if is_from(one.get("source"), *at)]
+        self._users = [str(one.get("fingerprint")) for one in here]
         self.is_used = mine in self._users
         self._others = [one for one in dict.fromkeys(self._users) if one != mine and log.generation(one)]
         running = [] if "SHARED_DIRECTORY" in accept else [one for one in self._others if not self._has_ended(one)]
@@ -37,8 +38,9 @@ class Place:
         self.rival = running[-1] if running else ""
         own = (one for one in shipped if one.get("fingerprint") == mine)
         elsewhere = list(itertools.takewhile(lambda one: not is_from(one.get("source"), *at), own))
-        #: the time of the last backup that this cluster delivered to another place before it came here
-        self._moved = elsewhere[-1].get("oldest_mtime", 0) if elsewhere else 0
+        turns = [one for one, before, user in zip(here[1:], self._users, self._users[1:]) if user == mine != before]
+        #: when this cluster took the place over: the time of its backup after another's, else of its last one elsewhere
+        self._since = next((one.get("oldest_mtime", 0) for one in reversed([*elsewhere, *turns])), 0)
         #: whether the place is the rival's alone
         self.is_foreign = bool(self.rival and elsewhere) and not self.is_used
 
@@ -54,8 +56,8 @@ class Place:
         """Why a backup that this run did not request is another cluster's. ``created``: when this one was restored."""
         if self.is_foreign:
             return f"only cluster {self.rival[:16]} delivers there"
-        if self._others and written < max(utc_seconds(created) if created else 0, self._moved):
-            return f"it was written before this cluster delivered there, so it is of cluster {self._others[-1][:16]}"
+        if self._others and written < max(utc_seconds(created) if created else 0, self._since):
+            return f"it was written before this cluster took that place over from cluster {self._others[-1][:16]}"
         if self._log.is_retired(self._mine) and self._log.production in self._others:
             return "production delivers there, too, and this run is for the cluster that it replaced"
         return ""

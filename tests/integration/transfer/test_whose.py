@@ -74,6 +74,15 @@ def test_a_shared_directory_is_refused_once_the_replaced_production_is_known_to_
     assert not ship(site, NEW, accept=["SHARED_DIRECTORY"]).failed and of(site, NEW) == ["home-2", "home-3"]
 
 
+def test_a_refused_backup_does_not_become_the_newest_after_production_has_taken_one(site: Site) -> None:
+    record(site, "accepted", by="operator")
+    ship(site, NEW, "home-2")
+    ship(site, OLD, "home-3", "home-4", now=True)
+    site.deliver("home-5", 1000, age=-60)
+    assert ship(site, NEW, snapshot_started=utc_text(time.time() + 5)).codes == ["SHARED_DIRECTORY"]
+    assert "home-3 is left" in ship(site, NEW).notes[0] and of(site, NEW) == ["home-2", "home-5"]
+
+
 def test_each_cluster_gets_what_is_in_its_own_place_until_the_old_one_is_dismantled(site: Site) -> None:
     record(site, "accepted", by="operator")
     ship(site, NEW, "away-1")
