@@ -18,6 +18,7 @@ def test_a_backup_is_taken_shipped_and_verified_and_not_shipped_again(site: Site
     again = site.play("ship_backups")
     assert (again.code, again.ran("backup_run", "backup_verify")) == (0, []), again.output
     assert len(site.events("shipped")) == 1
+    assert again.ran("ledger") == [("ledger", "store1")], "the event log is read once"
 
 
 def test_a_delivery_host_in_fips_mode_has_no_ed25519_key(site: Site) -> None:

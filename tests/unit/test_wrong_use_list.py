@@ -130,7 +130,7 @@ LIST: dict[str, tuple[list[str], str]] = {
     ),
     "foreign backup": (
         [
-            f"{SHIPPING}::test_wrong_use_foreign_backup",
+            f"{REFUSALS}::test_identify_argv_tells_foreign_backups",
             f"{MODULES}::test_wrong_use_foreign_backup_is_not_restored",
         ],
         "foreign backup",
@@ -140,17 +140,19 @@ LIST: dict[str, tuple[list[str], str]] = {
         "store full",
     ),
     "store of another cluster": (
-        [f"{SHIPPING}::test_wrong_use_store_of_another_cluster"],
+        [f"{REFUSALS}::test_f16_the_store_of_another_cluster_is_refused_before_the_first_byte"],
         "store of another cluster",
     ),
     "SSH refused": (
         [
-            f"{SHIPPING}::test_wrong_use_ssh_refused",
             f"{SHIPPING}::test_wrong_use_several_sources_are_told_at_once",
         ],
         "SSH refused",
     ),
-    "host key changed": ([f"{SHIPPING}::test_wrong_use_host_key_changed"], "host key changed"),
+    "host key changed": (
+        [f"{REFUSALS}::test_f16_a_changed_host_key_is_refused_with_both_fingerprints"],
+        "host key changed",
+    ),
     "no paramiko": ([f"{SHIPPING}::test_wrong_use_no_paramiko_or_python_too_old"], "no paramiko"),
     "Python too old": (
         [
@@ -162,7 +164,6 @@ LIST: dict[str, tuple[list[str], str]] = {
     "rate 0 or negative": (
         [
             f"{SHIPPING}::test_wrong_use_rate_and_workers",
-            f"{REFUSALS}::test_wrong_use_all_bad_options_are_told_at_once",
         ],
         "",
     ),
@@ -174,27 +175,23 @@ LIST: dict[str, tuple[list[str], str]] = {
         [
             f"{SHIPPING}::test_wrong_use_source_that_is_empty_absent_or_the_store",
             f"{REFUSALS}::test_wrong_use_a_source_without_backups",
-            f"{REFUSALS}::test_wrong_use_an_empty_directory",
         ],
         "",
     ),
     "source with a device": (
         [
-            f"{SHIPPING}::test_wrong_use_source_of_odd_things_and_names",
-            f"{REFUSALS}::test_wrong_use_a_device_among_many_files",
+            f"{REFUSALS}::test_wrong_use_odd_things_in_a_backup_are_all_told",
         ],
         "",
     ),
     "source with a symlink out of the tree": (
         [
-            f"{SHIPPING}::test_wrong_use_source_of_odd_things_and_names",
             f"{REFUSALS}::test_wrong_use_odd_things_in_a_backup_are_all_told",
         ],
         "",
     ),
     "path with spaces, newline, leading dash or non-UTF-8 bytes": (
         [
-            f"{SHIPPING}::test_wrong_use_source_of_odd_things_and_names",
             f"{REFUSALS}::test_wrong_use_names_with_spaces_and_dashes_do_no_harm",
             f"{REFUSALS}::test_wrong_use_paths_that_cannot_be_used",
             f"{REFUSALS}::test_wrong_use_odd_things_in_a_backup_are_all_told",
@@ -212,7 +209,6 @@ LIST: dict[str, tuple[list[str], str]] = {
     "key with wrong permissions": (
         [
             f"{SHIPPING}::test_wrong_use_key_permissions_passphrase_and_unknown_host",
-            f"{REFUSALS}::test_wrong_use_a_key_that_others_may_read",
             f"{REFUSALS}::test_wrong_use_a_key_that_is_none",
         ],
         "",
@@ -234,7 +230,6 @@ LIST: dict[str, tuple[list[str], str]] = {
     "SFTP subsystem absent": (
         [
             f"{SHIPPING}::test_wrong_use_no_sftp_at_the_source",
-            f"{REFUSALS}::test_wrong_use_no_sftp_subsystem",
             f"{REFUSALS}::test_wrong_use_a_subsystem_that_only_talks",
         ],
         "",

@@ -471,6 +471,12 @@ class Site:
         """Ship in this process, so that a test can act at every step. Raises the error that the module would report."""
         return run_here("backup_ship", self.args(**{"workers": 2, **changes}), checkpoint)
 
+    def refused(self, checkpoint: Callable[[str], Any] = str, **changes: Any) -> list[str]:
+        """Like :meth:`run`, for a run that has to fail. Returns the codes of its reasons."""
+        with pytest.raises(DsmError) as caught:
+            self.run(checkpoint, **changes)
+        return [reason.code for reason in caught.value.reasons]
+
     def published(self) -> dict[str, Manifest]:
         """Return the manifests of all published backups."""
         store = ClusterStore.find(str(self.store), fingerprint=FINGERPRINT)

@@ -11,7 +11,6 @@ from typing import Any, Callable
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import companions
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import Result, Site, run_module, tree
 
@@ -246,10 +245,3 @@ def test_what_is_kept_beside_a_backup_goes_with_it_to_the_second_store(site: Sit
         path: name for path, name in tree(site.store).items() if "/beside/" in path
     }
     assert any("/beside/" in path for path in tree(second))
-
-
-def test_a_checksum_file_alone_is_never_published(site: Site) -> None:
-    companion = sums(nights(site, 1)[0])
-    with pytest.raises(DsmError) as refusal:
-        site.run(sources=[site.sshd.login(path=str(companion))])
-    assert [reason.code for reason in refusal.value.reasons] == ["SOURCE_EMPTY"] and not site.published()

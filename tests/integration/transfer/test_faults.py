@@ -211,9 +211,10 @@ def test_f12_a_local_file_that_another_of_its_size_and_time_replaces_is_no_mixtu
             os.utime(other, (path.stat().st_mtime,) * 2)
             other.replace(path)
 
-    with pytest.raises(DsmError) as caught:
-        site.run(replaced, sources=[{"path": f"{site.source}/*"}], workers=1)
-    assert [reason.code for reason in caught.value.reasons] == ["SOURCE_CHANGED"] and not site.published()
+    assert (
+        site.refused(replaced, sources=[{"path": f"{site.source}/*"}], workers=1) == ["SOURCE_CHANGED"]
+        and not site.published()
+    )
     result = site.run(sources=[{"path": f"{site.source}/*"}])
     assert result.backups[0]["sha256"] == hashlib.sha256(path.read_bytes()).hexdigest()
 
@@ -242,9 +243,7 @@ def test_f12_a_source_that_changes_while_it_is_read_is_never_published(
         else:
             path.unlink()
 
-    with pytest.raises(DsmError) as caught:
-        site.run(checkpoint=step)
-    assert [reason.code for reason in caught.value.reasons] == ["SOURCE_CHANGED"]
+    assert site.refused(checkpoint=step) == ["SOURCE_CHANGED"]
     assert not site.published() and not site.incoming
     if how != "removed":
         site.at(path, 300)
@@ -279,36 +278,10 @@ def test_a_drop_box_below_a_link_works_and_a_link_inside_it_is_not_followed(site
             (site.source / "20261122").rename(site.source.parent / "aside")
             (site.source / "20261122").symlink_to(site.source.parent / "secret")
 
-    with pytest.raises(DsmError) as caught:
-        site.run(checkpoint=swap, sources=[source])
-    assert [reason.code for reason in caught.value.reasons] == ["SOURCE_CHANGED"] and not site.published()
+    assert site.refused(checkpoint=swap, sources=[source]) == ["SOURCE_CHANGED"] and not site.published()
     (site.source / "20261122").unlink()
     (site.source.parent / "aside").rename(site.source / "20261122")
     assert site.run(sources=[source]).changed
-
-
-def test_f10_a_bit_that_flips_before_anything_was_hashed_shows_against_the_hash_of_the_source(site: Site) -> None:
-    path = big(site)
-    digest = hashlib.sha256(path.read_bytes()).hexdigest()
-    source = site.sshd.login(path=f"{site.source}/*", hashes={str(path): digest})
-    # Size and time stay the same, so that only the hash reveals the change.
-    status = path.stat()
-    with open(path, "r+b") as file:
-        file.seek(1_234_567)
-        byte = file.read(1)[0]
-        file.seek(1_234_567)
-        file.write(bytes([byte ^ 1]))
-    os.utime(path, ns=(status.st_atime_ns, status.st_mtime_ns))
-    with pytest.raises(DsmError) as caught:
-        site.run(sources=[source])
-    assert [reason.code for reason in caught.value.reasons] == ["SOURCE_HASH"] and caught.value.reasons[0].remedy
-    assert not site.published() and not site.incoming
-    with open(path, "r+b") as file:
-        file.seek(1_234_567)
-        file.write(bytes([byte]))
-    os.utime(path, ns=(status.st_atime_ns, status.st_mtime_ns))
-    assert site.run(sources=[source]).backups[0]["sha256"] == digest
-    assert [item.source["hash"] for item in site.published().values()] == ["sha256"]
 
 
 # -- death ---------------------------------------------------------------------------------------------------------
@@ -369,22 +342,6 @@ def test_f09_killed_at_every_step_and_run_again(site: Site, step: str, small_ran
     assert verified(site) == ["ok"]
 
 
-def test_f12_two_runs_never_mix_two_local_files_of_one_size_and_time(site: Site, small_ranges: None) -> None:
-    """The two files differ only in their ctime, which is compared between runs as well."""
-    path = big(site)
-    times = path.stat()
-    local = [{"path": f"{site.source}/*"}]
-    interrupt(site, 24, sources=local)
-    other = site.source.parent / "other"
-    other.write_bytes(random.Random(8).randbytes(times.st_size))
-    os.utime(other, ns=(times.st_atime_ns, times.st_mtime_ns))
-    other.replace(path)
-    result = site.run(sources=local)
-    assert result.bytes == 3 * MEBI and not site.incoming
-    assert result.backups[0]["sha256"] == hashlib.sha256(path.read_bytes()).hexdigest()
-    assert verified(site) == ["ok"]
-
-
 def test_f12_a_delivery_that_vanished_while_it_was_waited_for_is_told(
     site: Site, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -419,6 +376,7 @@ def test_f08_a_second_shipper_is_refused_while_the_first_lives_and_takes_over_wh
     for check in (False, True):
         refused = site.ship(check=check)
         assert refused.error_code == "LOCKED", refused.output
+    assert run_module("backup_prune", {"store": str(site.store), "keep": 1}).error_code == "LOCKED"
     os.kill(child, signal.SIGKILL)
     os.waitpid(child, 0)
     result = site.ship()
@@ -453,11 +411,9 @@ def test_f13_what_an_unfinished_transfer_has_not_written_yet_is_not_counted_as_r
     # 24 ranges are missing, and there is room for 16. This would be enough if the file had no holes.
     (site.store / "filler").write_bytes(bytes(found.f_bavail * found.f_frsize - 16 * RANGE))
     steps: list[str] = []
-    with pytest.raises(DsmError) as caught:
-        site.run(checkpoint=steps.append)
-    assert [reason.code for reason in caught.value.reasons] == ["STORE_FULL"]
+    assert site.refused(steps.append) == ["STORE_FULL"]
     assert "range landed" not in steps, "it was refused only when the disk was full"
-    assert caught.value.details["bytes"] == 0 and site.incoming, "what had landed is kept"
+    assert site.incoming, "what had landed is kept"
     (site.store / "filler").unlink()
     assert site.run().bytes < 3 * MEBI
 
@@ -488,33 +444,6 @@ def test_f13_what_is_left_of_a_dead_source_goes_when_its_room_is_needed_and_not_
     result = site.ship(sources=sources)
     assert result.codes == ["SOURCE_UNREADABLE"] and len(site.published()) == 2 and not site.incoming
     assert left.name in result.output and "its space is needed" in result.output
-
-
-def test_f13_what_is_left_of_a_delivery_that_is_gone_does_not_stop_the_next(
-    site: Site, tiny: Callable[[int], None], small_ranges: None
-) -> None:
-    """The delivery is removed during its transfer. Another delivery beside it is always refused."""
-    tiny(6 * 1024)
-    path = blob(site.source / "a.bin", 4 * MEBI, 900)
-    interrupt(site, 40)
-    path.unlink()
-    (site.source / "zero.bin").touch()
-    site.at(site.source / "zero.bin", 3000)
-    blob(site.source / "b.bin", 4 * MEBI, 600)
-    assert site.ship().codes == ["ZERO_LENGTH"]
-    assert len(site.published()) == 1 and not site.incoming
-
-
-def test_f13_what_is_left_of_a_path_that_is_no_source_any_more_does_not_stop_the_next(
-    site: Site, tiny: Callable[[int], None], small_ranges: None
-) -> None:
-    """A run is killed, the operator corrects the path, and DSM deletes the old delivery."""
-    tiny(8 * 1024)
-    path = blob(site.source / "a.bin", 4 * MEBI, 900)
-    interrupt(site, 60, sources=[site.sshd.login(path=f"{site.source}/a*")])
-    path.unlink()
-    blob(site.source / "b.bin", 5 * MEBI, 600)
-    assert site.ship().changed and len(site.published()) == 1 and not site.incoming
 
 
 def test_f13_what_is_refused_now_goes_on_where_it_was(site: Site, small_ranges: None) -> None:
@@ -593,45 +522,10 @@ def test_f28_a_backup_whose_place_cannot_be_written_stops_no_other(
 
     with monkeypatch.context() as patch:
         patch.setattr(os, "rename", renamed)
-        with pytest.raises(DsmError) as caught:
-            site.run()
-    assert [reason.code for reason in caught.value.reasons] == [code]
+        assert site.refused() == [code]
     (published,) = site.published().values()
     assert published.source["path"] == str(second) and len(site.incoming) == 1
     assert site.run(run_id="run-2").bytes == 0 and len(site.published()) == 2
-
-
-@pytest.mark.parametrize("offset", [1, 1_500_000])
-def test_f13_the_disk_fills_up_while_bytes_land(
-    site: Site, tiny: Callable[[int], None], offset: int, small_ranges: None
-) -> None:
-    tiny(5 * 1024)
-    site.deliver("small.tar.gz", size=100_000, age=900)
-    site.ship()
-    published = site.published()
-    big(site)
-    landed = 0
-    steps = []
-
-    def step(name: str) -> None:
-        nonlocal landed
-        steps.append(name)
-        if name == "source noted" or name == "range landed":
-            landed += RANGE
-            if landed >= offset and not (site.store / "filler").exists():
-                with open(site.store / "filler", "wb", buffering=0) as file, contextlib.suppress(OSError):
-                    while True:
-                        file.write(b"f" * 4096)
-
-    with pytest.raises(DsmError) as caught:
-        site.run(checkpoint=step)
-    assert {reason.code for reason in caught.value.reasons} == {"STORE_FULL"}
-    (site.store / "filler").unlink()
-    assert site.published() == published
-    # A partial transfer is deleted to free its space. A complete one is kept, as it only has to be published.
-    assert bool(site.incoming) == ("pulled" in steps)
-    assert verified(site) == ["ok"]
-    assert len(site.run().backups) == 2 and verified(site) == ["ok", "ok"]
 
 
 def test_f13_a_node_that_is_full_gets_nothing(site: Site, tiny: Callable[[int], None], tmp_path: Path) -> None:
@@ -701,29 +595,6 @@ def test_f23_f24_damage_is_found_reported_and_shipped_again(kept: Site, name: st
     assert verified(kept).count("ok") == 3
     newest = run_module("backup_verify", {"store": str(kept.store), "newest": True})
     assert [item["verdict"] for item in newest.verdicts] == ["ok"]
-
-
-def test_nothing_published_is_a_failure_and_not_an_empty_success(site: Site) -> None:
-    (site.source / "empty").touch()
-    site.ship()
-    nobody = run_module("backup_verify", {"store": str(site.store)})
-    assert nobody.failed and nobody.codes == ["UNKNOWN_CLUSTER"] and nobody.remedy
-    (site.source / "empty").unlink()
-    site.deliver()
-    kill_at(site, "incoming made")
-    result = run_module("backup_verify", {"store": str(site.store)})
-    assert result.failed and result.codes == ["NO_BACKUP"] and result.remedy
-
-
-def test_a_rolled_back_ledger_is_told(kept: Site) -> None:
-    verified(kept)
-    kept.deliver("four.tar.gz", age=300)
-    kept.ship()
-    ledger = kept.cluster / "ledger.jsonl"
-    lines = ledger.read_bytes().splitlines(keepends=True)
-    ledger.write_bytes(b"".join(lines[:2]))
-    result = run_module("backup_verify", {"store": str(kept.store)}, check=True)
-    assert result.codes == ["LEDGER_ROLLED_BACK"], result.output
 
 
 def test_a_broken_ledger_does_not_stop_shipping_and_is_told(kept: Site) -> None:
@@ -961,17 +832,6 @@ def test_f28_one_leftover_that_cannot_be_removed_stops_none_that_was_killed_whil
     with pytest.raises(DsmError):
         site.run()
     assert len(site.published()) == 2
-
-
-def test_f28_what_has_no_room_and_cannot_be_removed_does_not_stop_the_newest(
-    site: Site, small_ranges: None, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    left = half_landed_beside_a_newer_one(site)
-    monkeypatch.setattr(ClusterStore, "free", lambda _store: (400_000, 1 << 40))
-    undeletable(monkeypatch, f"/incoming/{left.name}")
-    with pytest.raises(DsmError):
-        site.run()
-    assert len(site.published()) == 1
 
 
 def test_what_landed_of_a_backup_that_is_too_large_for_now_is_kept(

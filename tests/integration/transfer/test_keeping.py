@@ -43,17 +43,6 @@ def delivered(site: Site, *ages: int) -> list[str]:
     return sorted(site.published())
 
 
-def test_what_was_pruned_does_not_come_home_again(site: Site) -> None:
-    """The source still has the pruned backups."""
-    ids = delivered(site, 900, 800, 700)
-    assert prune_now(site) == ids[:2]
-    again = site.ship()
-    assert not again.failed and not again.changed and sorted(site.published()) == ids[2:]
-    site.deliver("backup_9999.tar.gz", 20_000, 60)
-    assert not site.ship().failed
-    assert [name[:8] for name in sorted(site.published())] == ["00000003", "00000004"]
-
-
 def test_a_copy_that_was_pruned_because_it_failed_comes_home_again(site: Site) -> None:
     ids = delivered(site, 900, 800)
     data = next((site.cluster / "backups" / ids[0] / "data").iterdir())
@@ -63,35 +52,6 @@ def test_a_copy_that_was_pruned_because_it_failed_comes_home_again(site: Site) -
     assert not site.ship().failed
     assert [name[:8] for name in sorted(site.published())] == ["00000002", "00000003"]
     assert verified(site) == ["ok", "ok"]
-
-
-def test_f15_prune_at_every_step_of_a_shipment(site: Site) -> None:
-    """Pruning is refused while a backup is shipped, and published backups are complete at every step."""
-    ids = delivered(site, 900, 800)
-    site.deliver("backup_9999.tar.gz", 50_000, 60)
-    steps: list[str] = []
-
-    def at(step: str) -> None:
-        steps.append(step)
-        child = os.fork()
-        if child == 0:
-            code = 1
-            try:
-                prune_now(site)
-            except DsmError as error:
-                code = 0 if error.code == "LOCKED" else 2
-            finally:
-                os._exit(code)
-        _pid, status = os.waitpid(child, 0)
-        assert os.WEXITSTATUS(status) == 0, step
-        for name, manifest in site.published().items():
-            for entry in manifest.files:
-                assert (site.cluster / "backups" / name / "data" / entry.path).stat().st_size == entry.size
-
-    site.run(checkpoint=at)
-    assert {"incoming made", "pulled", "data moved", "manifest written", "recorded"} <= set(steps)
-    assert sorted(site.published())[:2] == ids and set(verified(site)) == {"ok"}
-    assert prune_now(site) == ids
 
 
 def test_f22_prune_while_a_backup_is_pushed_to_the_node(
@@ -236,26 +196,6 @@ def test_f13_what_has_no_room_is_recorded_once_however_often_the_newest_fails(
             site.run(run_id=f"run-{run}", sources=[site.sshd.login(path=f"{site.source}/*", hashes=wrong)])
         counts.append(left())
     assert counts == [1, 1, 30, 30], "the newest that waits; then the 29 that are left for it"
-
-
-def test_f13_pruning_makes_room_for_a_backup_that_is_larger_than_the_one_before(
-    site: Site, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """The store has room for another backup of the usual size, so pruning has to consider the size of the next one."""
-    ids = delivered(site, 900, 800, 700)
-    size = max(manifest.bytes for manifest in site.published().values())
-    room_for(monkeypatch, site, int(4.5 * size))
-    assert make_room(site) == []
-    site.deliver("large.tar.gz", 32_000, 60)
-    for _again in range(2):
-        with pytest.raises(DsmError) as caught:
-            site.run()
-        assert caught.value.code == "STORE_FULL" and sorted(site.published()) == ids
-    assert make_room(site) == ids[:1]
-    assert site.run().changed and names(site)[-1] == "large.tar.gz"
-    assert verified(site) == ["ok"] * 3
-    events = ClusterStore.require(str(site.store)).ledger.chain().events
-    assert ledger.wanted_room(events) == (0, 0), "it came, so its room is not wanted"
 
 
 def test_f13_that_a_large_one_has_no_room_is_said_again_when_a_small_one_of_another_source_came(

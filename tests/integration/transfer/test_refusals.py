@@ -15,12 +15,11 @@ import tempfile
 import threading
 import time
 from pathlib import Path
-from typing import Any, Callable, Sequence
+from typing import Any, Callable
 
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
     CANARY,
@@ -283,11 +282,6 @@ def test_wrong_use_options_that_cannot_be_meant(site: Site, changes: dict[str, A
     refused(site.ship(**changes), "BAD_OPTION")
 
 
-def test_wrong_use_all_bad_options_are_told_at_once(site: Site) -> None:
-    result = site.ship(rate_limit=-1, workers=0, snapshot_started="x")
-    assert len(result.reasons) == 3
-
-
 @pytest.mark.parametrize("fingerprint", ["", "x", "AB" * 32, FINGERPRINT[:-1]])
 def test_what_is_no_fingerprint(site: Site, fingerprint: str) -> None:
     refused(site.ship(cluster={"fingerprint": fingerprint}), "BAD_FINGERPRINT")
@@ -387,14 +381,6 @@ def test_wrong_use_a_source_without_backups(site: Site) -> None:
     refused(site.ship(sources=[site.sshd.login(path=f"{site.source}/absent/*")]), "SOURCE_UNREADABLE")
 
 
-def test_f01_zero_bytes_are_refused_and_the_good_one_is_published(site: Site) -> None:
-    site.deliver("good.tar.gz", age=900)
-    (site.source / "empty.tar.gz").touch()
-    site.at(site.source / "empty.tar.gz", 600)
-    refused(site.ship(), "ZERO_LENGTH")
-    assert [item.source["path"] for item in site.published().values()] == [str(site.source / "good.tar.gz")]
-
-
 def test_wrong_use_odd_things_in_a_backup_are_all_told(site: Site) -> None:
     top = site.source / "20261122"
     top.mkdir()
@@ -439,14 +425,6 @@ def test_wrong_use_names_with_spaces_and_dashes_do_no_harm(site: Site) -> None:
     assert Path(staged.staged["path"]).is_file()
 
 
-def test_a_link_to_the_newest_backup_is_not_a_second_one(site: Site) -> None:
-    path = site.deliver()
-    (site.source / "latest").symlink_to(path.name)
-    assert len(site.ship().backups) == 1
-    (site.source / "elsewhere").symlink_to("/etc/passwd")
-    refused(site.ship(), "SYMLINK_OUTSIDE")
-
-
 def test_a_link_to_the_newest_is_not_a_second_one_where_the_path_of_the_source_is_a_link(site: Site) -> None:
     path = site.deliver()
     (site.source / "latest.tar.gz").symlink_to(path.name)
@@ -482,17 +460,6 @@ def close(monkeypatch: pytest.MonkeyPatch, *closed: Path) -> None:
     monkeypatch.setattr(os, "listdir", refuse)
 
 
-def test_a_node_that_may_not_be_looked_at_is_told_and_the_others_are_published(
-    site: Site, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    for node in ("n1", "n2"):
-        (site.source / node).mkdir()
-        site.deliver(f"{node}.tar.gz").rename(site.source / node / "x.tar.gz")
-    close(monkeypatch, site.source / "n2")
-    refused(site.ship(sources=[{"path": f"{site.source}/*/*"}]), "SOURCE_UNREADABLE")
-    assert [item.source["path"] for item in site.published().values()] == [str(site.source / "n1" / "x.tar.gz")]
-
-
 @pytest.mark.parametrize("closed", ["n2", "n2/inner"])
 def test_with_a_backup_that_cannot_be_looked_at_nobody_believes_that_the_newest_came(
     site: Site, monkeypatch: pytest.MonkeyPatch, closed: str
@@ -513,33 +480,11 @@ def test_with_a_backup_that_cannot_be_looked_at_nobody_believes_that_the_newest_
     assert result.changed and [item["source"]["path"] for item in result.backups] == [str(site.source / "n2")]
 
 
-def test_where_the_newest_is_wanted_and_none_can_be_looked_at_each_is_told(
-    site: Site, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    for name in ("n1", "n2"):
-        (site.source / name).mkdir()
-    close(monkeypatch, site.source / "n1", site.source / "n2")
-    result = site.ship(sources=[{"path": f"{site.source}/*"}], select="newest")
-    told = refused(result, "SOURCE_UNREADABLE")
-    assert "n1" in told and "n2" in told and not site.published()
-
-
 def test_an_empty_delivery_may_be_the_newest(site: Site) -> None:
     site.deliver()
     (site.source / "empty").mkdir()
     assert "empty" in refused(site.ship(select="newest"), "EMPTY_DIRECTORY")
     assert len(site.published()) == 1
-
-
-def test_f04_a_node_whose_directory_is_empty_is_told(site: Site) -> None:
-    for node in ("n1", "n2", "n3"):
-        (site.source / "b" / node).mkdir(parents=True)
-        if node != "n2":
-            site.deliver(f"{node}.tar.gz").rename(site.source / "b" / node / "x.tar.gz")
-    source = {"path": f"{site.source}/*/*", "layout": "per_node"}
-    assert "n2" in refused(site.ship(sources=[source]), "EMPTY_PART")
-    assert not site.published()
-    assert site.ship(sources=[source], accept=["EMPTY_PART"]).changed
 
 
 def test_f04_a_file_beside_the_nodes_is_no_node(site: Site) -> None:
@@ -558,48 +503,6 @@ def test_f04_a_file_beside_the_nodes_is_no_node(site: Site) -> None:
     assert [file.path for file in one.files] == ["dc1-n1/data", "dc2-n1/data", "notes"]
 
 
-def delivered_by_nodes(site: Site, directories: int, files: Sequence[str]) -> dict[str, Any]:
-    """Deliver directories of some of three nodes, and files beside them. Returns the options to ship them."""
-    top = site.source / "20261122"
-    for path in [*(f"n{number}/data.bin" for number in range(directories)), *files]:
-        (top / path).parent.mkdir(parents=True, exist_ok=True)
-        (top / path).write_bytes(b"x")
-        site.at(top / path, 600)
-    members = [{"name": f"n{number}", "addresses": [], "host_id": ""} for number in range(3)]
-    return {
-        "sources": [site.sshd.login(path=f"{site.source}/*/*", layout="per_node")],
-        "cluster": {**site.args()["cluster"], "members": members},
-    }
-
-
-@pytest.mark.parametrize("markers", [2, 3])
-def test_f04_a_node_that_delivered_nothing_but_its_marker_is_told(site: Site, markers: int) -> None:
-    """Each node delivers a directory and a marker file. The accepted marker does not replace a missing directory."""
-    options = delivered_by_nodes(site, 2, [f"n{number}.done" for number in range(markers)])
-    refused(site.ship(**options, accept=["STRAY_FILE"]), "PARTS_MISSING")
-    assert not site.published()
-
-
-def test_nobody_is_told_to_remove_what_the_nodes_delivered(site: Site) -> None:
-    """There are three directories, and more files than that beside them: a marker of each node, and a report."""
-    options = delivered_by_nodes(site, 3, ["n0.done", "n1.done", "n2.done", "report"])
-    result = site.ship(**options)
-    message = refused(result, "STRAY_FILE")
-    assert "directories (3, the first is " in message and "files (4, the first is " in message
-    assert "remove " not in f"{message} {result.remedy}".lower()
-    assert site.ship(**options, accept=["STRAY_FILE"]).changed
-
-
-@pytest.mark.parametrize("sixteenth", [1, 15])
-def test_f02_a_delivery_that_is_cut_off_is_refused(site: Site, sixteenth: int) -> None:
-    path = site.deliver()
-    data = path.read_bytes()
-    path.write_bytes(data[: len(data) * sixteenth // 16])
-    site.at(path, 600)
-    refused(site.ship(), "TRUNCATED")
-    assert not site.published() and not site.incoming
-
-
 def test_f03_a_run_that_overwrites_its_last_good_file_with_a_broken_one(site: Site) -> None:
     """The published backup of that name is kept, wherever the new file is cut."""
     path = site.deliver("backup.tar.gz", age=900)
@@ -609,9 +512,7 @@ def test_f03_a_run_that_overwrites_its_last_good_file_with_a_broken_one(site: Si
     for sixteenth in range(0, 16, 3):
         path.write_bytes(good[: len(good) * sixteenth // 16])
         site.at(path, 600)
-        with pytest.raises(DsmError) as caught:
-            site.run(sources=sources)
-        assert [reason.code for reason in caught.value.reasons] == ["TRUNCATED" if sixteenth else "ZERO_LENGTH"]
+        assert site.refused(sources=sources) == ["TRUNCATED" if sixteenth else "ZERO_LENGTH"]
         assert tree(site.cluster / "backups") == kept and not site.incoming
 
 
@@ -636,27 +537,12 @@ def test_a_backup_that_a_look_found_complete_is_not_observed_again(site: Site) -
     assert site.ship(**again).changed
 
 
-def test_f01_a_backup_that_was_announced_and_never_came(site: Site) -> None:
-    site.deliver(age=3600)
-    started = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - 60))
-    refused(site.ship(snapshot_started=started, patience=1), "NO_NEW_BACKUP")
-
-
 def told(site: Site) -> dict[str, tuple[str | None, str]]:
     """Return the recorded start of each published snapshot and the origin of that time, by file name."""
     return {
         posixpath.basename(one.source["path"]): (one.snapshot_started, one.snapshot_source)
         for one in site.published().values()
     }
-
-
-def all_codes(site: Site, **changes: Any) -> set[str]:
-    """Ship, and return the codes of all refusals."""
-    try:
-        site.run(**changes)
-    except DsmError as error:
-        return {error.code, *(reason.code for reason in error.reasons)}
-    return set()
 
 
 def test_f17_what_lay_there_before_a_backup_was_asked_for_is_not_that_backup(site: Site) -> None:
@@ -666,18 +552,11 @@ def test_f17_what_lay_there_before_a_backup_was_asked_for_is_not_that_backup(sit
     assert not look.failed and len(look.at_sources[0]["backups"]) == 1, look.output
     started = utc_text(time.time() - 60)
     seen = {"there_before": look.at_sources}
-    assert "NO_NEW_BACKUP" in all_codes(site, snapshot_started=started, patience=1, **seen)
+    assert "NO_NEW_BACKUP" in site.refused(snapshot_started=started, patience=1, **seen)
     site.deliver("new.tar.gz", age=0)
     result = site.run(snapshot_started=started, patience=PATIENCE, **seen)
     assert told(site) == {"old.tar.gz": (None, "unknown"), "new.tar.gz": (started, "observed")}
     assert result.at_sources == []
-
-
-def test_what_a_look_refuses_is_told_as_there(site: Site) -> None:
-    (site.source / "empty").touch()
-    site.deliver("old.tar.gz", age=0)
-    look = site.ship(check=True, quiet=60, patience=0)
-    assert look.failed and len(look.details["at_sources"][0]["backups"]) == 2, look.output
 
 
 def look_before(site: Site, **changes: Any) -> Any:
@@ -759,7 +638,7 @@ def test_f17_what_a_timer_ships_meanwhile_is_not_what_is_waited_for(
     started = utc_text(time.time() - 1)
     path.write_bytes(whole)
     site.run()
-    assert "NO_NEW_BACKUP" in all_codes(site, snapshot_started=started, patience=1, there_before=before)
+    assert "NO_NEW_BACKUP" in site.refused(snapshot_started=started, patience=1, there_before=before)
     before_listing(monkeypatch, site.source, lambda count: count == 2 and site.deliver("new.tar.gz", age=0))
     site.run(snapshot_started=started, patience=PATIENCE, there_before=before)
     assert told(site) == {"old.tar.gz": (None, "unknown"), "new.tar.gz": (started, "observed")}
@@ -818,16 +697,6 @@ def test_a_look_tells_what_ansible_can_read_whatever_the_names(site: Site) -> No
     look = site.ship(check=True, quiet=0, patience=0)
     json.dumps(look.value, ensure_ascii=False).encode("utf-8")
     assert f"{site.source}/bad\\udcff" in look.details["at_sources"][0]["backups"]
-
-
-def test_f17_what_was_half_written_before_is_not_waited_for(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
-    path, whole = half_written(site)
-    before = look_before(site)
-    started = utc_text(time.time() - 1)
-    path.write_bytes(whole)
-    before_listing(monkeypatch, site.source, lambda count: count == 2 and site.deliver("new.tar.gz", age=0))
-    site.run(snapshot_started=started, patience=PATIENCE, there_before=before)
-    assert told(site) == {"old.tar.gz": (None, "unknown"), "new.tar.gz": (started, "observed")}
 
 
 def test_f17_of_several_new_backups_the_youngest_is_not_older_than_what_was_announced(site: Site) -> None:

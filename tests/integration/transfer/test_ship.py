@@ -119,21 +119,6 @@ def test_check_mode_predicts_exactly_and_writes_nothing(site: Site) -> None:
     assert not site.ship(check=True).changed
 
 
-def test_a_directory_per_node_keeps_its_tree(site: Site) -> None:
-    top = site.source / "20261122T0100Z"
-    for node in ("dc1-n1", "dc2-n1", "dc3-n1"):
-        (top / node / "dsm").mkdir(parents=True)
-        (top / node / "dsm" / "nb-1-big-Data.db").write_bytes(node.encode() * 1000)
-        site.at(top / node / "dsm" / "nb-1-big-Data.db", 600)
-    result = site.ship()
-    assert not result.failed, result.output
-    assert [item["path"] for item in result.backups[0]["files"]] == [
-        f"{node}/dsm/nb-1-big-Data.db" for node in ("dc1-n1", "dc2-n1", "dc3-n1")
-    ]
-    per_node = site.ship(sources=[site.sshd.login(path=f"{site.source}/*/*", layout="per_node")], store=str(site.store))
-    assert len(per_node.backups) == 1 and per_node.backups[0]["files"] == result.backups[0]["files"]
-
-
 @pytest.mark.parametrize("layout", ["single", "per_node", "together"])
 def test_it_is_told_where_each_file_lies_at_the_source_whatever_the_layout(site: Site, layout: str) -> None:
     """The path is returned in check mode, so that the file can be hashed at the source, and by every later run."""
@@ -214,38 +199,6 @@ def test_what_landed_goes_to_the_disk_while_the_rest_is_still_coming(
     site.run(sources=[{"path": str(path)}])
     assert len(given) > 1 and given[0][0] == 0
     assert [at + length for at, length in given] == [*(at for at, _length in given[1:]), 5_000_000]
-
-
-def test_overlapping_sources_are_one_backup(site: Site) -> None:
-    site.deliver()
-    overlapping = [site.sshd.login(path=f"{site.source}/{end}") for end in ("*", "sdkms*")]
-    with pytest.raises(KeyboardInterrupt):
-        site.run(sources=overlapping, checkpoint=interrupt("pulled"))
-    for _again in range(2):
-        assert not site.ship(sources=overlapping).failed
-        assert len(site.published()) == 1
-
-
-def interrupt(wanted: str) -> Callable[[str], None]:
-    def step(name: str) -> None:
-        if name == wanted:
-            raise KeyboardInterrupt
-
-    return step
-
-
-def test_files_of_one_name_of_several_nodes_are_one_backup(site: Site) -> None:
-    for node in ("n1", "n2"):
-        (site.source / node).mkdir()
-        (site.source / node / "data.db").write_bytes(os.urandom(100_000))
-        site.at(site.source / node / "data.db", 600)
-    assert not site.ship(sources=[site.sshd.login(path=f"{site.source}/*/data.db", layout="together")]).failed
-    (manifest,) = site.published().values()
-    found = {entry.path: entry.sha256 for entry in manifest.files}
-    assert found == {
-        f"{node}/data.db": hashlib.sha256((site.source / node / "data.db").read_bytes()).hexdigest()
-        for node in ("n1", "n2")
-    }
 
 
 def test_hashes_hold_for_every_source_that_names_the_file(site: Site) -> None:

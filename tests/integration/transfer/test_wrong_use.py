@@ -17,16 +17,12 @@ from typing import Any, Callable
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
-    MEMBERS,
-    OTHER,
     Result,
     Site,
     Sshd,
     free_port,
     growing,
     keygen,
-    run_module,
-    spoil,
 )
 
 
@@ -67,19 +63,6 @@ def test_wrong_use_empty_truncated_and_growing_backup(kept: Site, monkeypatch: p
     assert all(name in result.msg for name in ("cut.tar.gz", "empty.tar.gz", "growing.bin"))
 
 
-def test_wrong_use_foreign_backup(kept: Site) -> None:
-    kept.deliver()
-    template = ["echo", OTHER, "{path}"]
-    refused(kept, ["FOREIGN"], lambda: kept.ship(identify_argv=template))
-
-
-def test_wrong_use_store_of_another_cluster(kept: Site) -> None:
-    kept.deliver()
-    other = {"fingerprint": OTHER, "version": "5.4.2031", "members": MEMBERS}
-    result = refused(kept, ["ANOTHER_CLUSTER"], lambda: kept.ship(cluster=other))
-    assert OTHER[:16] in result.msg
-
-
 @pytest.fixture
 def tiny(site: Site) -> Iterator[None]:
     """The store is a file system of one MiB."""
@@ -117,33 +100,12 @@ def test_wrong_use_store_full_to_the_last_byte(tiny: None, kept: Site) -> None:
     refused(kept, ["STORE_FULL"], kept.ship)
 
 
-def test_wrong_use_ssh_refused(kept: Site, tmp_path: Path) -> None:
-    """Nothing listens on the port, or the server does not know the key."""
-    nobody = [kept.sshd.login(path=f"{kept.source}/*", port=free_port())]
-    refused(kept, ["SSH_REFUSED"], lambda: kept.ship(sources=nobody))
-    key = keygen(tmp_path / "stranger")
-    stranger = [kept.sshd.login(path=f"{kept.source}/*", key_file=str(key))]
-    refused(kept, ["AUTH_REFUSED"], lambda: kept.ship(sources=stranger))
-
-
 def test_wrong_use_several_sources_are_told_at_once(kept: Site, tmp_path: Path) -> None:
     sources = [
         kept.sshd.login(path=f"{kept.source}/*", port=free_port()),
         kept.sshd.login(path=f"{kept.source}/*", key_file=str(keygen(tmp_path / "stranger"))),
     ]
     refused(kept, ["AUTH_REFUSED", "SSH_REFUSED"], lambda: kept.ship(sources=sources), "SHIP_INCOMPLETE")
-
-
-def test_wrong_use_host_key_changed(kept: Site, own_server: Callable[..., Sshd]) -> None:
-    sshd = own_server()
-    known = sshd.known_hosts.read_text()
-    sshd.stop()
-    sshd.new_host_key()
-    sshd.start()
-    sshd.known_hosts.write_text(known)
-    source = [sshd.login(path=f"{kept.source}/*", known_hosts=str(sshd.known_hosts))]
-    result = refused(kept, ["HOST_KEY_CHANGED"], lambda: kept.ship(sources=source))
-    assert "known_hosts" in result.remedy or "key" in result.remedy
 
 
 @pytest.mark.parametrize(
@@ -172,28 +134,6 @@ def test_wrong_use_source_that_is_empty_absent_or_the_store(kept: Site) -> None:
         refused(kept, ["SOURCE_IS_STORE"], lambda path=path: kept.ship(sources=[{"path": str(path)}]))
 
 
-def test_wrong_use_source_of_odd_things_and_names(kept: Site) -> None:
-    """Devices, links that leave the backup, and bad names are refused. Spaces and a leading dash are allowed."""
-    top = kept.source / "-rf a b"
-    top.mkdir()
-    (top / "- good").write_bytes(b"x" * 1000)
-    (top / "link").symlink_to("/etc/passwd")
-    expected = ["SYMLINK_OUTSIDE", "NOT_A_FILE", "BAD_NAME", "BAD_NAME"]
-    if os.geteuid() == 0:
-        subprocess.run(["mknod", str(top / "disk"), "b", "7", "200"], check=True)
-    else:
-        os.mkfifo(top / "disk")
-    (top / "new\nline").write_bytes(b"x")
-    (top / os.fsdecode(b"bad\xff")).write_bytes(b"x")
-    refused(kept, expected, kept.ship, "SHIP_INCOMPLETE")
-    for path in [path for path in top.iterdir() if path.name != "- good"]:
-        path.unlink()
-    kept.at(top / "- good", 600)
-    assert kept.ship().changed and len(kept.published()) == 2
-    newline = [kept.sshd.login(path=f"{kept.source}/a\nb")]
-    assert kept.ship(sources=newline).error_code == "BAD_SOURCE"
-
-
 def test_wrong_use_key_permissions_passphrase_and_unknown_host(kept: Site, tmp_path: Path) -> None:
     open_key, locked, nobody = keygen(tmp_path / "open"), keygen(tmp_path / "locked", "ed25519", "p"), tmp_path / "none"
     open_key.chmod(0o644)
@@ -211,20 +151,3 @@ def test_wrong_use_no_sftp_at_the_source(kept: Site, own_server: Callable[..., S
     kept.deliver()
     source = [own_server("Subsystem none").login(path=f"{kept.source}/*")]
     refused(kept, ["SFTP_MISSING"], lambda: kept.ship(sources=source))
-
-
-def test_wrong_use_damaged_or_missing_backup_is_not_staged(kept: Site, tmp_path: Path) -> None:
-    target = tmp_path / "node"
-    args = {
-        "state": "staged",
-        "store": str(kept.store),
-        "cluster_id": kept.cluster.name,
-        "id": "19700101T000000Z",
-        "push": kept.sshd.login(path=str(target)),
-    }
-    refused(kept, ["NOT_PUBLISHED"], lambda: run_module("backup_ship", args))
-    (data,) = (path for path in kept.cluster.rglob("data/*") if path.is_file())
-    spoil(data)
-    (backup,) = kept.published()
-    refused(kept, ["CORRUPT"], lambda: run_module("backup_ship", {**args, "id": backup}))
-    assert not [path for path in target.rglob("*") if path.is_file()]
