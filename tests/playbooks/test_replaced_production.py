@@ -191,3 +191,10 @@ def test_a_node_that_was_production_for_a_day_becomes_a_dr_node_again(replaced: 
     played = replaced.play("prepare_dr_node", dsm_confirm="dr1", dsm_attested_by="Ada")
     assert played.code == 0 and replaced.cluster_on("dr1") == "", played.output
     assert replaced.events("joined", "set_aside")[-1] == ("set_aside", "dr1")
+
+
+@pytest.mark.nightly
+def test_what_the_redirection_needs_is_missed_before_the_disaster(prepared: Site) -> None:
+    prepared.variables["dsm_recovery_sources"] = None
+    played = prepared.play("report_readiness")
+    assert "dsm_recovery_sources" in played.output.partition("\nSUMMARY ")[2], played.output

@@ -64,7 +64,8 @@ def state(goal: Goal, site: Site, told: t.Mapping[str, t.Any]) -> dict[str, t.An
             str(told["silent"].get(goal.host, {}).get("msg") or "it was not queried").strip().split("\n", 1)[0]
         )
     taken_over = plan(
-        goal._replace(do="open", accept=goal.accept | {"IS_IT_OFF"}), without(site, site.production().members)
+        goal._replace(do="open", named=True, accept=goal.accept | {"IS_IT_OFF"}),
+        without(site, site.production().members),
     )
     return {
         **found,
