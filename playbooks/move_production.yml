@@ -48,7 +48,7 @@
           goal: move
           hosts: "{{ __dsm_destination.hosts }}"
           also_dead: "{{ __dsm_dead }}"
-          redirection: "{{ (inventory_hostname in __dsm_home) | ternary(dsm_home_service_steps | default([]), []) }}"
+          redirection: "{{ (inventory_hostname in __dsm_home) | ternary(dsm_home_service_steps | default([], true), []) }}"
           move:
             target: "{{ (__dsm_destination.hosts | sort == __dsm_home | difference(__dsm_dead) | sort) | ternary('', __dsm_destination.hosts | join(':')) }}"
             home: "{{ inventory_hostname in __dsm_home }}"

@@ -459,6 +459,11 @@ KNOWN = (
         without(rules.no_recovery_is_newer),
     ),
     Known(
+        "clients are led to a recovery while the store has a newer backup, and is silent",
+        f"prepare d1; fail_over d1; {SAVED}; store dies; power lost at A; open d1 accepting IS_IT_OFF:unknown",
+        without(rules.no_backup_is_newer),
+    ),
+    Known(
         "nodes have joined, and hold nothing",
         f"{LEFT_AS_IT_IS}; {AWAY}",
         instead("lacks", never, copies.Copies),

@@ -49,6 +49,8 @@ def _recovered(goal: Goal, before: World, after: World, store: str, accept: Acce
         return ""
     if not after.stores[store].up and after.clusters[host.cluster] == before.clusters.get(host.cluster):
         return ""  # Nobody can know whether the store has a newer one, and the plan says so.
+    if f"STORE_UNREADABLE:{goal.host}" in accept:
+        stored = ()  # A person went on without them.
     # After one that did not open, those come first that surely do.
     tried = any(host.seat in one.label.failed for one in stored)
     found = [

@@ -82,6 +82,8 @@ class Cluster:
     #: machines that the master key was sealed for; if the node cannot open it, the API refuses all requests
     sealed_for: list[str] = field(default_factory=list)
     opens: bool = True
+    #: a cluster that was created gets the apps with the restore
+    has_apps: bool = True
     #: node -> DSM release under which its copy of the master key was sealed
     sealed_under: dict[str, str] = field(default_factory=dict)
     #: number of requests that the API refuses before it is up

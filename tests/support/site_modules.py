@@ -238,7 +238,8 @@ def api(cluster: Cluster, method: str, path: str, body: dict[str, Any], headers:
     if what == "version":
         return 200, {"version": cluster.release, "server_mode": cluster.server_mode}
     if what == "auth":
-        return (200, {"access_token": "t"}) if headers["Authorization"] == f"Basic {API_KEY}" else (401, {})
+        known = cluster.has_apps and headers["Authorization"] == f"Basic {API_KEY}"
+        return (200, {"access_token": "t"}) if known else (401, {})
     if what.startswith("app?"):
         return 200, {}
     if method == "PATCH":
@@ -337,6 +338,7 @@ def operate(world: World, here: Host, name: str, argv: Sequence[str]) -> None:
     root = TOP / "hosts" / here.name
     if name == "create":
         world.join(here, world.found(), root)
+        world.clusters[here.cluster].has_apps = False
     elif name == "join":
         peer = Network(world, here).reach(argv[2].partition("=")[2], 6443)
         world.join(here, peer.cluster, root)
@@ -361,7 +363,7 @@ def operate(world: World, here: Host, name: str, argv: Sequence[str]) -> None:
         cluster.keys, cluster.sealed_for, made = [*json.loads(Path(argv[1]).read_text()), usual][:3]
         releases = {made["by"], made["under"].get(here.name, here.release)}
         cluster.opens = here.machine in cluster.sealed_for and releases == {here.release}
-        cluster.starting = world.slow_start
+        cluster.starting, cluster.has_apps = world.slow_start, True
     elif name.startswith("backup-now"):
         cluster = world.clusters[here.cluster]
         drop = TOP / "hosts" / "store1" / DROP.strip("/")

@@ -88,6 +88,13 @@ class Scene:
         # Production needs no proof, unless clients are led to it.
         other = here if here and (here.name != self._site.production().cluster or self._goal.do == "open") else None
         changes = self._goal.do in ("open", "declare") or not steps.keys().isdisjoint(("redirect", "reset"))
+        if (
+            other
+            and other.purpose
+            and not other.generation
+            and (not other.restored or planned.steps[:1] == (steps.get("prove"),))
+        ):
+            other = None  # No app can log in before the restore, and the proof needs the canary of the backup.
         if self._goal.do == "move":
             # A load balancer may still lead to the former production.
             other = self._site.clusters.get(self._site.production().cluster) if self._site.balanced else None

@@ -363,6 +363,14 @@ def has_present_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
             yield Refusal("REPLACED_DATA", one.cluster, why, Way("other_host", step.on), OLDER)
 
 
+def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """A store that is silent may have got a newer backup since the restore."""
+    here = site.on(step.on)
+    if goal.do == "open" and site.store is None and here and here.recovers and not serves(here, site):
+        why = f"the store does not respond, and may have a newer backup than {step.on} has"
+        yield Refusal("STORE_UNREADABLE", step.on, why, Way("other_store"), OLDER)
+
+
 def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """Another host may have opened a newer backup, or one that this store never got."""
     here = site.on(step.on)
@@ -558,7 +566,7 @@ RULES: dict[str, tuple[Rule, ...]] = {
     "restore": (production_works, store_responds, store_is_current, something_opens, has_room, backup_has_canary),
     "prove": (arrival_is_checked,),
     "probe": (arrival_is_checked,),
-    "accept": (canary_works, nobody_else_serves, declared_is_used, has_present_data),
+    "accept": (canary_works, nobody_else_serves, declared_is_used, has_present_data, no_backup_is_newer),
     "redirect": (
         commands_are_for_the_host,
         nobody_else_serves,

@@ -32,7 +32,8 @@ __carry_out_isolation:
   service_name: "{{ dsm_service_name | default('', true) }}"
   service_address: "{{ dsm_service_address | default('', true) }}"
   production_endpoints: "{{ __carry_out_step.production }}"
-__carry_out_failure: "{{ ansible_failed_result.msg | default(ansible_failed_task.name) }}"
+__carry_out_failure: >-
+  {{ [ansible_failed_result.msg | default(ansible_failed_task.name), ansible_failed_result.remedy | default('')] | select | join(' What to do: ') }}
 __carry_out_user: "{{ carry_out_push_user | default(__carry_out_login.stdout, true) }}"
 __carry_out_push_key: >-
   restrict,command="internal-sftp" {{ __carry_out_public_key.stdout | default('') | trim }}

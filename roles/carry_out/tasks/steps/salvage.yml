@@ -9,7 +9,7 @@
       vars:
         backup_ship_members: "{{ __carry_out_step.others }}"
         backup_ship_store: "{{ carry_out_store }}"
-        backup_ship_sources: "{{ carry_out_sources }}"
+        backup_ship_sources: "{{ dsm_former_sources | default(carry_out_sources, true) }}"
         backup_ship_now: true
         backup_ship_wait: "{{ carry_out_backup_wait }}"
         backup_ship_run_id: "{{ carry_out_run_id }}"
