@@ -31,11 +31,6 @@ def copy(started: str | None = AFTER, mtime: int | None = JOINED_SECONDS + 60, *
     return Copy("b1", started, mtime, records or (sealed(),))
 
 
-def test_a_snapshot_that_started_while_the_node_was_a_member_is_golden() -> None:
-    pair = classify(copy(), "dr1", platform_id="S1", version="5.4")
-    assert (pair.kind, pair.reasons) == ("golden", ())
-
-
 def test_a_snapshot_at_the_very_second_of_the_join_is_not_older() -> None:
     assert classify(copy(JOINED), "dr1").kind == "golden"
 

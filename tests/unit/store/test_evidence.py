@@ -209,6 +209,17 @@ def test_a_log_that_was_exchanged_during_the_run_is_not_signed(site: Site) -> No
         evidence.draft(site.store, began, ())
 
 
+def test_a_missing_report_and_a_changed_signature_are_refused(site: Site) -> None:
+    site.run("dr1")
+    with pytest.raises(DsmError, match="no report"):
+        evidence.draft(site.store, {}, [str(site.root / "none.html")])
+    (signature,) = site.directory.glob("evidence/*.json")
+    signature.write_bytes(signature.read_bytes().replace(b'"format":1', b'"format":2'))
+    with pytest.raises(DsmError) as caught:
+        evidence.draft(site.store, {}, [])
+    assert caught.value.code == "EVIDENCE_DAMAGED"
+
+
 def test_a_broken_log_is_not_signed(site: Site) -> None:
     site.log.write_bytes(site.log.read_bytes().replace(b"shipped", b"pruned!"))
     with pytest.raises(DsmError) as caught:

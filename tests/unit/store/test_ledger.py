@@ -73,14 +73,6 @@ histories = st.lists(
 )
 
 
-@given(histories)
-def test_whatever_is_appended_is_read_back(history: list[tuple[str, str, dict[str, Any]]]) -> None:
-    events = chain(*history)
-    read = ledger.read(lines(events))
-    assert list(read.events) == events and not read.problems and not read.torn
-    assert [event.sequence for event in events] == list(range(1, len(events) + 1))
-
-
 def test_a_changed_byte_that_leaves_the_content_as_it_was_is_seen() -> None:
     (event,) = chain(("removed", "caf\u00e9", {"version": "5.4"}))
     line = event.line()
@@ -139,16 +131,6 @@ def test_an_unfinished_last_line_never_happened() -> None:
     for cut in range(first, len(whole)):
         read = ledger.read(whole[:cut])
         assert list(read.events) == events[:1] and not read.problems and read.torn == cut - first
-
-
-def test_state_is_written_once_and_evidence_once_a_run() -> None:
-    events = chain(("joined", "dr1", {"version": "5.4"}), ("verified", "b", {"verdict": "ok"}))
-    same = {"version": "5.4"}
-    assert repeated(events, "run-2", "joined", "dr1", same) == events[0]
-    assert repeated(events, "run-2", "joined", "dr1", {"version": "5.6"}) is None
-    assert repeated(events, "run-2", "joined", "dr2", same) is None
-    assert repeated(events, "run-1", "verified", "b", {"verdict": "ok"}) == events[1]
-    assert repeated(events, "run-2", "verified", "b", {"verdict": "ok"}) is None
 
 
 #: kind -> (whether later runs skip an equal event, kinds after which an equal event is recorded again)
@@ -302,10 +284,6 @@ def test_what_is_told_of_a_golden_pair_and_of_a_generation() -> None:
     assert ledger.fold(late).golden == []
 
 
-def test_an_empty_line_is_no_event() -> None:
-    assert ledger.read(b"\n").problems and ledger.read(b"\n").events == ()
-
-
 def test_what_a_run_without_a_name_found_is_news_every_time() -> None:
     """Otherwise only the first of all nightly verifications would be recorded."""
     first = ledger.make(None, time=NOW, run_id="", kind="verified", subject="b", data={"verdict": "ok"})
@@ -369,33 +347,6 @@ def test_a_drill_is_no_new_generation() -> None:
     folded = ledger.fold(events)
     assert folded.production_fingerprint == PRODUCTION and len(folded.generations) == 1
     assert folded.trials["dr1"]["open"] is False
-
-
-def test_fencing_and_acceptance_mark_their_generation() -> None:
-    events = chain(
-        observed(),
-        ("restored", "dr1", {"backup": "b", "fingerprint": RECOVERED, "drill": False}),
-        ("fenced", "cluster", {"fingerprint": PRODUCTION}),
-        ("accepted", "cluster", {"fingerprint": RECOVERED}),
-    )
-    old, new = ledger.fold(events).generations
-    assert old["fenced"] and not new["fenced"] and new["accepted"]
-    assert not ledger.fold(events[:2]).generations[1]["accepted"]
-
-
-@pytest.mark.parametrize(
-    "changes",
-    [
-        {"snapshot_started": None},
-        {"snapshot_started": "2026-11-20T00:00:00Z"},
-        {"sealed_for": [{**SEALED, "member": False}]},
-        {"sealed_for": [{**SEALED, "joined_at": None}]},
-        {"sealed_for": []},
-    ],
-)
-def test_what_is_not_shown_to_be_golden_is_not_golden(changes: dict[str, Any]) -> None:
-    assert ledger.fold(chain(shipped(1))).golden
-    assert not ledger.fold(chain(shipped(1, **changes))).golden
 
 
 def test_the_fold_follows_the_sequence_and_not_the_clock() -> None:

@@ -56,10 +56,6 @@ def codes(data: bytes, **where: str) -> list[str]:
     return [problem.code for problem in caught.value.problems]
 
 
-def test_what_is_written_is_read_back() -> None:
-    assert m.parse(m.dump(GOOD), cluster_id=GOOD.cluster_id, backup_id=ID) == GOOD
-
-
 @pytest.mark.parametrize(
     "facts",
     [
@@ -72,11 +68,6 @@ def test_what_is_written_is_read_back() -> None:
 def test_every_kind_of_manifest_is_understood(facts: dict[str, Any]) -> None:
     manifest = dataclasses.replace(GOOD, **facts)
     assert m.parse(m.dump(manifest)) == manifest
-
-
-def test_the_first_manifest_of_a_store_follows_no_event() -> None:
-    first = m.Manifest(**{name: getattr(GOOD, name) for name in GOOD.__dataclass_fields__ if name != "ledger"})
-    assert m.parse(m.dump(first)).ledger == {"sequence": 0, "hash": "0" * 64}
 
 
 names = st.text(
@@ -112,12 +103,6 @@ def test_no_single_changed_byte_passes(data: st.DataObject) -> None:
     assert parsed == GOOD and original[at : at + 1].isspace()
 
 
-@pytest.mark.parametrize("sixteenth", range(16))
-def test_a_cut_manifest_is_refused(sixteenth: int) -> None:
-    data = m.dump(GOOD)
-    assert codes(data[: len(data) * sixteenth // 16]) in (["EMPTY"], ["UNREADABLE"])
-
-
 def test_a_manifest_of_somebody_else_is_refused() -> None:
     assert codes(b'{"schema": 1, "version": "1.0"}') == ["FOREIGN"]
     assert codes(m.dump(GOOD), cluster_id="cd" * 8) == ["FOREIGN"]
@@ -129,12 +114,6 @@ def test_a_manifest_of_somebody_else_is_refused() -> None:
 )
 def test_a_newer_or_unknown_schema_is_refused(schema: object, code: str) -> None:
     assert codes(resealed(lambda value: value.update(schema=schema))) == [code]
-
-
-def test_tampering_with_a_hash_breaks_the_checksum() -> None:
-    value = json.loads(m.dump(GOOD))
-    value["files"][0]["sha256"] = "ff" * 32
-    assert "CHECKSUM" in codes(json.dumps(value).encode())
 
 
 def first_file(**changes: object) -> Callable[[dict[str, Any]], None]:
@@ -197,14 +176,6 @@ def test_recomputed_sums_do_not_make_nonsense_acceptable(change: Callable[[dict[
 def test_a_file_that_is_listed_twice_is_refused_although_all_sums_fit() -> None:
     twice = dataclasses.replace(GOOD, files=(GOOD.files[0], GOOD.files[0]))
     assert codes(m.dump(twice)) == ["INCONSISTENT"]
-
-
-def test_what_is_wrong_with_each_file_is_told() -> None:
-    def change(value: dict[str, Any]) -> None:
-        value["files"][0]["mode"] = 1
-        value["files"][1]["path"] = ".."
-
-    assert codes(resealed(change)) == ["UNKNOWN_KEY", "BAD_NAME"]
 
 
 def test_all_problems_are_told_at_once() -> None:

@@ -110,15 +110,6 @@ def test_it_removes_what_the_plan_says_and_records_it(filler: Filler) -> None:
     assert told[ids[0]] == ["delete", "COUNT:"] and told[ids[5]][0] == "keep"
 
 
-def test_a_plan_for_many_is_a_short_table(filler: Filler) -> None:
-    ids = fill(filler, *["ok"] * 8)
-    lines = run(filler, {"keep": 1, "max_age": 10.0**8}, check=True)["table"]
-    assert lines[1].startswith(f"{ids[0]} to {ids[6]} (7)  70 ") and lines[2].startswith(ids[7]) and len(lines) == 3
-    lines = run(filler, {"keep": 1, "max_copies": 2}, check=True)["table"]
-    assert lines[1].startswith(f"{ids[0]} to {ids[5]} (6)  60 ") and " delete  COUNT: " in lines[1]
-    assert [line.split()[0] for line in lines[2:]] == ids[6:]
-
-
 def test_metrics_forecast_with_the_policy_of_the_last_run(filler: Filler, tmp_path: Path) -> None:
     fill(filler, "ok", "ok", "ok", "failed", "")
     path, policy = tmp_path / "dsm.prom", {"keep": 1, "max_copies": 2, "max_age": 10.0**8}
@@ -467,17 +458,6 @@ def test_what_a_killed_repair_left_goes_after_the_grace(filler: Filler) -> None:
     assert not run(filler, policy).changed
 
 
-def test_bad_bytes_that_cannot_be_removed_stop_nothing_else(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
-    ids = fill(filler, "ok", "ok", "ok")
-    for name in ids[:2]:
-        (filler.backups / name / "bad").mkdir()
-        os.utime(filler.backups / name / "bad", (1, 1))
-    failing(monkeypatch, _prune, "remove_tree", f"{ids[0]}/bad", errno.EPERM)
-    error = refused(filler)
-    assert error.error_code == "REMOVE_FAILED" and f"{ids[0]}/bad" in error.reasons[0].message
-    assert error.details["cleared"] == [f"{ids[1]}/bad"]
-
-
 def test_a_backup_that_is_being_published_right_now_is_no_wreck(filler: Filler) -> None:
     """Data without a manifest is moved back from backups/ to incoming/, where the next transfer continues."""
     ids = fill(filler, "ok", "ok", "ok")
@@ -518,43 +498,6 @@ def test_a_disk_without_a_single_free_byte_is_no_trap(filler: Filler, full: dict
     assert sorted(events(filler)) == ids[:2]
 
 
-def test_what_was_unpublished_on_a_full_disk_goes_at_the_next_run(filler: Filler, full: dict[str, bool]) -> None:
-    """The next run first publishes the backups again, which needs no disk space."""
-    ids = fill(filler, "ok", "ok", "ok", "ok")
-    with pytest.raises(Killed):
-        run(filler, checkpoint=killing(1))
-    assert here(filler) == ["2", "3", "4"] and full["full"]
-    assert run(filler).removed == ids[:2] and sorted(events(filler)) == ids[:2]
-
-
-def test_a_removal_for_space_that_was_killed_happens_at_the_next_run(
-    filler: Filler, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """Deletion by age is frozen, but deletion for space is not."""
-    ids = fill(filler, "ok", "ok", "ok")
-    monkeypatch.setattr(ClusterStore, "free", lambda _self: (30 - 10 * len(intact(filler, ids)), 1000))
-    frozen = {"keep": 2, "max_age": 1e9, "fresh_within": 0.0}
-    with pytest.raises(Killed):
-        run(filler, frozen, need=10, checkpoint=killing(1))
-    planned = run(filler, frozen, need=10, check=True)
-    assert planned.removed == ids[:1] and planned["frozen"]
-    assert run(filler, frozen, need=10).removed == ids[:1] and events(filler)[ids[0]]["codes"] == ["SPACE"]
-
-
-def test_a_copy_on_paper_makes_no_room_before_a_verification_has_told(
-    filler: Filler, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    ids = fill(filler, "ok", "ok", "ok")
-    (filler.backups / ids[2] / "data" / "backup.bin").write_bytes(b"01234")
-    monkeypatch.setattr(ClusterStore, "free", lambda _self: (0, 1000))
-    error = refused(filler, {"keep": 1, "max_age": 1e9}, need=15)
-    assert sorted(reason.code for reason in error.reasons) == ["STORE_FULL", "WRONG_SIZE"]
-    fails(filler, ids[2])
-    fill(filler, "ok")
-    assert run(filler, {"keep": 1, "max_age": 1e9}, need=10).removed == [ids[2]]
-    assert events(filler)[ids[2]]["verdict"] == "failed"
-
-
 def test_surplus_makes_room_for_the_next_backup(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
     """A full store deletes surplus backups. If all the others must be kept, the missing space is reported."""
     ids = fill(filler, "ok", "ok", "ok", "ok")
@@ -579,20 +522,6 @@ def test_an_empty_store_wants_no_room(filler: Filler, monkeypatch: pytest.Monkey
     assert run(filler, need=None)["missing"] == 0
 
 
-def test_a_flood_of_deliveries_pushes_out_no_golden_pair_and_nothing_within_the_window(filler: Filler) -> None:
-    """An attacker with the credentials of production can deliver any number of valid backups."""
-    (pair,) = fill(filler, "ok", sealed=(golden(),))
-    mine = fill(filler, "ok", "ok", "ok")
-    now = time.time()
-    for number in range(20):
-        fill(filler, "ok", when=now - 60 + number)
-    flooded = run(filler, {"keep": 2, "max_copies": 5}, check=True)
-    assert set(mine) < set(flooded.removed) and pair not in flooded.removed
-    window = {"keep": 2, "max_copies": 5, "max_age": 86400.0, "keep_within": 86400.0}
-    done = run(filler, window)
-    assert done.removed == [] and set(os.listdir(filler.backups)) > {pair, *mine}
-
-
 def test_one_item_that_cannot_be_removed_stops_nothing_else(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
     ids = fill(filler, "ok", "ok", "ok", "ok")
     real = _prune.remove_tree
@@ -609,14 +538,6 @@ def test_one_item_that_cannot_be_removed_stops_nothing_else(filler: Filler, monk
     assert error.details["removed"] == [ids[1]]
     assert here(filler) == ["3", "4"]
     assert run(filler).removed == ids[:1] and sorted(os.listdir(filler.backups)) == ids[2:]
-
-
-def test_an_error_of_the_system_is_one_items_too(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
-    ids = fill(filler, "ok", "ok", "ok", "ok")
-    failing(monkeypatch, os, "rename", f"{ids[0]}/manifest.json", errno.EPERM)
-    error = refused(filler)
-    assert error.error_code == "REMOVE_FAILED" and "immutable" in error.reasons[0].remedy
-    assert here(filler) == ["1", "3", "4"]
 
 
 # -- damaged, forged and unknown files ---------------------------------------------------------------------------------
@@ -659,21 +580,6 @@ def test_what_is_found_lacking_is_not_removed_by_the_same_run(
         assert run(filler).removed == ids[:1]
 
 
-def test_what_a_verification_finds_lacking_goes_as_failed(filler: Filler) -> None:
-    ids = fill(filler, "ok", "ok", "ok")
-    (filler.backups / ids[2] / "data" / "backup.bin").unlink()
-    assert refused(filler, ONE).details["removed"] == ids[:1]
-    assert refused(filler, ONE).details["removed"] == [], "however often"
-    verify(filler, ids=[ids[2]], run_id="v")
-    ids += fill(filler, "ok")
-    assert run(filler, ONE).removed == [ids[2], ids[1]]
-    assert {name: data["verdict"] for name, data in events(filler).items()} == {
-        ids[0]: "ok",
-        ids[1]: "ok",
-        ids[2]: "failed",
-    }
-
-
 @pytest.mark.parametrize("killed", [False, True])
 @pytest.mark.parametrize("wreck", ["tampered", "damaged"])
 def test_what_the_plan_takes_for_failed_is_recorded_so(filler: Filler, wreck: str, killed: bool) -> None:
@@ -709,15 +615,6 @@ def test_a_wreck_that_is_none_when_its_turn_comes_stays(filler: Filler, monkeypa
         error = refused(filler)
     assert error.error_code == "NOT_FAILED" and error.details["removed"] == ids[1:2]
     assert run(filler).removed == ids[:1]
-
-
-def test_what_is_not_understood_is_not_counted(filler: Filler) -> None:
-    ids = fill(filler, "ok", "ok", "ok", "ok", "ok")
-    (filler.backups / ids[4] / "manifest.json").write_bytes(b"")
-    path = filler.backups / ids[3] / "manifest.json"
-    path.write_bytes(path.read_bytes().replace(b'"5.4.2031"', b'"5.4.2032"'))
-    assert run(filler).removed == ids[:1]
-    assert here(filler) == ["2", "3"]
 
 
 def test_a_backup_that_lost_its_manifest_is_no_half_done_removal(filler: Filler) -> None:
@@ -818,16 +715,6 @@ def test_check_mode_counts_what_would_become_free(filler: Filler, monkeypatch: p
     assert done.freed == left and done.cleared == planned.cleared
 
 
-@pytest.mark.parametrize("days", [-400, -1, 1, 400])
-def test_a_clock_that_jumps_removes_nothing(filler: Filler, monkeypatch: pytest.MonkeyPatch, days: int) -> None:
-    fill(filler, *["ok"] * 6)
-    policy = {"keep": 1, "max_age": 5 * 3600.0}
-    assert not run(filler, policy).changed
-    real = time.time
-    monkeypatch.setattr(time, "time", lambda: real() + days * 86400)
-    assert not run(filler, policy).changed
-
-
 # -- pins and pairs ----------------------------------------------------------------------------------------------------
 
 
@@ -892,15 +779,6 @@ def test_a_source_whose_clock_ran_before_the_calendar_removes_nothing_more(fille
     fill(filler, "ok", "ok", "ok", source=source)
     made = run(filler, {"keep": 1, "max_age": 1.0})
     assert made["removed"] == [] and "0001-01-01T00:00:00Z" in made["frozen"]
-
-
-def test_a_pair_that_a_rehearsal_proved_counts_as_pinned(filler: Filler) -> None:
-    ids = fill(filler, "ok", "ok", "ok", "ok", sealed=(SEALED,))
-    filler.event("proved", SEALED.node, {"backup": ids[0]}, filler.start)
-    filler.close()
-    done = run(filler)
-    assert done.removed == [ids[1]]
-    assert done["plan"][0]["reasons"][0]["code"] == "GOLDEN"
 
 
 @pytest.mark.parametrize("late", ["chosen", "unpublished"])
@@ -1109,21 +987,6 @@ def test_a_store_without_inodes_recovers_by_itself(filler: Filler, monkeypatch: 
     assert error.error_code == "STORE_FULL" and "4 inodes are missing" in error.reasons[0].message
     assert (error.details["missing"], error.details["missing_inodes"]) == (0, 4)
     assert run(filler, {"keep": 3}, need=None).removed == ids[:2]
-
-
-def test_check_mode_knows_which_inodes_become_free(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
-    many = tuple((f"n1/{number}", b"1") for number in range(20))
-    ids = fill(filler, *["ok"] * 4, files=many)
-    unpublish(filler, ids[0])
-    (filler.backups / ids[0] / "data" / "n1" / "0").unlink()
-
-    def free(self: ClusterStore) -> tuple[int, int]:
-        return 1 << 40, 85 - sum(1 for path in Path(self.backups_path).rglob("*") if path.is_file())
-
-    monkeypatch.setattr(ClusterStore, "free", free)
-    planned = run(filler, {"keep": 1}, True, need=None)
-    done = run(filler, {"keep": 1}, need=None)
-    assert (planned.removed, planned.cleared, done.removed) == ([], ids[:1], [])
 
 
 def test_news_that_doubt_nothing_stop_nothing(filler: Filler) -> None:

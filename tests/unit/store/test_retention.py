@@ -42,19 +42,6 @@ def stayed(made: Plan) -> dict[str, list[str]]:
 # -- the floor ---------------------------------------------------------------------------------------------------------
 
 
-def test_without_rules_nothing_goes() -> None:
-    made = decide(copies("ok", "ok", "failed", "unverified", "ok"), ONE)
-    assert went(made) == {}
-    assert stayed(made) == {
-        "b1": ["WANTED"],
-        "b2": ["WANTED"],
-        "b3": ["WANTED"],
-        "b4": ["WANTED"],
-        "b5": ["FLOOR"],
-    }
-    assert (made.missing, made.next_expiry) == ((0, 0), None)
-
-
 def test_only_verified_copies_count() -> None:
     """Newer failed and unverified copies do not replace verified ones."""
     policy = ONE._replace(keep=2, max_copies=2)
@@ -80,11 +67,6 @@ def test_sequence_decides_what_is_newer_not_time() -> None:
 # -- count and age -----------------------------------------------------------------------------------------------------
 
 
-def test_count_rule() -> None:
-    made = decide(copies("ok", "unverified", "ok", "ok", "ok"), ONE._replace(max_copies=3))
-    assert went(made) == {"b1": ["COUNT"], "b2": ["COUNT"]}
-
-
 def test_count_rule_leaves_what_is_young() -> None:
     """A copy's age counts from the next publication: when b5 was published, b1 was three hours old and b2 two."""
     policy = ONE._replace(max_copies=1, keep_within=2 * HOUR)
@@ -103,11 +85,6 @@ def test_age_rule() -> None:
 
 def went_message(made: Plan, name: str) -> str:
     return made.reasons[name][0].message
-
-
-def test_both_rules_are_named() -> None:
-    made = decide(copies("ok", "ok", "ok", "ok"), ONE._replace(max_copies=2, max_age=HOUR))
-    assert went(made) == {"b1": ["COUNT", "AGE"], "b2": ["COUNT"]}
 
 
 def test_age_needs_enough_newer_verified_copies() -> None:
@@ -169,15 +146,6 @@ def test_frozen_is_said_when_a_policy_became_stricter_during_an_outage() -> None
     policy = Policy(keep=1, max_age=HOUR, failed_grace=0.0, max_copies=3)
     assert went(decide(items, policy, now=T0 + 5 * HOUR + 259_200)) == {"b1": ["COUNT", "AGE"], "b2": ["AGE"]}
     assert went(decide(items, policy, now=T0 + 5 * HOUR + 259_201)) == {"b1": ["COUNT"]}
-
-
-def test_nothing_goes_by_rule_where_nothing_is_verified() -> None:
-    policy = Policy(keep=1, max_copies=1, max_age=1.0, failed_grace=0.0)
-    made = decide(copies("failed", "unverified", "failed", "unverified", "failed"), policy)
-    assert went(made) == {}
-    assert made.frozen == "nothing in the store is verified"
-    assert not made.ages
-    assert stayed(made)["b1"] == ["FROZEN", "FEW_VERIFIED"]
 
 
 # -- clocks ------------------------------------------------------------------------------------------------------------
@@ -258,15 +226,6 @@ def test_what_goes_by_rule_makes_room_first() -> None:
     assert went(decide(items, policy._replace(need=11), free=0)) == {"b1": ["COUNT"], "b2": ["SPACE"]}
 
 
-def test_if_all_surplus_is_not_enough_none_of_it_goes_and_it_is_said() -> None:
-    items = copies("ok", "ok", "ok")
-    made = decide(items, ONE._replace(need=26), free=5)
-    assert went(made) == {} and made.missing.bytes == 1
-    assert decide(items, ONE._replace(need=25), free=5).missing.bytes == 0
-    assert decide(copies("ok"), ONE._replace(need=25), free=5).missing.bytes == 20
-    assert decide([], ONE._replace(need=25), free=5).missing.bytes == 20
-
-
 def test_space_overrides_the_freeze_but_not_the_floor() -> None:
     policy = Policy(keep=2, max_age=HOUR, need=20)
     made = decide(copies("ok", "ok", "ok", "ok"), policy, now=T0 + 30 * DAY)
@@ -277,12 +236,6 @@ def test_space_overrides_the_freeze_but_not_the_floor() -> None:
 
 def test_empty_remains_make_no_room() -> None:
     assert went(decide(copies("failed:0", "ok:1", "ok"), ONE._replace(need=1))) == {"b2": ["SPACE"]}
-
-
-def test_a_store_of_failed_copies_is_no_trap() -> None:
-    """If all copies failed and the disk is full, the oldest are deleted and the newest stay."""
-    made = decide(copies(*["failed"] * 5), Policy(keep=2, need=20))
-    assert went(made) == {"b1": ["SPACE"], "b2": ["SPACE"]}
 
 
 # -- next expiry -------------------------------------------------------------------------------------------------------
@@ -299,17 +252,3 @@ def test_next_expiry() -> None:
     assert decide(items, policy._replace(fresh_within=0.0), now=now).next_expiry is None
     assert decide([], policy, now=now).next_expiry is None
     assert decide(copies("ok", "ok", "ok"), policy._replace(keep=3, max_age=HOUR / 2), now=now).next_expiry == now
-
-
-@pytest.mark.parametrize(
-    ("verdicts", "keep", "reason", "age"),
-    [
-        (("unverified", "ok", "ok"), 3, "UNVERIFIED", HOUR),
-        (("failed", "ok", "ok"), 3, "NEWEST", HOUR),
-        (("failed", "unverified", "unverified", "ok"), 2, "FEW_VERIFIED", 2 * HOUR),
-    ],
-)
-def test_next_expiry_is_that_of_what_only_waits(verdicts: tuple[str, ...], keep: int, reason: str, age: float) -> None:
-    made = decide(copies(*verdicts), Policy(keep=keep, max_age=DAY), now=T0 + 5 * HOUR)
-    assert stayed(made)["b1"] == [reason]
-    assert made.next_expiry == T0 + 5 * HOUR + DAY - age

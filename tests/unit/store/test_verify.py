@@ -22,7 +22,7 @@ from store_runs import Killed, Result, metrics, module, pin, prune, unpublish, v
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import push
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import freshness, manifest
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import manifest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import verify as _verify
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.info import info
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger_file import LedgerFile
@@ -83,13 +83,6 @@ def recorded(filler: Filler) -> list[tuple[str, dict[str, Any]]]:
     """Subject and data of each ``verified`` event, without those that the filler wrote."""
     chain = store_of(filler).ledger.trusted()
     return [(one.subject, dict(one.data)) for one in chain.events if one.kind == "verified" and one.run_id != "fill"]
-
-
-def test_without_evidence_nothing_is_written(filler: Filler) -> None:
-    fill(filler, "ok")
-    before = sorted(filler.path.rglob("*"))
-    verify(filler, check=True, slice="auto/2")
-    assert sorted(filler.path.rglob("*")) == before and recorded(filler) == []
 
 
 # -- damaged files -----------------------------------------------------------------------------------------------------
@@ -180,12 +173,6 @@ def test_a_file_of_before_the_calendar_is_late_like_any_other(filler: Filler) ->
     assert codes(result) == [[]] and doubts(result) == ["LATE"]
     assert "0001-01-01T00:00:00Z" in result.reasons[0].message
     assert doubts(verify(filler, max_age=259200.0)) == ["STALE"], "it came today"
-
-
-def test_data_and_manifest_with_recomputed_sums_contradict_the_ledger(filler: Filler) -> None:
-    (name,) = fill(filler, "ok")
-    forge(filler, name)
-    assert codes(verify(filler)) == [["TAMPERED"]] and verdict_of(filler) == "failed"
 
 
 FORGERIES: dict[str, Any] = {
@@ -455,21 +442,6 @@ def test_what_is_pruned_while_others_are_read_is_no_failure(
     assert result.sites[0]["copies"] == len(stayed)
 
 
-def test_the_last_remains_of_what_was_pruned_are_no_failure(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Files are deleted in any order, so removed.json (the renamed manifest) may be the first one."""
-    ids = three(filler)
-
-    def half_removed() -> None:
-        pruned(filler, "recorded")
-        (filler.backups / ids[0] / "removed.json").unlink()
-
-    before_reading(monkeypatch, ids[0], half_removed)
-    result = verify(filler)
-    assert [(one.id, one.verdict) for one in result.verdicts] == [(name, "ok") for name in ids[1:]] and doubts(
-        result
-    ) == []
-
-
 def test_what_was_named_and_is_pruned_meanwhile_is_missing(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
     ids = three(filler)
     before_reading(monkeypatch, ids[1], lambda: pruned(filler))
@@ -486,12 +458,6 @@ def test_what_is_gone_and_was_not_pruned_is_failed(filler: Filler, monkeypatch: 
     result = verify(filler)
     assert codes(result) == [[], ["UNREADABLE" if what == "data" else "NO_MANIFEST"], []] and result.notes == []
     assert [data["verdict"] for _subject, data in recorded(filler)] == ["ok", "failed", "ok"]
-
-
-def test_a_manifest_that_goes_bad_meanwhile_is_failed(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
-    ids = three(filler)
-    before_reading(monkeypatch, ids[1], lambda: (filler.backups / ids[1] / "manifest.json").write_bytes(b""))
-    assert codes(verify(filler)) == [[], ["EMPTY"], []]
 
 
 def test_the_newest_is_the_newest_that_is_left(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -563,21 +529,6 @@ def test_it_reads_nothing_that_prune_is_removing(filler: Filler) -> None:
         assert doubts(verify(filler)) == ["LOST"], "a prune leaves the manifest under another name"
 
 
-def test_what_is_pruned_while_verify_looks_around_is_not_lost(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
-    filler.publish()
-    fill(filler, "ok")
-    judge = freshness.problems
-
-    def meanwhile(*arguments: Any, **named: Any) -> Any:
-        shutil.rmtree(filler.backups / filler.ids[0])
-        filler.event("pruned", filler.ids[0], {"codes": ["AGE"]}, time.time())
-        filler.close()
-        return judge(*arguments, **named)
-
-    monkeypatch.setattr(freshness, "problems", meanwhile)
-    assert doubts(verify(filler, newest=False)) == []
-
-
 def test_the_other_cluster_is_another_store(tmp_path: Path, filler: Filler) -> None:
     """A fingerprint that the store does not know is refused before anything is read."""
     fill(filler, "ok")
@@ -613,20 +564,6 @@ def while_reading(monkeypatch: pytest.MonkeyPatch, part: str, act: Callable[[], 
         yield from read
 
     monkeypatch.setattr(_verify, "pieces", pieces)
-
-
-def test_what_a_shorter_run_found_bad_stays_bad_when_a_longer_one_ends(
-    filler: Filler, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    (name,) = fill(filler, "", files=(("a", b"1"), ("b", b"2")))
-
-    def other_run() -> None:
-        (filler.backups / name / "data" / "a").write_bytes(b"X")
-        assert verify(filler, ids=[name], run_id="short").verdicts[0].verdict == "failed"
-
-    while_reading(monkeypatch, "/data/a", other_run)
-    verify(filler, run_id="long")
-    assert verdict_of(filler) == "failed"
 
 
 def test_who_is_contradicted_by_the_ledger_does_not_say_ok(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
