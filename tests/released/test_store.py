@@ -34,7 +34,7 @@ def test_a_store_of_release_0_2_0_has_the_same_backups_and_events(tmp_path: Path
     assert " ".join(event.kind for event in store.ledger.trusted().events) == EVENTS
 
 
-@pytest.mark.parametrize("packed", sorted(Path(__file__).parent.glob("stores/*")), ids=lambda path: path.name)
+@pytest.mark.parametrize("packed", sorted(Path(__file__).parent.rglob("*.tar.gz")), ids=lambda path: path.name)
 def test_a_released_store_is_verified_and_pruned_without_loss(packed: Path, tmp_path: Path) -> None:
     with tarfile.open(packed) as archive:
         archive.extractall(tmp_path, filter="data")

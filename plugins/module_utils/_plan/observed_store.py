@@ -18,6 +18,7 @@ from .identities import Identities
 from .observed_backups import VERDICTS, Times, stored
 from .site import Accepted, Backup, Seat, Site, Store
 
+_NEWEST = Problem("NEWEST", "the newest that a recovery would try")
 _UNKNOWN = Problem("UNKNOWN_CLUSTER", "its cluster was never accepted as production: accept it, or release the backup")
 
 
@@ -66,6 +67,6 @@ def _reasons(site: Site) -> dict[str, list[Problem]]:
     for backup, seat in needs(site):
         machines.setdefault(backup.name, set()).update([seat.machine] if seat else [])
     return {
-        name: [Problem("LAST_PAIR", f"the newest that {', '.join(sorted(those)) or 'a recovery'} can open")]
+        name: [Problem("LAST_PAIR", f"the newest that {', '.join(sorted(those))} can open") if those else _NEWEST]
         for name, those in machines.items()
     }

@@ -206,7 +206,7 @@ class Pruning:
         free = total([Room(*self.store.free()), *(() if self.write else self._freed)])
         while True:
             plan = decide(self.store, entries.values(), self.policy, self.needed, free)
-            relied = {name for name, why in plan.reasons.items() if why[-1].code == "FLOOR"}
+            relied = {name for name, why in plan.reasons.items() if "FLOOR" in dict(why)}
             relied |= {one.id for one in plan.items if one.needed and one.verdict != "failed"}
             lacking = {name: found for name in relied - looked_at if (found := self.store.lacking(entries[name]))}
             if not plan.going or not lacking:

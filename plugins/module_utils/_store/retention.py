@@ -83,7 +83,8 @@ def plan(items: Sequence[Item], policy: Policy, now: float, free: Room) -> Plan:
     floor, (ages, frozen) = _floor(newest_first, policy.keep), _ages(newest_first, policy, now)
     reasons, going, spare, newer = {}, {}, [], 0
     for item in newest_first:
-        kept = [*item.holds, *floor.get(item.id, ())] or list(item.needed)
+        kept = [*item.holds, *floor.get(item.id, ())]
+        kept += [one for one in item.needed if not kept or one.code != "NEWEST"]
         expired = [] if kept else list(_expired(item, policy, newer, ages.get(item.id, -math.inf), frozen))
         reasons[item.id] = kept or expired or _staying(item, policy, newer, frozen)
         if expired:

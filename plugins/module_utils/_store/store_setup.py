@@ -123,16 +123,15 @@ def _is_badly_kept(directory: Result) -> bool:
 
 
 def _known_hosts(seen: Result) -> list[str]:
-    """The lines of ``known_hosts``. If a source does not respond, its pinned keys are kept."""
+    """The lines of ``known_hosts``. Pinned keys stay if their host does not respond or is no source any more: a
+    failback pulls the last backup from the delivery host of the former production."""
     lines = ["# Hosts that backups are pulled from. Written by role backup_store."]
     for answer in seen["host_keys"]:
         source = answer["__backup_store_source"]
         name = host_pattern(source["address"], int(source.get("port", 22)))
-        if _keys(answer):
-            lines += [f"{name} {key}" for key in _keys(answer)]
-        else:
-            lines += [line for line in _text(seen["known_hosts"]).splitlines() if line.startswith(f"{name} ")]
-    return lines
+        lines += [f"{name} {key}" for key in _keys(answer)]
+    renewed = {line.partition(" ")[0] for line in lines}
+    return lines + [line for line in _text(seen["known_hosts"]).splitlines() if line.partition(" ")[0] not in renewed]
 
 
 def _keys(answer: Result) -> list[str]:
@@ -176,7 +175,7 @@ def _is_stranger(wish: Result, seen: Result, known_hosts: list[str]) -> bool:
     lets_in = [seen["key_line"] in _text(answer).splitlines() for answer in seen["authorized_keys"]]
     return (
         _failed(seen["key"])
-        or _text(seen["known_hosts"]).splitlines() != known_hosts
+        or set(_text(seen["known_hosts"]).splitlines()) != set(known_hosts)
         or (wish["authorize"] and not all(lets_in))
     )
 

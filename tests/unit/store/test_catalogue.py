@@ -100,3 +100,10 @@ def test_ids_count_on() -> None:
         seen.append(c.next_id(seen, mtime))
     assert [item[:8] for item in seen] == ["00000001", "00000002", "00000003"]
     assert seen == sorted(seen)
+
+
+def test_a_malformed_event_is_refused_and_a_damaged_identity_is_named(tmp_path: Any) -> None:
+    options = {"store": str(tmp_path), "fingerprint": FIRST, "state": "appended", "kind": "proved", "subject": "dr1"}
+    assert run("ledger", options).result["error_code"] == "BAD_EVENT"
+    (tmp_path / FIRST[:16] / "store.json").write_text("{")
+    assert run("ledger", options).result["error_code"] == "STORE_UNREADABLE"

@@ -243,11 +243,16 @@ def test_the_plan_names_what_is_missing_and_nothing_else(changes, steps, codes):
     assert all(reason["message"] and reason["remedy"] for reason in found["reasons"])
 
 
-def test_hosts_are_pinned_with_their_port_and_dead_ones_stay_pinned():
+def test_hosts_are_pinned_with_their_port_and_dead_and_former_ones_stay_pinned():
     moved = {**LANDING, "port": "2201"}
     pinned = told(PINNED + "[192.0.2.50]:2201 ssh-ed25519 OLD\n[192.0.2.50]:22011 ssh-ed25519 OTHER\n")
     found = decided({"host_keys": shown("ssh-ed25519 HOST root@landing") + of("", moved), "known_hosts": pinned})
-    assert found["known_hosts"] == [COMMENT, "192.0.2.50 ssh-ed25519 HOST", "[192.0.2.50]:2201 ssh-ed25519 OLD"]
+    assert found["known_hosts"] == [
+        COMMENT,
+        "192.0.2.50 ssh-ed25519 HOST",
+        "[192.0.2.50]:2201 ssh-ed25519 OLD",
+        "[192.0.2.50]:22011 ssh-ed25519 OTHER",
+    ]
 
 
 def test_what_is_left_of_timers_is_named_by_path():
