@@ -92,7 +92,7 @@ class Scene:
             other
             and other.purpose
             and not other.generation
-            and (not other.restored or planned.steps[:1] == (steps.get("prove"),))
+            and (not other.restored or self._goal.did("restore", "prove"))
         ):
             other = None  # No app can log in before the restore, and the proof needs the canary of the backup.
         if self._goal.do == "move":

@@ -107,7 +107,7 @@ def waiting(result: Result, log: EventLog, known: Identities) -> tuple[Backup, .
 def undelivered(result: Result) -> tuple[Reason, ...]:
     """Return why the store cannot read the host that gets the backups. One without a finished backup is no problem."""
     told = passed_on(result, "the store says", "STORE_NOT_READY", "run ship_backups") if result.get("failed") else []
-    return tuple(one for one in told if one.code not in ("SOURCE_EMPTY", "GROWING"))
+    return tuple(one for one in told if one.code not in ("SOURCE_EMPTY", "GROWING", "SHARED_DIRECTORY"))
 
 
 def _owners(published: t.Iterable[Result]) -> dict[str, str]:
