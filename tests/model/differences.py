@@ -7,12 +7,6 @@ from __future__ import annotations
 OUTDATED = "the planner asks each host what it is, so that an inventory with the old groups does no harm"
 #: Command, codes or result of the planner, codes or result of the playbook -> reason
 WANTED: dict[tuple[str, str, str], str] = {
-    (
-        "replace",
-        "done",
-        "BELOW_MINIMUM",
-    ): "the planner joins the new node before the old one leaves, so that three remain",
-    ("prepare", "done", "NO_HEALTHY_MEMBER"): "the host is prepared already, so no member of production has to respond",
     ("prepare", "done", "INVENTORY_OUTDATED"): OUTDATED,
     ("rehearse", "done", "INVENTORY_OUTDATED"): OUTDATED,
     ("replace", "done", "INVENTORY_OUTDATED"): OUTDATED,
