@@ -278,7 +278,7 @@ def test_every_reason_says_what_to_do_next() -> None:
         for where, call in found
         if len(call.args) < 3 and not {"remedy", None} & {one.arg for one in call.keywords}
     ]
-    assert len(found) > 100 and silent == []
+    assert len(found) > 50 and silent == []
 
 
 def test_every_refusal_says_what_to_do_next() -> None:

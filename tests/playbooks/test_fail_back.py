@@ -28,6 +28,7 @@ def test_the_way_home_keeps_what_both_productions_had(replaced: Site) -> None:
     played = replaced.play("fail_back", **HOME, **WHOLE)
     assert played.code == 0 and "dsm_dr_nodes: dr1" in played.output, played.output
     assert members(replaced) == list(NODES) and replaced.world.hosts["dr1"].cluster == ""
+    assert replaced.events("expanded", "removed", "set_aside")[-2:] == [("removed", "dr1"), ("set_aside", "dr1")]
     assert "out of region" in replaced.world.clusters[replaced.world.service].keys
     (pinned,) = [call.args["id"] for call in played.calls if call.module == "backup_pin"]
     (last,) = replaced.file("store1", "/srv/dsm-store").glob(f"*/backups/{pinned}/data/*")
@@ -57,6 +58,7 @@ def test_a_planned_move_has_three_stages_and_is_continued_after_a_crash(prepared
 
     prepared.groups.update(dsm_nodes=OUT, dsm_dr_nodes=list(NODES), dsm_spare_nodes=[])
     assert prepared.play("prepare_dr_node", dsm_confirm="dc3-n1").ran(*CHANGES) == []
+    assert "opens no backup" not in prepared.play("report_readiness").output
     played = prepared.play("rehearse", dsm_rehearsal_host="dc3-n1")
     assert played.code == 0, played.output
 

@@ -55,6 +55,10 @@ class EventLog:
             name for name, one in self._table("removed").items() if one.get("out") and str(one["recorded_at"]) < time
         ]
 
+    def left(self, name: str) -> Entry:
+        """Return the record of the last time that a node left production. ``out``: it has not come back."""
+        return self._table("removed").get(name, {})
+
     def joined(self, name: str) -> Entry:
         """Return the record of the last time that a node joined production."""
         return self._table("joins").get(name, {})

@@ -75,16 +75,21 @@ class Identities:
         return frozenset(self.name(str(one["name"]), *map(str, one.get("addresses") or ())) for one in nodes)
 
     def seat(self, node: str, machine: str = "", release: str = "") -> Seat:
-        """Return the seat of a node. What a record does not say is taken from the node itself, else from its last join.
+        """Return the seat of a node. What a record does not say is taken from the node itself, else from the event log.
 
         Without any serial number, the name stands for the machine.
         """
-        name, joined = self.name(node), self._log.joined(node)
+        name, joined = self.name(node), self._log.joined(node) or self._log.left(node)
         own = self._seats.get(name, Seat(""))
         return Seat(
             machine or own.machine or str(joined.get("platform_id") or name),
             release or own.release or str(joined.get("version") or ""),
         )
+
+    def member_seat(self, node: str, release: str) -> Seat:
+        """Return the seat that a node had as a member. If it has left, its machine may have been exchanged since."""
+        left = self._log.left(node)
+        return self.seat(node, str(left.get("platform_id") or "") if left.get("out") else "", release)
 
 
 def reported_release(info: Result) -> str:

@@ -123,7 +123,8 @@ class _Observer:
         marker = info.get("marker") or {}
         if info.get("isolated"):
             return True
-        if cluster and not cluster.purpose:
+        # Nodes that joined an accepted recovery may be at a site that the store never reaches.
+        if cluster and (not cluster.purpose or (cluster.generation and marker.get("created_on"))):
             return False
         if host not in self.by_store:
             return bool(marker) and not marker["opened"]

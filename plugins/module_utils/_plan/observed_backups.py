@@ -143,7 +143,7 @@ def _sealed(one: Result, known: Identities, kinds: t.Container[str], without: t.
     }
     if "golden" in kinds:
         members = known.names(one.get("members") or ()) - known.names({"name": name} for name in records)
-        seats |= {known.seat(name, release=release) for name in members}
+        seats |= {known.member_seat(name, release) for name in members}
     return frozenset(seats)
 
 

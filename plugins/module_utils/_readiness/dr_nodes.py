@@ -66,7 +66,7 @@ class Candidate(t.NamedTuple):
 def candidate(known: Situation, host: StandBy, site: Site) -> Candidate:
     """Find the backup that a recovery on a host takes. What it does not tell is taken from its last copy of the key."""
     copies = (one for backup in reversed(known.backups) for one in backup.get("sealed_for") or ())
-    last: Result = next((one for one in copies if one["node"] == host.name), {})
+    last: Result = next((one for one in copies if one["node"] == host.name), EventLog(known.folded).left(host.name))
     machine, release = (str(host.state.get(key) or last.get(key) or "") for key in ("platform_id", "version"))
     node = Node(host.name, machine or host.name, release)
     backup = best(site, node)

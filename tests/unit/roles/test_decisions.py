@@ -124,7 +124,7 @@ def test_templates_that_cannot_run_are_all_named(decide):
     }
     reasons = decide("discover", inputs, "__discover_commands")["__discover_commands"]["reasons"]
     assert [(one["code"], one["message"].split()[0].rstrip(":")) for one in reasons] == [
-        ("BINARY_MISSING", "dsm_backup_now_argv"),
         ("TEMPLATE_MISSING", "dsm_apply_config_argv"),
+        ("BINARY_MISSING", "dsm_backup_now_argv"),
         ("PLACEHOLDER_UNKNOWN", "dsm_restore_steps"),
     ]
