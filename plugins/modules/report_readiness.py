@@ -256,22 +256,13 @@ def body(shell: Shell) -> Outcome:
     """Collect the evidence and report the readiness of each cluster."""
     params = shell.params
     check_path(params["metrics"])
-    seen = gather.Seen(
-        params["production"],
-        [situation.StandBy(**one) for one in params["standby"]],
-        _schedule(params["cron_schedule"]),
-        params["grace"],
-        {
-            "name": params["name"],
-            "silence": params["silence"],
-            "missing": params["missing"],
-            "attested": params["attested"],
-            "rotated_at": params["rotated_at"],
-            "schedule": params["cron_schedule"],
-            "data_loss_target": params["target_data_loss"],
-            "recovery_time_target": params["target_recovery_time"],
-            "recovery_kit_days": params["recovery_kit_days"],
-        },
+    same = ("name", "production", "silence", "missing", "attested", "rotated_at", "grace", "recovery_kit_days")
+    seen = situation.Situation(
+        **{name: params[name] for name in same},
+        standby=[situation.StandBy(**one) for one in params["standby"]],
+        schedule=params["cron_schedule"] if _schedule(params["cron_schedule"]) else "",
+        data_loss_target=params["target_data_loss"],
+        recovery_time_target=params["target_recovery_time"],
     )
     reports = gather.reports(params["store"], **chosen(params), require=params["require"], seen=seen)
     if not shell.check_mode:

@@ -78,9 +78,9 @@ def site(hostvars: Hostvars, used_as: t.Mapping[str, t.Any], inventories: t.Sequ
             where = given.get(_ELSEWHERE.get(variable, "dsm_isolate_host")) or given.get("dsm_control_host")
             if variable.startswith("dsm_") and where not in (None, "", "localhost"):
                 continue
-            files.update(dict.fromkeys(_named(given.get(variable))))
+            files.update(dict.fromkeys(_named(given.get(variable)).values()))
             as_written = _as_written(hostvars, host, variable)
-            paths = {text: os.path.expanduser(text) for text in _texts(as_written) if _is_file(text)}
+            paths = _named(as_written)
             written.update(paths)
             files.update(dict.fromkeys(paths.values()))
             if paths:
@@ -142,36 +142,24 @@ def _there(given: t.Any, inventories: t.Sequence[str]) -> dict[str, str]:
     return {text: os.path.abspath(path) for text, path in paths.items() if os.path.exists(path)}
 
 
-def _texts(value: t.Any) -> list[str]:
-    """Return every path in a value."""
-    if isinstance(value, t.Mapping):
-        return [text for one in value.values() for text in _texts(one)]
-    if isinstance(value, (list, tuple)):
-        return [text for one in value for text in _texts(one)]
-    return _PATH.findall(value) if isinstance(value, str) else []
+def _leaves(value: t.Any) -> list[t.Any]:
+    """Return the single values in nested dictionaries and lists."""
+    inner = list(value.values()) if isinstance(value, t.Mapping) else value
+    return [leaf for one in inner for leaf in _leaves(one)] if isinstance(inner, (list, tuple)) else [value]
 
 
-def _is_file(text: str) -> bool:
-    return os.path.isfile(os.path.expanduser(text)) and not _SYSTEM.match(text)
-
-
-def _named(value: t.Any) -> list[str]:
-    """Return the existing files in a value whose templates were evaluated."""
-    return [os.path.expanduser(text) for text in _texts(value) if _is_file(text)]
+def _named(value: t.Any) -> dict[str, str]:
+    """Return the existing files that a value names, by their paths as written there."""
+    texts = [text for leaf in _leaves(value) if isinstance(leaf, str) for text in _PATH.findall(leaf)]
+    paths = {text: os.path.expanduser(text) for text in texts if not _SYSTEM.match(text)}
+    return {text: path for text, path in paths.items() if os.path.isfile(path)}
 
 
 def _as_written(hostvars: t.Any, host: str, variable: str) -> t.Any:
     """Return a variable without evaluating its templates, which may contain secrets. None if it has a vault itself."""
-    raw = getattr(hostvars, "raw_get", hostvars.__getitem__)(host)
-    return _plain(raw[variable]) if variable in raw and not _has_vault(raw[variable]) else None
-
-
-def _has_vault(value: t.Any) -> bool:
-    if isinstance(value, t.Mapping):
-        return any(map(_has_vault, value.values()))
-    if isinstance(value, (list, tuple)):
-        return any(map(_has_vault, value))
-    return type(value).__name__ in ("AnsibleVaultEncryptedUnicode", "EncryptedString")
+    raw = getattr(hostvars, "raw_get", hostvars.__getitem__)(host).get(variable)
+    kinds = {type(leaf).__name__ for leaf in _leaves(raw)}
+    return None if kinds & {"AnsibleVaultEncryptedUnicode", "EncryptedString"} else _plain(raw)
 
 
 def _plain(value: t.Any) -> t.Any:

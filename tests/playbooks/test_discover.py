@@ -135,9 +135,10 @@ def test_the_inventory_follows_production_home(completed: Site) -> None:
 
     completed.bring_production_back()
     names = {"dsm_confirm": "dr1,spare1,spare2", "dsm_attested_by": "Ada", "dsm_accepted_by": "Ada"}
-    # The simulated site has no SFTP, so the former production delivers to the store.
+    # The simulated site has no SFTP, so both productions deliver to one directory of the store.
+    names |= {"dsm_former_sources": [], "dsm_accept": "SHARED_DIRECTORY"}
     for playbook, given in (
-        ("fail_back", {**names, "dsm_open_service": True, "dsm_former_sources": []}),
+        ("fail_back", {**names, "dsm_open_service": True}),
         ("discover", {}),
     ):
         played = completed.play(playbook, **given)

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import time
 import typing as t
-from dataclasses import dataclass, field
+from dataclasses import replace
 
-from .._base.cron import Schedule
+from .._base import cron
 from .._base.documents import Problem
 from .._base.errors import Refused
 from .._base.playbooks import prepare
@@ -19,29 +19,16 @@ from .._store.info import info
 from .._store.store import ClusterStore, identities
 from . import drills, kits
 from .judgement import judge
-from .situation import VERDICTS, Situation, StandBy
-
-Result = t.Mapping[str, t.Any]
-
-
-@dataclass(frozen=True)
-class Seen:
-    """Data about one cluster that does not come from the store, but from this run or from the operator.
-
-    ``about``: further fields of :class:`Situation`.
-    """
-
-    production: Result = field(default_factory=dict)
-    standby: t.Sequence[StandBy] = ()
-    schedule: Schedule | None = None
-    grace: float = 3600.0
-    about: t.Mapping[str, t.Any] = field(default_factory=dict)
+from .situation import VERDICTS, Result, Situation, StandBy
 
 
 def reports(
-    root: str, cluster_id: str, fingerprint: str, require: t.Sequence[str], seen: Seen
+    root: str, cluster_id: str, fingerprint: str, require: t.Sequence[str], seen: Situation
 ) -> list[dict[str, t.Any]]:
-    """A report for each requested cluster, worst verdict first. Raises ``Refused`` or ``Unreadable``."""
+    """A report for each requested cluster, worst verdict first. Raises ``Refused`` or ``Unreadable``.
+
+    :param seen: what this run and the operator know; the rest comes from the store
+    """
     if cluster_id or fingerprint:
         stores = [ClusterStore.require(root, cluster_id=cluster_id, fingerprint=fingerprint)]
     else:
@@ -57,7 +44,7 @@ def reports(
     return sorted(found, key=lambda one: (-list(VERDICTS.values()).index(one["verdict"]), one["cluster"]["id"]))
 
 
-def _is_about(store: ClusterStore, folded: Result, seen: Seen) -> bool:
+def _is_about(store: ClusterStore, folded: Result, seen: Situation) -> bool:
     """Whether this run queried this cluster, if the store has several."""
     fingerprint = seen.production.get("fingerprint")
     if fingerprint:
@@ -66,7 +53,7 @@ def _is_about(store: ClusterStore, folded: Result, seen: Seen) -> bool:
 
 
 def _situation(
-    root: str, store: ClusterStore, folded: dict[str, t.Any], require: t.Sequence[str], seen: Seen, own: bool
+    root: str, store: ClusterStore, folded: dict[str, t.Any], require: t.Sequence[str], seen: Situation, own: bool
 ) -> Situation:
     """Collect the data about one cluster; if this run did not query it (``own``), the event log tells its DR nodes."""
     chain, now = store.ledger.chain(), time.time()
@@ -89,11 +76,11 @@ def _situation(
         prepared = [name for name, one in folded["removed"].items() if one.get("kind") == "set_aside"]
         prepared = [name for name in prepared if name not in members]
         nodes = [StandBy(name, "dr", silence=silence) for name in prepared]
-        targets = {name: value for name, value in seen.about.items() if name.endswith("_target")}
-        return Situation(**common, standby=nodes, silence=silence, inventory=False, **targets)
+        targets = Situation(data_loss_target=seen.data_loss_target, recovery_time_target=seen.recovery_time_target)
+        return replace(targets, **common, standby=nodes, silence=silence, inventory=False)
     late: list[Problem] = []
-    if seen.schedule is not None:
+    if seen.schedule:
         once = freshness.latest(store.entries())
-        late = freshness.problems(once, now=now, schedule=seen.schedule, grace=seen.grace)
+        late = freshness.problems(once, now=now, schedule=cron.parse(seen.schedule), grace=seen.grace)
         late = [one for one in late if one.code != "NO_BACKUP"]
-    return Situation(**common, production=seen.production, standby=seen.standby, late=late, **seen.about)
+    return replace(seen, **common, late=late)

@@ -57,8 +57,8 @@ class Situation:
     :param inventory: whether the inventory has this cluster, so that ``standby`` is complete
     """
 
-    now: float
-    cluster_id: str
+    now: float = 0.0
+    cluster_id: str = ""
     name: str = ""
     folded: Result = field(default_factory=dict)
     log: Result = field(default_factory=dict)
@@ -72,6 +72,7 @@ class Situation:
     attested: t.Sequence[Result] = ()
     rotated_at: str = ""
     schedule: str = ""
+    grace: float = 3600.0
     data_loss_target: int | None = None
     recovery_time_target: int | None = None
     recovery_kit: float | None = None

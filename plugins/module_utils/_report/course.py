@@ -74,10 +74,10 @@ def _step(start: float, length: float, step: Record) -> Html:
     result, kind = text(step.get("result")), text(step.get("spent_on"))
     state = {"ok": "good", "failed": "bad", "skipped": "skipped"}.get(result, "unknown")
     took = "skipped" if result == "skipped" else duration(step.get("seconds"))
-    told = text(step.get("message"))
+    name, told = text(step.get("name"), "unnamed step"), text(step.get("message"))
     return tag(
         "li",
-        tag("span", tag("span", icon(state), class_=state), " ", text(step.get("name"), "unnamed step")),
+        tag("span", tag("span", icon(state), class_=state), " ", "check keys" if name == "prove" else name),
         bars([] if result == "skipped" else [(start, length, kind if kind in SPENT else "own")]),
         tag("span", took, class_="took"),
         tag("p", told, class_=f"told small {'bad' if state == 'bad' else 'soft'}") if told else None,

@@ -186,17 +186,8 @@ def inventory(seen: t.Sequence[Seen], groups: t.Mapping[str, str], successor: Su
     elif target and not hosts["dsm_backup_sources"]:
         hosts["dsm_backup_sources"][_landing(target)] = {"ansible_host": target}
     service, ca, signed_by = _certificates(first, [str(node["name"]) for node in first.production["nodes"]])
-    return Inventory(
-        hosts,
-        first.production,
-        service,
-        ca,
-        signed_by,
-        backup,
-        configs[0].name if configs else "",
-        leftover,
-        anew,
-    )
+    config_on = configs[0].name if configs else ""
+    return Inventory(hosts, first.production, service, ca, signed_by, backup, config_on, leftover, anew)
 
 
 def hosts_text(found: Inventory) -> str:

@@ -30,10 +30,10 @@ def filled(root: Path, name: str, prepared: bool) -> str:
 
 def test_all_clusters_of_a_store_the_worst_first(tmp_path: Path) -> None:
     good, bad = filled(tmp_path, "one", True), filled(tmp_path, "two", False)
-    found = gather.reports(str(tmp_path), "", "", [], gather.Seen())
+    found = gather.reports(str(tmp_path), "", "", [], gather.Situation())
     assert [(one["cluster"]["id"], one["verdict"]) for one in found] == [(bad, "not_ready"), (good, "at_risk")]
     assert found[1]["recovery"]["node"] == "dr1" and found[1]["log"]["events"] == 3
-    about = gather.Seen({"fingerprint": hashlib.sha256(b"two").hexdigest(), "version": "5.4.2031"})
+    about = gather.Situation(production={"fingerprint": hashlib.sha256(b"two").hexdigest(), "version": "5.4.2031"})
     found = gather.reports(str(tmp_path), "", "", [], about)
     (production,) = (one for one in found[0]["facts"] if one["code"] == "PRODUCTION")
     assert found[0]["cluster"]["id"] == bad and production["state"] == "good"
@@ -42,7 +42,7 @@ def test_all_clusters_of_a_store_the_worst_first(tmp_path: Path) -> None:
 
 def test_an_empty_store_is_told_from_one_with_other_clusters(tmp_path: Path) -> None:
     with pytest.raises(Refused, match="still empty"):
-        gather.reports(str(tmp_path), "", "", [], gather.Seen())
+        gather.reports(str(tmp_path), "", "", [], gather.Situation())
 
 
 def test_the_store_of_an_earlier_release_has_an_answer_and_keeps_drills(tmp_path: Path) -> None:
@@ -50,7 +50,7 @@ def test_the_store_of_an_earlier_release_has_an_answer_and_keeps_drills(tmp_path
         with tarfile.open(archive) as packed:
             packed.extractall(tmp_path, filter="data")
     (log,) = tmp_path.rglob("ledger.jsonl")
-    (found,) = gather.reports(str(log.parents[1]), "", "", [], gather.Seen())
+    (found,) = gather.reports(str(log.parents[1]), "", "", [], gather.Situation())
     assert found["recovery"]["backup"] and found["verdict"] != "ready"
     store = ClusterStore.require(str(log.parents[1]))
     facts = {
@@ -70,7 +70,7 @@ def test_the_store_of_an_earlier_release_has_an_answer_and_keeps_drills(tmp_path
 
 def test_a_recovery_kit_counts_with_its_checksum_and_by_the_day_in_its_name(tmp_path: Path) -> None:
     store = ClusterStore.require(str(tmp_path), cluster_id=filled(tmp_path, "one", True))
-    before = gather.reports(str(tmp_path), "", "", [], gather.Seen())
+    before = gather.reports(str(tmp_path), "", "", [], gather.Situation())
     assert kits.newest(store) is None
     directory = Path(store.path) / "recovery-kits"
     directory.mkdir()
@@ -80,5 +80,5 @@ def test_a_recovery_kit_counts_with_its_checksum_and_by_the_day_in_its_name(tmp_
         if "dd" not in name:
             (directory / f"recovery-kit-{name}.sha256").touch()
     assert kits.newest(store) == utc_seconds("2026-12-01T00:00:00Z")
-    after = gather.reports(str(tmp_path), "", "", [], gather.Seen())
+    after = gather.reports(str(tmp_path), "", "", [], gather.Situation())
     assert after[0]["backups"] == before[0]["backups"]
