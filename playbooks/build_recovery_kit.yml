@@ -9,10 +9,10 @@
     dsm_runs_on: "{{ [__dsm_store_group] }}"
 
 - name: Read how the hosts are reached
-  hosts: "{{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(__dsm_nodes_group, __dsm_groups.values() | list) | join(':') }}"
+  hosts: "{{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(__dsm_nodes_group, __dsm_groups.values() | list + [__dsm_second_store_group]) | join(':') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
-  vars_files: [vars/hosts.yml]
+  vars_files: [vars/hosts.yml, vars/setup.yml]
   tasks:
     - name: Read the SSH host keys
       ansible.builtin.include_role:
