@@ -131,7 +131,7 @@ def regrouped(text: str, wanted: Wanted) -> str:
     staying = {host for group in order for host in wanted.get(group, sections[group].hosts)}
     gone = [line for host, found in raw.items() if host not in staying for line in found]
     if gone:
-        lines += ["# In no group since production was replaced. Do not start nodes that are listed here:"]
+        lines += ["# In no group since production changed. Do not start DSM nodes that are listed here:"]
         lines += [f"#   {line}" for line in gone]
     result = "\n".join(lines) + "\n"
     _prove(text, result, changed, order)

@@ -27,7 +27,7 @@ from standin import api, sealing
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import gather
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.situation import StandBy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.situation import Situation, StandBy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import ledger
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.manifest import Sealed
@@ -176,7 +176,7 @@ class History:
             })
             for one in self.standby
         ]  # fmt: skip
-        seen = gather.Seen({"version": self.production.release}, nodes, about={"rotated_at": self.rotated_at})
+        seen = Situation(production={"version": self.production.release}, standby=nodes, rotated_at=self.rotated_at)
         (report,) = gather.reports(str(root), "", "", [], seen)
         for backup in report["backups"]:
             for node, kind in backup["pairs"].items():

@@ -354,7 +354,7 @@ def next_steps(
     lines = [f"The inventory is in {', '.join(texts) if len(texts) == 1 else directory}."]
     lines += [f"Fill in {count(left, 'line')} marked UNKNOWN in {path}" for path, left in unknown.items() if left]
     if successor:
-        lines += _afterwards(successor)
+        lines = [f"The inventory in {directory} now has the new production.", *_afterwards(successor)]
     if host != "localhost":
         lines.append(f"These files are on {host}. Copy them to where your playbooks run, in AWX to the project.")
     following = "report_readiness" if successor else "check_setup"
