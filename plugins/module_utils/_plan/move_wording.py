@@ -32,7 +32,7 @@ def answer(goal: Goal, site: Site, planned: Plan, target: str) -> list[str]:
     if planned.steps:
         return [f"Production can move to {there}.", f"To do it: {run(stage)}"]
     if not leaving:
-        return _arrived(goal, target) if goal.done else [f"Production runs on {there}. Nothing to do."]
+        return _arrived(goal, site, target) if goal.done else [f"Production runs on {there}. Nothing to do."]
     if goal.opens:
         told = f"Clients reach {there}, which have the majority. The move can still be undone."
         return [told, f"To let {here} leave: {run(2)}"]
@@ -40,8 +40,10 @@ def answer(goal: Goal, site: Site, planned: Plan, target: str) -> list[str]:
     return [told, f"To redirect them: {run(1)}"]
 
 
-def _arrived(goal: Goal, target: str) -> list[str]:
+def _arrived(goal: Goal, site: Site, target: str) -> list[str]:
     there, left = ", ".join(goal.hosts), ", ".join(sorted((goal.leaving or frozenset()) - goal.lost)) or "no host"
+    unlabelled = any("" in one.datacenters for one in site.clusters.values() if one.name == site.production().cluster)
+    labels = [f"Read-only mode needs data centre labels, which the nodes lack: {command('label_datacenters')}"]
     return [
         f"Production runs on {there}. The nodes that left stand by as DR nodes.",
         "The inventory needs these groups:",
@@ -49,4 +51,5 @@ def _arrived(goal: Goal, target: str) -> list[str]:
         f"dsm_dr_nodes{' and dsm_home_nodes' if target else ''}: {left}",
         f"To change an inventory that discover wrote: {command('discover')}",
         f"Backups go where they went before. To change that, set dsm_backup and run {command('configure_backup')}",
+        *(labels if unlabelled else ()),
     ]
