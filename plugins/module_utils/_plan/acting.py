@@ -132,7 +132,8 @@ class Scene:
         named = {self._host(one) for one in about}
         return {
             "hosts": sorted(name for name, one in self._site.nodes.items() if name in named or one.cluster in clusters),
-            "api": any(one.do in _ABOUT_CLIENTS for one in about),
+            # A node that refused connections before it joined would pass for isolated.
+            "api": first.do == "join" or any(one.do in _ABOUT_CLIENTS for one in about),
             "store": first.do in _CHANGE_BACKUPS,
         }
 
