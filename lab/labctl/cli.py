@@ -235,6 +235,8 @@ def _exec(arguments: argparse.Namespace) -> int:
     if not argv:
         raise UsageError("no command is given", "lab/lab exec CMD [ARGUMENT...]")
     _topology()
+    # No name server is in reach of the controller. Without this, each look-up waits seconds for one.
+    os.environ["RES_OPTIONS"] = "attempts:0"
     _become(namespaces.command(CONTROLLER_NAMESPACE, *argv))
     return 1
 
