@@ -19,11 +19,12 @@ from rehearsal import report as reports
 from rehearsal.commands import CHECKOUT, PARTS, CommandFailed, Commands, elapsed, end_orphans, slowest
 from rehearsal.plan import NotProven, Plan, Step
 from rehearsal.read_only import ReadOnlyPlan
+from rehearsal.way_home import WayHomePlan
 from rehearsal.wheelhouse import NoWheels
 
 PASSED, FAILED, ABORTED = 0, 1, 2
 LAB_FILES = CHECKOUT / "build" / "lab"
-PLANS: dict[str, type[Plan]] = {"disaster": Plan, "read-only": ReadOnlyPlan}
+PLANS: dict[str, type[Plan]] = {"disaster": Plan, "read-only": ReadOnlyPlan, "way-home": WayHomePlan}
 SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 
 
@@ -49,8 +50,8 @@ def main(arguments: list[str]) -> int:
     """Run the whole rehearsal. Return 0 only if every step passed with evidence."""
     parser = argparse.ArgumentParser(
         prog="make rehearsal",
-        description="Runs the vendor's disaster recovery plan in the lab. SCENARIO=read-only tests read-only mode. "
-        "V=1 shows the output of Ansible, KEEP=1 keeps the lab running.",
+        description="Runs the vendor's disaster recovery plan in the lab. SCENARIO=read-only tests read-only mode, "
+        "SCENARIO=way-home the failback. V=1 shows the output of Ansible, KEEP=1 keeps the lab running.",
     )
     parser.parse_args(arguments)
     scenario = os.environ.get("SCENARIO") or "disaster"
@@ -175,6 +176,7 @@ def _table(report: reports.Report, directory: pathlib.Path) -> None:
         print(f"  {what:<{width}}  {measured:>12}")
     print(f"  {'result':<{width}}  {data['verdict'].upper():>12}")
     print(f"\n  {data['reason']}")
+    print(f"  {data['stand_in']}")
     print(f"  {directory / 'report.md'}  {directory / 'report.json'}")
     for page in sorted(directory.glob("*.html")):
         print(f"  {page}")

@@ -138,10 +138,10 @@ class Plan:
         """Prepare the DR node: join it, take the golden backup, remove it and wipe it."""
         self.store_is_prepared()
         evidence = self._play("prepare_dr_node", dsm_confirm=DR_NODE)
-        joined = _last(results(evidence, "cluster_join"), "joined_at")
-        shipped = _last(results(evidence, "backup_ship"), "backups")
-        reset = _last(results(evidence, "cluster_reset"), "state")
-        seen = _last(results(evidence, "cluster_info"), "cluster")
+        joined = last(results(evidence, "cluster_join"), "joined_at")
+        shipped = last(results(evidence, "backup_ship"), "backups")
+        reset = last(results(evidence, "cluster_reset"), "state")
+        seen = last(results(evidence, "cluster_info"), "cluster")
         self.production = {"fingerprint": seen["cluster"]["fingerprint"], "version": seen["cluster"]["version"]}
         self.findings["production_before"] = self.production
         return {
@@ -157,7 +157,7 @@ class Plan:
         variables = {**self.variables, "lab_backup_lead": round(1.5 * self._configuring) + 10}
         evidence = self.commands.playbook(str(SCHEDULED_BACKUP), variables, log="scheduled-backup")
         chosen = {name: value for facts in _facts(evidence) for name, value in facts.items()}
-        self.newest = _last(results(evidence, "canary"), "sequence")
+        self.newest = last(results(evidence, "canary"), "sequence")
         self.backup_due = float(chosen["lab_backup_due"])
         self.variables["lab_backup_schedule"] = chosen["lab_backup_schedule"]
         written = {"canary": self.newest["sequence"], "written_at": self.newest["written_at"], "ciphertexts": more}
@@ -165,7 +165,7 @@ class Plan:
 
     def ship(self) -> t.Any:
         """Ship the scheduled backup."""
-        shipped = _last(results(self._play("ship_backups"), "backup_ship"), "backups")
+        shipped = last(results(self._play("ship_backups"), "backup_ship"), "backups")
         new = [one for one in shipped["backups"] if one["published"] and not one["already"]]
         if len(new) != 1 or min(file["mtime"] for file in new[0]["files"]) < self.backup_due:
             raise NotProven(f"instead of the scheduled backup alone, {[one['id'] for one in new]} were shipped")
@@ -174,7 +174,7 @@ class Plan:
 
     def verify(self) -> t.Any:
         """Verify the stored backups."""
-        verdicts = _last(results(self._play("verify_backups"), "backup_verify"), "verdicts")["verdicts"]
+        verdicts = last(results(self._play("verify_backups"), "backup_verify"), "verdicts")["verdicts"]
         return {"verdicts": verdicts}
 
     def kill_production(self) -> t.Any:
@@ -189,8 +189,8 @@ class Plan:
     def fail_over(self) -> t.Any:
         """Restore the scheduled backup, and check that it has the last values before the disaster."""
         evidence = self._play("fail_over", dsm_confirm=DR_NODE)
-        restored = _last(results(evidence, "restore"), "restored_id")["restored_id"]
-        canary = _last(results(evidence, "canary"), "proofs")
+        restored = last(results(evidence, "restore"), "restored_id")["restored_id"]
+        canary = last(results(evidence, "canary"), "proofs")
         point = self.disaster_at - _moment(canary["written_at"])
         self.findings.update(restored_backup=restored, recovery_point_seconds=round(point, 1))
         if restored != self.scheduled_backup:
@@ -213,15 +213,13 @@ class Plan:
     def open_service(self) -> t.Any:
         """Redirect clients to the restored cluster, and check the canary through the service name."""
         evidence = self._play("fail_over", dsm_confirm=DR_NODE, dsm_open_service=True)
-        return {"through_the_name": _canary("the service name", _last(results(evidence, "canary"), "proofs"))}
+        return {"through_the_name": _canary("the service name", last(results(evidence, "canary"), "proofs"))}
 
     def prove(self) -> t.Any:
         """Check canaries and known ciphertexts through all nodes, and record the members."""
         evidence = self.commands.playbook(str(PROVE), self.variables, log="prove")
-        cluster = _last(results(evidence, "cluster_info"), "cluster")["cluster"]
-        health = {
-            one["name"]: one["state"] for one in _last(results(evidence, "health_info"), "endpoints")["endpoints"]
-        }
+        cluster = last(results(evidence, "cluster_info"), "cluster")["cluster"]
+        health = {one["name"]: one["state"] for one in last(results(evidence, "health_info"), "endpoints")["endpoints"]}
         canaries = [
             {**_canary(entry["host"], entry["result"]), "proved": all(entry["result"]["proofs"].values())}
             for entry in evidence
@@ -236,18 +234,15 @@ class Plan:
             }
             for node in cluster["nodes"]
         ]
-        known = json.loads(self.commands.lab("load", "--prove", *health, log="decrypt"))
+        known = self.decrypt(*health)
         self.findings["cluster_after"] = {"fingerprint": cluster["fingerprint"], "nodes": nodes}
         self.findings["canaries"] = canaries
-        self.findings["known_ciphertexts"] = {"known": known["known"], "decrypted": known["decrypted"]}
         self.findings["recovery_time_seconds"] = round(time.monotonic() - self.disaster_clock, 1)
         healthy = [node for node in nodes if node["ready"] and node["health"] == "full"]
         if len(healthy) < HEALTHY_NODES:
             raise NotProven(f"{len(healthy)} healthy node(s) after the recovery instead of {HEALTHY_NODES}: {nodes}")
         if len(canaries) < HEALTHY_NODES or not all(canary["proved"] for canary in canaries):
             raise NotProven(f"the canary check failed on at least one node: {canaries}")
-        if not known["known"] or known["decrypted"] != known["known"]:
-            raise NotProven(f"{known['decrypted']} of {known['known']} known ciphertexts could be decrypted")
         return {"nodes": nodes, "canaries": canaries, "known_ciphertexts": known}
 
     def look_for_secrets(self) -> t.Any:
@@ -270,6 +265,14 @@ class Plan:
             raise NotProven(f"secrets stand in {', '.join(found)}")
 
     # Helpers
+
+    def decrypt(self, *nodes: str) -> t.Any:
+        """Check that each of these nodes decrypts all known ciphertexts."""
+        known = json.loads(self.commands.lab("load", "--prove", *nodes, log="decrypt"))
+        self.findings["known_ciphertexts"] = {"known": known["known"], "decrypted": known["decrypted"]}
+        if not known["known"] or known["decrypted"] != known["known"]:
+            raise NotProven(f"{known['decrypted']} of {known['known']} known ciphertexts could be decrypted")
+        return known
 
     @property
     def lab_is_ours(self) -> bool:
@@ -310,7 +313,7 @@ def _is_of_a_rehearsal(state: dict[str, t.Any]) -> bool:
     return bool(state.get("purpose") == PURPOSE and state.get("checkout") == str(CHECKOUT))
 
 
-def _last(found: list[dict[str, t.Any]], key: str) -> dict[str, t.Any]:
+def last(found: list[dict[str, t.Any]], key: str) -> dict[str, t.Any]:
     """The last result in which ``key`` is not empty. Raises NotProven if there is none."""
     filled = [one for one in found if one.get(key)]
     if not filled:

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import json
 import time
 import typing as t
 
@@ -44,11 +43,7 @@ class ReadOnlyPlan(Plan):
 
     def reads(self) -> t.Any:
         """Decrypt all known ciphertexts through the remaining node."""
-        known = json.loads(self.commands.lab("load", "--prove", LEFT, log="decrypt"))
-        self.findings["known_ciphertexts"] = {"known": known["known"], "decrypted": known["decrypted"]}
-        if not known["known"] or known["decrypted"] != known["known"]:
-            raise NotProven(f"{known['decrypted']} of {known['known']} known ciphertexts could be decrypted")
-        return known
+        return self.decrypt(LEFT)
 
     def refused(self) -> t.Any:
         """Check that a write fails."""

@@ -127,13 +127,20 @@ def measures(data: dict[str, t.Any]) -> list[tuple[str, str]]:
             ("writes without quorum", data.get("writes_without_quorum") or "not proven"),
             ("time from power on until writes worked", human(data["recovery_time_seconds"])),
         ]
+    nodes = ", ".join(node["name"] for node in data["cluster_after"]["nodes"]) or "not proven"
+    if data["scenario"] == "way-home":
+        return [
+            ("time for the three runs of fail_back", human(data.get("way_home_seconds"))),
+            ("ciphertexts decrypted at home", _ciphertexts(data["known_ciphertexts"])),
+            ("nodes of production", nodes),
+        ]
     return [
-        ("recovery time (without human work)", human(data["recovery_time_seconds"])),
+        ("time from the power cut until three nodes served clients", human(data["recovery_time_seconds"])),
         ("restored backup", data["restored_backup"] or "not proven"),
-        ("recovery point (age of its newest value at the disaster)", human(data["recovery_point_seconds"])),
+        ("age of its newest value at the power cut", human(data["recovery_point_seconds"])),
         ("canary checks passed", _proved(data["canaries"])),
         ("ciphertexts of production decrypted", _ciphertexts(data["known_ciphertexts"])),
-        ("nodes in the restored cluster", ", ".join(n["name"] for n in data["cluster_after"]["nodes"]) or "not proven"),
+        ("nodes in the restored cluster", nodes),
     ]
 
 

@@ -45,7 +45,7 @@ def test_the_scheduled_backup_is_restored(tmp_path: Path) -> None:
     assert one.fail_over()["restored"] == SCHEDULED
     measured = dict(report.measures({**report.Report(tmp_path, 0.0).data, **one.findings}))
     assert measured["restored backup"] == SCHEDULED
-    assert measured["recovery point (age of its newest value at the disaster)"] == "3 min 00 s"
+    assert measured["age of its newest value at the power cut"] == "3 min 00 s"
 
 
 def test_an_older_backup_is_not_enough(tmp_path: Path) -> None:

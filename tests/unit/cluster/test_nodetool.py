@@ -9,6 +9,7 @@ import recordings
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Unreadable
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.nodetool import (
+    parse_filled,
     parse_schema_versions,
     parse_status,
 )
@@ -269,3 +270,8 @@ def test_schema_versions_cut_anywhere_are_unreadable_or_a_prefix_of_whole_versio
         except Unreadable:
             continue
         assert found.versions == both or (found.versions == first and text.endswith("]\n\n")), text
+
+
+@pytest.mark.parametrize("name", recordings.names("nodetool", "tablestats"))
+def test_recorded_sizes(name):
+    assert parse_filled(recordings.text("nodetool", name), "system_auth") == {"dsm": True, "system_auth": False}

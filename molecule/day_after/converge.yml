@@ -1,0 +1,93 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Lose production
+  ansible.builtin.import_playbook: ../lose_production.yml
+
+- name: Fail over, fail back, and move production there and back
+  hosts: localhost
+  gather_facts: false
+  module_defaults:
+    ansible.builtin.command:
+      chdir: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}"
+  vars:
+    with_client: lab/lab load --interval 5 --during
+    to_the_end: -e dsm_open_service=true -e dsm_accepted_by=Ada
+    fail_back: kmsops.fortanix_dsm.fail_back -e dsm_confirm=dr1,spare1,spare2 -e dsm_attested_by=Ada
+  tasks:
+    # Otherwise all nodes would join one data centre of the database.
+    - name: Let the recovered cluster have data centre labels
+      ansible.builtin.command: lab/lab fault set birth-label --node dr1 datacenter=oor
+      changed_when: true
+
+    - name: Fail over to three nodes
+      ansible.builtin.command: molecule/play kmsops.fortanix_dsm.{{ item }}
+      loop: [fail_over, expand_cluster, "fail_over {{ to_the_end }}"]
+      changed_when: true
+
+    - name: Switch the old site on
+      ansible.builtin.command: lab/lab power on {{ item }}
+      loop: "{{ groups['dsm_backup_sources'] + groups['dsm_nodes'] }}"
+      changed_when: true
+
+    - name: Wait until the old production is healthy
+      ansible.builtin.command: lab/lab load --prove {{ groups['dsm_nodes'] | join(' ') }}
+      changed_when: false
+      register: old
+      until: old.rc == 0
+      retries: 60
+
+    - name: Let the old production deliver a backup
+      ansible.builtin.command: lab/lab ssh dc1-n1 sudo /opt/fortanix/standin/bin/backup-now
+      changed_when: true
+
+    - name: Run the schedules with the old inventory
+      ansible.builtin.command: molecule/play kmsops.fortanix_dsm.{{ item.playbook }}
+      loop:
+        - {playbook: ship_backups, rc: 0}
+        - {playbook: prune_backups, rc: 0}
+        - {playbook: rehearse, rc: 2}
+      changed_when: true
+      register: scheduled
+      failed_when: scheduled.rc != item.rc
+
+    - name: Let the stand-in leave the replication as it is
+      ansible.builtin.command: lab/lab fault set replication join=leaves remove=leaves
+      changed_when: true
+
+    - name: Fail back, and kill the controller when the DR node has been removed
+      ansible.builtin.command: >-
+        {{ with_client }} molecule/interrupted --host=dr1 --timeout=3600 --until={{ removed | quote }} {{ fail_back }} {{ to_the_end }}
+      vars:
+        removed: lab/lab ssh dr1 "sudo timeout 20 sh -c 'until grep -q removed /var/lib/standin/state.json; do sleep 1; done'"
+      changed_when: true
+
+    - name: Check that the DR node has not been wiped yet
+      ansible.builtin.command: lab/lab ssh dr1 sudo test -e /etc/kubernetes/admin.conf
+      changed_when: false
+
+    - name: Fail back again
+      ansible.builtin.command: "{{ with_client }} molecule/play {{ fail_back }} {{ to_the_end }}"
+      changed_when: true
+
+    - name: Rehearse on a node that has left
+      ansible.builtin.command: molecule/play kmsops.fortanix_dsm.rehearse
+      changed_when: true
+
+    - name: Let the stand-in adapt the replication
+      ansible.builtin.command: lab/lab fault clear
+      changed_when: true
+
+    - name: Move production to the other site
+      ansible.builtin.command: >-
+        {{ with_client }} molecule/play kmsops.fortanix_dsm.move_production -e dsm_move_to=dsm_dr_nodes:dsm_spare_nodes
+        -e dsm_confirm={{ groups['dsm_nodes'] | join(',') }} {{ to_the_end }}
+      changed_when: true
+
+    - name: Move production home
+      ansible.builtin.command: "{{ with_client }} molecule/play {{ fail_back }} {{ to_the_end }}"
+      changed_when: true
+
+    - name: Decrypt every acknowledged value at home
+      ansible.builtin.command: lab/lab load --prove {{ groups['dsm_nodes'] | join(' ') }}
+      changed_when: false

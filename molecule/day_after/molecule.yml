@@ -1,0 +1,10 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# After a failover the old site gets power again and production goes home; the stand-in leaves the replication to the playbooks.
+# Then it adapts the replication itself, and production moves to the other site and back. A client writes during all moves.
+scenario:
+  test_sequence:
+    - syntax
+    - converge
+    - verify
