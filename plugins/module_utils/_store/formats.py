@@ -47,20 +47,21 @@ _TYPES = {str: "a string", int: "a whole number", bool: "true or false", list: "
 
 def fits(value: t.Any, form: t.Any, exact: bool) -> bool:
     """This runs for every value in a store, so it builds no messages and checks plain values without a call."""
-    shape = type(form)
+    # Types are compared exactly, because true and false are instances of int.
+    kind, shape = type(value), type(form)
     if shape is dict:
-        if type(value) is not dict or (exact and value.keys() != form.keys()):
+        if kind is not dict or (exact and value.keys() != form.keys()):
             return False
         for key, inner in form.items():
             item = value.get(key)
-            if type(item) is not inner and (exact or item is not None) and not fits(item, inner, exact):
+            if item.__class__ is not inner and (exact or item is not None) and not fits(item, inner, exact):
                 return False
         return True
     if shape is Rule:
-        return type(value) is form.kind and bool(form.test(value))
-    if shape is list and type(value) is list:
-        return False not in [type(item) is form[0] or fits(item, form[0], exact) for item in value]
-    return type(value) is form or (shape is tuple and (value is None or fits(value, form[0], exact)))
+        return kind is form.kind and bool(form.test(value))
+    if shape is list and kind is list:
+        return False not in [item.__class__ is form[0] or fits(item, form[0], exact) for item in value]
+    return kind is form or (shape is tuple and (value is None or fits(value, form[0], exact)))
 
 
 def problems(value: t.Any, form: t.Any, where: str, exact: bool = True) -> list[Problem]:
@@ -71,7 +72,7 @@ def problems(value: t.Any, form: t.Any, where: str, exact: bool = True) -> list[
     if shape is tuple:
         return problems(value, form[0], where, exact)
     kind = form.kind if shape is Rule else form if shape is type else shape
-    if type(value) is not kind:
+    if value.__class__ is not kind:
         return [Problem("WRONG_TYPE", f"{where} must be {form.told if shape is Rule else _TYPES[kind]}")]
     if shape is Rule:
         return [Problem(form.code, f"{where} must be {form.told}")]
@@ -119,7 +120,7 @@ class Document(t.NamedTuple):
         checksum, schema = digest(value), value.pop("schema", None)
         if value.pop("kind", None) != self.kind:
             found = [Problem("FOREIGN", "it is not a document of this kind and this collection")]
-        elif type(schema) is not int or schema < 1:
+        elif not fits(schema, int, exact=True) or schema < 1:
             found = [Problem("UNKNOWN_SCHEMA", f"schema {schema!r} is unknown")]
         elif schema > SCHEMA:
             found = [Problem("NEWER_SCHEMA", f"schema {schema} is newer than {SCHEMA}: update the collection")]
