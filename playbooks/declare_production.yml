@@ -33,4 +33,4 @@
     - name: Show the result
       ansible.builtin.debug:
         msg: >-
-          Production is {{ carry_out_plan.members | join(', ') }}. Now run ship_backups, and prepare_dr_node for each DR node.
+          Production is {{ carry_out_plan.members | join(', ') }}. Now run ship_backups. Then run prepare_dr_node for each DR node.

@@ -260,7 +260,7 @@ options:
     description:
       - Your command that prints the fingerprint or the UID of the cluster that a backup belongs to, as a list of
         arguments. C({path}) is replaced with the path of the single file or of the directory with all files.
-      - The backup format is not documented publicly [inferred]. Without this command, only the source shows which
+      - The vendor does not document the backup format. Without this command, only the source shows which
         cluster a backup belongs to.
       - It runs on the store before publication. If its output contains neither value of O(cluster), the backup is
         refused as V(FOREIGN).

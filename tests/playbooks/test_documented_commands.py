@@ -89,7 +89,8 @@ def test_the_commands_of_summaries_lead_through_a_rehearsal_and_a_disaster(prepa
     told = succeeded(prepared, commands("docs/readiness.md")[:1])
     assert succeeded(prepared, printed(told)).startswith("Passed on dr1")
     prepared.lose_production()
-    (plan, *_others) = printed(succeeded(prepared, commands("docs/disaster-runbook.md", "1. Decide")))
+    wait, plan, *_others = printed(succeeded(prepared, commands("docs/disaster-runbook.md", "1. Decide")))
+    assert wait[-1].endswith(".recover_nodes")
     expand, redirect = printed(succeeded(prepared, [plan, [word for word in plan if word != "--check"]]))
     assert printed(succeeded(prepared, [expand])) == [redirect]
     told = succeeded(prepared, [redirect])

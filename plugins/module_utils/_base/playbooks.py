@@ -14,6 +14,16 @@ COMMAND = re.compile(
 )
 #: Stands for the DR node where a message cannot know it. The summary replaces it if it can.
 HOST = "HOST"
+#: Playbooks that a sentence may tell people to run, with the variables that they need
+_NEEDS: dict[str, dict[str, str]] = {
+    **{name: {} for name in ("cluster_status", "recover_nodes", "label_datacenters", "simulate_quorum")},
+    **{name: {} for name in ("configure_backup", "ship_backups", "verify_backups", "prune_backups", "escrow_parts")},
+    "prepare_dr_node": {"dsm_confirm": HOST},
+    "fail_over": {"dsm_confirm": HOST},
+    "declare_production": {"dsm_attested_by": "YOUR-NAME"},
+}
+#: Such a sentence, unless the playbook is to be run again, or from somewhere else
+_TOLD = re.compile(rf"\b[Rr]un (?:playbook )?({'|'.join(_NEEDS)})\b(?! again| (?:once )?from).*?(?:\.(?= )|$)")
 
 
 def command(playbook: str, *options: str, **variables: str) -> str:
@@ -30,3 +40,12 @@ def prepare(host: str = HOST) -> str:
 def rehearse(host: str = HOST) -> str:
     """Return the command that rehearses the recovery on a DR node."""
     return command("rehearse", dsm_rehearsal_host=host)
+
+
+def with_commands(text: str) -> str:
+    """Add its command to each sentence that only names a playbook, as in "then run ship_backups"."""
+    return _TOLD.sub(lambda told: told[0] if COMMAND.search(told[0]) else f"{told[0]} {_whole(told[1])}", text)
+
+
+def _whole(playbook: str) -> str:
+    return command(playbook, **_NEEDS[playbook])

@@ -11,7 +11,7 @@ import textwrap
 import typing as t
 from dataclasses import dataclass, field
 
-from .playbooks import COMMAND, HOST, command, prepare, rehearse
+from .playbooks import COMMAND, HOST, command, prepare, rehearse, with_commands
 
 #: Lines of one message that are repeated at most, and their width. Commands and addresses are never broken.
 LINES, COLUMNS = 40, 100
@@ -116,6 +116,7 @@ def lines(run: Run, failed: t.Collection[str]) -> list[str]:
     told = [_headline(run, failed)]
     if answers and not failed and not run.check:
         told, others = [], [[text for text in texts if not _PLANNED.match(text)] for texts in others]
+        alarms = [[text for text in texts if not _PLANNED.match(text)] for texts in alarms]
     for texts in (*_causes(run, failed), *alarms, *answers, *others):
         new = [text for text in texts if text.strip() and text not in told]
         told += new[:LINES] + ([f"{len(new) - LINES} more lines are in the output above."] if new[LINES:] else [])
@@ -124,7 +125,7 @@ def lines(run: Run, failed: t.Collection[str]) -> list[str]:
     told += _silence(run, failed)
     if run.changes and run.playbook in _NEXT and not (failed or run.check or run.goes_on):
         told.append(f"Next: {_NEXT[run.playbook]}")
-    return [line for text in told for line in _wrapped(run, text)]
+    return [line for text in told for line in _wrapped(run, with_commands(text))]
 
 
 def _headline(run: Run, failed: t.Collection[str]) -> str:

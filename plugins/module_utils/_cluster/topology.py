@@ -28,7 +28,7 @@ REMEDIES = {
     "UNLABELLED": "set dsm_datacenter for each host of dsm_nodes, then run label_datacenters",
     "LABELLED_LATE": "set dsm_relabel_steps, then run label_datacenters, which moves the databases",
     **replication.REMEDIES,
-    "MIXED_VERSIONS": "finish the upgrade, then run prepare_dr_node again",
+    "MIXED_VERSIONS": "finish the upgrade, then run prepare_dr_node",
 }
 LOOK = "run cluster_status, which shows what works and what to do next"
 

@@ -93,3 +93,27 @@ def test_a_long_table_says_how_much_is_left_out() -> None:
 def test_a_command_is_started_as_this_run_was(run: Run, command: str) -> None:
     run.shown = {"plan": [f"What to do: {playbooks.command('fail_over', dsm_confirm='dr1.example')}. Or wait."]}
     assert summary.lines(run, [])[1:] == ["What to do:", f"    {command}", "  Or wait."]
+
+
+@pytest.mark.parametrize(
+    ("text", "command"),
+    [
+        ("Fix config.yaml, then run ship_backups for a.example. Wait.", "ship_backups"),
+        ("Run playbook prepare_dr_node. Wait.", "prepare_dr_node -e dsm_confirm=dr1"),
+    ],
+)
+def test_a_sentence_that_names_a_playbook_is_followed_by_its_command(text: str, command: str) -> None:
+    told = summary.lines(Run("x", shown={"plan": [text]}, dr_node="dr1", options=" -K"), [])[1:]
+    assert told == [text[:-6], f"    ansible-playbook -i inventory kmsops.fortanix_dsm.{command} -K", "  Wait."]
+
+
+@pytest.mark.parametrize(
+    "text", ["Run ship_backups from a controller.", "Run cluster_status again.", "Run cluster_info."]
+)
+def test_no_command_is_added_for_another_host_or_a_module(text: str) -> None:
+    assert playbooks.with_commands(text) == text
+
+
+def test_a_plan_that_was_carried_out_is_left_out_after_an_alarm() -> None:
+    shown = {"plan": ["PRODUCTION IS ALIVE: a", "1. isolate dr1"], "Show the result": ["Done."]}
+    assert summary.lines(Run("fail_over", shown=shown), []) == ["PRODUCTION IS ALIVE: a", "Done."]
