@@ -5,14 +5,11 @@
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
     dsm_if_outdated: refuse
-    dsm_needed_groups:
-      - "{{ dsm_backup_sources_group | default('dsm_backup_sources', true) }}"
-      - "{{ dsm_store_group | default('dsm_store', true) }}"
-    dsm_runs_on:
-      - "{{ dsm_store_group | default('dsm_store', true) }}"
+    dsm_needed_groups: "{{ [__dsm_backup_sources_group, __dsm_store_group] }}"
+    dsm_runs_on: "{{ [__dsm_store_group] }}"
 
 - name: Delete shipped backups from the delivery hosts
-  hosts: "{{ dsm_store_group | default('dsm_store', true) }}"
+  hosts: "{{ __dsm_store_group }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   vars_files: [vars/hosts.yml]

@@ -5,16 +5,14 @@
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
     dsm_if_outdated: follow
-    dsm_needed_groups:
-      - "{{ dsm_nodes_group | default('dsm_nodes', true) }}"
-      - "{{ dsm_store_group | default('dsm_store', true) }}"
-    dsm_runs_on:
-      - "{{ dsm_store_group | default('dsm_store', true) }}"
+    dsm_needed_groups: "{{ [__dsm_nodes_group, __dsm_store_group] }}"
+    dsm_runs_on: "{{ [__dsm_store_group] }}"
 
 - name: Store encrypted copies of config.yaml and the Kubernetes secrets
-  hosts: "{{ dsm_store_group | default('dsm_store', true) }}"
+  hosts: "{{ __dsm_store_group }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   tasks:
     - name: Encrypt config.yaml and copy it to the store
       ansible.builtin.include_role:

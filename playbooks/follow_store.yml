@@ -5,15 +5,14 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
-    dsm_needed_groups:
-      - "{{ dsm_store_group | default('dsm_store', true) }}"
-    dsm_runs_on:
-      - "{{ dsm_store_group | default('dsm_store', true) }}"
+    dsm_needed_groups: "{{ [__dsm_store_group] }}"
+    dsm_runs_on: "{{ [__dsm_store_group] }}"
 
 - name: Replicate backups from the other store
-  hosts: "{{ dsm_store_group | default('dsm_store', true) }}"
+  hosts: "{{ __dsm_store_group }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   tasks:
     - name: Pull missing backups and repair damaged copies
       ansible.builtin.include_role:

@@ -4,18 +4,16 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
-    dsm_needed_groups:
-      - "{{ dsm_store_group | default('dsm_store', true) }}"
-      - "{{ dsm_second_store_group | default('dsm_second_store', true) }}"
-    dsm_runs_on:
-      - "{{ dsm_second_store_group | default('dsm_second_store', true) }}"
+    dsm_needed_groups: "{{ [__dsm_store_group, __dsm_second_store_group] }}"
+    dsm_runs_on: "{{ [__dsm_second_store_group] }}"
 
 - name: Replicate backups to a second store
-  hosts: "{{ dsm_second_store_group | default('dsm_second_store', true) }}"
+  hosts: "{{ __dsm_second_store_group }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   vars:
-    __dsm_first_store: "{{ groups[dsm_store_group | default('dsm_store', true)] | first }}"
+    __dsm_first_store: "{{ groups[__dsm_store_group] | first }}"
     __dsm_repair: "{{ dsm_replicate_state | default('replicated', true) == 'repaired' }}"
     __dsm_first:
       name: "{{ __dsm_first_store }}"

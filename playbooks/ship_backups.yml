@@ -5,11 +5,8 @@
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
     dsm_if_outdated: follow
-    dsm_needed_groups:
-      - "{{ dsm_backup_sources_group | default('dsm_backup_sources', true) }}"
-      - "{{ dsm_store_group | default('dsm_store', true) }}"
-    dsm_runs_on:
-      - "{{ dsm_store_group | default('dsm_store', true) }}"
+    dsm_needed_groups: "{{ [__dsm_backup_sources_group, __dsm_store_group] }}"
+    dsm_runs_on: "{{ [__dsm_store_group] }}"
 
 - name: Gather the cluster state from the production members
   ansible.builtin.import_playbook: observe.yml
@@ -18,7 +15,7 @@
     __dsm_reuse_seconds: 30
 
 - name: Ship backups to the store
-  hosts: "{{ dsm_store_group | default('dsm_store', true) }}"
+  hosts: "{{ __dsm_store_group }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   vars_files: [vars/hosts.yml]

@@ -5,15 +5,14 @@
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
     dsm_if_outdated: report
-    dsm_needed_groups:
-      - "{{ dsm_store_group | default('dsm_store', true) }}"
-    dsm_runs_on:
-      - "{{ dsm_store_group | default('dsm_store', true) }}"
+    dsm_needed_groups: "{{ [__dsm_store_group] }}"
+    dsm_runs_on: "{{ [__dsm_store_group] }}"
 
 - name: Verify the integrity of stored backups
-  hosts: "{{ dsm_store_group | default('dsm_store', true) }}"
+  hosts: "{{ __dsm_store_group }}"
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   tasks:
     - name: Verify every byte of the stored backups
       ansible.builtin.include_role:
