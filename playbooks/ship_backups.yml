@@ -46,6 +46,11 @@
         msg: "{{ __dsm_planned.refusals | kmsops.fortanix_dsm.dsm_sentences(dsm_accept | default([], true)) | join('\n') }}"
       when: __dsm_planned.refusals | length > 0
 
+    - name: Show the steps
+      ansible.builtin.debug:
+        msg: "{{ __dsm_planned.lines }}"
+      when: ansible_check_mode and __dsm_planned.steps | length > 0
+
     - name: Pull, publish and verify new backups
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_ship

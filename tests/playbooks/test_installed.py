@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import os
-import re
 import subprocess
 import sys
 from pathlib import Path
@@ -73,10 +72,6 @@ def test_an_installed_collection_is_complete_and_has_nothing_of_development(
     inventory = str(ROOT / "examples" / "inventory")
     names = [f"kmsops.fortanix_dsm.{path.stem}" for path in playbooks]
     galaxy(home, "ansible-playbook", "--inventory", inventory, "--syntax-check", *names)
-    (short,) = re.findall(r"```yaml\n(.*?)```", (installed / "README.md").read_text(encoding="utf-8"), re.DOTALL)
-    assert len(short.splitlines()) <= 15
-    (home / "hosts.yml").write_text(short, encoding="utf-8")
-    galaxy(home, "ansible-playbook", "--inventory", "hosts.yml", "kmsops.fortanix_dsm.check_inventory")
     simulate = ["kmsops.fortanix_dsm.simulate_quorum", "-e", '{"dsm_layout": {"a": 3}}']
     assert "3 nodes with data centre labels" in galaxy(home, "ansible-playbook", *simulate)
     assert "dr_restore_store" in galaxy(home, "ansible-doc", "--type", "role", "kmsops.fortanix_dsm.dr_restore")

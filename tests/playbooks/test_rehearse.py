@@ -87,7 +87,8 @@ def test_a_drill_is_recorded_with_its_times_and_what_it_proved(prepared: Site) -
     failed = prepared.play("rehearse", dsm_rehearsal_host="dr1")
     assert failed.code != 0 and "OUT_OF_ORDER" in failed.codes, failed.output
     drill = drills(prepared)[-1]
-    assert drill["result"] == "failed" and "at 'restore': OUT_OF_ORDER" in drill["sentence"]
+    assert (drill["result"], drill["sentence"]) == ("failed", "Failed on dr1: the backup could not be restored.")
+    assert [one["name"] for one in drill["steps"] if "OUT_OF_ORDER" in one["message"]] == ["restore"]
     assert drill["ended"] and prepared.cluster_on("dr1") == ""
 
 
@@ -108,7 +109,7 @@ def test_a_drill_that_dies_and_one_that_is_refused_are_recorded_too(cut_off: Sit
     refused = cut_off.play("rehearse", dsm_rehearsal_host="dr1", dsm_version_argv=["dsm-release"])
     assert refused.code != 0 and "5.6.2919" in refused.output, refused.output
     drill = drills(cut_off)[-1]
-    assert drill["result"] == "failed" and "VERSION" in drill["sentence"], drill
+    assert drill["result"] == "failed" and "VERSION" in drill["not_proved"][0], drill
 
 
 def test_a_drill_that_may_not_begin_is_recorded_with_all_reasons(prepared: Site) -> None:
@@ -119,7 +120,7 @@ def test_a_drill_that_may_not_begin_is_recorded_with_all_reasons(prepared: Site)
     assert played.code != 0 and played.ran(*CHANGES) == [], played.output
     (drill,) = drills(prepared)
     assert (drill["result"], drill["steps"]) == ("failed", []) and drill["ended"]
-    assert all(code in drill["sentence"] for code in ("TEMPLATE_MISSING", "PRODUCTION_SILENT")), drill
+    assert all(code in drill["not_proved"][0] for code in ("TEMPLATE_MISSING", "PRODUCTION_SILENT")), drill
     prepared.world.hosts["store1"].alive = False
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1")
     assert played.code != 0 and "PRODUCTION_SILENT" in played.codes, played.output

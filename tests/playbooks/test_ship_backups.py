@@ -21,6 +21,13 @@ def test_a_backup_is_taken_shipped_and_verified_and_not_shipped_again(site: Site
     assert again.ran("ledger") == [("ledger", "store1")], "the event log is read once"
 
 
+def test_check_mode_shows_the_steps_of_the_planner(prepared: Site) -> None:
+    prepared.deliver_scheduled("new")
+    played = prepared.play("ship_backups", "--check")
+    assert played.code == 0 and "\n1. copy new backups to the store\n" in played.output, played.output
+    assert len(prepared.events("shipped")) == 1
+
+
 def test_a_delivery_host_in_fips_mode_has_no_ed25519_key(site: Site) -> None:
     site.groups["dsm_backup_sources"] = ["dr2"]
     drop = {"name": "dr2", "address": "203.0.113.12", "user": "root", "path": "/srv/dsm-drop/*"}
