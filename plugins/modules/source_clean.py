@@ -135,6 +135,7 @@ def body(shell: Shell) -> Outcome:
     root = root_of(shell.params)
     removed, stays, failures = [], [], Reasons()
     going: list[File] = []
+    remedy = "Check whether its directory, an immutable flag or a mount protects it. The next run tries again."
     for one, files, reasons in plan(shell.params, root, time.time()):
         before = {} if reasons else {file: state(file.path) for file in files}
         for file in list(before):
@@ -148,14 +149,13 @@ def body(shell: Shell) -> Outcome:
             reasons.extend([] if shell.check_mode else remove(one["name"], before, root))
         if reasons:
             stays.append({**one, "reasons": [problem._asdict() for problem in reasons]})
-            failures += [Reason(code, f"{message}.") for code, message in reasons if code == "REMOVE_FAILED"]
+            failures += [Reason(code, f"{message}.", remedy) for code, message in reasons if code == "REMOVE_FAILED"]
         elif before:
             removed.append(one["id"])
     left = [file for file in going if not shell.check_mode and os.path.lexists(file.path)]
     returns = {"removed": removed, "freed": sum(file.size for file in set(going) - set(left)), "stays": stays}
     if failures:
         what = f"This clean-up is not complete ({len(removed)} deleted, {len(failures)} failed)."
-        remedy = "Check whether its directory, an immutable flag or a mount protects it. The next run tries again."
         raise Refused(what, "REMOVE_FAILED", remedy, failures, **returns)
     had, has = ({"files": [file.path for file in files]} for files in (going, left))
     return Outcome(had != has, before=had, after=has, **returns)

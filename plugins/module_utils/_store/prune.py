@@ -217,8 +217,9 @@ class Pruning:
                 problems = [*entry.problems, problem if unsure else problem._replace(code="WRECK")]
                 verdict = "unverified" if unsure and entry.usable else "failed"
                 entries[name] = replace(entry, verdict=verdict, problems=problems)
-                if Reason(*problem, _LACKING) not in self.failures:
-                    self.failures.add(*problem, _LACKING)
+                reason = Reason(problem.code, problem.message, _LACKING)
+                if reason not in self.failures:
+                    self.failures.append(reason)
 
     def _delete(self, item: Item, plan: Plan) -> None:
         """Unpublish a backup that is not being read, and erase it if it is still to go."""
