@@ -41,11 +41,12 @@
       ansible.builtin.command: lab/lab ssh dc1-n1 sudo /opt/fortanix/standin/bin/backup-now
       changed_when: true
 
+    # Shipping follows the event log. The playbooks that delete or restore refuse an outdated inventory.
     - name: Run the schedules with the old inventory
       ansible.builtin.command: molecule/play kmsops.fortanix_dsm.{{ item.playbook }}
       loop:
         - {playbook: ship_backups, rc: 0}
-        - {playbook: prune_backups, rc: 0}
+        - {playbook: prune_backups, rc: 2}
         - {playbook: rehearse, rc: 2}
       changed_when: true
       register: scheduled
