@@ -157,13 +157,15 @@ class Search:
         """Play all stories, shortest first, and each state once."""
         self.until = time.monotonic() + seconds
         queue: deque[tuple[World, Story]] = deque([(beginning(), ())])
+        reached: set[int] = set()
         while queue and self.going():
             world, story = queue.popleft()
             for text, told in ways(world):
                 longer = (*story, text)
                 self.check(longer, told)
                 key = hash(told.world.key()) if told.world else 0
-                if told.world and key not in self.seen:
+                if told.world and key not in reached:
+                    reached.add(key)
                     self.seen.add(key)
                     if len(longer) < depth:
                         queue.append((told.world, longer))

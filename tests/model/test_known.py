@@ -196,6 +196,10 @@ def never(*_unused: object, **_more: object) -> None:
     return None
 
 
+def repaired_once(goal: Goal, cluster: site.Cluster) -> Step | None:
+    return None if goal.did("repair", "join", "replicate") else Step("repair", what=cluster.name)
+
+
 def lacks_by_the_settings(self: copies.Copies, node: str) -> bool:
     """As the percentage of ``nodetool status`` does, which is computed from the numbers in the keyspace."""
     return any(not one.named.get(self.places[node]) for one in self.keyspaces)
@@ -479,6 +483,12 @@ KNOWN = (
         "the copies came from a node that missed writes",
         f"{LEFT_AS_IT_IS}; {AWAY}",
         instead("_repaired", never),
+        "done",
+    ),
+    Known(
+        "another run adds a node after the repair",
+        "this DSM removes no node with a copy; prepare d1; move to a1,a2,d2 after 5: move to a1,a2,a3,d2,s1",
+        instead("_repaired", repaired_once),
         "done",
     ),
     Known("the keyspace names a site that is gone", f"{LEFT_AS_IT_IS}; {AWAY}", instead("_lowered", never), "done"),

@@ -133,12 +133,8 @@ def _rehearsed(goal: Goal, before: World, after: World, store: str, accept: Acce
     host = after.hosts[after.inventory[goal.host]]
     if host.cluster or host.isolated:
         return "the host is not clean"
-    if after.stores[store].disk or not after.stores[store].up:
-        return ""  # The store went away meanwhile, so that the run cannot note the result, and fails.
-    # It may have been upgraded or exchanged since.
-    opened = (seat for one in after.stores[store].backups for seat in one.label.opened)
-    proved = any(seat.machine.startswith(host.name) for seat in opened)
-    return "" if proved else "nothing was proved"
+    made = [one for one in after.clusters.values() if one.purpose and host.name in one.members]
+    return "" if made and made[-1].proved else "nothing was proved"
 
 
 def _pruned(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:

@@ -383,9 +383,14 @@ def _secured(goal: Goal, cluster: Cluster, site: Site, again: bool = False) -> S
 
 
 def _repaired(goal: Goal, cluster: Cluster) -> Step | None:
-    """All copies are complete. That shows nowhere, so each run that relies on it repairs them."""
+    """All copies are complete. That shows nowhere, so each run that relies on it repairs them.
+
+    A repair counts for the members of that time, because another run may have added a node since.
+    """
     moved = ("remove",) if cluster.copies and cluster.copies.are_shared() else ()
-    return None if goal.did("repair", "join", "replicate", *moved) else Step("repair", what=cluster.name)
+    last = next((one.on.split(",") for one in reversed(goal.done) if one.do == "repair"), [])
+    whole = goal.did("repair", "join", "replicate", *moved) and cluster.members.issubset(last)
+    return None if whole else Step("repair", joined(cluster.members), cluster.name)
 
 
 def _probed(goal: Goal) -> Step | None:

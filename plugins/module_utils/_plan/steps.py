@@ -58,7 +58,7 @@ class Step(t.NamedTuple):
     """
 
     do: str
-    on: str = ""  # a host, or the node that leaves a cluster
+    on: str = ""  # a host, the node that leaves a cluster, or the members that are repaired
     what: str | int = ""  # a cluster, the number of a backup or of a generation, nodes, or a data centre
     copies: int = 0  # that the keyspaces shall name in that data centre
 
