@@ -200,12 +200,17 @@ def repaired_once(goal: Goal, cluster: site.Cluster) -> Step | None:
     return None if goal.did("repair", "join", "replicate") else Step("repair", what=cluster.name)
 
 
+def grown_until_lowered(goal: Goal, *more: Any) -> Step | None:
+    step = grown(goal, *more)
+    return None if step and step.do == "replicate" and goal.did("lower", "remove") else step
+
+
 def lacks_by_the_settings(self: copies.Copies, node: str) -> bool:
     """As the percentage of ``nodetool status`` does, which is computed from the numbers in the keyspace."""
     return any(not one.named.get(self.places[node]) for one in self.keyspaces)
 
 
-numbered, member = backups.numbered, goals._member
+numbered, member, grown = backups.numbered, goals._member, goals._grown
 
 # -- the cases --------------------------------------------------------------------------------------------------------
 
@@ -489,6 +494,13 @@ KNOWN = (
         "another run adds a node after the repair",
         "this DSM removes no node with a copy; prepare d1; move to a1,a2,d2 after 5: move to a1,a2,a3,d2,s1",
         instead("_repaired", repaired_once),
+        "done",
+    ),
+    Known(
+        "nodes get no copies after those of the other site were lowered",
+        f"this DSM removes no node with a copy; prepare d1; {AWAY}; move to a1,a2,d2 after 23: {AWAY}; "
+        "move to a1,a2,d2",
+        instead("_grown", grown_until_lowered),
         "done",
     ),
     Known("the keyspace names a site that is gone", f"{LEFT_AS_IT_IS}; {AWAY}", instead("_lowered", never), "done"),

@@ -355,12 +355,14 @@ def _cleared(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
 
 def _grown(goal: Goal, hosts: t.Sequence[str], cluster: Cluster, site: Site) -> Step | None:
     """The hosts are members, and each gets its copies of the data before the next one joins."""
-    moving = (sides(goal, site)[1] or goal.did("join")) and not goal.did("lower", "remove")
+    moving = sides(goal, site)[1] or goal.did("join")
+    # A data centre has fewer copies than nodes on purpose while one of its nodes is about to leave.
+    lowered = goal.last("lower").what if goal.did("lower", "remove", "join") else None
     for host in hosts:
         node, copies = site.nodes[host].name, cluster.copies
         if step := _member(host, cluster, site):
             return step
-        if moving and copies and copies.lacks(node):
+        if moving and copies and copies.lacks(node) and copies.places[node] != lowered:
             return Step("replicate", node, copies.places[node], len(copies.nodes(copies.places[node])))
     return _connected(cluster, site)
 
@@ -388,8 +390,7 @@ def _repaired(goal: Goal, cluster: Cluster) -> Step | None:
     A repair counts for the members of that time, because another run may have added a node since.
     """
     moved = ("remove",) if cluster.copies and cluster.copies.are_shared() else ()
-    last = next((one.on.split(",") for one in reversed(goal.done) if one.do == "repair"), [])
-    whole = goal.did("repair", "join", "replicate", *moved) and cluster.members.issubset(last)
+    whole = goal.did("repair", "join", "replicate", *moved) and cluster.members <= {*goal.last("repair").on.split(",")}
     return None if whole else Step("repair", joined(cluster.members), cluster.name)
 
 

@@ -49,6 +49,10 @@ class Goal(t.NamedTuple):
         """Whether this run has carried out a kind of step, and none of the other kinds after it."""
         return next((one.do == do for one in reversed(self.done) if one.do in (do, *since)), False)
 
+    def last(self, do: str) -> Step:
+        """Return the last step of a kind, which this run has carried out."""
+        return next(one for one in reversed(self.done) if one.do == do)
+
 
 class Step(t.NamedTuple):
     """One change.
