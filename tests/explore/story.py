@@ -187,4 +187,4 @@ def codes(played: Played, soft: bool = False) -> list[str]:
     if soft:
         offers = re.findall(r"dsm_accept=([A-Z_,]+)", text)
         return sorted({code for offer in offers for code in re.findall("[A-Z_]+", offer)})
-    return sorted(set(re.findall(r'(?:^|"msg": ")([A-Z]+(?:_[A-Z]+)*): ', text, re.MULTILINE)))
+    return sorted(set(re.findall(r'(?:^|"msg": "|\. )([A-Z]+(?:_[A-Z]+)*): ', text, re.MULTILINE)))

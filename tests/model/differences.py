@@ -5,11 +5,16 @@
 from __future__ import annotations
 
 OUTDATED = "the planner asks each host what it is, so that an inventory with the old groups does no harm"
+NEIGHBOUR = (
+    "the model trusts the command that isolates. On the simulated site it only cuts a node off from other regions, so "
+    "that cluster_create finds the member of production beside it, and refuses"
+)
 #: Command, codes or result of the planner, codes or result of the playbook -> reason
 WANTED: dict[tuple[str, str, str], str] = {
     ("prepare", "done", "INVENTORY_OUTDATED"): OUTDATED,
     ("rehearse", "done", "INVENTORY_OUTDATED"): OUTDATED,
     ("replace", "done", "INVENTORY_OUTDATED"): OUTDATED,
+    **{(command, "done", "NOT_ISOLATED"): NEIGHBOUR for command in ("fail_over", "open", "rehearse")},
 }
 
 
