@@ -76,7 +76,7 @@ def test_nodes_that_burnt_together_are_replaced_one_after_the_other(broken: Site
     assert refused.code != 0 and "-e dsm_also_dead=dr2" in refused.output, refused.output
 
     played = broken.play("replace_node", **both, dsm_also_dead="dr2")
-    assert played.code == 0 and "Wipe the old machine" in played.output, played.output
+    assert played.code == 0 and "wipe it before it gets power" in played.output, played.output
     played = broken.play("replace_node", dsm_broken_node="dr2", dsm_new_node="spare1")
     assert played.code == 0, played.output
     assert set(broken.world.clusters[broken.production].nodes) == {"dc1-n1", "dc3-n1", "dr1", "spare1", "spare2"}

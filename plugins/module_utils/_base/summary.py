@@ -24,7 +24,6 @@ _NEXT = {
     "expand_cluster": "switch the old production off, then redirect clients: "
     + command("fail_over", dsm_confirm=HOST, dsm_open_service="true", dsm_accepted_by="YOUR-NAME"),
     "abort_recovery": f"see whether the node has to be prepared again: {command('cluster_status')}",
-    "replace_node": "wipe the broken node before it gets power again, because it would rejoin.",
 }
 #: Parts of SSH's error messages, and their meaning
 _SSH = (

@@ -12,3 +12,8 @@
     carry_out_accept: "{{ abort_recovery_accept }}"
     carry_out_run_id: "{{ abort_recovery_run_id }}"
     carry_out_preflight: {confirm: true, hosts: "{{ abort_recovery_hosts }}"}
+
+- name: Show the result
+  ansible.builtin.debug:
+    msg: No host that responds has a recovery or a rehearsal now.
+  when: not ansible_check_mode

@@ -21,9 +21,9 @@
   ansible.builtin.set_fact:
     replace_node_plan: {steps: "{{ carry_out_plan.steps | map(attribute='do') | list }}", reasons: "{{ carry_out_plan.refusals }}"}
 
-- name: Show what is left to do by hand
+- name: Show the result, and what is left to do by hand
   ansible.builtin.debug:
     msg: >-
-      {{ replace_node_broken }} is replaced. Wipe the old machine before it is powered on again, or it rejoins the cluster.
-      {{ (inventory_hostname == replace_node_broken) | ternary('', 'Then remove ' ~ replace_node_broken ~ ' from the inventory.') }}
+      {{ replace_node_broken }} is replaced. If the old machine is down, wipe it before it gets power again, or it rejoins the cluster.
+      {{ (inventory_hostname == replace_node_broken) | ternary('', 'Remove ' ~ replace_node_broken ~ ' from the inventory.') }}
   when: not ansible_check_mode
