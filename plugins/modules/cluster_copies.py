@@ -100,6 +100,7 @@ repaired:
   type: bool
 """
 
+import functools
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
@@ -111,6 +112,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.node 
 
 #: The only keyspace of Cassandra itself that DSM may depend on: it has the logins to the database.
 LOGINS = "system_auth"
+#: A busy node may miss a question, which would stop a move half-way. So each gets more time, and more than one chance.
+SECONDS, ATTEMPTS = 120.0, 3
 ARTICLE = "How to perform Cassandra replication"
 
 
@@ -124,11 +127,12 @@ def read_keyspaces(reader: ClusterReader, cluster: Cluster) -> dict[str, t.Any] 
     """Return the replication and the holders of each keyspace, or None if the database names no keyspace."""
     pods = database_pods(cluster)
     anywhere = [pod for own in pods.values() for pod in own]
-    named = reader.ask_database(anywhere, ["describecluster"], lambda text: nodetool.parse_replication(text, LOGINS))[0]
+    ask = functools.partial(reader.ask_database, seconds=SECONDS)
+    named = ask(anywhere, ["describecluster"], lambda text: nodetool.parse_replication(text, LOGINS))[0]
 
     def filled(node: str) -> dict[str, bool]:
         command = ["tablestats", *sorted(named or ())]
-        return reader.ask_database(pods[node], command, lambda text: nodetool.parse_filled(text, LOGINS))[0] or {}
+        return ask(pods[node], command, lambda text: nodetool.parse_filled(text, LOGINS))[0] or {}
 
     with ThreadPoolExecutor() as pool:
         nodes = dict(zip(pods, pool.map(filled, pods)))
@@ -140,6 +144,19 @@ def read_keyspaces(reader: ClusterReader, cluster: Cluster) -> dict[str, t.Any] 
             "holders": sorted(holders) if all(name in found for found in nodes.values()) else None,
         }
     return keyspaces or None
+
+
+def read_all(reader: ClusterReader) -> tuple[Cluster, dict[str, t.Any] | None]:
+    """Return the cluster and its keyspaces. They are read again while an answer is missing."""
+    for _attempt in range(ATTEMPTS):
+        try:
+            cluster = reader.read()
+        except errors.DsmError as error:
+            cluster = Cluster((), False, ring_problem=error.message.rstrip("."))
+        keyspaces = read_keyspaces(reader, cluster)
+        if keyspaces and all(one["holders"] is not None for one in keyspaces.values()):
+            break
+    return cluster, keyspaces
 
 
 def repair_commands(cluster: Cluster, keyspaces: t.Collection[str], kubeconfig: str) -> list[list[str]]:
@@ -203,16 +220,12 @@ def body(shell: module.Shell) -> module.Outcome:
     kubeconfig, wanted = shell.params["kubeconfig"], shell.params["repair"]
     replicate(shell)
     reader = ClusterReader(shell.runner, kubeconfig)
-    try:
-        cluster = reader.read()
-    except errors.DsmError as error:
-        cluster = Cluster((), False, ring_problem=error.message.rstrip("."))
-    keyspaces = read_keyspaces(reader, cluster)
+    cluster, keyspaces = read_all(reader)
     commands = repair_commands(cluster, keyspaces or (), kubeconfig) if wanted else []
     repairs = wanted and not shell.check_mode
     if repairs:
         run_all(shell, "repair", [(f"The repair of keyspace {argv[-1]}", argv) for argv in commands], "REPAIR_FAILED")
-        keyspaces = read_keyspaces(reader, cluster)
+        cluster, keyspaces = read_all(reader)
     datacenters = {member.name: member.ring.datacenter if member.ring else None for member in cluster.members}
     copies = {
         "cluster": local_fingerprint(kubeconfig),

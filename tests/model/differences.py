@@ -14,6 +14,7 @@ WANTED: dict[tuple[str, str, str], str] = {
     ("prepare", "done", "INVENTORY_OUTDATED"): OUTDATED,
     ("rehearse", "done", "INVENTORY_OUTDATED"): OUTDATED,
     ("replace", "done", "INVENTORY_OUTDATED"): OUTDATED,
+    ("abort", "done", "NOT_A_RECOVERY"): "the model names no host, and the playbook one that has become production",
     **{(command, "done", "NOT_ISOLATED"): NEIGHBOUR for command in ("fail_over", "open", "rehearse")},
 }
 

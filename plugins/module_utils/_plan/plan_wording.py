@@ -45,6 +45,7 @@ _WAYS = {
     "fail_over": _RUN + "fail_over -e dsm_confirm={on}",
     "open": _RUN + "fail_over -e dsm_confirm={on} -e dsm_open_service=true -e dsm_accepted_by=YOUR-NAME",
     "abort": _RUN + "abort_recovery -e dsm_confirm={on} -e dsm_attested_by=YOUR-NAME",
+    "ask_again": "run this again when nodetool responds in each database pod. Cassandra before 4.0 never tells",
     "attest": "if you know that no client wrote there, add -e dsm_attested_by=YOUR-NAME",
     "configure": _RUN + "configure_backup",
     "declare": _RUN + "declare_production -e dsm_attested_by=YOUR-NAME",

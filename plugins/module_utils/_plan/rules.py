@@ -253,7 +253,7 @@ def copies_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     copies, left = cluster.copies, cluster.up - {step.on}
     if not copies and goal.do == "move":
         why = "the database does not tell which nodes have copies of the data"
-        yield Refusal("COPIES_UNKNOWN", cluster.name, why, Way("copies"), LOST)
+        yield Refusal("COPIES_UNKNOWN", cluster.name, why, Way("ask_again"), LOST)
     # A single node only depends on its guest if DSM adapts the number, which it then does again.
     if not copies or (len(left) == 1 and step.on in cluster.guests):
         return
