@@ -37,6 +37,13 @@ def test_holders_are_unknown_if_a_node_is_not_understood(world, answer):
     assert world.call().result["copies"]["keyspaces"]["dsm"] == {"replication": {"dc1": 3}, "holders": None}
 
 
+def test_a_node_that_gave_no_answer_is_asked_again(world):
+    question = in_pod(1, "tablestats")
+    answers = iter([(1, "", "error"), world.answers[question]])
+    world.answers[question] = lambda _argv: next(answers)
+    assert world.call().result["copies"]["keyspaces"]["dsm"]["holders"] == ["dc1-n1", "dc2-n1"]
+
+
 def test_an_old_cassandra_tells_only_the_holders(world):
     world.answers[in_pod(0, "describecluster")] = world.answers[in_pod(0, "describecluster")].replace(KEYSPACES, "")
     assert world.call().result["copies"]["keyspaces"]["dsm"] == {"replication": None, "holders": ["dc1-n1", "dc2-n1"]}
