@@ -88,7 +88,10 @@ def create(topology: Topology) -> None:
     names = [WAN_NAMESPACE, CONTROLLER_NAMESPACE, *(host.namespace for host in topology.hosts)]
     namespaces.remember_outside()
     run(["ip", "-batch", "-"], stdin="".join(f"netns add {name}\n" for name in names))
-    _settings(WAN_NAMESPACE, ["net/ipv4/ip_forward=1", "net/ipv4/conf/all/rp_filter=0", *_bridged_is_not_routed()])
+    routes = ["net/ipv4/ip_forward=1", "net/ipv4/conf/all/rp_filter=0"]
+    # After a redirect, a host would go on sending to the node of its own site that had the service address.
+    routes += [f"net/ipv4/conf/{links}/send_redirects=0" for links in ("all", "default")]
+    _settings(WAN_NAMESPACE, [*routes, *_bridged_is_not_routed()])
     lines = ["link set lo up"]
     for site in topology.sites:
         lines += [
