@@ -113,7 +113,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.node 
 #: The only keyspace of Cassandra itself that DSM may depend on: it has the logins to the database.
 LOGINS = "system_auth"
 #: A busy node may miss a question, which would stop a move half-way. So each gets more time, and more than one chance.
-SECONDS, ATTEMPTS = 120.0, 3
+SECONDS = 120.0
+ATTEMPTS = 3
 ARTICLE = "How to perform Cassandra replication"
 
 
