@@ -292,7 +292,8 @@ def body(shell: Shell) -> Outcome:
     scene = Scene(goal, site, hosts, told, log, {**seen["people"], "store": store})
     following: dict[str, t.Any] = {}
     if planned.steps and not planned.refusals:
-        following = {"told": plan_wording.step(planned.steps[0], site).capitalize(), **scene.step(planned.steps[0])}
+        words = plan_wording.step(planned.steps[0], site)
+        following = {"told": words[0].upper() + words[1:], **scene.step(planned.steps[0])}
         following["waived"] = sorted({one.code for one in planned.accepted if one.step == planned.steps[0]})
     planned = _standstill(planned, goal, following)
     notes = [one for one in (planned.warning, *planned.notes) if one]

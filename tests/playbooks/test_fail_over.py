@@ -31,6 +31,17 @@ def test_the_newest_backup_is_restored_in_isolation_and_proved(recovery: tuple[S
     assert (record["scenario"], record["result"]) == ("failover", "passed") and record["sentence"] in played.output
 
 
+def test_an_interrupted_recovery_goes_on_with_its_record(prepared: Site) -> None:
+    prepared.lose_production()
+    prepared.kill_before("restore", "dr1")
+    assert prepared.play("fail_over", dsm_confirm="dr1").code != 0
+    played = prepared.play("fail_over", dsm_confirm="dr1")
+    assert (played.code, modules(played)) == (0, ["restore"]), played.output
+    (record,) = (json.loads(path.read_text()) for path in prepared.file("store1", STORE).glob("*/drills/*.json"))
+    assert record["result"] == "passed" and "create" in [one["name"] for one in record["steps"]]
+    assert f"Restore backup {record['backup']['id']} on dr1" in played.output
+
+
 def test_secrets_that_a_restore_step_needs_are_looked_for_before_anything_changes(prepared: Site) -> None:
     prepared.variables["dsm_restore_steps"] = [{"name": "restore", "argv": ["restore", "{archive}", "{secrets}"]}]
     prepared.lose_production()

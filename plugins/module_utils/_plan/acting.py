@@ -47,11 +47,13 @@ class Scene:
         node = site.nodes.get(name)
         marker = self._infos.get(name, {}).get("marker") or {}
         address = self._hosts[name].address if name in self._hosts else ""
+        # An interrupted recovery goes on with its record, so that its time is counted from the beginning.
+        goes_on = marker.get("purpose") == "recovery" and not self._goal.over
         return {
             "node": node.name if node else name,
             "address": self.production()["address"] if self._goal.do == "move" else address,
             "release": node.release if node else "",
-            "run_id": str(marker.get("run_id") or "") if marker.get("purpose") == "recovery" else "",
+            "run_id": str(marker.get("run_id") or "") if goes_on else "",
         }
 
     def production(self) -> Data:

@@ -3,7 +3,7 @@
 ---
 - name: Name the run
   ansible.builtin.set_fact:
-    __carry_out_run: "{{ carry_out_plan.run_id | default(carry_out_run_id, true) | default(__carry_out_new_run, true) }}"
+    __carry_out_run: "{{ carry_out_plan.host.run_id | default(carry_out_run_id, true) | default(__carry_out_new_run, true) }}"
     __carry_out_drill: "{{ (carry_out_goal.goal == 'rehearse') | ternary('drill' ~ now(utc=true, fmt='-%Y%m%dT%H%M%SZ'), '') }}"
   vars:
     __carry_out_new_run: "{{ (carry_out_goal.goal == 'rehearse') | ternary('drill', 'recovery') ~ now(utc=true, fmt='-%Y%m%dT%H%M%SZ') }}"
