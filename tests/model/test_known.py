@@ -500,7 +500,7 @@ KNOWN = (
         "nodes get no copies after those of the other site were lowered",
         f"this DSM removes no node with a copy; prepare d1; {AWAY}; move to a1,a2,d2 after 23: {AWAY}; "
         "move to a1,a2,d2",
-        instead("_grown", grown_until_lowered),
+        instead("_grown", grown_until_lowered) + without(rules.new_site_has_the_data),
         "done",
     ),
     Known("the keyspace names a site that is gone", f"{LEFT_AS_IT_IS}; {AWAY}", instead("_lowered", never), "done"),

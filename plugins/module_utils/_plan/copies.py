@@ -54,6 +54,12 @@ class Copies(t.NamedTuple):
         named = [(one.named.get(place, 0), one) for one in self.keyspaces if size and ANYWHERE not in one.named]
         return any(count < min(size, ENOUGH) or (count >= size and node not in one.holders) for count, one in named)
 
+    def is_empty(self, node: str) -> bool:
+        """Whether a member holds nothing of a keyspace, and does not share its copies with others either."""
+        place = self.places.get(node, "")
+        unshared = (one for one in self.keyspaces if not 0 < one.named.get(place, 0) < len(self.nodes(place)))
+        return any(ANYWHERE not in one.named and node not in one.holders for one in unshared)
+
     def surplus(self) -> str:
         """Return a data centre in which a keyspace names more copies than it has nodes."""
         named = (pair for one in self.keyspaces for pair in one.named.items())

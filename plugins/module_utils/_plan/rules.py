@@ -384,6 +384,13 @@ def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
             yield Refusal("NEWER_RECOVERY", name, why, Way("open", name), OLDER)
 
 
+def new_site_has_the_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """Clients follow a production that moves only to nodes that have copies of its data."""
+    here = site.on(step.on)
+    if empty := joined(name for name in sides(goal, site)[0] if here and here.copies and here.copies.is_empty(name)):
+        yield Refusal("TOO_FEW_COPIES", step.on, f"{empty}: a member without a copy of the data", Way("copies"))
+
+
 def arrival_is_checked(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """Production and a cluster restored from its backup have the same keys. Only a new value tells them apart."""
     if CANARY in site.unset:
@@ -572,6 +579,7 @@ RULES: dict[str, tuple[Rule, ...]] = {
         nobody_else_serves,
         has_present_data,
         no_recovery_is_newer,
+        new_site_has_the_data,
         arrival_is_checked,
     ),
     "wait": (all_members_up,),

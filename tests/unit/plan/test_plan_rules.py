@@ -6,9 +6,11 @@ from __future__ import annotations
 
 import pytest
 from model.story import tell
+from model.test_known import LEFT_AS_IT_IS
 from model.world import beginning, observe
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import plan_wording
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.copies import Copies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals import GOALS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import RULES
@@ -119,3 +121,12 @@ def test_every_rule_says_its_reason_and_every_remedy_has_words() -> None:
         assert planned.refusals
         assert all("{" not in line for line in plan_wording.lines(planned, site))
         assert all(plan_wording.reason(one).remedy for one in planned.refusals)
+
+
+def test_clients_are_not_led_to_nodes_without_data_whatever_the_goal_thinks(monkeypatch) -> None:
+    site = after(f"{LEFT_AS_IT_IS}; move to d1,d2,s1 cut after 1")
+    goal = AWAY._replace(opens=True)
+    assert codes(goal, site) == []
+    monkeypatch.setattr(Copies, "lacks", lambda self, node: False)
+    (refusal,) = (one for one in plan(goal, site).refusals if one.step and one.step.do == "redirect")
+    assert (refusal.code, refusal.harm) == ("TOO_FEW_COPIES", "") and refusal.why.startswith("d1: ")
