@@ -10,8 +10,9 @@
       dsm_address: ["{{ __dsm_dr_host }}"]
     dsm_runs_on: ["{{ __dsm_dr_host }}"]
 
-- name: Ask all hosts what they are
+- name: Ask all nodes what they are
   ansible.builtin.import_playbook: observe.yml
+  vars: {__dsm_nodes_only: true}
 
 - name: Cancel a recovery after a false alarm
   hosts: "{{ __dsm_dr_host }}"

@@ -9,8 +9,9 @@
     dsm_runs_on:
       - "{{ groups[__dsm_store_group] | default(['localhost'], true) | first }}"
 
-- name: Ask all hosts what they are
+- name: Ask all nodes what they are
   ansible.builtin.import_playbook: observe.yml
+  vars: {__dsm_nodes_only: true}
 
 - name: Record that the cluster in the inventory is production
   hosts: "{{ groups[__dsm_store_group] | default(['localhost'], true) | first }}"

@@ -13,8 +13,9 @@
       dsm_address: "{{ [__dsm_spare_nodes_group, __dsm_dr_nodes_group] }}"
     dsm_runs_on: "{{ [__dsm_spare_nodes_group, __dsm_dr_nodes_group] }}"
 
-- name: Ask all hosts what they are
+- name: Ask all nodes what they are
   ansible.builtin.import_playbook: observe.yml
+  vars: {__dsm_nodes_only: true}
 
 # Spares come first, so that the other DR nodes keep their own copy of the master key as long as possible.
 - name: Join spare nodes and other DR nodes to the restored cluster, one at a time

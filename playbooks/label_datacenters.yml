@@ -11,8 +11,9 @@
     dsm_runs_on:
       - "{{ __dsm_nodes | first | default('localhost') }}"
 
-- name: Ask all hosts what they are
+- name: Ask all nodes what they are
   ansible.builtin.import_playbook: observe.yml
+  vars: {__dsm_nodes_only: true}
 
 # The play runs once. The role delegates all changes to a healthy node.
 - name: Label the nodes with their data centres

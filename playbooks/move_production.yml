@@ -30,8 +30,9 @@
             message: a move changes the hosts of both sites, also those that --limit excludes
             remedy: omit --limit
 
-- name: Ask all hosts what they are
+- name: Ask all nodes what they are
   ansible.builtin.import_playbook: observe.yml
+  vars: {__dsm_nodes_only: true}
 
 - name: Move production
   hosts: "{{ __dsm_destination.hosts | first | default('localhost') }}"

@@ -24,8 +24,9 @@
       vars:
         backup_store_sources: "{{ __dsm_deliveries }}"
 
-- name: Ask all hosts what they are
+- name: Ask all nodes what they are
   ansible.builtin.import_playbook: observe.yml
+  vars: {__dsm_nodes_only: true}
 
 - name: Prepare the DR nodes, one at a time
   hosts: "{{ __dsm_dr_host }}"

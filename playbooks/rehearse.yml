@@ -11,8 +11,9 @@
     dsm_runs_on: ["{{ __dsm_dr_host }}"]
     __dsm_confirmed: "{{ dsm_rehearsal_host | default('', true) }}"
 
-- name: Ask all hosts what they are
+- name: Ask all nodes what they are
   ansible.builtin.import_playbook: observe.yml
+  vars: {__dsm_nodes_only: true}
 
 - name: Rehearse the recovery while production is running
   hosts: "{{ __dsm_dr_host }}"

@@ -11,8 +11,9 @@
     dsm_runs_on:
       - "{{ dsm_new_node | default(dsm_broken_node | default('localhost', true), true) }}"
 
-- name: Ask all hosts what they are
+- name: Ask all nodes what they are
   ansible.builtin.import_playbook: observe.yml
+  vars: {__dsm_nodes_only: true}
 
 - name: Replace a broken node
   hosts: "{{ dsm_new_node | default(dsm_broken_node | default('localhost', true), true) }}"

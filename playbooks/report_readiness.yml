@@ -8,8 +8,8 @@
     dsm_needed_groups: "{{ [__dsm_store_group] }}"
     dsm_runs_on: "{{ [__dsm_store_group] }}"
 
-- name: Gather the cluster state from the production members
-  ansible.builtin.import_playbook: ask_members.yml
+- name: Ask all hosts what they are
+  ansible.builtin.import_playbook: observe.yml
 
 - name: Report whether production could be recovered now
   hosts: "{{ __dsm_store_group }}"

@@ -8,11 +8,8 @@
     dsm_needed_groups: "{{ [__dsm_backup_sources_group, __dsm_store_group] }}"
     dsm_runs_on: "{{ [__dsm_store_group] }}"
 
-- name: Gather the cluster state from the production members
+- name: Ask all hosts what they are
   ansible.builtin.import_playbook: observe.yml
-  vars:
-    # The event log has just been read.
-    __dsm_reuse_seconds: 30
 
 - name: Ship backups to the store
   hosts: "{{ __dsm_store_group }}"
@@ -57,4 +54,4 @@
       vars:
         backup_ship_members: "{{ hostvars.localhost.__dsm_production.hosts }}"
         backup_ship_sources: "{{ __dsm_sources }}"
-        __backup_ship_listed: "{{ __observe_deliveries | default({}) }}"
+        __backup_ship_listed: "{{ carry_out_delivered | default({}) }}"

@@ -9,6 +9,7 @@ It gives a module what only the controller has, and keeps its result for plans a
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import re
@@ -46,6 +47,9 @@ _OF_HOST = {
     "ca_path": ("dsm_node_api_ca", ASKING),
     "expected_serial": ("dsm_serial", (*GUARDED, "cluster_join")),
 }
+#: Those of these variables that a play or the options of a role may set for all hosts
+_OF_PLAY = ("dsm_kubeconfig", "dsm_service_name", "dsm_node_api_ca")
+_KUBECONFIG = "/etc/kubernetes/admin.conf"
 #: Task variable: reuse a result of the host that is at most this many seconds old, unless a cluster has changed since.
 #: A reused event log includes the events of this run. Hosts that did not respond within this time are skipped.
 REUSE = "__dsm_reuse_seconds"
@@ -84,7 +88,7 @@ class ActionModule(ActionBase):
         given, asked = self._task.args, ""
         records = given.get("state") == "appended"
         if self._module == "cluster_info":
-            asked = _question(given)
+            asked = _question({"kubeconfig": _KUBECONFIG, **self._of_host(), **given})
         elif self._module == "ledger" and (records or given.get("events", True) is False):
             asked = _question({"store": given.get("store")})
         if asked and not records and (known := self._reused(asked)):
@@ -174,12 +178,15 @@ class ActionModule(ActionBase):
         return answer
 
     def _of_host(self) -> Data:
-        """Return options from the variables of the host, for tasks of this collection."""
+        """Return options from the variables of the host, else of the play, for tasks of this collection."""
         wanted = {option: name for option, (name, modules) in _OF_HOST.items() if self._module in modules}
         hostvars = self._vars.get("hostvars") or {}
         if not wanted or not self._is_own() or self._host not in hostvars:
             return {}
         known = _variables.read(hostvars[self._host], wanted.values())
+        for name in _OF_PLAY:
+            with contextlib.suppress(*_variables.FAILURES):
+                known[name] = known.get(name) or self._templar.template(self._vars.get(name) or "")
         return {option: known[name] for option, name in wanted.items() if known.get(name)}
 
     def _authority(self, arguments: Data) -> Data:

@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Record the step
-  ansible.builtin.include_tasks: record_step.yml
+- name: Record the phase
+  ansible.builtin.import_tasks: record.yml
   vars:
-    __carry_out_drill_step: copy
+    __carry_out_phase: copy
 
 - name: Read the public SSH key of the store
   ansible.builtin.command:
@@ -68,9 +68,7 @@
         run_id: "{{ __carry_out_run }}"
       delegate_to: "{{ carry_out_store }}"
       vars:
-        ansible_python_interpreter: >-
-          {{ hostvars[carry_out_store].dsm_store_python | default(dsm_store_python, true)
-             | default('/opt/kmsops/store-venv/bin/python3', true) }}
+        ansible_python_interpreter: "{{ __carry_out_store_python }}"
       register: __carry_out_copied
   always:
     - name: Remove the temporary SSH key of the store

@@ -1,18 +1,30 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Observes, plans, and carries out the first step of the plan, until nothing is missing.
-- name: Ask all hosts that this may be about
-  ansible.builtin.include_tasks: look.yml
+# Observes, plans, and carries out the first step of the plan, until nothing is missing. The goal status only observes and plans.
+- name: Read the options of the role that people use
+  ansible.builtin.set_fact:
+    "{{ __carry_out_option.variable }}": "{{ lookup('ansible.builtin.vars', __carry_out_option.option) }}"
+  loop: >-
+    {{ query('ansible.builtin.varnames', '^' ~ carry_out_entry ~ '_')
+       | kmsops.fortanix_dsm.dsm_mirrored(carry_out_entry, query('ansible.builtin.varnames', '^carry_out_')) }}
+  loop_control:
+    loop_var: __carry_out_option
+    label: "{{ __carry_out_option.variable }}"
+  no_log: true
+  when: carry_out_entry | length > 0
 
-- name: Plan the steps to the goal
+# Results of nodes from the last minute count, unless a cluster was changed since.
+- name: Ask all hosts that this may be about, and plan the steps to the goal
   ansible.builtin.include_tasks: plan.yml
+  vars:
+    __carry_out_ask: {hosts: "{{ __carry_out_nodes }}", api: true, store: true, reuse: 60}
 
 # A rehearsal that may not begin is recorded with all reasons.
 - name: Begin the record of the rehearsal
-  ansible.builtin.include_tasks: record_begin.yml
+  ansible.builtin.include_tasks: report.yml
   when:
-    - carry_out_goal.goal == 'rehearse'
+    - __carry_out_rehearses
     - not (carry_out_goal.ended | default(false))
     - not ansible_check_mode
     - carry_out_confirm == carry_out_plan.host.node
@@ -34,19 +46,22 @@
     preflight_store_datacenter: "{{ hostvars[carry_out_store].dsm_datacenter | default('', true) | string }}"
     preflight_notes: "{{ (carry_out_plan.refusals | length > 0) | ternary(carry_out_plan.outline, []) }}"
     preflight_reasons: "{{ carry_out_plan.refusals }}"
+  when: carry_out_goal.goal != 'status'
 
 - name: Show the plan
   ansible.builtin.debug:
     msg: "{{ carry_out_plan.lines }}"
-  when: carry_out_plan.steps | length > 0 or carry_out_plan.answer | length == 0
+  when:
+    - carry_out_goal.goal != 'status'
+    - carry_out_plan.steps | length > 0 or carry_out_plan.answer | length == 0
 
 - name: Carry out the plan
-  when: not ansible_check_mode
+  when: carry_out_goal.goal != 'status' and not ansible_check_mode
   block:
     - name: Begin the record of the recovery
-      ansible.builtin.include_tasks: record_begin.yml
+      ansible.builtin.include_tasks: report.yml
       when:
-        - carry_out_goal.goal != 'rehearse'
+        - not __carry_out_rehearses
         - carry_out_plan.steps | map(attribute='do') | intersect(['restore', 'prove']) | length > 0
 
     # A condition of the block would count for every task in it, and skip the refusal of a later plan that has no steps.
@@ -57,7 +72,8 @@
     - name: Record the failure
       # A rehearsal ends when the host is clean again.
       ansible.builtin.include_tasks:
-        file: "record_{{ (carry_out_goal.goal == 'rehearse') | ternary('step', 'end') }}.yml"
+        file: "{{ __carry_out_rehearses | ternary('record', 'report') }}.yml"
+      when: __carry_out_report | length > 0
       vars:
         __carry_out_problem: "{{ __carry_out_failure }}"
 

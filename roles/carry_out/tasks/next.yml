@@ -4,23 +4,11 @@
 - name: "{{ carry_out_plan.next.told }}"
   ansible.builtin.include_tasks: steps/{{ carry_out_plan.next.do }}.yml
 
-- name: Ask the hosts again that this was about
-  ansible.builtin.include_role:
-    name: kmsops.fortanix_dsm.observe
-    tasks_from: again.yml
-    rolespec_validate: false
-  vars:
-    observe_nodes: "{{ carry_out_plan.ask.hosts }}"
-    observe_endpoints: "{{ __carry_out_nodes }}"
-    observe_store: "{{ carry_out_store }}"
-    observe_sources: "{{ carry_out_sources }}"
-    observe_parts: "{{ carry_out_plan.ask }}"
-    observe_reuse: 0
-
-- name: Plan the steps that are left
+- name: Ask the hosts again that this was about, and plan the steps that are left
   ansible.builtin.include_tasks: plan.yml
   vars:
-    carry_out_after: "{{ carry_out_plan.progress }}"
+    __carry_out_ask: "{{ carry_out_plan.ask }}"
+    __carry_out_after: "{{ carry_out_plan.progress }}"
 
 - name: Show what the plan did not say before
   ansible.builtin.debug:

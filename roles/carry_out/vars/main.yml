@@ -2,6 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 __carry_out_step: "{{ carry_out_plan.next }}"
+__carry_out_rehearses: "{{ carry_out_goal.goal == 'rehearse' }}"
+__carry_out_new_run: "{{ __carry_out_rehearses | ternary('drill', 'recovery') ~ now(utc=true, fmt='-%Y%m%dT%H%M%SZ') }}"
+# The ID of the report that this run has begun and not ended, if there is one
+__carry_out_report: "{{ carry_out_reported.drill.id if carry_out_reported.drill is defined and not carry_out_reported.drill.ended else '' }}"
+# What record.yml writes
+__carry_out_phase: ''
+__carry_out_event: {}
 # Any node of the inventory may belong to a production that still runs.
 __carry_out_nodes: "{{ (__carry_out_known + carry_out_hosts) | unique }}"
 __carry_out_known: >-
@@ -15,6 +22,13 @@ __carry_out_known: >-
 __carry_out_store_path: "{{ hostvars[carry_out_store].dsm_store_path | default(dsm_store_path, true) | default('/srv/dsm-store', true) }}"
 __carry_out_store_key: >-
   {{ hostvars[carry_out_store].dsm_store_key_file | default(dsm_store_key_file, true) | default('/etc/kmsops/pull_ed25519', true) }}
+__carry_out_store_python: >-
+  {{ hostvars[carry_out_store].dsm_store_python | default(dsm_store_python, true) | default('/opt/kmsops/store-venv/bin/python3', true) }}
+__carry_out_known_hosts: >-
+  {{ hostvars[carry_out_store].dsm_store_known_hosts | default(dsm_store_known_hosts, true) | default('/etc/kmsops/known_hosts', true) }}
+__carry_out_deliveries: >-
+  {{ carry_out_sources | kmsops.fortanix_dsm.dsm_ship_sources(
+       groups['all'], login={'key_file': __carry_out_store_key, 'known_hosts': __carry_out_known_hosts}, folded=__carry_out_ledger.folded) }}
 __carry_out_control_host: "{{ dsm_control_host | default('localhost', true) }}"
 __carry_out_api_host: "{{ dsm_api_host | default(__carry_out_control_host, true) }}"
 __carry_out_api_ca: >-

@@ -53,12 +53,11 @@
 - name: Record the result
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out
-    tasks_from: record_end.yml
+    tasks_from: report.yml
   vars:
     carry_out_goal: {goal: rehearse}
     __carry_out_problem: "{{ __rehearsal_problem | default('') }}"
-    __carry_out_production: "{{ carry_out_plan.production.described }}"
-  when: not ansible_check_mode
+  when: carry_out_reported.drill is defined and not carry_out_reported.drill.ended
 
 - name: Fail as the rehearsal did
   ansible.builtin.fail:

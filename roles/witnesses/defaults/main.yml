@@ -6,7 +6,6 @@ witnesses_clusters: []
 witnesses_one_is_enough: false
 witnesses_kubeconfig: "{{ dsm_kubeconfig | default('/etc/kubernetes/admin.conf', true) }}"
 witnesses_timeout: 60
-witnesses_reuse: 60
 witnesses_connect_timeout: 5
 witnesses_node_api_ca: "{{ dsm_node_api_ca | default('', true) }}"
 witnesses_service_name: "{{ dsm_service_name | default('', true) }}"

@@ -33,10 +33,6 @@ argument_specs:
         description: Time to wait for the state of one member, in seconds.
         type: int
         default: 60
-      witnesses_reuse:
-        description: Age up to which a result of this run is used instead of querying the host again, in seconds.
-        type: int
-        default: 60
       witnesses_connect_timeout:
         description:
           - SSH connection timeout for an unreachable member, in seconds. Unreachable members are tried one at a time.

@@ -2,10 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Record the evidence that the old production is stopped
-  ansible.builtin.include_tasks: record.yml
+  ansible.builtin.import_tasks: ../record.yml
   vars:
     __carry_out_event: "{{ __carry_out_step.fenced }}"
-  when: __carry_out_step.fenced | length > 0
 
 # config.yaml still has the destination of the lost production. Without it, the next plan enables the backups.
 - name: Remove the backup destination of production from config.yaml
@@ -17,7 +16,7 @@
   when: carry_out_goal.goal != 'declare'
 
 - name: Record who accepted the cluster
-  ansible.builtin.include_tasks: record.yml
+  ansible.builtin.import_tasks: ../record.yml
   vars:
     __carry_out_event: "{{ __carry_out_step.accepted }}"
 

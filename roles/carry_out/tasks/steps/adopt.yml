@@ -7,6 +7,6 @@
   delegate_to: "{{ __carry_out_step.member }}"
 
 - name: Record the member
-  ansible.builtin.include_tasks: record.yml
+  ansible.builtin.import_tasks: ../record.yml
   vars:
     __carry_out_event: {kind: expanded}

@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Record the step
-  ansible.builtin.include_tasks: record_step.yml
+- name: Record the phase
+  ansible.builtin.import_tasks: ../record.yml
   vars:
-    __carry_out_drill_step: create
+    __carry_out_phase: create
 
 - name: Bootstrap a new cluster
   kmsops.fortanix_dsm.cluster_create:
@@ -21,7 +21,7 @@
   register: __carry_out_created
 
 - name: Record the new cluster
-  ansible.builtin.include_tasks: record.yml
+  ansible.builtin.import_tasks: ../record.yml
   vars:
     __carry_out_event:
       kind: trial_created

@@ -27,7 +27,7 @@
   when: __carry_out_step.do == 'join'
 
 - name: Record the new member
-  ansible.builtin.include_tasks: record.yml
+  ansible.builtin.import_tasks: ../record.yml
   vars:
     __carry_out_event:
       # A node that joins only to be prepared as a DR node leaves again.

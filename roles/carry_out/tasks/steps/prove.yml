@@ -1,20 +1,20 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Record the step
-  ansible.builtin.include_tasks: record_step.yml
+- name: Record the phase
+  ansible.builtin.import_tasks: ../record.yml
   vars:
-    __carry_out_drill_step: start
+    __carry_out_phase: start
 
 - name: Wait until every replica of the restored cluster responds
   kmsops.fortanix_dsm.cluster_wait_for:
     condition: health_all
     timeout: "{{ carry_out_prove_timeout }}"
 
-- name: Record the step
-  ansible.builtin.include_tasks: record_step.yml
+- name: Record the phase
+  ansible.builtin.import_tasks: ../record.yml
   vars:
-    __carry_out_drill_step: prove
+    __carry_out_phase: prove
 
 - name: Check the canary keys in the restored cluster
   kmsops.fortanix_dsm.canary:
@@ -29,12 +29,14 @@
   register: carry_out_proof
 
 - name: Record the result of the canary check
-  ansible.builtin.include_tasks: record.yml
+  ansible.builtin.import_tasks: ../record.yml
   vars:
     __carry_out_event:
       kind: proved
       data: "{{ __carry_out_step.proved | combine({'canary': carry_out_proof.sequence}) }}"
 
 - name: Record the result of the recovery
-  ansible.builtin.include_tasks: record_end.yml
-  when: carry_out_goal.goal != 'rehearse'
+  ansible.builtin.include_tasks: report.yml
+  when: __carry_out_report | length > 0 and not __carry_out_rehearses
+  vars:
+    __carry_out_problem: ''

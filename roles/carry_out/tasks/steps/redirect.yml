@@ -2,10 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Record the evidence that the old production is stopped
-  ansible.builtin.include_tasks: record.yml
+  ansible.builtin.import_tasks: ../record.yml
   vars:
     __carry_out_event: "{{ __carry_out_step.fenced }}"
-  when: __carry_out_step.fenced | length > 0
 
 - name: Create the directory for notes on the host
   ansible.builtin.file:

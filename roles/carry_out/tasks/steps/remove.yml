@@ -17,7 +17,7 @@
 
 # Recorded immediately. If production is lost before the node is wiped, this entry allows the node to be used anyway.
 - name: Record the removal
-  ansible.builtin.include_tasks: record.yml
+  ansible.builtin.import_tasks: ../record.yml
   vars:
     __carry_out_event:
       kind: removed

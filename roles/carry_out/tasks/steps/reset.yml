@@ -1,16 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Record the step
-  ansible.builtin.include_tasks: record_step.yml
+- name: Record the phase, and that a recovery is given up
+  ansible.builtin.import_tasks: ../record.yml
   vars:
-    __carry_out_drill_step: clean up
-
-- name: Record that a recovery is given up
-  ansible.builtin.include_tasks: record.yml
-  vars:
+    __carry_out_phase: clean up
     __carry_out_event: "{{ __carry_out_step.before }}"
-  when: __carry_out_step.before | length > 0
 
 - name: Wipe the host
   kmsops.fortanix_dsm.cluster_reset:
@@ -25,10 +20,9 @@
   delay: 10
 
 - name: Record that the host is empty
-  ansible.builtin.include_tasks: record.yml
+  ansible.builtin.import_tasks: ../record.yml
   vars:
     __carry_out_event: "{{ __carry_out_step.after }}"
-  when: __carry_out_step.after | length > 0
 
 - name: Find backups that were copied to the host
   ansible.builtin.find:

@@ -7,10 +7,10 @@
     __carry_out_restoring: "{{ __carry_out_step }}"
   when: (__carry_out_copy | default({})).id | default('') != __carry_out_step.backup.id
 
-- name: Record the step
-  ansible.builtin.include_tasks: record_step.yml
+- name: Record the phase
+  ansible.builtin.import_tasks: ../record.yml
   vars:
-    __carry_out_drill_step: restore
+    __carry_out_phase: restore
 
 - name: Restore backup {{ __carry_out_step.backup.id }}
   kmsops.fortanix_dsm.restore:
@@ -34,7 +34,7 @@
 
 # Recorded immediately. From now on this cluster may hold the only copy of the data, even if the canary check fails.
 - name: Record the restored backup
-  ansible.builtin.include_tasks: record.yml
+  ansible.builtin.import_tasks: ../record.yml
   vars:
     __carry_out_event:
       kind: restored

@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Record the step
-  ansible.builtin.include_tasks: record_step.yml
+- name: Record the phase
+  ansible.builtin.import_tasks: ../record.yml
   vars:
-    __carry_out_drill_step: verify
+    __carry_out_phase: verify
 
 - name: Verify every byte of the backup in the store
   ansible.builtin.include_role:

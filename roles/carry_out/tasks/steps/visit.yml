@@ -3,7 +3,7 @@
 ---
 # Recorded before the join, because production lists a node that is being prepared like any other member.
 - name: Record the beginning of the preparation
-  ansible.builtin.include_tasks: record.yml
+  ansible.builtin.import_tasks: ../record.yml
   vars:
     __carry_out_event: {kind: set_aside, data: {preparation: begins}}
 

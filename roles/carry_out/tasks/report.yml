@@ -1,0 +1,82 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Begins the report of a drill or a recovery. With __carry_out_problem, which may be empty, ends it.
+- name: Name the run
+  ansible.builtin.set_fact:
+    __carry_out_run: "{{ carry_out_plan.host.run_id | default(carry_out_run_id, true) | default(__carry_out_new_run, true) }}"
+  when: __carry_out_problem is not defined
+
+# Compared before and after a rehearsal, to show that production has not changed.
+- name: Read the checksum of config.yaml on the production members
+  ansible.builtin.stat:
+    path: "{{ dsm_config_path | default('/etc/dsm/config.yaml', true) }}"
+    checksum_algorithm: sha256
+    get_mime: false
+    get_attributes: false
+  delegate_to: "{{ __rehearsal_member }}"
+  loop: "{{ carry_out_plan.production.hosts }}"
+  loop_control:
+    loop_var: __rehearsal_member
+  failed_when: false
+  ignore_unreachable: true
+  when: __carry_out_rehearses
+  register: __carry_out_configs
+
+- name: Record the beginning or the result of the drill or recovery
+  kmsops.fortanix_dsm.drill:
+    store: "{{ __carry_out_store_path }}"
+    cluster_id: "{{ carry_out_plan.log.cluster_id }}"
+    id: "{{ __carry_out_report if __carry_out_ends else __carry_out_new_run if __carry_out_rehearses else __carry_out_run }}"
+    state: "{{ __carry_out_ends | ternary('ended', 'begun') }}"
+    scenario: "{{ dsm_scenario | default(__carry_out_rehearses | ternary('rehearsal', 'failover'), true) }}"
+    node: "{{ carry_out_plan.host.node }}"
+    name: "{{ dsm_service_name | default('', true) }}"
+    operator: "{{ awx_user_name | default(tower_user_name | default(lookup('ansible.builtin.env', 'USER'), true), true) }}"
+    job: "{{ awx_job_id | default(tower_job_id | default('', true), true) | string }}"
+    version: "{{ carry_out_plan.host.release }}"
+    target_data_loss: "{{ dsm_target_data_loss | default(omit, true) }}"
+    target_recovery_time: "{{ dsm_target_recovery_time | default(omit, true) }}"
+    # Only a rehearsal has to leave production as it was.
+    production: "{{ carry_out_plan.production.described if __carry_out_rehearses or not __carry_out_ends else {} }}"
+    configs: "{{ __carry_out_configs.results | default([]) }}"
+    objects: "{{ (carry_out_proof if __carry_out_ends else carry_out_canary).objects | default(omit, true) }}"
+    problem: "{{ __carry_out_problem | default('') | replace('\n', ' ') }}"
+    proved: >-
+      {{ ['canary ' ~ dsm_canary_name | default('kmsops-canary', true) ~ ' of ' ~ carry_out_proof.written_at
+          ~ ': its keys decrypt, sign and compute MACs'] if carry_out_proof.sequence is defined else [] }}
+    not_proved: [that three nodes work together, that clients reach the recovery]
+  delegate_to: "{{ carry_out_store }}"
+  # A recovery continues even if it cannot be recorded.
+  failed_when: false
+  ignore_unreachable: true
+  when: carry_out_plan.log.cluster_id is defined
+  vars:
+    __carry_out_ends: "{{ __carry_out_problem is defined }}"
+  register: carry_out_reported
+
+- name: Show the result
+  ansible.builtin.debug:
+    msg: "{{ [carry_out_reported.drill.sentence] + carry_out_plan.notes }}"
+  when: carry_out_reported.drill.ended | default('', true) | length > 0
+
+- name: Write the page of the drill or recovery
+  when:
+    - dsm_report_directory | default('', true) | length > 0
+    - carry_out_reported.drill.ended | default('', true) | length > 0
+  delegate_to: "{{ __carry_out_control_host }}"
+  become: false
+  block:
+    - name: Create the directory for reports
+      ansible.builtin.file:
+        path: "{{ dsm_report_directory }}"
+        state: directory
+        mode: '0755'
+
+    - name: Write the page
+      kmsops.fortanix_dsm.report_page:
+        document: "{{ carry_out_reported.drill }}"
+        path: "{{ dsm_report_directory }}/{{ carry_out_reported.drill.id }}.html"
+        # The playbook signs the page at the end of the run.
+        log: {signed_by: "{{ dsm_evidence_key | default('', true) | basename }}"}
+      register: carry_out_page
