@@ -135,12 +135,14 @@ class Access:
                 self.sessions[who] = api
                 return
             except ApiError as error:
-                api.log_out()
                 answered = error.status is not None and error.status < 500 and row != "A1.3"
                 if not probing or answered or error.kind not in ("status", "timeout"):
                     raise
                 if last:
                     self.logins[row] = probe_rules.Attempt(error.status, "" if error.status else error.kind)
+            finally:
+                if who not in self.sessions:
+                    api.log_out()
 
     def _select(self, who: str, api: Api) -> None:
         if who == SYSTEM:

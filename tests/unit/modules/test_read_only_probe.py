@@ -285,6 +285,13 @@ def test_the_quorum_is_asked_for_around_each_write_and_none_is_sent_twice(
     assert len({sent[number] for number in writes}) == len(writes)
 
 
+def test_no_session_stays_open_if_the_account_is_not_clear(site: Site, sent: list[tuple[str, str, str]]) -> None:
+    site.call("POST", "/sys/v1/accounts", {"name": "Another"}, site.log_in())
+    assert probe(site, "prepare", account_id=None).result["error_code"] == "ACCOUNT_NEEDED"
+    paths = [path for _, path, _ in sent]
+    assert paths.count("/sys/v1/session/auth") == paths.count("/sys/v1/session/terminate") == 2
+
+
 def test_what_cannot_be_taken_back_is_told_and_cleaned_later(prepared: Site) -> None:
     prepared.faults["write-anyway"] = {"for": "^POST /sys/v1/apps$"}
     answer = probe(prepared, "probe")
