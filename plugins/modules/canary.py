@@ -89,6 +89,15 @@ EXAMPLES = r"""
     state: written
   register: canary_written
 
+- name: Check that the service name points to the same cluster
+  kmsops.fortanix_dsm.canary:
+    endpoint:
+      address: dsm.example.com
+    ca_path: /etc/ssl/certs/dsm-ca.pem
+    api_key: "{{ dsm_canary_api_key }}"
+    state: proved
+    expected: "{{ canary_written.writing }}"
+
 - name: Check the canary on the restored node
   kmsops.fortanix_dsm.canary:
     endpoint:
@@ -99,25 +108,6 @@ EXAMPLES = r"""
     state: proved
     minimum_sequence: "{{ canary_written.sequence }}"
     reference_time: "{{ disaster_at }}"
-
-- name: Write the canary through the restored node
-  kmsops.fortanix_dsm.canary:
-    endpoint:
-      address: 203.0.113.11
-      host: dsm.example.com
-    ca_path: /etc/ssl/certs/dsm-ca.pem
-    api_key: "{{ dsm_canary_api_key }}"
-    state: written
-  register: canary_on_the_node
-
-- name: Check that the service name points to the same cluster
-  kmsops.fortanix_dsm.canary:
-    endpoint:
-      address: dsm.example.com
-    ca_path: /etc/ssl/certs/dsm-ca.pem
-    api_key: "{{ dsm_canary_api_key }}"
-    state: proved
-    expected: "{{ canary_on_the_node.writing }}"
 """
 
 RETURN = r"""
@@ -189,29 +179,16 @@ recovery_point_seconds:
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import canary_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.canary import CanaryKeys
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import Api, Endpoint, api_spec
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import Api, Endpoint, login_spec
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import refuse_unless_accepted
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason, Reasons
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import app
 
 ARGUMENT_SPEC = dict(
-    api_spec(),
-    endpoint={
-        "type": "dict",
-        "required": True,
-        "options": {
-            "address": {"type": "str", "required": True},
-            "port": {"type": "int", "default": 443},
-            "host": {"type": "str"},
-        },
-    },
+    login_spec(),
     name={"type": "str", "default": "kmsops-canary"},
     state={"type": "str", "choices": ["present", "written", "proved"], "default": "proved"},
-    api_key={"type": "str", "no_log": True},
-    user={"type": "str"},
-    password={"type": "str", "no_log": True},
-    account_id={"type": "str"},
     group_id={"type": "str"},
     reference_time={"type": "str"},
     minimum_sequence={"type": "int"},
@@ -229,8 +206,7 @@ def body(shell: Shell) -> Outcome:
     """Log in, do what ``state`` says, and always log out."""
     params = shell.params
     refuse_unless_accepted(_reasons(params), (), "The cluster was not queried.")
-    endpoint = Endpoint(params["endpoint"]["address"], params["endpoint"]["port"], params["endpoint"]["host"])
-    api = Api(endpoint, params["ca_path"], params["timeout"], params["ca_pem"])
+    api = Api(Endpoint(**params["endpoint"]), params["ca_path"], params["timeout"], params["ca_pem"])
     api.log_in(params["api_key"], params["user"], params["password"], params["account_id"])
     try:
         return _canary(shell, api)
@@ -239,29 +215,25 @@ def body(shell: Shell) -> Outcome:
 
 
 def _canary(shell: Shell, api: Api) -> Outcome:
-    params = shell.params
+    params, state = shell.params, shell.params["state"]
     keys = CanaryKeys(api, params["name"])
-    keys.look(proving=params["state"] == "proved")
-    before = _state(keys.ids, keys.marker.sequence if keys.marker else None)
-    changed = params["state"] == "written" or (params["state"] == "present" and bool(keys.missing))
-    known, proofs, lacking = keys.marker, {}, []
-    if params["state"] == "proved":
+    keys.look(proving=state == "proved")
+    before = _state(keys)
+    changed = state == "written" or (state == "present" and bool(keys.missing))
+    proofs, lacking = {}, []
+    if state == "proved":
         proofs = keys.prove(params["minimum_sequence"], params["expected"])
-        after = before
     elif shell.check_mode:
         lacking = _lacking(api, params["api_key"])
-        after = dict(before)
-        if changed:
-            after["keys"] = {kind: kid or "(new)" for kind, kid in keys.ids.items()}
-        if params["state"] == "written":
-            known, after["sequence"] = None, (before["sequence"] or 0) + 1
     else:
-        if changed:
-            keys.create_missing(params["group_id"], params["run_id"])
-        if params["state"] == "written":
+        keys.create_missing(params["group_id"], params["run_id"])
+        if state == "written":
             keys.write()
-        known = keys.marker
-        after = _state(keys.ids, known.sequence if known else None)
+    known, after = keys.marker, _state(keys)
+    if shell.check_mode and changed:
+        after["keys"] = {kind: kid or "(new)" for kind, kid in keys.ids.items()}
+        if state == "written":
+            known, after["sequence"] = None, (before["sequence"] or 0) + 1
     point = None
     if known and params["reference_time"]:
         point = canary_rules.recovery_point_seconds(known.written_at, params["reference_time"])
@@ -278,7 +250,7 @@ def _canary(shell: Shell, api: Api) -> Outcome:
         keys=dict(keys.ids),
         proofs=proofs,
         lacking_permissions=lacking,
-        objects=keys.count() if params["state"] == "proved" or shell.check_mode else None,
+        objects=keys.count() if state == "proved" or shell.check_mode else None,
         recovery_point_seconds=point,
     )
 
@@ -290,8 +262,8 @@ def _lacking(api: Api, api_key: str | None) -> list[str]:
     return app.lacking(api.call("GET", path, allow=(400, 401, 403, 404))) if name else []
 
 
-def _state(ids: dict, sequence: int | None) -> dict:
-    return {"keys": dict(ids), "sequence": sequence}
+def _state(keys: CanaryKeys) -> dict:
+    return {"keys": dict(keys.ids), "sequence": keys.marker.sequence if keys.marker else None}
 
 
 def _reasons(params: dict) -> list[Reason]:

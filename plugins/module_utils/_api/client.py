@@ -28,9 +28,26 @@ from .._base.reasons import Reason
 from . import health
 
 
-def api_spec(timeout: float = 10.0) -> dict[str, Any]:
+def api_spec() -> dict[str, Any]:
     """Options of the doc fragment ``api``."""
-    return {"ca_path": {"type": "path"}, "ca_pem": {"type": "str"}, "timeout": {"type": "float", "default": timeout}}
+    return {"ca_path": {"type": "path"}, "ca_pem": {"type": "str"}, "timeout": {"type": "float", "default": 10.0}}
+
+
+def login_spec() -> dict[str, Any]:
+    """Options of the doc fragments ``api`` and ``api.login``, and those for the login of a user."""
+    endpoint = {
+        "address": {"type": "str", "required": True},
+        "port": {"type": "int", "default": 443},
+        "host": {"type": "str"},
+    }
+    return {
+        **api_spec(),
+        "endpoint": {"type": "dict", "required": True, "options": endpoint},
+        "api_key": {"type": "str", "no_log": True},
+        "user": {"type": "str"},
+        "password": {"type": "str", "no_log": True},
+        "account_id": {"type": "str"},
+    }
 
 
 #: Minimum timeout of the second probe. A login reads the database, which detects a lost quorum after some seconds.
@@ -68,6 +85,19 @@ class Response(NamedTuple):
     status: int
     body: bytes
     between: str | None = None
+
+    @property
+    def succeeded(self) -> bool:
+        """Whether the status is 2xx."""
+        return 200 <= self.status <= 299
+
+    def fields(self) -> dict[str, Any]:
+        """Returns the JSON object of a 2xx response, else an empty one."""
+        try:
+            found = json.loads(self.body) if self.succeeded else None
+        except ValueError:
+            found = None
+        return found if isinstance(found, dict) else {}
 
 
 class Endpoint(NamedTuple):
@@ -116,6 +146,7 @@ class Api:
     def request(self, method: str, path: str, body: Any = None, headers: Mapping[str, str] | None = None) -> Response:
         """Sends one request and returns the response with any status. Raises :class:`ApiError` if there is none."""
         connection = _Connection(self.endpoint, self._context, self._timeout)
+        asked = f"{method} {path.partition('?')[0]}"
         sent = {"Accept": "application/json", "Cache-Control": "no-cache", "Connection": "close", **(headers or {})}
         if self._bearer and "Authorization" not in sent:
             sent["Authorization"] = "Bearer " + self._bearer
@@ -131,21 +162,13 @@ class Api:
                 raise http.client.IncompleteRead(text, answer.length)
             return Response(answer.status, text, _between(answer))
         except ssl.SSLCertVerificationError as error:
-            raise ApiError(
-                f"{method} {path.split('?', 1)[0]} was not sent.", "tls", reasons=self._distrust(error)
-            ) from error
+            raise ApiError(f"{asked} was not sent.", "tls", reasons=self._distrust(error)) from error
         except (OSError, http.client.HTTPException) as error:
-            kind, words = next(one[1:] for one in _FAILURES if isinstance(error, one[0]))
+            kind, words, remedy = next(one[1:] for one in _FAILURES if isinstance(error, one[0]))
             if kind == "tls" and (detail := getattr(error, "reason", "")):
                 words += f" ({detail})"
-            raise ApiError(
-                f"{method} {path.split('?', 1)[0]} on {self.endpoint.label}: {words}",
-                kind,
-                remedy=_REMEDIES.get(
-                    kind, "Check that the DSM service is up and that no proxy or firewall is in between."
-                ),
-                connected=connection.connected,
-            ) from error
+            told = f"{asked} on {self.endpoint.label}: {words}"
+            raise ApiError(told, kind, remedy=remedy, connected=connection.connected) from error
         finally:
             connection.close()
 
@@ -170,26 +193,17 @@ class Api:
         response = self.request(method, path, body)
         if response.status in allow:
             return None
-        if not 200 <= response.status <= 299:
-            guarded = response.status == 403 and b"requires approval" in response.body
+        asked = f"{method} {path.partition('?')[0]} on {self.endpoint.label}"
+        if response.status == 403 and b"requires approval" in response.body:
+            remedy = "A quorum policy applies to this operation. Use a group without one."
+            raise ApiError(f"{asked} answered 403: this operation requires approval", "status", 403, remedy)
+        if not response.succeeded:
             remedy = _STATUS_REMEDIES.get(response.status, "See the audit log of the account for the reason.")
-            raise ApiError(
-                f"{method} {path.split('?', 1)[0]} on {self.endpoint.label} answered {response.status}"
-                + (": this operation requires approval" if guarded else ""),
-                "status",
-                response.status,
-                "A quorum policy applies to this operation. Use a group without one." if guarded else remedy,
-            )
-        if not response.body:
-            return None
+            raise ApiError(f"{asked} answered {response.status}", "status", response.status, remedy)
         try:
-            return json.loads(response.body)
+            return json.loads(response.body) if response.body else None
         except ValueError as error:
-            raise ApiError(
-                f"{method} {path.split('?', 1)[0]} on {self.endpoint.label} did not return JSON",
-                "body",
-                response.status,
-            ) from error
+            raise ApiError(f"{asked} did not return JSON", "body", response.status) from error
 
     def log_in(
         self,
@@ -201,18 +215,14 @@ class Api:
         """Opens a session for an app or a local user. If it raises :class:`ApiError`, no session is left open."""
         basic = api_key or base64.b64encode(f"{user}:{password}".encode()).decode()
         response = self.request("POST", "/sys/v1/session/auth", headers={"Authorization": "Basic " + basic})
-        if not 200 <= response.status <= 299:
+        if not response.succeeded:
             raise ApiError(
                 f"Logging in on {self.endpoint.label} failed with status {response.status}",
                 "status",
                 response.status,
                 _LOGIN_REMEDIES.get(response.status, "The service cannot process logins: check its health first."),
             )
-        answer: Any = None
-        with contextlib.suppress(ValueError):
-            answer = json.loads(response.body)
-        if not isinstance(answer, dict):
-            answer = {}
+        answer = response.fields()
         self._bearer = answer.get("access_token")
         try:
             if any(answer.get(field) for field in _SECOND_FACTOR):
@@ -340,10 +350,6 @@ def _context(ca_path: str | None, ca_pem: str | None) -> ssl.SSLContext:
 _PARTIAL_CHAIN = 0x80000
 #: Fields in the response to a login that still needs a second factor. Its token gives no access yet.
 _SECOND_FACTOR = ("challenge", "fido2_assertion_options", "allowed_mfa_methods")
-_REMEDIES = {
-    "tls": "Check the host and port. Something other than the DSM API may be listening there.",
-    "unresolved": "Check the name and the resolver of this host.",
-}
 _STATUS_REMEDIES = {
     401: "The session is not valid: check the credential.",
     403: "The app or user is not allowed to do this: check its permissions in the group.",
@@ -367,17 +373,16 @@ def _between(answer: http.client.HTTPResponse) -> str | None:
     return f"{health.PROXY} (Via: {via[:40]})" if via is not None else None
 
 
-#: Exceptions, the kind of failure that they mean, and its description. The first match counts.
-_FAILURES: tuple[tuple[Any, str, str], ...] = (
-    (ConnectionRefusedError, "refused", "the connection was refused"),
-    (
-        (ssl.SSLEOFError, ssl.SSLZeroReturnError, ConnectionError, http.client.IncompleteRead),
-        "reset",
-        "the connection broke",
-    ),
-    (ssl.SSLError, "tls", "no TLS connection could be made"),
-    ((socket.timeout, TimeoutError), "timeout", "no response in time"),
-    (socket.gaierror, "unresolved", "the name does not resolve"),
-    (http.client.HTTPException, "body", "the response is not HTTP"),
-    (OSError, "no_route", "no connection"),
+_NO_SERVICE = "Check that the DSM service is up and that no proxy or firewall is in between."
+_NO_API = "Check the host and port. Something other than the DSM API may be listening there."
+_BROKEN = (ssl.SSLEOFError, ssl.SSLZeroReturnError, ConnectionError, http.client.IncompleteRead)
+#: Exceptions, the kind of failure that they mean, its description and its remedy. The first match counts.
+_FAILURES: tuple[tuple[Any, str, str, str], ...] = (
+    (ConnectionRefusedError, "refused", "the connection was refused", _NO_SERVICE),
+    (_BROKEN, "reset", "the connection broke", _NO_SERVICE),
+    (ssl.SSLError, "tls", "no TLS connection could be made", _NO_API),
+    ((socket.timeout, TimeoutError), "timeout", "no response in time", _NO_SERVICE),
+    (socket.gaierror, "unresolved", "the name does not resolve", "Check the name and the resolver of this host."),
+    (http.client.HTTPException, "body", "the response is not HTTP", _NO_SERVICE),
+    (OSError, "no_route", "no connection", _NO_SERVICE),
 )
