@@ -153,30 +153,16 @@ report:
 """
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import probe_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import Api, Endpoint, api_spec
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe import Choices, Probe
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_access import Access, Credentials, pinned
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_objects import Record
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import login_spec
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe import Probe
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_access import Access
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.probe_rows import OPT_IN
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
 
 ARGUMENT_SPEC = dict(
-    api_spec(),
+    login_spec(),
     phase={"type": "str", "choices": ["prepare", "probe", "clean"], "required": True},
-    endpoint={
-        "type": "dict",
-        "required": True,
-        "options": {
-            "address": {"type": "str", "required": True},
-            "port": {"type": "int", "default": 443},
-            "host": {"type": "str"},
-        },
-    },
     state_file={"type": "path", "default": "~/.kmsops/read-only-probe.json"},
-    api_key={"type": "str", "no_log": True},
-    user={"type": "str"},
-    password={"type": "str", "no_log": True},
-    account_id={"type": "str"},
     system_user={"type": "str"},
     system_password={"type": "str", "no_log": True},
     invite_email={"type": "str"},
@@ -192,14 +178,9 @@ MODULE_RULES = {
 def body(shell: Shell) -> Outcome:
     """Run one phase of the probe, and always log out."""
     params = shell.params
-    endpoint = pinned(Endpoint(*(params["endpoint"][field] for field in Endpoint._fields)))
-    access = Access(
-        lambda: Api(endpoint, params["ca_path"], params["timeout"], params["ca_pem"]),
-        Credentials(*(params[field] for field in Credentials._fields)),
-    )
-    choices = Choices(tuple(params["opt_in"]), params["invite_email"], params["go_on"])
+    access = Access(params)
     try:
-        probe = Probe(access, Record(params["state_file"]), choices)
+        probe = Probe(access, params)
         done = getattr(probe, params["phase"])(shell.check_mode)
         glass = probe.break_glass()
     finally:

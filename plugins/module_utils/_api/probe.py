@@ -9,30 +9,18 @@ Forbidden operations are tried in the order of the harm that a success would do,
 
 from __future__ import annotations
 
-import base64
 import contextlib
-import secrets
 import time
-from typing import Any, NamedTuple
+from typing import Any, Mapping, NamedTuple
 
 from .._base.errors import DsmError, Refused
 from .._base.reasons import Reason
 from . import probe_objects, probe_rules
 from .client import ApiError
-from .probe_access import CREDENTIALS, Access, object_of
+from .probe_access import CREDENTIALS, Access
 from .probe_objects import ProbeObjects, Record
-from .probe_rows import KINDS, OBJECTS, ROWS, USER, Request, Row
+from .probe_rows import ACCOUNTS, KINDS, OBJECTS, ROWS, USER, Request, Row
 from .probe_rules import LOST, NOT_PROBED, READY, THERE, Attempt, Verdict
-
-_BACK = "the global quorum is back"
-
-
-class Choices(NamedTuple):
-    """Options that allow more than the defaults."""
-
-    opt_in: tuple[str, ...] = ()
-    invite_email: str | None = None
-    go_on: bool = False
 
 
 class Result(NamedTuple):
@@ -46,15 +34,15 @@ class Result(NamedTuple):
 
 
 class Probe:
-    """One phase of a probe. Call :meth:`Access.log_out` afterwards."""
+    """One phase of a probe, for the options of module ``read_only_probe``. Call :meth:`Access.log_out` afterwards."""
 
-    def __init__(self, access: Access, record: Record, choices: Choices) -> None:
+    def __init__(self, access: Access, params: Mapping[str, Any]) -> None:
         self._access = access
-        self._record = record
-        self._choices = choices
-        self._objects = ProbeObjects(access, record.run or secrets.token_hex(4))
-        self._kept = {"plain": base64.b64encode(b"kmsops probe").decode(), "invite_email": choices.invite_email or ""}
-        self._quorum: str | None = None
+        self._params = params
+        self._record = Record(params["state_file"])
+        self._objects = ProbeObjects(access, self._record.run, self._record.objects)
+        #: The global quorum after the last attempt. For a read, that is also the check before it.
+        self._quorum = ""
         #: Why no more writes are tried, whether a write has succeeded, and which writes could not be undone.
         self._stopped, self._lax = "", False
         self._left: list[str] = []
@@ -62,11 +50,10 @@ class Probe:
     # -- prepare ---------------------------------------------------------------------------------------------------
     def prepare(self, check: bool) -> Result:
         """Creates the probe objects, and tries each row once."""
-        self._need_quorum("Nothing was prepared.")
+        self._access.require(THERE, "Nothing was prepared.")
         self._access.log_in()
         before = self._names()
-        self._objects.know(self._record.objects)
-        asked = sorted([*self._access.sessions, *self._choices.opt_in, self._choices.invite_email or ""])
+        asked = sorted([*self._access.sessions, *self._params["opt_in"], self._params["invite_email"] or ""])
         complete = {row.id for row in ROWS} <= set(self._record.ready)
         if complete and self._record.data.get("asked") == asked and not self._objects.confirm():
             return Result(False, self._prepared_rows(), before, before)
@@ -74,14 +61,14 @@ class Probe:
             return Result(True, self._plan(), before, [*before, "(new)"])
         if self._record.run:
             self._sweep(everything=True)
-        self._objects = ProbeObjects(self._access, secrets.token_hex(4))
+        self._objects = ProbeObjects(self._access, None, {})
         self._record.write(run=self._objects.run, objects={}, ready={}, asked=asked, invited=None)
         for purpose in OBJECTS:
             self._objects.make(purpose)
         self._record.write(objects=self._objects.made)
         ready = {row.id: self._calibrate(row) for row in ROWS}
         self._sweep()
-        self._need_quorum("The preparation is not complete: run it again.")
+        self._access.require(THERE, "The preparation is not complete: run it again.")
         self._record.write(objects=self._objects.made, ready=ready)
         return Result(True, self._prepared_rows(), before, self._names())
 
@@ -105,21 +92,14 @@ class Probe:
             self._take_back(row, answer)
             if row.spends:
                 self._objects.make(row.spends)
-        return probe_rules.calibrate(attempt).reason
+        return probe_rules.calibrate(attempt)
 
     # -- probe -----------------------------------------------------------------------------------------------------
     def probe(self, check: bool) -> Result:
         """Tries each row in read-only mode."""
-        quorum = self._access.quorum()
-        if quorum == THERE:
-            told = f"{self._access.label} has its global quorum, so it is not in read-only mode"
-            remedy = "Probe it when the global quorum is lost. Until then, use prepare."
-            raise Refused("Nothing was probed.", reasons=[Reason("NOT_READ_ONLY", told, remedy)])
-        if quorum != LOST or not self._access.serves():
-            raise Refused("Nothing was probed.", reasons=self._access.health_reasons())
+        self._access.require(LOST, "Nothing was probed.")
         self._access.log_in(probing=True)
         before = self._names()
-        self._objects.know(self._record.objects)
         if check:
             return Result(False, self._plan(), before, before)
         found = {row.id: self._probe_allowed(row) for row in ROWS if row.allowed}
@@ -138,7 +118,7 @@ class Probe:
         reason = self._why_not(row) or self._missing(row)
         if reason:
             return self._row(row, Verdict(NOT_PROBED, reason))
-        quorums = [self._ask_quorum()]
+        quorums = [self._quorum or self._access.quorum()]
         started = time.monotonic()
         attempt, _answer = self._try(row)
         if attempt.status is None or attempt.status >= 500:
@@ -154,8 +134,7 @@ class Probe:
         reason = reason or self._missing(row)
         if reason:
             return self._row(row, Verdict(NOT_PROBED, reason))
-        self._quorum = None
-        quorums = [self._ask_quorum()]
+        quorums = [self._access.quorum()]
         if quorums[0] == LOST:
             started = time.monotonic()
             attempt, answer = self._try(row)
@@ -165,7 +144,7 @@ class Probe:
         else:
             told = self._row(row, probe_rules.judge(False, Attempt(), False, quorums, True))
         if THERE in quorums:
-            self._stopped = _BACK
+            self._stopped = "the global quorum is back"
             self._sweep()
         elif probe_rules.UNKNOWN in quorums:
             self._stopped = told["reason"]
@@ -177,7 +156,7 @@ class Probe:
         undone = self._take_back(row, answer)
         if not undone:
             self._left.append(f"{row.id} {row.operation}")
-        if not self._choices.go_on:
+        if not self._params["go_on"]:
             self._stopped = (
                 f"{row.id} had succeeded, and more successful writes would only leave more objects behind (go_on)"
             )
@@ -185,10 +164,10 @@ class Probe:
 
     def _judge(self, row: Row, attempt: Attempt, quorums: list[str], started: float) -> dict[str, Any]:
         seconds = time.monotonic() - started
-        who = self._who(row) or ""
+        who = self._who(row)
         reads = attempt.succeeded or (self._access.reads(who) and self._access.serves())
-        self._quorum = None
-        quorums.append(self._ask_quorum())
+        self._quorum = self._access.quorum()
+        quorums.append(self._quorum)
         worked = self._record.ready.get(row.id) == ""
         verdict = probe_rules.judge(row.allowed, attempt, worked, quorums, reads, row.idle)
         told = self._row(row, verdict, attempt, seconds)
@@ -196,16 +175,10 @@ class Probe:
             self._access.renew(who)
         return told
 
-    def _ask_quorum(self) -> str:
-        """Checks the global quorum. For reads, the check after one attempt is also the one before the next."""
-        if self._quorum is None:
-            self._quorum = self._access.quorum()
-        return self._quorum
-
     # -- clean -----------------------------------------------------------------------------------------------------
     def clean(self, check: bool) -> Result:
         """Deletes every probe object that the sessions can see, of this run and of others."""
-        self._need_quorum("Nothing was deleted.")
+        self._access.require(THERE, "Nothing was deleted.")
         self._access.log_in()
         unseen = {OBJECTS[purpose].who for purpose in self._record.objects} - set(self._access.sessions)
         if unseen:
@@ -235,35 +208,27 @@ class Probe:
             probe_objects.delete(self._access, [one for one in ours if one.id not in kept])
 
     # -- attempts --------------------------------------------------------------------------------------------------
-    def _need_quorum(self, message: str) -> None:
-        quorum = self._access.quorum()
-        if quorum == THERE:
-            return
-        if quorum == LOST and self._access.serves():
-            told = f"{self._access.label} has lost its global quorum, so nothing can be written"
-            raise Refused(message, reasons=[Reason("NO_QUORUM", told, "Run this again when the quorum is back.")])
-        raise Refused(message, reasons=self._access.health_reasons())
-
-    def _who(self, row: Row) -> str | None:
-        return next((who for who in row.who if who in self._access.sessions), None)
+    def _who(self, row: Row) -> str:
+        """Returns the role that tries a row, or an empty text if none of its roles has a session."""
+        return next((who for who in row.who if who in self._access.sessions), "")
 
     def _why_not(self, row: Row) -> str:
         """Returns why a row is not tried, or an empty text."""
         if row.never:
             return row.never
-        if row.opt_in and row.id not in self._choices.opt_in:
+        if row.opt_in and row.id not in self._params["opt_in"]:
             return f"off by default; opt_in: [{row.id}] enables it"
-        if row.makes == "member" and not self._choices.invite_email:
+        if row.makes == "member" and not self._params["invite_email"]:
             return "off by default; invite_email enables it"
-        if row.who and self._who(row) is None:
-            refused = any(who in self._access.credentials.given for who in row.who)
+        if row.who and not self._who(row):
+            refused = any(who in self._access.credentials for who in row.who)
             return "the login was refused" if refused else f"needs {CREDENTIALS[row.who[0]]}"
         return ""
 
     def _missing(self, row: Row) -> str:
         """Returns which fact the request of a row lacks, and why, or an empty text."""
         try:
-            probe_rules.fill(row.request, {**self._objects.fresh(), **self._kept})
+            probe_rules.fill(row.request, self._objects.facts())
         except probe_rules.Missing as missing:
             needed = str(missing.args[0])
             why = self._objects.refused.get(needed) or self._record.ready.get(row.id)
@@ -272,9 +237,9 @@ class Probe:
 
     def _stranger(self, row: Row) -> str:
         """Returns why a user must not be invited: undoing the invitation of a member would end the membership."""
-        email = str(self._choices.invite_email).lower()
+        email = str(self._params["invite_email"]).lower()
         try:
-            users = list(self._access.every(self._who(row) or "", "/sys/v1/users"))
+            users = list(self._access.every(self._who(row), "/sys/v1/users"))
         except ApiError as error:
             return error.message
         if any(str(user.get("user_email", "")).lower() == email for user in users):
@@ -284,21 +249,21 @@ class Probe:
 
     def _try(self, row: Row) -> tuple[Attempt, dict[str, Any]]:
         """Sends the request of a row, once."""
-        facts = {**self._objects.fresh(), **self._kept}
+        facts = self._objects.facts()
         if row.request is None:
             raise ValueError(f"row {row.id} has no request")
         try:
-            response = self._access.send(self._who(row) or "", row.request, facts)
+            response = self._access.send(self._who(row), row.request, facts)
         except ApiError as error:
             return Attempt(error.status, error.kind), {}
         attempt, answer = probe_rules.read(row, facts, response.status, response.body)
-        if attempt.proved:
-            self._kept.update({field: str(answer[field]) for field in row.keep})
+        if attempt.proved and isinstance(row.proof, dict):
+            self._access.facts.update({field: str(answer[field]) for field in row.proof if row.proof[field] is None})
         return attempt, answer
 
     def _take_back(self, row: Row, answer: dict[str, Any]) -> bool:
         """Undoes a write with one attempt. Returns whether that worked; if not, ``clean`` looks for the object."""
-        who, request, facts = self._who(row) or "", row.undo, self._objects.fresh()
+        who, request, facts = self._who(row), row.undo, self._objects.facts()
         if row.makes == "configuration":
             try:
                 return not probe_objects.reset(self._access, probe_objects.settings(self._access))
@@ -310,7 +275,7 @@ class Probe:
         if request is None:
             return not row.spends
         try:
-            undone = 200 <= self._access.send(who, request, facts).status <= 299
+            undone = self._access.send(who, request, facts).succeeded
         except (ApiError, probe_rules.Missing):
             return False
         if undone and row.makes == "member":
@@ -336,13 +301,10 @@ class Probe:
 
     def break_glass(self) -> dict[str, Any]:
         """Returns the users who can log in to the account without SAML, if the session is allowed to see them."""
-        if USER not in self._access.sessions:
-            return {"known": False, "users": []}
-        try:
-            account = object_of(
-                self._access.send(USER, Request("GET", "/sys/v1/accounts/{account}"), self._access.facts)
-            )
-            users = list(self._access.every(USER, "/sys/v1/users"))
-        except ApiError:
-            return {"known": False, "users": []}
-        return {"known": bool(account), "users": probe_rules.break_glass(users, account) if account else []}
+        with contextlib.suppress(ApiError):
+            if USER in self._access.sessions:
+                account = self._access.send(USER, Request("GET", ACCOUNTS[USER]), self._access.facts).fields()
+                users = list(self._access.every(USER, "/sys/v1/users"))
+                if account:
+                    return {"known": True, "users": probe_rules.break_glass(users, account)}
+        return {"known": False, "users": []}

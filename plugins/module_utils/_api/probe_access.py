@@ -5,36 +5,19 @@
 
 from __future__ import annotations
 
-import json
+import contextlib
 import socket
-from typing import Any, Callable, Iterator, Mapping, NamedTuple
+from typing import Any, Iterator, Mapping
 
-from .._base.errors import DsmError, reasons_of
-from .._base.reasons import Reason, Reasons
+from .._base.errors import DsmError, Refused, reasons_of
+from .._base.reasons import Reason
 from . import health, probe_rules
 from .client import Api, ApiError, Endpoint, Response
-from .probe_rows import APP, SYSTEM, USER, Request
+from .probe_rows import APP, SYSTEM, SYSTEM_ACCOUNT, USER, Request
+from .probe_rules import LOST, THERE, Attempt
 
-SYSTEM_ACCOUNT = "System Administration"
 _PAGE = 500
 CREDENTIALS = {APP: "api_key", USER: "user and password", SYSTEM: "system_user and system_password"}
-
-
-class Credentials(NamedTuple):
-    """Credentials from the operator. Rows that need a missing credential are not probed."""
-
-    api_key: str | None = None
-    user: str | None = None
-    password: str | None = None
-    account_id: str | None = None
-    system_user: str | None = None
-    system_password: str | None = None
-
-    @property
-    def given(self) -> list[str]:
-        """The roles that have a credential: app, user, system."""
-        found = {APP: self.api_key, USER: self.user, SYSTEM: self.system_user}
-        return [who for who, credential in found.items() if credential]
 
 
 def pinned(endpoint: Endpoint) -> Endpoint:
@@ -56,47 +39,64 @@ def pinned(endpoint: Endpoint) -> Endpoint:
 
 
 class Access:
-    """The open sessions of a probe. ``facts`` has the ids of the selected accounts."""
+    """The open sessions of a probe, for the options of module ``read_only_probe``."""
 
-    def __init__(self, connect: Callable[[], Api], credentials: Credentials) -> None:
-        self._connect = connect
-        self.credentials = credentials
-        self._open = connect()
-        self._health = health.Answer(None)
+    def __init__(self, params: Mapping[str, Any]) -> None:
+        self._params = params
+        self._endpoint = pinned(Endpoint(**params["endpoint"]))
+        self._open = self._connect()
+        self.label = self._open.endpoint.label
+        credentials = {
+            APP: {"api_key": params["api_key"]},
+            USER: {"user": params["user"], "password": params["password"]},
+            SYSTEM: {"user": params["system_user"], "password": params["system_password"]},
+        }
+        #: The roles that have a credential. Rows that need another role are not probed.
+        self.credentials = {who: one for who, one in credentials.items() if one.get("api_key") or one.get("user")}
         self.sessions: dict[str, Api] = {}
-        self.facts: dict[str, str] = {}
+        #: Values for placeholders: the address to invite, ids of the selected accounts, fields of earlier responses.
+        self.facts: dict[str, str] = {"invite_email": params["invite_email"] or ""}
         #: Results of the logins, which are rows of the probe, too: row id -> attempt.
-        self.logins: dict[str, probe_rules.Attempt] = {}
+        self.logins: dict[str, Attempt] = {}
 
-    @property
-    def label(self) -> str:
-        """The endpoint as text for messages."""
-        return self._open.endpoint.label
+    def _connect(self) -> Api:
+        return Api(self._endpoint, self._params["ca_path"], self._params["timeout"], self._params["ca_pem"])
 
     def quorum(self) -> str:
         """Checks the global quorum."""
-        return probe_rules.quorum(self._ask("quorum"))
+        return probe_rules.quorum(self._open.ask_health("quorum"))
 
     def serves(self) -> bool:
         """Whether the plain health check succeeds."""
-        return self._ask("plain").status == 204
+        return self._open.ask_health("plain").status == 204
 
-    def _ask(self, question: str) -> health.Answer:
-        self._health = self._open.ask_health(question)
-        return self._health
+    def require(self, quorum: str, message: str) -> None:
+        """Raises :class:`Refused` unless the service responds, and the global quorum is in this state."""
+        answer = self._open.ask_health("quorum")
+        found = probe_rules.quorum(answer)
+        if found == LOST:
+            answer = self._open.ask_health("plain")
+        if answer.status != 204:
+            raise Refused(message, reasons=self._health_reasons(answer))
+        if found == quorum:
+            return
+        if found == THERE:
+            told = f"{self.label} has its global quorum, so it is not in read-only mode"
+            remedy = "Probe it when the global quorum is lost. Until then, use prepare."
+            raise Refused(message, reasons=[Reason("NOT_READ_ONLY", told, remedy)])
+        told = f"{self.label} has lost its global quorum, so nothing can be written"
+        raise Refused(message, reasons=[Reason("NO_QUORUM", told, "Run this again when the quorum is back.")])
 
-    def health_reasons(self) -> list[Reason]:
-        """Returns why the last health check shows neither that writes work nor that only reads work."""
-        found = self._health
+    def _health_reasons(self, found: health.Answer) -> list[Reason]:
+        """Returns why a health check shows neither that writes work nor that only reads work."""
         if found.status is None:
             return list(found.reasons)
         if found.status >= 500:
             told = f"{self.label} does not serve requests: its health check returns {found.status}"
             return [Reason("SERVICE_DOWN", told, "Check the state of the nodes first with playbook cluster_status.")]
         told = f"the health check of {self.label} answers {found.status}, which is neither 204 nor an error of DSM"
-        return Reasons.of(
-            "HEALTH_UNKNOWN", told, "Connect to a node directly: something else may respond at this address."
-        )
+        remedy = "Connect to a node directly: something else may respond at this address."
+        return [Reason("HEALTH_UNKNOWN", told, remedy)]
 
     def log_in(self, probing: bool = False) -> None:
         """Opens a session for each credential. Raises :class:`DsmError` with the problems of all credentials.
@@ -104,7 +104,7 @@ class Access:
         While ``probing``, a login that the service cannot process is a result, not an error.
         """
         reasons: list[Reason] = []
-        for who in self.credentials.given:
+        for who in self.credentials:
             try:
                 self._log_in(who, probing)
             except DsmError as error:
@@ -117,21 +117,16 @@ class Access:
             raise DsmError("Nothing was probed.", reasons[0].code, remedy, reasons)
 
     def _log_in(self, who: str, probing: bool) -> None:
-        given, api = self.credentials, self._connect()
+        api = self._connect()
         row = {APP: "A1.1", USER: "A1.2", SYSTEM: "S"}[who]
         for last in (False, True):
             try:
-                if who == APP:
-                    api.log_in(given.api_key)
-                elif who == USER:
-                    api.log_in(user=given.user, password=given.password)
-                else:
-                    api.log_in(user=given.system_user, password=given.system_password)
-                self.logins[row] = probe_rules.Attempt(200, proved=True)
+                api.log_in(**self.credentials[who])
+                self.logins[row] = Attempt(200, proved=True)
                 row = "A1.3" if who == USER else row
                 if who != APP:
                     self._select(who, api)
-                    self.logins[row] = probe_rules.Attempt(200, proved=True)
+                    self.logins[row] = Attempt(200, proved=True)
                 self.sessions[who] = api
                 return
             except ApiError as error:
@@ -139,7 +134,7 @@ class Access:
                 if not probing or answered or error.kind not in ("status", "timeout"):
                     raise
                 if last:
-                    self.logins[row] = probe_rules.Attempt(error.status, "" if error.status else error.kind)
+                    self.logins[row] = Attempt(error.status, "" if error.status else error.kind)
             finally:
                 if who not in self.sessions:
                     api.log_out()
@@ -155,10 +150,10 @@ class Access:
                     "NO_SYSTEM_ADMINISTRATOR",
                     "Specify a system administrator, or omit system_user.",
                 )
-            self.facts.update(system_account=accounts[SYSTEM_ACCOUNT], system_account_name=SYSTEM_ACCOUNT)
+            self.facts["system_account"] = accounts[SYSTEM_ACCOUNT]
             api.call("POST", "/sys/v1/session/select_account", {"acct_id": accounts[SYSTEM_ACCOUNT]})
             return
-        account = self.credentials.account_id
+        account = self._params["account_id"]
         if not account:
             mine = sorted(api.call("GET", "/sys/v1/users/accounts") or {})
             if len(mine) != 1:
@@ -177,10 +172,8 @@ class Access:
     def renew(self, who: str) -> None:
         """Logs in again after a session ended."""
         self.sessions.pop(who).log_out()
-        try:
+        with contextlib.suppress(DsmError):
             self._log_in(who, True)
-        except DsmError:
-            self.sessions.pop(who, None)
 
     def send(self, who: str, request: Request, facts: Mapping[str, str]) -> Response:
         """Sends a request once. Raises :class:`ApiError` without an HTTP response, ``Missing`` for an unknown fact."""
@@ -209,12 +202,3 @@ class Access:
             seen, last = seen + len(page), page
             if len(page) < _PAGE:
                 return
-
-
-def object_of(response: Response) -> dict[str, Any]:
-    """Returns the JSON object of a 2xx response, else an empty one."""
-    try:
-        found = json.loads(response.body) if 200 <= response.status <= 299 and response.body else None
-    except ValueError:
-        found = None
-    return found if isinstance(found, dict) else {}

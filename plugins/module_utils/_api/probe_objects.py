@@ -18,8 +18,8 @@ from .._base.errors import Unreadable
 from .._base.reasons import Reason
 from . import probe_rules
 from .client import ApiError
-from .probe_access import Access, object_of
-from .probe_rows import APP, KINDS, OBJECTS, PREFIX, SYSTEM, USER, Request
+from .probe_access import Access
+from .probe_rows import ACCOUNTS, APP, KINDS, OBJECTS, PREFIX, USER, Request
 
 SCHEMA = 1
 
@@ -76,32 +76,28 @@ class Record:
 
 
 class ProbeObjects:
-    """The probe objects of one run. ``facts`` are their ids and names, for requests."""
+    """The probe objects of one run; a new one without ``run``. ``made`` has their ids and names by purpose."""
 
-    def __init__(self, access: Access, run: str) -> None:
+    def __init__(self, access: Access, run: str | None, made: dict[str, dict[str, str]]) -> None:
         self._access = access
-        self.run = run
-        self.made: dict[str, dict[str, str]] = {}
+        self.run = run or secrets.token_hex(4)
+        self.made = made
         #: Why objects could not be created, by purpose.
         self.refused: dict[str, str] = {}
-        self.facts = {"run": run, "random": base64.b64encode(secrets.token_bytes(32)).decode()}
 
-    def fresh(self) -> dict[str, str]:
-        """Returns all facts, with a new name and a new description."""
-        return {**self._access.facts, **self.facts, **probe_rules.fresh(self.run, secrets.token_hex(4))}
-
-    def know(self, made: Mapping[str, Mapping[str, str]]) -> None:
-        """Adds objects that exist, and their facts."""
-        for purpose, one in made.items():
-            self.made[purpose] = dict(one)
-            self.facts.update({purpose: one["id"], f"{purpose}_name": one["name"]})
+    def facts(self) -> dict[str, str]:
+        """Returns all facts for a request, with a new name, a new description and new random bytes."""
+        found = {**self._access.facts, **probe_rules.fresh(self.run, secrets.token_hex(4))}
+        for purpose, one in self.made.items():
+            found.update({purpose: one["id"], f"{purpose}_name": one["name"]})
+        return {**found, "random": base64.b64encode(secrets.token_bytes(32)).decode()}
 
     def make(self, purpose: str) -> None:
         """Creates one object, if there is a credential for it. If that fails, rows that need the object say why."""
         wanted = OBJECTS[purpose]
         if wanted.who not in self._access.sessions:
             return
-        kind, facts = KINDS[wanted.kind], self.fresh()
+        kind, facts = KINDS[wanted.kind], self.facts()
         request = Request("PUT" if "value" in wanted.body else "POST", kind.all, wanted.body)
         try:
             response = self._access.send(wanted.who, request, facts)
@@ -111,16 +107,16 @@ class ProbeObjects:
         except probe_rules.Missing as missing:
             self.refused[purpose] = self.refused.get(str(missing.args[0]), f"it needs {missing.args[0]}")
             return
-        answer = object_of(response)
+        answer = response.fields()
         self.refused[purpose] = f"creating it failed with status {response.status}"
         if answer.get(kind.id):
-            self.know({purpose: {"id": str(answer[kind.id]), "name": facts["new"], "kind": wanted.kind}})
+            self.made[purpose] = {"id": str(answer[kind.id]), "name": facts["new"], "kind": wanted.kind}
 
     def confirm(self) -> list[str]:
         """Reads every object, and forgets those that are missing or not probe objects. Returns their purposes."""
         gone = [purpose for purpose, one in self.made.items() if not self._is_there(OBJECTS[purpose].who, one)]
         for purpose in gone:
-            del self.made[purpose], self.facts[purpose], self.facts[f"{purpose}_name"]
+            del self.made[purpose]
             self.refused[purpose] = f"the probe object {purpose.replace('_', ' ')} was not found in the account"
         return gone
 
@@ -131,22 +127,20 @@ class ProbeObjects:
         if one["kind"] == "key":
             request = Request("POST", "/crypto/v1/keys/info", {"kid": "{id}"})
         try:
-            found = object_of(self._access.send(who, request, {"id": one["id"]}))
+            found = self._access.send(who, request, {"id": one["id"]}).fields()
         except ApiError:
             return False
         return found.get("name") == one["name"] and probe_rules.is_ours(found, self.run)
 
 
-def leftovers(access: Access, run: str | None, invited: str | None = None) -> list[Leftover]:
+def leftovers(access: Access, run: str | None, invited: str | None) -> list[Leftover]:
     """Returns the probe objects of all runs that the sessions can see, in the order in which they can be deleted."""
     found: dict[str, Leftover] = {}
     for kind, known in KINDS.items():
         for who in (USER, APP) if kind == "key" else (USER,):
-            if who not in access.sessions:
+            if who not in access.sessions or (kind == "member" and not invited):
                 continue
             paths = [known.all] + ([f"{known.all}?role=admin"] if kind == "app" else [])
-            if kind == "member" and not invited:
-                continue
             for one in (one for path in paths for one in access.every(who, path)):
                 if _is_invited(one, invited) if kind == "member" else probe_rules.is_ours(one, run):
                     name = str(one.get("name") or one.get("user_email") or one.get("description"))
@@ -163,9 +157,9 @@ def _is_invited(user: Mapping[str, Any], invited: str | None) -> bool:
 def settings(access: Access) -> dict[str, dict[str, list[str]]]:
     """Finds probe entries in the settings of accounts. Returns the request body that removes them, by role."""
     found = {}
-    for who, fact in ((USER, "account"), (SYSTEM, "system_account")):
+    for who, path in ACCOUNTS.items():
         if who in access.sessions:
-            account = access.sessions[who].call("GET", f"/sys/v1/accounts/{access.facts[fact]}")
+            account = access.sessions[who].call("GET", probe_rules.fill(path, access.facts))
             found[who] = probe_rules.configurations(account if isinstance(account, dict) else {})
     return {who: body for who, body in found.items() if body}
 

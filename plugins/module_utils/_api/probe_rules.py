@@ -117,15 +117,15 @@ def _judge_success(allowed: bool, attempt: Attempt) -> Verdict:
     return Verdict(NOT_PROBED, f"{attempt.words}, but does not show the change")
 
 
-def calibrate(attempt: Attempt) -> Verdict:
-    """Evaluates an attempt while writes work."""
-    if attempt.succeeded and attempt.proved:
-        return Verdict(READY)
+def calibrate(attempt: Attempt) -> str:
+    """Evaluates an attempt while writes work. Returns why the row cannot be probed later, or an empty text."""
+    if attempt.proved:
+        return ""
     if attempt.guarded:
-        return Verdict(NOT_PROBED, "a quorum policy requires approval")
+        return "a quorum policy requires approval"
     hint = ": a permission is missing" if attempt.status == 403 else ""
     wrong = ", but not as expected" if attempt.succeeded else hint
-    return Verdict(NOT_PROBED, f"{attempt.words} while writes work{wrong}")
+    return f"{attempt.words} while writes work{wrong}"
 
 
 # -- requests and answers ----------------------------------------------------------------------------------------------
@@ -151,8 +151,8 @@ def fill(value: Any, facts: Mapping[str, str]) -> Any:
 
 
 def fresh(run: str, nonce: str) -> dict[str, str]:
-    """Returns a new name and a new description for one attempt."""
-    return {"new": f"{PREFIX}-{run}-{nonce}", "mark": f"kmsops probe {run} {nonce}"}
+    """Returns the id of the run, with a new name and a new description for one attempt."""
+    return {"run": run, "new": f"{PREFIX}-{run}-{nonce}", "mark": f"kmsops probe {run} {nonce}"}
 
 
 def read(row: Row, facts: Mapping[str, str], status: int, body: bytes) -> tuple[Attempt, dict[str, Any]]:
@@ -166,16 +166,16 @@ def read(row: Row, facts: Mapping[str, str], status: int, body: bytes) -> tuple[
         answer = json.loads(body) if body else None
     except ValueError:
         return Attempt(status, readable=False), {}
-    proof = fill(row.proof, facts)
+    proof, found = fill(row.proof, facts), answer if isinstance(answer, dict) else {}
     if isinstance(proof, dict):
-        readable, found = isinstance(answer, dict), answer if isinstance(answer, dict) else {}
+        readable = isinstance(answer, dict)
         proved = all(
             found.get(field) is not None if wanted is None else found.get(field) == wanted
             for field, wanted in proof.items()
         )
     else:
         readable = proved = isinstance(answer, list) if proof == [] else answer is None
-    return Attempt(status, proved=proved, readable=readable), answer if isinstance(answer, dict) else {}
+    return Attempt(status, proved=proved, readable=readable), found
 
 
 # -- probe objects -----------------------------------------------------------------------------------------------------
