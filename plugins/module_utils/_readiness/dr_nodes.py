@@ -18,21 +18,10 @@ from .._plan.backups import PassedOver, best, passed_over, surely
 from .._plan.requests import utc
 from .._plan.site import Backup, Node, Site
 from .._report.formatting import when
-from .situation import (
-    AT_RISK,
-    ATTESTED,
-    BAD,
-    GOOD,
-    OBSERVED,
-    ORDER,
-    PROOF_LASTS,
-    PROVED,
-    UNKNOWN,
-    Fact,
-    Result,
-    Situation,
-    StandBy,
-)
+from .situation import AT_RISK, ATTESTED, BAD, GOOD, OBSERVED, ORDER, PROVED, UNKNOWN, Fact, Result, Situation, StandBy
+
+#: Seconds for which the result of a drill or the statement of a person counts.
+PROOF_LASTS = 90 * 86400
 
 
 class Candidate(t.NamedTuple):

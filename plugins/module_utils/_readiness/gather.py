@@ -11,7 +11,6 @@ import typing as t
 from dataclasses import replace
 
 from .._base import cron
-from .._base.documents import Problem
 from .._base.errors import Refused
 from .._base.playbooks import prepare
 from .._store import freshness, ledger
@@ -37,10 +36,28 @@ def reports(
         raise Refused(f"The store {root} is still empty.", "STORE_EMPTY", f"Ship the first backup with {prepare()}")
     found = []
     for store in stores:
-        folded = ledger.fold(store.ledger.chain().events).as_dict()
+        chain = store.ledger.chain()
+        folded = ledger.fold(chain.events).as_dict()
         looked = bool(seen.production or seen.standby)
         own = looked and (len(stores) == 1 or _is_about(store, folded, seen))
-        found.append(judge(_situation(root, store, folded, require, seen, own)))
+        known = replace(
+            seen if own else _not_queried(folded, seen),
+            now=time.time(),
+            cluster_id=store.identity.cluster_id,
+            folded=folded,
+            log={
+                "events": len(chain.events),
+                "head": chain.head.hash if chain.head else "",
+                "problems": [{"code": one.code, "message": one.message} for one in chain.problems],
+            },
+            backups=info(root, store.identity.cluster_id, "", require=require)["backups"],
+            drills=drills.read_all(store),
+            recovery_kit=kits.newest(store),
+        )
+        if known.schedule and (published := freshness.latest(store.entries())):
+            late = freshness.problems(published, now=known.now, schedule=cron.parse(known.schedule), grace=known.grace)
+            known = replace(known, late=late)
+        found.append(judge(known))
     return sorted(found, key=lambda one: (-list(VERDICTS.values()).index(one["verdict"]), one["cluster"]["id"]))
 
 
@@ -52,35 +69,11 @@ def _is_about(store: ClusterStore, folded: Result, seen: Situation) -> bool:
     return any(one.name in folded["joins"] for one in seen.standby)
 
 
-def _situation(
-    root: str, store: ClusterStore, folded: dict[str, t.Any], require: t.Sequence[str], seen: Situation, own: bool
-) -> Situation:
-    """Collect the data about one cluster; if this run did not query it (``own``), the event log tells its DR nodes."""
-    chain, now = store.ledger.chain(), time.time()
-    common: dict[str, t.Any] = {
-        "now": now,
-        "cluster_id": store.identity.cluster_id,
-        "folded": folded,
-        "log": {
-            "events": len(chain.events),
-            "head": chain.head.hash if chain.head else "",
-            "problems": [{"code": one.code, "message": one.message} for one in chain.problems],
-        },
-        "backups": info(root, store.identity.cluster_id, "", require=require)["backups"],
-        "drills": drills.read_all(store),
-        "recovery_kit": kits.newest(store),
-    }
-    if not own:
-        silence = "this inventory does not have it"
-        members = {str(one.get("name")) for one in folded.get("accepted_members") or ()}
-        prepared = [name for name, one in folded["removed"].items() if one.get("kind") == "set_aside"]
-        prepared = [name for name in prepared if name not in members]
-        nodes = [StandBy(name, "dr", silence=silence) for name in prepared]
-        targets = Situation(data_loss_target=seen.data_loss_target, recovery_time_target=seen.recovery_time_target)
-        return replace(targets, **common, standby=nodes, silence=silence, inventory=False)
-    late: list[Problem] = []
-    if seen.schedule:
-        once = freshness.latest(store.entries())
-        late = freshness.problems(once, now=now, schedule=cron.parse(seen.schedule), grace=seen.grace)
-        late = [one for one in late if one.code != "NO_BACKUP"]
-    return replace(seen, **common, late=late)
+def _not_queried(folded: Result, seen: Situation) -> Situation:
+    """What is known about a cluster that this run did not query: the targets, and the DR nodes in the event log."""
+    silence = "this inventory does not have it"
+    members = {str(one.get("name")) for one in folded.get("accepted_members") or ()}
+    prepared = [name for name, one in folded["removed"].items() if one.get("kind") == "set_aside"]
+    nodes = [StandBy(name, "dr", silence=silence) for name in prepared if name not in members]
+    targets = Situation(data_loss_target=seen.data_loss_target, recovery_time_target=seen.recovery_time_target)
+    return replace(targets, standby=nodes, silence=silence, inventory=False)

@@ -22,22 +22,14 @@ from .._plan.site import Backup
 from .._report.formatting import between, count, duration, when
 from . import dr_nodes
 from .duration import against_target, estimate
-from .situation import (
-    AT_RISK,
-    BAD,
-    ENOUGH_NODES,
-    GOOD,
-    KIT_DAYS,
-    LISTED,
-    OBSERVED,
-    ORDER,
-    PROVED,
-    UNKNOWN,
-    VERDICTS,
-    Fact,
-    Result,
-    Situation,
-)
+from .situation import AT_RISK, BAD, GOOD, OBSERVED, ORDER, PROVED, UNKNOWN, VERDICTS, Fact, Result, Situation
+
+#: Maximum age of a recovery kit in days if no other one is set.
+KIT_DAYS = 31
+#: Nodes that a restored cluster needs to survive the loss of one.
+ENOUGH_NODES = 3
+#: Maximum number of backups in a report, which has the newest ones.
+LISTED = 100
 
 
 def judge(known: Situation) -> dict[str, t.Any]:

@@ -18,16 +18,8 @@ OBSERVED, PROVED, ATTESTED, UNKNOWN = "observed", "proved", "attested", "unknown
 VERDICTS = {GOOD: "ready", AT_RISK: "at_risk", BAD: "not_ready"}
 #: States from the best to the worst.
 ORDER = tuple(VERDICTS)
-#: Seconds for which the result of a drill or the statement of a person counts.
-PROOF_LASTS = 90 * 86400
 #: Allowed data loss in seconds if no target is set, the same as the maximum backup age of ``backup_verify``.
 USUAL_AGE = 259200
-#: Maximum age of a recovery kit in days if no other one is set.
-KIT_DAYS = 31
-#: Nodes that a restored cluster needs to survive the loss of one.
-ENOUGH_NODES = 3
-#: Maximum number of backups in a report, which has the newest ones.
-LISTED = 100
 
 
 class StandBy(t.NamedTuple):

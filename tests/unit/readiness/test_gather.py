@@ -40,6 +40,16 @@ def test_all_clusters_of_a_store_the_worst_first(tmp_path: Path) -> None:
     assert len(gather.reports(str(tmp_path), good, "", [], about)) == 1
 
 
+def test_the_schedule_only_applies_to_the_cluster_that_was_queried_and_has_a_backup(tmp_path: Path) -> None:
+    one, _two = filled(tmp_path, "one", True), filled(tmp_path, "two", True)
+    Filler(tmp_path, 1, hashlib.sha256(b"empty").hexdigest()).close()
+    for name, late in (("one", [one]), ("empty", [])):
+        production = {"fingerprint": hashlib.sha256(name.encode()).hexdigest()}
+        seen = gather.Situation(production=production, schedule="* * * * *", grace=0)
+        facts = [fact for report in gather.reports(str(tmp_path), "", "", [], seen) for fact in report["facts"]]
+        assert [fact["subject"] for fact in facts if fact["message"].startswith("backups are late")] == late
+
+
 def test_an_empty_store_is_told_from_one_with_other_clusters(tmp_path: Path) -> None:
     with pytest.raises(Refused, match="still empty"):
         gather.reports(str(tmp_path), "", "", [], gather.Situation())
