@@ -104,7 +104,7 @@ def look(shell: module.Shell, former: list[frozenset[str]] | None = None) -> tup
         return answer.healthy, answer.as_dict()
     reader = _cluster.ClusterReader(shell.runner, shell.params["kubeconfig"])
     if condition == "node_object":
-        found = _cluster.named_node(model.Cluster(model.compose(reader.nodes(), (), None), False), node)
+        found = _cluster.named_node(model.Cluster(tuple(reader.nodes()), False), node)
         return found is not None, {"nodes": [found.name] if found else []}
     cluster = reader.read()
     member = _cluster.named_node(cluster, node, former) if node else None

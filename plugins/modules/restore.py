@@ -233,7 +233,6 @@ import time
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import Api, Endpoint
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import names
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import refuse_unless_accepted
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
     HostIdentity,
@@ -358,11 +357,9 @@ def body(shell: Shell) -> Outcome:
 
 def _host(shell: Shell, me: HostIdentity, fingerprint: str | None, api: Api) -> restore_rules.Host:
     nodes: tuple = ()
-    mine = names.spellings([me.name, *me.addresses])
     if fingerprint is not None:
         found = ClusterReader(shell.runner, shell.params["kubeconfig"]).nodes()
-        known = {node.name: names.spellings([node.name, *node.addresses]) for node in found}
-        nodes = tuple(name if mine.isdisjoint(spellings) else me.name for name, spellings in known.items())
+        nodes = tuple(me.name if node.answers_to([me.name, *me.addresses]) else node.name for node in found)
     role = shell.params["host_role"]
     marker = read_marker(os.path.join(shell.params["state_dir"], "trial.json"))
     version = ask_version(api)[0]

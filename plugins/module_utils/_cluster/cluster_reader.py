@@ -20,7 +20,7 @@ from .._base.reasons import Reason, Reasons
 from .._base.runner import Completed, Operations, Runner
 from . import kubectl, nodetool, own_membership, replication
 from .db_schema import SchemaVersions
-from .model import MEMBER_APPS, Cluster, KubeNode, Member, Party, Pod, RingNode, compose
+from .model import MEMBER_APPS, Cluster, Member, Party, Pod, RingNode, compose
 from .node import local_fingerprint, login_valid_until, present_state
 from .topology import thin_spots
 
@@ -98,7 +98,7 @@ class ClusterReader:
                 "certs). kubeadm certs check-expiration shows which others have expired.",
             )
 
-    def nodes(self) -> list[KubeNode]:
+    def nodes(self) -> list[Member]:
         done = self.kubectl("get", "nodes", "-o", "json")
         return kubectl.parse_nodes(done.stdout, done.rc)
 
@@ -301,19 +301,22 @@ def api_spec() -> dict[str, t.Any]:
 
 
 def describe(cluster: Cluster) -> dict[str, t.Any]:
-    """Return a dictionary of the cluster for module results, with its quorum and weak spots."""
+    """Return a dictionary of the cluster for module results, with its quorum and weak spots.
+
+    ``version``, ``server_mode`` and ``health`` are left empty, because only the DSM API knows them.
+    """
     nodes = [dict(member.as_dict(), up=member.up(cluster.ring_known)) for member in cluster.members]
     return {
         "uid": cluster.uid,
         "fingerprint": cluster.fingerprint,
-        "version": cluster.version,
+        "version": None,
         "generation": cluster.generation,
-        "server_mode": cluster.server_mode,
+        "server_mode": None,
         "nodes": nodes,
         "ring_known": cluster.ring_known,
         "quorum": cluster.picture().as_dict(),
         "state": cluster.picture().state()[0],
-        "health": cluster.health,
+        "health": {},
         "thin_spots": thin_spots(cluster),
     }
 

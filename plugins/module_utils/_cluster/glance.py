@@ -20,7 +20,7 @@ from .._base.errors import DsmError
 from .._base.runner import Runner
 from . import kubectl, nodetool
 from .cluster_reader import ClusterReader, backend_pods
-from .model import KubeNode, Pod, RingNode
+from .model import Member, Pod, RingNode
 
 _CACHED = "/api/v1/%s?resourceVersion=0"
 
@@ -63,12 +63,12 @@ def cluster_seen(
     }
 
 
-def _backend(node: KubeNode, pods: t.Iterable[Pod]) -> bool | None:
+def _backend(node: Member, pods: t.Iterable[Pod]) -> bool | None:
     ready = [pod.ready for pod in pods if pod.node == node.name and pod.app != "cassandra"]
     return any(ready) if ready else None
 
 
-def _at_nodes(ring: t.Iterable[RingNode], nodes: t.Sequence[KubeNode], pods: t.Iterable[Pod]) -> list[RingNode]:
+def _at_nodes(ring: t.Iterable[RingNode], nodes: t.Sequence[Member], pods: t.Iterable[Pod]) -> list[RingNode]:
     """Return the ring with the address of each node, even if the ring has the address of its database pod."""
     own = names.spellings(address for node in nodes for address in node.addresses)
     first = {node.name: node.addresses[0] for node in nodes if node.addresses}
@@ -83,7 +83,7 @@ def _at_nodes(ring: t.Iterable[RingNode], nodes: t.Sequence[KubeNode], pods: t.I
     ]
 
 
-def _listed(reader: ClusterReader) -> tuple[list[KubeNode] | None, list[Pod], str | None]:
+def _listed(reader: ClusterReader) -> tuple[list[Member] | None, list[Pod], str | None]:
     """Return nodes and pods from the cache of the API server, and the error message if there was one."""
     nodes = None
     try:

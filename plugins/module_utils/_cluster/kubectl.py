@@ -15,7 +15,7 @@ import re
 import typing as t
 
 from .._base.errors import Unreadable
-from .model import DATACENTER_LABEL, GENERATION_LABEL, GUEST_LABEL, KubeNode, Pod
+from .model import DATACENTER_LABEL, GENERATION_LABEL, GUEST_LABEL, Member, Pod
 
 REFUSED, UNAUTHORIZED, NOT_VERIFIED, NO_ANSWER, NO_QUORUM, NOT_FOUND, UNAVAILABLE, OVERLOADED, FULL, OTHER = (
     "refused",
@@ -78,7 +78,7 @@ def failure_remedy(kind: str) -> str:
     return _REMEDIES.get(kind, _BY_HAND)
 
 
-def parse_nodes(text: str, rc: int = 0) -> list[KubeNode]:
+def parse_nodes(text: str, rc: int = 0) -> list[Member]:
     """Parse Node objects.
 
     :raises Unreadable: an exit code other than 0, no JSON list, an object without a name, or no node at all
@@ -86,7 +86,7 @@ def parse_nodes(text: str, rc: int = 0) -> list[KubeNode]:
     return _nodes(_items(text, rc, "nodes", "Node"))
 
 
-def _nodes(items: list[dict[str, t.Any]]) -> list[KubeNode]:
+def _nodes(items: list[dict[str, t.Any]]) -> list[Member]:
     nodes = [_node(item) for item in items]
     if not nodes:
         raise _unreadable("nodes", "the list is empty, and a cluster without nodes does not exist")
@@ -98,7 +98,7 @@ def parse_pods(text: str, rc: int = 0) -> list[Pod]:
     return [_pod(item) for item in _items(text, rc, "pods", "Pod")]
 
 
-def parse_together(text: str, rc: int = 0) -> tuple[list[KubeNode], list[Pod], str]:
+def parse_together(text: str, rc: int = 0) -> tuple[list[Member], list[Pod], str]:
     """Parse a mixed list of nodes, pods and namespaces.
 
     :returns: nodes, pods and the uid of namespace ``kube-system``, which stays the same as long as the cluster exists
@@ -153,7 +153,7 @@ def _json(text: str, rc: int, what: str) -> t.Any:
         raise _unreadable(what, "it is empty, cut off, or not JSON") from None
 
 
-def _node(item: dict[str, t.Any]) -> KubeNode:
+def _node(item: dict[str, t.Any]) -> Member:
     name, created = _at(item, "metadata", "name"), _at(item, "metadata", "creationTimestamp")
     addresses, conditions = _at(item, "status", "addresses") or [], _at(item, "status", "conditions") or []
     if not isinstance(name, str) or not name or not isinstance(created, str):
@@ -163,7 +163,7 @@ def _node(item: dict[str, t.Any]) -> KubeNode:
     labels = _at(item, "metadata", "labels") or {}
     label, number = labels.get(DATACENTER_LABEL), str(labels.get(GENERATION_LABEL))
     generation = int(number) if re.fullmatch(r"[1-9][0-9]{0,8}", number) else None
-    return KubeNode(
+    return Member(
         name,
         tuple(
             str(entry["address"])
@@ -173,10 +173,10 @@ def _node(item: dict[str, t.Any]) -> KubeNode:
         _condition(conditions),
         str(label) if label else None,
         created,
-        str(_at(item, "status", "nodeInfo", "kubeletVersion") or ""),
-        generation,
+        kubelet=str(_at(item, "status", "nodeInfo", "kubeletVersion") or ""),
+        generation=generation,
         # Guests get no generation, so a node that has one is none.
-        True if GUEST_LABEL in labels else False if generation else None,
+        guest=True if GUEST_LABEL in labels else False if generation else None,
     )
 
 

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import typing as t
-from dataclasses import dataclass, field
+from dataclasses import dataclass, replace
 
 from .._base import names
 from . import quorum
@@ -37,23 +37,6 @@ class Party:
 
     def is_same_as(self, other: Party) -> bool:
         return not self.names.isdisjoint(other.names)
-
-
-@dataclass(frozen=True)
-class KubeNode:
-    """A Kubernetes Node. ``ready`` is None if its state is unknown. ``created`` is UTC in ISO 8601.
-
-    ``generation`` and ``guest`` are None if they are unknown, as on nodes without labels of this collection.
-    """
-
-    name: str
-    addresses: tuple[str, ...]
-    ready: bool | None
-    datacenter: str | None
-    created: str
-    kubelet: str
-    generation: int | None = None
-    guest: bool | None = None
 
 
 @dataclass(frozen=True)
@@ -103,6 +86,9 @@ class Member:
 
     ``in_kubernetes`` is False if only the database ring lists the node, as after an incomplete removal. Its ``name`` is
     then its ring address. ``ring`` is None if the ring was not read or does not list the node.
+
+    ``ready`` is None if its state is unknown. ``created`` is UTC in ISO 8601. ``generation`` and ``guest`` are None if
+    they are unknown, as on nodes without labels of this collection.
     """
 
     name: str
@@ -110,7 +96,7 @@ class Member:
     ready: bool | None
     datacenter: str | None
     created: str
-    ring: RingNode | None
+    ring: RingNode | None = None
     pods: tuple[Pod, ...] = ()
     in_kubernetes: bool = True
     kubelet: str = ""
@@ -163,10 +149,7 @@ class Cluster:
     ring_known: bool
     uid: str | None = None
     fingerprint: str | None = None
-    version: str | None = None
-    server_mode: str | None = None
     ring_problem: str | None = None
-    health: dict[str, t.Any] = field(default_factory=dict)
     replication: t.Mapping[str, t.Mapping[str, int]] | None = None
 
     def meant_by(self, *given: str) -> list[Member]:
@@ -194,10 +177,8 @@ class Cluster:
         return quorum.picture((member.datacenter, member.up(self.ring_known)) for member in self.members)
 
 
-def compose(
-    nodes: t.Iterable[KubeNode], pods: t.Iterable[Pod], ring: t.Sequence[RingNode] | None
-) -> tuple[Member, ...]:
-    """Combine Node objects, pods and the database ring into members. ``ring`` is None if it was not read.
+def compose(nodes: t.Iterable[Member], pods: t.Iterable[Pod], ring: t.Sequence[RingNode] | None) -> tuple[Member, ...]:
+    """Add pods and the database ring to the nodes of Kubernetes. ``ring`` is None if it was not read.
 
     The ring may list a node by its own address or by that of its database pod (inferred).
     """
@@ -212,20 +193,7 @@ def compose(
         found = next((entry for entry in left if names.spelling(entry.address) in known), None)
         if found is not None:
             left.remove(found)
-        members.append(
-            Member(
-                node.name,
-                node.addresses,
-                node.ready,
-                node.datacenter,
-                node.created,
-                found,
-                own,
-                kubelet=node.kubelet,
-                generation=node.generation,
-                guest=node.guest,
-            )
-        )
+        members.append(replace(node, ring=found, pods=own))
     for entry in left:
         members.append(Member(entry.address, (entry.address,), None, entry.datacenter, "", entry, in_kubernetes=False))
     return tuple(members)

@@ -121,7 +121,7 @@ def ring(address, code="UN", datacenter="dc1"):
 
 
 def node(name, address, ready=True, datacenter="dc1"):
-    return model.KubeNode(name, (address,), ready, datacenter, "2026-11-22T01:00:00Z", "v1.32.0")
+    return model.Member(name, (address,), ready, datacenter, "2026-11-22T01:00:00Z", kubelet="v1.32.0")
 
 
 def test_ring_addresses_may_be_those_of_pods():

@@ -453,9 +453,7 @@ def cluster(states, ring_known=True):
     for index, state in enumerate(states):
         address = f"10.2.{index}.1"
         if state != "ghost":
-            nodes.append(
-                model.KubeNode(f"n{index}", (address,), state != "down", f"dc{index}", "2026-11-22T00:00:00Z", "")
-            )
+            nodes.append(model.Member(f"n{index}", (address,), state != "down", f"dc{index}", "2026-11-22T00:00:00Z"))
         code = {"up": "UN", "down": "DN", "joining": "UJ", "ghost": "DN"}.get(state)
         if code:
             ring.append(model.RingNode(f"dc{index}", code, address, f"id-{index}", "r"))
