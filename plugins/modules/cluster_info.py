@@ -202,13 +202,8 @@ def body(shell: module.Shell) -> module.Outcome:
         health = pool.submit(api.health_answers) if api is not None else None
         version = pool.submit(_cluster.ask_version, api) if api is not None else None
         printed = pool.submit(_printed_release, shell.runner, shell.params["version_argv"])
-        membership, why, cluster = _cluster.own_standing(
-            reader,
-            shell.params["kubeconfig"],
-            Party(host.name, tuple(host.addresses)),
-            shell.params["state_paths"],
-            api,
-        )
+        me = Party(host.name, tuple(host.addresses))
+        membership, why, cluster = reader.own_standing(me, shell.params["state_paths"], api)
         described = None
         if cluster is not None:
             described = _cluster.describe(reader.with_replication(cluster, host.name))

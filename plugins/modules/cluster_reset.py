@@ -137,7 +137,7 @@ def decide(shell, host, heard):
     me = Party(host.name, tuple(host.addresses), heard.log.joined(host.name).get("host_id"))
     reader = _cluster.ClusterReader(shell.runner, params["kubeconfig"])
     api = _cluster.api_of(params, host.addresses)
-    standing, why, cluster = _cluster.own_standing(reader, params["kubeconfig"], me, params["state_paths"], api)
+    standing, why, cluster = reader.own_standing(me, params["state_paths"], api)
     members = cluster.members if cluster else ()
     fingerprint, restored = node.local_fingerprint(params["kubeconfig"]), node.read_restore()
     case = guards.ResetCase(

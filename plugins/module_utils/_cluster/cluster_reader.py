@@ -195,6 +195,33 @@ class ClusterReader:
             uid=uid,
         )
 
+    def own_standing(
+        self, me: Party, state_paths: t.Sequence[str], api: Api | None = None
+    ) -> tuple[str, str, Cluster | None]:
+        """Return ``(membership, why, cluster)`` of this host. ``cluster`` is None if its control plane is silent."""
+        present = present_state(state_paths)
+        cluster = None
+        expired = ""
+        if not present_state([self._kubeconfig]):
+            # If the usual file exists, the name of the other one was mistyped.
+            mistyped = present_state([DEFAULT_KUBECONFIG])
+            answer = (
+                f"{self._kubeconfig} does not exist, but {DEFAULT_KUBECONFIG} does" if mistyped else "no_kubeconfig"
+            )
+        else:
+            try:
+                cluster = self.read(prefer_node=me.name)
+                found = cluster.meant_by(*me.names)
+                answer = "listed" if len(found) == 1 else "ambiguous" if found else "not_listed"
+            except ClusterUnavailable as error:
+                answer = error.kind
+                expired = f". {error.message} {error.remedy}".rstrip(".") if answer == kubectl.EXPIRED else ""
+            except (Unreadable, CommandFailed) as error:
+                answer = error.code.lower()
+        status = api.ask_health("plain").status if api is not None else None
+        verdict, why = own_membership.own_membership(bool(present), answer, status)
+        return verdict, why + expired if verdict == own_membership.UNKNOWN else why, cluster
+
     def label(self, node: str, key: str, value: str | None, overwrite: bool = True) -> None:
         """Set a label on a node, or remove it if ``value`` is None."""
         extra = ["--overwrite"] if overwrite else []
@@ -205,36 +232,6 @@ def backend_pods(pods: t.Iterable[Pod]) -> list[Pod]:
     """Return the pods of the back end and of the database. Database pods are recognised by their names."""
     named = [replace(pod, app="cassandra") if _DATABASE_POD.match(pod.name) else pod for pod in pods]
     return [pod for pod in named if pod.app in MEMBER_APPS]
-
-
-def own_standing(
-    reader: ClusterReader,
-    kubeconfig: str,
-    me: Party,
-    state_paths: t.Sequence[str],
-    api: Api | None = None,
-) -> tuple[str, str, Cluster | None]:
-    """Return ``(membership, why, cluster)`` of this host. ``cluster`` is None if its control plane does not respond."""
-    present = present_state(state_paths)
-    cluster = None
-    expired = ""
-    if not present_state([kubeconfig]):
-        # If the usual file exists, the name of the other one was mistyped.
-        mistyped = present_state([DEFAULT_KUBECONFIG])
-        answer = f"{kubeconfig} does not exist, but {DEFAULT_KUBECONFIG} does" if mistyped else "no_kubeconfig"
-    else:
-        try:
-            cluster = reader.read(prefer_node=me.name)
-            found = cluster.meant_by(*me.names)
-            answer = "listed" if len(found) == 1 else "ambiguous" if found else "not_listed"
-        except ClusterUnavailable as error:
-            answer = error.kind
-            expired = f". {error.message} {error.remedy}".rstrip(".") if answer == kubectl.EXPIRED else ""
-        except (Unreadable, CommandFailed) as error:
-            answer = error.code.lower()
-    status = api.ask_health("plain").status if api is not None else None
-    verdict, why = own_membership.own_membership(own_membership.SelfEvidence(bool(present), answer, status))
-    return verdict, why + expired if verdict == own_membership.UNKNOWN else why, cluster
 
 
 def named_node(cluster: Cluster, name: str, former: Former = ()) -> Member | None:

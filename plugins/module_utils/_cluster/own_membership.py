@@ -10,43 +10,34 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 NONE, MEMBER, LEFTOVER, UNKNOWN = "none", "member", "leftover", "unknown"
-#: Values of ``SelfEvidence.answer`` that mean that the host is not in the cluster.
+#: Values of ``answer`` that mean that the host is not in the cluster.
 OUT = ("not_listed", "refused", "unauthorized", "no_kubeconfig")
 
 
-@dataclass(frozen=True)
-class SelfEvidence:
-    """The facts about its own membership that a host can find out.
-
-    ``answer`` is ``listed`` or ``not_listed`` by its own control plane, ``no_kubeconfig``, or a kind of failure of
-    :mod:`.kubectl`. ``api_status`` is the HTTP status of the plain health check at its own address, or None.
-    """
-
-    state_present: bool
-    answer: str
-    api_status: int | None = None
-
-
-def own_membership(evidence: SelfEvidence) -> tuple[str, str]:
+def own_membership(state_present: bool, answer: str, api_status: int | None) -> tuple[str, str]:
     """Return ``(membership, why)``.
 
     A host is a member if its control plane lists it or its health check returns 204. It is not a member if its control
     plane refuses the connection or returns 401.
+
+    :param answer: ``listed`` or ``not_listed`` by its own control plane, ``no_kubeconfig``, or a kind of failure of
+        :mod:`.kubectl`
+    :param api_status: HTTP status of the plain health check at its own address, or None
     """
-    if evidence.answer == "listed":
+    if answer == "listed":
         return MEMBER, "its own control plane lists it"
-    if evidence.api_status == 204:
-        if evidence.answer in OUT:  # a load balancer may have forwarded the health check to a member
+    if api_status == 204:
+        if answer in OUT:  # a load balancer may have forwarded the health check to a member
             return MEMBER, (
                 "DSM responds at its address. If the node was removed, other nodes may be responding in its place: "
                 "block its connections to them, and run this again"
             )
         return MEMBER, "its DSM service reports that it is healthy"
-    if not evidence.state_present:
+    if not state_present:
         return NONE, "it holds no data of a cluster"
-    if evidence.answer in OUT:
-        return LEFTOVER, f"it holds data of a cluster, but is no longer a member ({evidence.answer})"
-    return UNKNOWN, f"it holds data of a cluster whose control plane does not respond ({evidence.answer})"
+    if answer in OUT:
+        return LEFTOVER, f"it holds data of a cluster, but is no longer a member ({answer})"
+    return UNKNOWN, f"it holds data of a cluster whose control plane does not respond ({answer})"
 
 
 @dataclass(frozen=True)

@@ -16,7 +16,7 @@ from .._base.errors import Refused, TimedOut, Unreadable, reasons_of, refuse_unl
 from .._base.module import Outcome, Shell, prefix_of
 from .._base.reasons import Reason, Reasons
 from .._cluster import topology
-from .._cluster.cluster_reader import ClusterReader, own_standing, wait_until
+from .._cluster.cluster_reader import ClusterReader, wait_until
 from .._cluster.config_file import ConfigFile
 from .._cluster.config_yaml import ConfigTextError, settings_besides
 from .._cluster.model import Party
@@ -60,9 +60,7 @@ class Creating:
 
     def run(self) -> Outcome:
         marker = read_marker()
-        standing, why, cluster = own_standing(
-            self._reader, self._params["kubeconfig"], self._me, self._params["state_paths"]
-        )
+        standing, why, cluster = self._reader.own_standing(self._me, self._params["state_paths"])
         fingerprint = local_fingerprint(self._params["kubeconfig"])
         ours = marker is not None and marker["run_id"] == self._params["run_id"] and marker["host"] == self._host.name
         status = self._shell.operations.status(OPERATION)

@@ -17,7 +17,7 @@ from .._base.module import Outcome, Shell, identity_reasons
 from .._base.reasons import Reason, Reasons
 from .._base.runner import OperationResult, argv_reasons
 from .._cluster import topology, versions
-from .._cluster.cluster_reader import ClusterReader, ClusterUnavailable, own_standing, wait_until
+from .._cluster.cluster_reader import ClusterReader, ClusterUnavailable, wait_until
 from .._cluster.kubeadm import TOKEN_ANYWHERE
 from .._cluster.model import GUEST_LABEL, Cluster, Member, Party
 from .._cluster.node import remove_markers, try_connection, write_marker
@@ -48,7 +48,7 @@ class Joining:
     def run(self) -> Outcome:
         begun = self._shell.operations.status(OPERATION)
         under_way = begun is not None and (begun.running or (begun.rc == 0 and not begun.reported))
-        standing, why, cluster = self._standing()
+        standing, why, cluster = self._reader.own_standing(self._me, self._params["state_paths"])
         before = {"state": "member" if standing == MEMBER else "joining" if under_way else "absent"}
         self._check(standing, why, cluster, under_way)
         member = self._mine(cluster)
@@ -68,9 +68,6 @@ class Joining:
         if not self._params["wait"]:
             return self._outcome(not under_way, before, "joining", None, None)
         return self._await(not under_way, before)
-
-    def _standing(self) -> tuple[str, str, Cluster | None]:
-        return own_standing(self._reader, self._params["kubeconfig"], self._me, self._params["state_paths"])
 
     def _mine(self, cluster: Cluster | None) -> Member | None:
         return cluster.member(*self._me.names) if cluster is not None else None
@@ -179,7 +176,7 @@ class Joining:
         if status is not None and status.running:
             # The cluster does not show the final state yet, and querying it would slow down the busy node.
             return False, {"standing": "the vendor's command is running", "operation_running": True, "node": None}
-        standing, why, cluster = self._standing()
+        standing, why, cluster = self._reader.own_standing(self._me, self._params["state_paths"])
         member = self._mine(cluster)
         if standing == MEMBER and member is not None and self._has_joined(member):
             ended = self._shell.operations.acknowledge(OPERATION)

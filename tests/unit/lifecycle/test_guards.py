@@ -56,7 +56,7 @@ ANSWERS = [
     ("present", "answer", "status"), list(itertools.product([True, False], ANSWERS, [204, 500, None]))
 )
 def test_own_membership_over_the_whole_table(present, answer, status):
-    verdict, why = own_membership.own_membership(own_membership.SelfEvidence(present, answer, status))
+    verdict, why = own_membership.own_membership(present, answer, status)
     if answer == "listed" or status == 204:
         assert verdict == "member"
     elif not present:
