@@ -20,7 +20,8 @@ def fingerprint(pem: str) -> str:
 
     :raises ValueError: there is no certificate, or it cannot be decoded
     """
-    return hashlib.sha256(subject_public_key_info(der_of(pem))).hexdigest()
+    public_key_info = fields(der_of(pem))[5]  # RFC 5280, section 4.1
+    return hashlib.sha256(public_key_info.whole).hexdigest()
 
 
 def der_of(pem: str) -> bytes:
@@ -29,11 +30,3 @@ def der_of(pem: str) -> bytes:
     :raises ValueError: there is none, or it cannot be decoded
     """
     return next(pem_text.blocks(pem, "CERTIFICATE")).content
-
-
-def subject_public_key_info(der: bytes) -> bytes:
-    """Return the SubjectPublicKeyInfo of a DER certificate (RFC 5280, section 4.1), with tag and length.
-
-    :raises ValueError: this is not a certificate, or it is cut off
-    """
-    return fields(der)[5].whole

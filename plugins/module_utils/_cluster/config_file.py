@@ -10,6 +10,7 @@ import stat
 import time
 
 from .._base import texts
+from .._base.documents import utc_text
 from .._base.errors import Refused, Unreadable
 from .._base.files import read_json, remove, write_atomic, write_json
 
@@ -78,7 +79,7 @@ class ConfigFile:
         """Record, before writing the file, that it must be applied. ``again`` updates the time of an old record."""
         note = read_json(self._note) or {}
         if again or self.path not in note:
-            note[self.path] = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+            note[self.path] = utc_text(time.time())
             write_json(self._note, note)
 
     def note_applied(self) -> None:

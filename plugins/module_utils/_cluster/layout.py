@@ -12,7 +12,7 @@ from __future__ import annotations
 import itertools
 import re
 import typing as t
-from dataclasses import dataclass, replace
+from dataclasses import asdict, dataclass, replace
 
 from .._base.reasons import Reason, Reasons
 from . import quorum, topology
@@ -46,12 +46,7 @@ class Strength:
 
     def as_dict(self) -> dict[str, t.Any]:
         """Return a dictionary for module results."""
-        return {
-            "nodes": self.nodes,
-            "datacenters": self.datacenters,
-            "everything": self.everything,
-            "critical": list(self.critical),
-        }
+        return dict(asdict(self), critical=list(self.critical))
 
 
 class Loss(t.NamedTuple):

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import base64
 import binascii
-import contextlib
 import datetime
 import json
 import os
@@ -18,7 +17,7 @@ import typing as t
 
 from .._base import certificate, names, texts
 from .._base.errors import Unreadable
-from .._base.files import write_atomic
+from .._base.files import remove, write_json
 from . import ca_fingerprint
 from .kubeconfig import current
 from .own_membership import Probe
@@ -127,22 +126,15 @@ def read_restore(path: str = RESTORE_JOURNAL) -> dict[str, t.Any] | None:
     return {name: value.get(name) for name in names} if isinstance(value, dict) else None
 
 
-def write_private(path: str, text: str) -> None:
-    """Write a file with mode 0600. Even after a power failure, it is either complete or absent."""
-    os.makedirs(os.path.dirname(path), mode=0o700, exist_ok=True)
-    write_atomic(path, text.encode("utf-8"))
-
-
 def write_marker(marker: t.Mapping[str, t.Any], path: str = TRIAL_MARKER) -> None:
     """Write the marker of a trial."""
-    write_private(path, json.dumps(dict(marker, schema=1), indent=1, sort_keys=True) + "\n")
+    write_json(path, dict(marker, schema=1))
 
 
-def remove_markers(*paths: str) -> None:
+def remove_markers() -> None:
     """Remove the markers that exist."""
-    for path in paths or (TRIAL_MARKER, OPENED_MARKER):
-        with contextlib.suppress(FileNotFoundError):
-            os.unlink(path)
+    remove(TRIAL_MARKER)
+    remove(OPENED_MARKER)
 
 
 def try_connection(address: str, port: int, timeout: float = 3.0) -> Probe:

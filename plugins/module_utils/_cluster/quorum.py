@@ -10,6 +10,7 @@ Nodes are counted as copies of the data. That is correct if every node holds all
 from __future__ import annotations
 
 import typing as t
+from collections import Counter
 from dataclasses import dataclass
 
 FULL = "full"
@@ -72,11 +73,9 @@ class Picture:
 
 def picture(nodes: t.Iterable[tuple[str | None, bool]]) -> Picture:
     """Count nodes given as ``(data centre or None, up)``."""
-    size: dict[str | None, int] = {}
-    up: dict[str | None, int] = {}
-    for datacenter, is_up in nodes:
-        size[datacenter] = size.get(datacenter, 0) + 1
-        up[datacenter] = up.get(datacenter, 0) + (1 if is_up else 0)
+    nodes = list(nodes)
+    size = Counter(datacenter for datacenter, _is_up in nodes)
+    up = Counter(datacenter for datacenter, is_up in nodes if is_up)
     return Picture(
         Count(sum(size.values()), sum(up.values())),
         {name: Count(number, up[name]) for name, number in size.items() if name is not None},

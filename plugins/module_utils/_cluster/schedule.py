@@ -11,6 +11,7 @@ import typing as t
 from datetime import datetime, timedelta, timezone
 
 from .._base import cron
+from .._base.documents import utc_text
 from .._base.errors import DsmError, Refused, refuse_unless_accepted
 from .._base.module import Shell
 from .._base.reasons import Reason
@@ -46,11 +47,12 @@ def next_firing(params: dict[str, t.Any]) -> datetime:
             "Set schedule, or configure the backups first (module backup_config).",
         ) from error
     if firing - now > timedelta(seconds=params["timeout"]):
+        when = utc_text(firing.timestamp())
         raise Refused(
-            f"The next scheduled backup is at {text_of(firing)}, which is more than {params['timeout']:g} s away.",
+            f"The next scheduled backup is at {when}, which is more than {params['timeout']:g} s away.",
             "TOO_FAR_AWAY",
             "Raise timeout, or start one now (mode: now).",
-            next_firing=text_of(firing),
+            next_firing=when,
         )
     return firing
 
@@ -96,8 +98,3 @@ def wait_for_running(shell: Shell, reader: ClusterReader) -> tuple[list[str], li
         hard=False,
     )
     return sorted(seen), refuse_unless_accepted([reason], params["accept"], "No backup was started.")
-
-
-def text_of(moment: datetime) -> str:
-    """Format a UTC time to the second."""
-    return moment.strftime("%Y-%m-%dT%H:%M:%SZ")

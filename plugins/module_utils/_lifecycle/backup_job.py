@@ -7,10 +7,12 @@
 from __future__ import annotations
 
 import re
+import time
 import typing as t
 from dataclasses import dataclass, field, replace
-from datetime import datetime, timedelta, timezone
+from datetime import timedelta
 
+from .._base.documents import utc_text
 from .._base.errors import CommandFailed, DsmError, TimedOut, reasons_of, refuse_unless_accepted
 from .._base.module import Shell
 from .._base.reasons import Reason
@@ -140,7 +142,7 @@ class BackingUp:
             db_schema.of_note(done.note) if done.attached else versions,
             self._ask(),
             accepted,
-            schedule.text_of(datetime.now(timezone.utc)),
+            utc_text(time.time()),
             done.attached,
             waited_for,
         )
@@ -155,7 +157,7 @@ class BackingUp:
     def _at_firing(self) -> Started:
         """Wait for the scheduled backup, which cannot be repeated here if the schema changes meanwhile."""
         firing = schedule.next_firing(self._params)
-        started, before = schedule.text_of(firing), self._reader.read()
+        started, before = utc_text(firing.timestamp()), self._reader.read()
         if self._shell.check_mode:
             versions, accepted = self._agreed(0.0, "")
             return Started(started, before, versions, versions, accepted)

@@ -6,13 +6,16 @@
 
 from __future__ import annotations
 
-import datetime
 import ipaddress
+import os
 import re
+import time
 import typing as t
 
 from .._base import texts
+from .._base.documents import utc_text
 from .._base.errors import Refused, TimedOut, Unreadable, reasons_of, refuse_unless_accepted
+from .._base.files import write_atomic
 from .._base.module import Outcome, Shell, prefix_of
 from .._base.reasons import Reason, Reasons
 from .._cluster import topology
@@ -20,7 +23,7 @@ from .._cluster.cluster_reader import ClusterReader, wait_until
 from .._cluster.config_file import ConfigFile
 from .._cluster.config_yaml import ConfigTextError, settings_besides
 from .._cluster.model import Party
-from .._cluster.node import local_fingerprint, present_state, read_marker, write_marker, write_private
+from .._cluster.node import local_fingerprint, present_state, read_marker, write_marker
 from .._cluster.own_membership import MEMBER
 from .._cluster.peers import required
 from . import backup_job_rules, drill_config, vendor
@@ -133,7 +136,7 @@ class Creating:
             "run_id": self._params["run_id"],
             "host": self._host.name,
             "purpose": self._params["purpose"],
-            "created_at": datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ"),
+            "created_at": utc_text(time.time()),
             "fingerprint": None,
             "production_fingerprint": self._heard.log.production,
         }
@@ -142,7 +145,8 @@ class Creating:
 
     def _write_config(self) -> None:
         if self._derived is not None:
-            write_private(self._path, self._derived.text)
+            os.makedirs(os.path.dirname(self._path), mode=0o700, exist_ok=True)
+            write_atomic(self._path, self._derived.text.encode())
 
     def _start_and_wait(self) -> None:
         ended = vendor.run(self._shell, vendor.create(self._params["self_address"], self._path))

@@ -7,6 +7,7 @@ from __future__ import annotations
 import base64
 import datetime
 import hashlib
+import ssl
 
 import pytest
 from cryptography import x509
@@ -99,7 +100,7 @@ def test_a_certificate_cut_anywhere_is_no_certificate():
     der = certificate(ec.generate_private_key(ec.SECP256R1()), hashes.SHA256()).public_bytes(serialization.Encoding.DER)
     for length in range(len(der)):
         with pytest.raises(ValueError):
-            ca_fingerprint.subject_public_key_info(der[:length])
+            ca_fingerprint.fingerprint(ssl.DER_cert_to_PEM_cert(der[:length]))
 
 
 @given(st.binary(max_size=300))
