@@ -20,7 +20,7 @@ from .._base.reasons import Reason, Reasons
 from .._cluster import quorum, versions
 from .._cluster.kubeadm import TOKEN
 from .._cluster.model import Cluster, Member, Party
-from .._cluster.own_membership import MEMBER, UNKNOWN, Probe
+from .._cluster.own_membership import MEMBER, UNKNOWN
 from .._cluster.peers import Testimony
 
 #: Inventory roles of hosts that may be reset after their removal, and of hosts that a trial may run on.
@@ -564,51 +564,4 @@ def create_reasons(case: CreateCase) -> list[Reason]:
     for witness in case.testimony.members_of(None):
         if witness.lists(case.subject) and not (same_run and witness.fingerprint == case.fingerprint):
             reasons.add("STILL_LISTED", f"{witness.host} lists this host as a node of its cluster.", _REMOVE_THERE)
-    return reasons
-
-
-def isolation_reasons(
-    endpoints: t.Sequence[Probe], service_name: str, service_addresses: t.Sequence[str], own: t.Iterable[str]
-) -> list[Reason]:
-    """Reasons why this host does not count as isolated.
-
-    :param endpoints: production endpoints, tried from here
-    :param service_addresses: what the service name resolves to here, and the declared service address
-    :param own: every address of this host
-    """
-    reasons = Reasons()
-    if not endpoints:
-        reasons.add(
-            "ISOLATION_UNDECLARED",
-            "no production endpoint is declared, so isolation cannot be checked.",
-            "Set isolation.production_endpoints. Accept this if its addresses are unknown and you are sure that "
-            "this host cannot reach it.",
-            hard=False,
-        )
-    # This host may have been a node of production itself.
-    mine = set(own)
-    others = [probe for probe in endpoints if probe.address not in mine]
-    reached = [f"{probe.address}:{probe.port}" for probe in others if probe.outcome == "open"]
-    refused = [f"{probe.address}:{probe.port}" for probe in others if probe.outcome == "refused"]
-    if reached:
-        reasons.add(
-            "NOT_ISOLATED",
-            f"production can be reached from here: {', '.join(reached)}.",
-            "Block connections between this host and production in both directions before a second cluster with "
-            "the same keys starts.",
-        )
-    if refused:
-        reasons.add(
-            "ISOLATION_UNPROVED",
-            f"connections were rejected instead of timing out: {', '.join(refused)}.",
-            "If a firewall rejects them, accept this reason. Otherwise production can be reached from here.",
-            hard=False,
-        )
-    here = sorted(set(service_addresses) & mine)
-    if here:
-        reasons.add(
-            "SERVICE_LEADS_HERE",
-            f"the service {service_name or 'address'} points to this host ({', '.join(here)}).",
-            "Clients would reach a test cluster. Point the name to another address first.",
-        )
     return reasons

@@ -12,7 +12,6 @@ from concurrent.futures import ThreadPoolExecutor
 from .._base import names
 from .._base.reasons import Reason, Reasons
 from .._cluster.node import resolve, try_connection
-from .guards import isolation_reasons
 
 
 def isolation_spec() -> dict[str, t.Any]:
@@ -46,8 +45,41 @@ def probe_isolation(isolation: t.Mapping[str, t.Any], own_addresses: t.Iterable[
         probes = list(pool.map(lambda one: try_connection(one["address"], int(one["port"]), seconds), endpoints))
     name, address = isolation.get("service_name") or "", isolation.get("service_address") or ""
     declared = _addresses_of(address)
-    service = names.spellings([*_addresses_of(name), *declared])
-    reasons = Reasons(isolation_reasons(probes, name, sorted(service), names.spellings(own_addresses)))
+    # This host may have been a node of production itself.
+    mine = names.spellings(own_addresses)
+    others = [probe for probe in probes if probe.address not in mine]
+    reached = [f"{probe.address}:{probe.port}" for probe in others if probe.outcome == "open"]
+    refused = [f"{probe.address}:{probe.port}" for probe in others if probe.outcome == "refused"]
+    reasons = Reasons()
+    if not endpoints:
+        reasons.add(
+            "ISOLATION_UNDECLARED",
+            "no production endpoint is declared, so isolation cannot be checked.",
+            "Set isolation.production_endpoints. Accept this if its addresses are unknown and you are sure that "
+            "this host cannot reach it.",
+            hard=False,
+        )
+    if reached:
+        reasons.add(
+            "NOT_ISOLATED",
+            f"production can be reached from here: {', '.join(reached)}.",
+            "Block connections between this host and production in both directions before a second cluster with "
+            "the same keys starts.",
+        )
+    if refused:
+        reasons.add(
+            "ISOLATION_UNPROVED",
+            f"connections were rejected instead of timing out: {', '.join(refused)}.",
+            "If a firewall rejects them, accept this reason. Otherwise production can be reached from here.",
+            hard=False,
+        )
+    here = sorted(names.spellings([*_addresses_of(name), *declared]) & mine)
+    if here:
+        reasons.add(
+            "SERVICE_LEADS_HERE",
+            f"the service {name or 'address'} points to this host ({', '.join(here)}).",
+            "Clients would reach a test cluster. Point the name to another address first.",
+        )
     if address and not declared:
         reasons.add(
             "SERVICE_ADDRESS_INVALID",
