@@ -159,16 +159,12 @@ seconds:
   type: float
 """
 
-import time
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    Outcome,
-    Shell,
     accept_spec,
     kubeconfig_spec,
     run_module,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.db_schema import kept_version
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.backup_job import BackingUp
 
 ARTICLE = "Fortanix DSM Backup and Restore Using SCP (Password-Based or Passwordless), section on configuring backups"
@@ -185,28 +181,8 @@ ARGUMENT_SPEC = {
 }
 
 
-def body(shell: Shell) -> Outcome:
-    """Start a backup, or wait for a scheduled one."""
-    begun = time.monotonic()
-    backup, after = BackingUp(shell).run()
-    return Outcome(
-        shell.params["mode"] == "now",
-        snapshot_started=backup.started,
-        snapshot_started_before=backup.started_by,
-        trigger=shell.params["mode"],
-        waited_for=backup.waited_for,
-        accepted=[reason.as_dict() for reason in backup.accepted],
-        attached=backup.attached,
-        schema=kept_version(backup.schema_before, backup.schema_after),
-        discarded=backup.discarded,
-        members=backup.members(after),
-        fingerprint=after.fingerprint,
-        seconds=round(time.monotonic() - begun, 3),
-    )
-
-
 def main() -> None:
-    run_module(ARGUMENT_SPEC, body)
+    run_module(ARGUMENT_SPEC, lambda shell: BackingUp(shell).run())
 
 
 if __name__ == "__main__":

@@ -14,12 +14,6 @@ from dataclasses import dataclass
 
 from .._base.reasons import Reason
 
-AGREED = "agreed"
-SPLIT = "split"
-UNCHANGED = "unchanged"
-CHANGED = "changed"
-UNKNOWN = "unknown"
-
 
 @dataclass(frozen=True)
 class SchemaVersions:
@@ -31,6 +25,10 @@ class SchemaVersions:
 
     versions: t.Mapping[str, tuple[str, ...]]
     unreachable: tuple[str, ...] = ()
+
+    @property
+    def agreed(self) -> bool:
+        return len(self.versions) == 1
 
     def as_note(self) -> dict[str, t.Any]:
         """Return a dictionary that can be saved as JSON."""
@@ -54,30 +52,23 @@ def of_note(note: t.Mapping[str, t.Any] | None) -> SchemaVersions | None:
     return SchemaVersions(versions, tuple(note.get("unreachable", ())))
 
 
-def standing(seen: SchemaVersions | None) -> str:
-    """AGREED, SPLIT, or UNKNOWN when no node could be queried."""
-    if seen is None:
-        return UNKNOWN
-    return AGREED if len(seen.versions) == 1 else SPLIT
-
-
-def movement(before: SchemaVersions | None, after: SchemaVersions | None) -> str:
-    """UNCHANGED, CHANGED, or UNKNOWN when no node could be queried before or after.
+def changed(before: SchemaVersions | None, after: SchemaVersions | None) -> bool | None:
+    """Whether the schema changed, or None when no node could be queried before or after.
 
     A new node is not a change if another node already had its version before.
     """
     if before is None or after is None:
-        return UNKNOWN
+        return None
     earlier = before.by_address()
     for address, version in after.by_address().items():
         if version != earlier.get(address, version) or version not in before.versions:
-            return CHANGED
-    return UNCHANGED
+            return True
+    return False
 
 
 def kept_version(before: SchemaVersions | None, after: SchemaVersions | None) -> str | None:
     """The one version that all nodes had before and after, or None."""
-    if before is None or standing(before) != AGREED or movement(before, after) != UNCHANGED:
+    if before is None or after is None or not before.agreed or changed(before, after):
         return None
     return next(iter(before.versions))
 

@@ -9,12 +9,12 @@ from __future__ import annotations
 import re
 import time
 import typing as t
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass
 from datetime import timedelta
 
 from .._base.documents import utc_text
 from .._base.errors import CommandFailed, DsmError, TimedOut, reasons_of, refuse_unless_accepted
-from .._base.module import Shell
+from .._base.module import Outcome, Shell
 from .._base.reasons import Reason
 from .._base.runner import fill_template
 from .._cluster import db_schema, schedule
@@ -33,24 +33,20 @@ class Started:
 
     :param started: earliest time (UTC) at which its snapshot may have started, None if no backup was started
     :param started_by: latest time (UTC) at which its snapshot may have started, None if unknown
-    :param discarded: start times of earlier backups that cannot be used, because the schema changed meanwhile
     """
 
     started: str | None
     before: Cluster
     schema_before: SchemaVersions | None
     schema_after: SchemaVersions | None
-    accepted: list[Reason]
     started_by: str | None = None
     attached: bool = False
-    waited_for: list[str] = field(default_factory=list)
-    discarded: list[str] = field(default_factory=list)
 
     @property
     def changed_reason(self) -> Reason | None:
         """The reason to distrust the backup if the schema changed while it was started, else None."""
         before, after = self.schema_before, self.schema_after
-        if before is None or after is None or db_schema.movement(before, after) != db_schema.CHANGED:
+        if before is None or after is None or not db_schema.changed(before, after):
             return None
         return db_schema.changed_reason(before, after, self.started)
 
@@ -74,17 +70,35 @@ class BackingUp:
         self._params = shell.params
         self._reader = ClusterReader(shell.runner, shell.params["kubeconfig"])
         self._silent = "an earlier call started the backup and did not record them"
+        self._accepted: list[Reason] = []
+        self._waited_for: set[str] = set()
+        #: start times of earlier backups that cannot be used, because the schema changed meanwhile
+        self._discarded: list[str] = []
 
-    def run(self) -> tuple[Started, Cluster]:
-        """Start or await a backup; returns it and the state of the cluster after it."""
+    def run(self) -> Outcome:
+        """Start a backup, or wait for a scheduled one."""
+        begun = time.monotonic()
         backup = self._now() if self._params["mode"] == "now" else self._at_firing()
         after = backup.before if self._shell.check_mode else self._reader.read()
-        if db_schema.movement(backup.schema_before, backup.schema_after) == db_schema.UNKNOWN:
+        if backup.schema_before is None or backup.schema_after is None:
             self._shell.warn(
                 f"SCHEMA_UNKNOWN: the versions of the database's schema are not known ({self._silent}). Cannot "
                 "determine whether the schema stayed the same while the snapshots were being taken."
             )
-        return backup, after
+        return Outcome(
+            self._params["mode"] == "now",
+            snapshot_started=backup.started,
+            snapshot_started_before=backup.started_by,
+            trigger=self._params["mode"],
+            waited_for=sorted(self._waited_for),
+            accepted=[reason.as_dict() for reason in dict.fromkeys(self._accepted)],
+            attached=backup.attached,
+            schema=db_schema.kept_version(backup.schema_before, backup.schema_after),
+            discarded=self._discarded,
+            members=backup.members(after),
+            fingerprint=after.fingerprint,
+            seconds=round(time.monotonic() - begun, 3),
+        )
 
     def _now(self) -> Started:
         """Start a backup, and a second and last one if the schema changed meanwhile."""
@@ -94,38 +108,31 @@ class BackingUp:
         first = self._start(argv)
         if first.changed_reason is None:
             return first
-        discarded = [first.started or ""]
+        self._discarded.append(first.started or "")
         try:
             second = self._start(argv)
         except DsmError as error:
             error.reasons = (*reasons_of(error), first.changed_reason)
-            error.details["discarded"] = discarded
+            error.details["discarded"] = self._discarded
             raise
-        second = replace(
-            second,
-            accepted=list(dict.fromkeys([*first.accepted, *second.accepted])),
-            waited_for=sorted({*first.waited_for, *second.waited_for}),
-            discarded=discarded,
-        )
         return self._fitting(second, "A backup was started twice, and neither can be used.")
 
     def _start(self, argv: list[str]) -> Started:
         """Start a backup once no other one runs, or attach to the one that an earlier call of this run started."""
         name, check = _operation_name(self._params["run_id"]), self._shell.check_mode
         attaching = bool(self._params["run_id"]) and self._shell.operations.would_attach(name, argv)
-        waited_for: list[str] = []
-        accepted: list[Reason] = []
         if attaching:
             versions = self._ask()
         else:
             if not check:
                 self._clear(name, argv)
             waited_for, accepted = schedule.wait_for_running(self._shell, self._reader)
-            versions, more = self._agreed(self._params["timeout"], "No backup was started.")
-            accepted += more
+            self._waited_for.update(waited_for)
+            self._accepted += accepted
+            versions = self._agreed(self._params["timeout"], "No backup was started.")
         before = self._reader.read()
         if check:
-            return Started(None, before, versions, versions, accepted, waited_for=waited_for)
+            return Started(None, before, versions, versions)
         note = versions.as_note() if versions is not None else None
         done = self._shell.operations.start_or_attach(name, argv, timeout=self._params["timeout"], note=note)
         if done.rc != 0:
@@ -136,16 +143,9 @@ class BackingUp:
                 rc=done.rc,
                 output_tail=done.output_tail,
             )
-        return Started(
-            done.started_at,
-            before,
-            db_schema.of_note(done.note) if done.attached else versions,
-            self._ask(),
-            accepted,
-            utc_text(time.time()),
-            done.attached,
-            waited_for,
-        )
+        if done.attached:
+            versions = db_schema.of_note(done.note)
+        return Started(done.started_at, before, versions, self._ask(), utc_text(time.time()), done.attached)
 
     def _clear(self, name: str, argv: list[str]) -> None:
         """Wait for a backup that an earlier call left behind and forget it, so that this call does not attach to it."""
@@ -159,25 +159,25 @@ class BackingUp:
         firing = schedule.next_firing(self._params)
         started, before = utc_text(firing.timestamp()), self._reader.read()
         if self._shell.check_mode:
-            versions, accepted = self._agreed(0.0, "")
-            return Started(started, before, versions, versions, accepted)
+            versions = self._agreed(0.0, "")
+            return Started(started, before, versions, versions)
         schedule.wait_until(firing - timedelta(seconds=_BEFORE_FIRING))
         message = f"The scheduled backup of {started} cannot be used."
-        versions, accepted = self._agreed(schedule.seconds_until(firing), message)
+        versions = self._agreed(schedule.seconds_until(firing), message)
         schedule.wait_until(firing)
-        return self._fitting(Started(started, before, versions, self._ask(), accepted), message)
+        return self._fitting(Started(started, before, versions, self._ask()), message)
 
-    def _agreed(self, timeout: float, message: str) -> tuple[SchemaVersions | None, list[Reason]]:
+    def _agreed(self, timeout: float, message: str) -> SchemaVersions | None:
         """Wait until all nodes have the same schema, or continue if no database pod can be queried.
 
-        :returns: the schema versions of the nodes, and the soft reasons that were accepted
+        :returns: the schema versions of the nodes
         :raises Refused: the nodes still disagree, and that is not accepted
         """
         splits: list[SchemaVersions] = []
 
         def one_version() -> tuple[bool, SchemaVersions | None]:
             seen = self._ask()
-            if seen is not None and db_schema.standing(seen) == db_schema.SPLIT:
+            if seen is not None and not seen.agreed:
                 splits.append(seen)
                 return False, seen
             # No response after a disagreement does not mean that the nodes agree.
@@ -185,22 +185,24 @@ class BackingUp:
 
         check = self._shell.check_mode
         try:
-            return wait_until(one_version, 0.0 if check else timeout, schedule.POLL_SECONDS, "one schema")[1], []
+            versions: SchemaVersions | None
+            _elapsed, versions = wait_until(one_version, 0.0 if check else timeout, schedule.POLL_SECONDS, "one schema")
+            return versions
         except TimedOut:
             reason = db_schema.split_reason(splits[-1])
         if check:
             self._shell.warn(f"{reason.code}: {reason.message} This run will wait until they match.")
-            return splits[-1], []
-        return splits[-1], refuse_unless_accepted([reason], self._params["accept"], message)
+        else:
+            self._accepted += refuse_unless_accepted([reason], self._params["accept"], message)
+        return splits[-1]
 
     def _fitting(self, backup: Started, message: str) -> Started:
         """Refuse a backup whose schema changed meanwhile, unless that is accepted."""
         reason = backup.changed_reason
-        if reason is None:
-            return backup
-        accept, discarded = self._params["accept"], backup.discarded
-        accepted = refuse_unless_accepted([reason], accept, message, discarded=[*discarded, backup.started])
-        return replace(backup, accepted=[*backup.accepted, *accepted])
+        if reason is not None:
+            discarded = [*self._discarded, backup.started]
+            self._accepted += refuse_unless_accepted([reason], self._params["accept"], message, discarded=discarded)
+        return backup
 
     def _ask(self) -> SchemaVersions | None:
         versions, problem = self._reader.schema()

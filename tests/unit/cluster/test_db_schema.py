@@ -20,46 +20,45 @@ def seen(old=(), new=(), unreachable=()):
 
 
 @pytest.mark.parametrize(
-    ("versions", "standing"),
+    ("versions", "agreed"),
     [
-        (None, db_schema.UNKNOWN),
-        (seen("abc"), db_schema.AGREED),
-        (seen("a"), db_schema.AGREED),
-        (seen("ab", unreachable="c"), db_schema.AGREED),
-        (seen("ab", "c"), db_schema.SPLIT),
-        (seen("a", "b", unreachable="c"), db_schema.SPLIT),
+        (seen("abc"), True),
+        (seen("a"), True),
+        (seen("ab", unreachable="c"), True),
+        (seen("ab", "c"), False),
+        (seen("a", "b", unreachable="c"), False),
     ],
 )
-def test_standing(versions, standing):
-    assert db_schema.standing(versions) == standing
+def test_agreement(versions, agreed):
+    assert versions.agreed is agreed
 
 
 @pytest.mark.parametrize(
-    ("before", "after", "movement", "kept"),
+    ("before", "after", "changed", "kept"),
     [
-        (None, None, db_schema.UNKNOWN, None),
-        (seen("abc"), None, db_schema.UNKNOWN, None),
-        (None, seen("abc"), db_schema.UNKNOWN, None),
-        (seen("abc"), seen("abc"), db_schema.UNCHANGED, OLD),
-        (seen("abc"), seen("cba"), db_schema.UNCHANGED, OLD),
-        (seen("abc"), seen(new="abc"), db_schema.CHANGED, None),
-        (seen("abc"), seen("ab", "c"), db_schema.CHANGED, None),
+        (None, None, None, None),
+        (seen("abc"), None, None, None),
+        (None, seen("abc"), None, None),
+        (seen("abc"), seen("abc"), False, OLD),
+        (seen("abc"), seen("cba"), False, OLD),
+        (seen("abc"), seen(new="abc"), True, None),
+        (seen("abc"), seen("ab", "c"), True, None),
         # A node that goes down, returns, joins or leaves is no change if its version is the same.
-        (seen("abc"), seen("ab", unreachable="c"), db_schema.UNCHANGED, OLD),
-        (seen("ab", unreachable="c"), seen("abc"), db_schema.UNCHANGED, OLD),
-        (seen("ab", unreachable="c"), seen("ab", "c"), db_schema.CHANGED, None),
-        (seen("ab"), seen("abc"), db_schema.UNCHANGED, OLD),
-        (seen("ab"), seen("ab", "c"), db_schema.CHANGED, None),
-        (seen("abc"), seen("ab"), db_schema.UNCHANGED, OLD),
+        (seen("abc"), seen("ab", unreachable="c"), False, OLD),
+        (seen("ab", unreachable="c"), seen("abc"), False, OLD),
+        (seen("ab", unreachable="c"), seen("ab", "c"), True, None),
+        (seen("ab"), seen("abc"), False, OLD),
+        (seen("ab"), seen("ab", "c"), True, None),
+        (seen("abc"), seen("ab"), False, OLD),
         # an accepted disagreement
-        (seen("ab", "c"), seen("ab", "c"), db_schema.UNCHANGED, None),
-        (seen("ab", "c"), seen("abc"), db_schema.CHANGED, None),
-        (seen("ab", "c"), seen(new="abc"), db_schema.CHANGED, None),
-        (seen("ab", "c"), seen("ab", "cd"), db_schema.UNCHANGED, None),
+        (seen("ab", "c"), seen("ab", "c"), False, None),
+        (seen("ab", "c"), seen("abc"), True, None),
+        (seen("ab", "c"), seen(new="abc"), True, None),
+        (seen("ab", "c"), seen("ab", "cd"), False, None),
     ],
 )
-def test_movement(before, after, movement, kept):
-    assert db_schema.movement(before, after) == movement
+def test_change(before, after, changed, kept):
+    assert db_schema.changed(before, after) is changed
     assert db_schema.kept_version(before, after) == kept
 
 
