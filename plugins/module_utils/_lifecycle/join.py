@@ -13,7 +13,7 @@ import typing as t
 from .._base import names
 from .._base.documents import utc_seconds
 from .._base.errors import Refused, TimedOut, refuse_unless_accepted
-from .._base.module import Outcome, Shell, identity_reasons
+from .._base.module import Outcome, Shell
 from .._base.reasons import Reason, Reasons
 from .._base.runner import OperationResult, argv_reasons
 from .._cluster import topology, versions
@@ -38,18 +38,21 @@ class Joining:
         self._shell = shell
         self._params = shell.params
         self._host = shell.host_identity()
+        self._params["confirm"] = self._params["confirm"] or self._host.name
         name = self._params["node_name"] or self._host.name
         self._me = Party(name, (self._host.name, *self._host.addresses))
         self._reader = ClusterReader(shell.runner, self._params["kubeconfig"], timeout=20.0)
         self._peer = names.spelling(self._params["peer"])
         self._accepted: list[Reason] = []
         self._half_done_since: float | None = None
+        self._before = "absent"
+        self._changed = False
 
     def run(self) -> Outcome:
         begun = self._shell.operations.status(OPERATION)
         under_way = begun is not None and (begun.running or (begun.rc == 0 and not begun.reported))
         standing, why, cluster = self._reader.own_standing(self._me, self._params["state_paths"])
-        before = {"state": "member" if standing == MEMBER else "joining" if under_way else "absent"}
+        self._before = "member" if standing == MEMBER else "joining" if under_way else "absent"
         self._check(standing, why, cluster, under_way)
         member = self._mine(cluster)
         self._label(member)
@@ -57,17 +60,18 @@ class Joining:
             if self._has_joined(member):
                 if not self._shell.check_mode:
                     self._shell.operations.acknowledge(OPERATION)
-                return self._outcome(False, before, "member", member, cluster)
+                return self._outcome("member", member, cluster)
             under_way = True
+        self._changed = not under_way
         if self._shell.check_mode:
-            return self._outcome(not under_way, before, "member", None, None)
+            return self._outcome("member")
         if not under_way:
             self._prepare_marker()
         if not under_way or (begun and begun.running):
             self._start_or_attach()
         if not self._params["wait"]:
-            return self._outcome(not under_way, before, "joining", None, None)
-        return self._await(not under_way, before)
+            return self._outcome("joining")
+        return self._await()
 
     def _mine(self, cluster: Cluster | None) -> Member | None:
         return cluster.member(*self._me.names) if cluster is not None else None
@@ -87,14 +91,7 @@ class Joining:
         params = self._params
         mine = names.spellings([*self._me.names, "localhost", "127.0.0.1", "::1"])
         members = list(map(names.spelling, params["members"]))
-        reasons = Reasons(
-            identity_reasons(
-                self._host,
-                params["confirm"] or self._host.name,
-                params["expected_addresses"],
-                params["expected_serial"],
-            )
-        )
+        reasons = Reasons(self._shell.wrong_host_reasons(self._host))
         token = params["token"]
         # In check mode, there may be no token yet.
         checked = None if token is None and self._shell.check_mode else token or ""
@@ -151,27 +148,26 @@ class Joining:
         argv = vendor.join(self._peer, token, self._params["extra_args"])
         vendor.run(self._shell, argv, timeout=5.0, secrets=[token], patterns=[TOKEN_ANYWHERE], wait=False)
 
-    def _await(self, changed: bool, before: dict[str, t.Any]) -> Outcome:
+    def _await(self) -> Outcome:
+        outcome: Outcome
         try:
-            _elapsed, seen = wait_until(
+            _elapsed, outcome = wait_until(
                 self._look, self._params["timeout"], _POLL, f"{self._host.name} is a full member"
             )
         except TimedOut as error:
             status = self._shell.operations.status(OPERATION)
             if status is not None and status.running and self._wants_approval(status):
-                return self._outcome(changed, before, "awaiting_approval", None, None, words=status.output_tail)
+                return self._outcome("awaiting_approval", words=status.output_tail)
             error.remedy = "Run this again: it attaches to the running join instead of starting another one."
             error.details["output_tail"] = status.output_tail if status else ""
             raise
-        if "member" in seen:
-            self._label(seen["member"])
-            return self._outcome(changed, before, "member", seen["member"], seen["cluster"])
-        return self._outcome(changed, before, "awaiting_approval", None, None, words=seen["words"])
+        return outcome
 
     def _has_joined(self, member: Member) -> bool:
         return topology.whole(member) if self._params["serving"] else member.up(True)
 
     def _look(self) -> tuple[bool, t.Any]:
+        """Return True and the outcome if the join has ended, else False and the current state."""
         status = self._shell.operations.status(OPERATION)
         if status is not None and status.running:
             # The cluster does not show the final state yet, and querying it would slow down the busy node.
@@ -182,7 +178,8 @@ class Joining:
             ended = self._shell.operations.acknowledge(OPERATION)
             if ended is not None and not ended.reported:
                 vendor.warn_of_exit_code(self._shell, OPERATION, ended, "this host is a full member")
-            return True, {"member": member, "cluster": cluster}
+            self._label(member)
+            return True, self._outcome("member", member, cluster)
         if status is not None and status.rc != 0 and standing != MEMBER:
             return True, self._failed(status)
         self._give_up_when_half_done(status, standing, member)
@@ -209,10 +206,10 @@ class Joining:
             node=member.as_dict(),
         )
 
-    def _failed(self, ended: OperationResult) -> dict[str, t.Any]:
+    def _failed(self, ended: OperationResult) -> Outcome:
         self._shell.operations.acknowledge(OPERATION)
         if self._wants_approval(ended):
-            return {"words": ended.output_tail}
+            return self._outcome("awaiting_approval", words=ended.output_tail)
         raise vendor.failed(
             OPERATION,
             ended,
@@ -227,13 +224,7 @@ class Joining:
         return re.search(self._params["approval_pattern"], status.output_tail) is not None
 
     def _outcome(
-        self,
-        changed: bool,
-        before: dict[str, t.Any],
-        state: str,
-        member: Member | None,
-        cluster: Cluster | None,
-        words: str | None = None,
+        self, state: str, member: Member | None = None, cluster: Cluster | None = None, words: str | None = None
     ) -> Outcome:
         wanted = self._params["datacenter"]
         if member is not None and wanted and member.ring is not None and member.ring.datacenter != wanted:
@@ -241,11 +232,8 @@ class Joining:
                 f"LABELLED_LATE: the database of {member.name} started in {member.ring.datacenter}, not in {wanted}. "
                 "See the vendor's article 'Data Center Labeling'."
             )
-        if (
-            self._params["trial"]
-            and cluster is not None
-            and cluster.fingerprint != self._params["trial"]["fingerprint"]
-        ):
+        trial = self._params["trial"]
+        if trial and cluster is not None and cluster.fingerprint != trial["fingerprint"]:
             raise Refused(
                 "This host joined another cluster than the trial it was meant for.",
                 "OTHER_CLUSTER",
@@ -253,8 +241,8 @@ class Joining:
                 "peer belongs to.",
             )
         return Outcome(
-            changed,
-            before,
+            self._changed,
+            {"state": self._before},
             {"state": state},
             state=state,
             joined_at=member.created if member else None,
