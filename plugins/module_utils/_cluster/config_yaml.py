@@ -30,6 +30,8 @@ _BLOCK_SCALAR = re.compile(r"(^|[:\-] +)(![^ ]+ +)?[|>][-+0-9]*( +#.*)?$")
 _INT = re.compile(r"^[-+]?(0|[1-9][0-9]*)$")
 _FLOAT = re.compile(r"^[-+]?[0-9]+\.[0-9]+$")
 _PLAIN = re.compile(r"^[A-Za-z0-9/_.][A-Za-z0-9/_.@+-]*( [A-Za-z0-9/_.@+-]+)*$")
+#: A value in quotes. Between single quotes, two of them stand for one.
+_QUOTED = re.compile(r""""(?:[^"\\]|\\.)*"|'(?:[^']|'')*'(?!')""")
 _TRUE = ("true", "yes", "on")
 _FALSE = ("false", "no", "off")
 _NULL = ("", "~", "null")
@@ -248,9 +250,8 @@ def _value(lines: list[str], start: int, limit: int, indent: int, key: str, rest
 def _sequence(lines: list[str], start: int, limit: int, indent: int) -> tuple[list[Any], int]:
     items: list[Any] = []
     end = start
-    position = start
     while True:
-        found = _next_content(lines, position, limit)
+        found = _next_content(lines, end, limit)
         if found is None or _indent(lines[found]) < indent or not _is_item(lines[found]):
             if found is not None and _indent(lines[found]) > indent:
                 raise ConfigTextError(found + 1, "only lists of plain values can be edited safely")
@@ -260,30 +261,19 @@ def _sequence(lines: list[str], start: int, limit: int, indent: int) -> tuple[li
         if not literal or _KEY.match(literal) or _indent(lines[found]) != indent:
             raise ConfigTextError(found + 1, "only lists of plain values can be edited safely")
         items.append(_scalar(literal, found + 1))
-        position = end = found + 1
+        end = found + 1
 
 
 def _split_comment(rest: str, line: int) -> tuple[str, str]:
     """Split text into the value as written and the comment after it (with its ``#``)."""
     if rest[:1] in ('"', "'"):
-        quote = rest[0]
-        position = 1
-        while position < len(rest):
-            if quote == '"' and rest[position] == "\\":
-                position += 2
-                continue
-            if rest[position] == quote:
-                if quote == "'" and rest[position : position + 2] == "''":
-                    position += 2
-                    continue
-                break
-            position += 1
-        if position >= len(rest):
+        quoted = _QUOTED.match(rest)
+        if quoted is None:
             raise ConfigTextError(line, "a quoted value that does not end on its line")
-        after = rest[position + 1 :].strip()
+        after = rest[quoted.end() :].strip()
         if after and not after.startswith("#"):
             raise ConfigTextError(line, "something follows the quoted value")
-        return rest[: position + 1], after
+        return quoted.group(), after
     if "\t" in rest:
         raise ConfigTextError(line, "a tab in the value; use spaces")
     if rest.startswith("#"):
@@ -373,8 +363,7 @@ def _render(key: str, value: Any, indent: int) -> list[str]:
         if any(isinstance(item, (Mapping, list, tuple)) for item in value) or not value:
             raise ConfigTextError(0, f"{key} may hold a list of plain values only, with at least one")
         return [lead + key + ":", *(lead + "  - " + _literal(item) for item in value)]
-    literal = _literal(value)
-    return [lead + key + ":" + (" " + literal if literal else "")]
+    return [lead + key + ": " + _literal(value)]
 
 
 def _literal(value: Any) -> str:
