@@ -17,19 +17,16 @@ import typing as t
 from .._base.errors import Unreadable
 from .model import DATACENTER_LABEL, GENERATION_LABEL, GUEST_LABEL, Member, Pod
 
-REFUSED, UNAUTHORIZED, NOT_VERIFIED, NO_ANSWER, NO_QUORUM, NOT_FOUND, UNAVAILABLE, OVERLOADED, FULL, OTHER = (
-    "refused",
-    "unauthorized",
-    "not_verified",
-    "no_answer",
-    "no_quorum",
-    "not_found",
-    "unavailable",
-    "overloaded",
-    "full",
-    "other",
-)
-
+REFUSED = "refused"
+UNAUTHORIZED = "unauthorized"
+NOT_VERIFIED = "not_verified"
+NO_ANSWER = "no_answer"
+NO_QUORUM = "no_quorum"
+NOT_FOUND = "not_found"
+UNAVAILABLE = "unavailable"
+OVERLOADED = "overloaded"
+FULL = "full"
+OTHER = "other"
 #: Like ``unauthorized``, but the client certificate has expired, so the node may still be a member.
 EXPIRED = "expired_certificate"
 

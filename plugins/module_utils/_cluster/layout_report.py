@@ -64,20 +64,15 @@ def _losses(layout: layouts.Layout, labelled: bool, now: layouts.Strength) -> t.
     # With many data centres, show the largest loss that writes survive, the next larger one, and the total loss.
     telling = {max(1, now.datacenters - 1), now.datacenters, len(layout)}
     for number, group in itertools.groupby(layouts.losses(layout, labelled), key=lambda loss: len(loss.lost)):
-        lost = {state: [" + ".join(loss.lost) for loss in losses] for state, losses in _by_state(group).items()}
+        lost: dict[str, list[str]] = {}
+        for loss in sorted(group, key=lambda loss: list(_WORKS).index(loss.state)):  # the best state first
+            lost.setdefault(loss.state, []).append(" + ".join(loss.lost))
         if number == len(layout) > 1:
             yield _WORKS[quorum.DOWN], "all data centres"
         elif len(layout) <= layouts.FEW or number in telling:
             uniform = len(lost) == 1 and (quorum.FULL in lost or len(lost[min(lost)]) > 1)
             for state, names in lost.items():
                 yield _WORKS[state], f"any {_datacenters(number)}" if uniform else some(names, "or")
-
-
-def _by_state(losses: t.Iterable[layouts.Loss]) -> dict[str, list[layouts.Loss]]:
-    """Group losses by what works after them, the best state first."""
-    found = list(losses)
-    alike = {state: [loss for loss in found if loss.state == state] for state in _WORKS}
-    return {state: some for state, some in alike.items() if some}
 
 
 def _summary(layout: layouts.Layout, labelled: bool, now: layouts.Strength) -> list[str]:
@@ -127,9 +122,9 @@ def table(heading: tuple[str, ...], rows: t.Iterable[tuple[str, ...]]) -> list[s
     rows = list(rows)
     taken = sum(max(map(len, column)) + 2 for column in list(zip(heading, *rows))[:-1])
     wrapped = [
-        (*(cells if first else [""] * len(cells)), line)
+        (*(cells if number == 0 else [""] * len(cells)), line)
         for *cells, last in rows
-        for first, line in zip(itertools.chain([True], itertools.repeat(False)), wrap(last, WIDTH - taken))
+        for number, line in enumerate(wrap(last, WIDTH - taken))
     ]
     return tables.lines(heading, wrapped)
 

@@ -152,57 +152,53 @@ def spelling(names: t.Iterable[str]) -> list[Reason]:
 
 def thin_spots(cluster: Cluster) -> list[dict[str, str]]:
     """Return the weak spots of a cluster as ``{code, message}``."""
-    found: list[tuple[str, str]] = []
+    return [{"code": code, "message": message} for code, message in _thin_spots(cluster)]
+
+
+def _thin_spots(cluster: Cluster) -> t.Iterator[tuple[str, str]]:
     picture = cluster.picture()
     size, known = picture.everything.size, cluster.ring_known
     if size < 3:
-        found.append(("FEWER_THAN_THREE_NODES", f"{size} nodes tolerate no failure; at least 3 are needed."))
+        yield "FEWER_THAN_THREE_NODES", f"{size} nodes tolerate no failure; at least 3 are needed."
     elif size % 2 == 0:
-        found.append(
-            (
-                "EVEN_COUNT",
-                f"{size} nodes tolerate {quorum.tolerated(size)} failures, no more than {size - 1} nodes would.",
-            )
+        yield (
+            "EVEN_COUNT",
+            f"{size} nodes tolerate {quorum.tolerated(size)} failures, no more than {size - 1} nodes would.",
         )
     labelled = [member for member in cluster.members if member.datacenter]
     if labelled and len(picture.datacenters) < 3:
-        found.append(
-            (
-                "FEWER_THAN_THREE_DATACENTERS",
-                f"fewer than three data centres ({len(picture.datacenters)}): losing the largest one stops all writes.",
-            )
+        yield (
+            "FEWER_THAN_THREE_DATACENTERS",
+            f"fewer than three data centres ({len(picture.datacenters)}): losing the largest one stops all writes.",
         )
     bare = [member.name for member in cluster.members if not member.datacenter]
     if bare:
-        found.append(("UNLABELLED", f"no data centre label, so no read-only mode: {', '.join(bare)}."))
+        yield "UNLABELLED", f"no data centre label, so no read-only mode: {', '.join(bare)}."
     heaviest = max(picture.datacenters.items(), key=lambda item: item[1].size, default=None)
     if heaviest is not None and len(picture.datacenters) > 1:
         name, count = heaviest
         if size - count.size < quorum.needed(size):
-            found.append(("ONE_SITE_DECIDES", f"losing {name} ({count.size} of {size} nodes) loses the global quorum."))
+            yield "ONE_SITE_DECIDES", f"losing {name} ({count.size} of {size} nodes) loses the global quorum."
     for member in cluster.members:
         if not member.in_kubernetes:
-            found.append(("RING_WITHOUT_NODE", f"{member.name} is in the database ring, but not in Kubernetes."))
+            yield "RING_WITHOUT_NODE", f"{member.name} is in the database ring, but not in Kubernetes."
             continue
         if member.ready is not True:
-            found.append(("NODE_NOT_READY", f"{member.name} is not ready."))
+            yield "NODE_NOT_READY", f"{member.name} is not ready."
         if known and member.ring is None:
-            found.append(("NODE_WITHOUT_RING", f"{member.name} is not in the database ring."))
+            yield "NODE_WITHOUT_RING", f"{member.name} is not in the database ring."
         elif member.ring is not None and not member.ring.normal:
-            found.append(("RING_NOT_NORMAL", f"{member.name} is {member.ring.code} in the database ring."))
+            yield "RING_NOT_NORMAL", f"{member.name} is {member.ring.code} in the database ring."
         for app in MEMBER_APPS:
             if not any(pod.app == app and pod.ready for pod in member.pods):
-                found.append(("POD_NOT_READY", f"{member.name} has no {app} pod that is ready."))
+                yield "POD_NOT_READY", f"{member.name} has no {app} pod that is ready."
     for name in labelled_late(cluster):
-        found.append(
-            (
-                "LABELLED_LATE",
-                f"{name} was labelled after its database had started in another data centre: it may fail to restart.",
-            )
+        yield (
+            "LABELLED_LATE",
+            f"{name} was labelled after its database had started in another data centre: it may fail to restart.",
         )
     if not known:
-        found.append(("RING_UNKNOWN", f"the database ring could not be read: {cluster.ring_problem or 'no pod'}."))
-    found += filter(None, [replication.finding(cluster)])
+        yield "RING_UNKNOWN", f"the database ring could not be read: {cluster.ring_problem or 'no pod'}."
+    yield from filter(None, [replication.finding(cluster)])
     if len({member.kubelet for member in cluster.members if member.kubelet}) > 1:
-        found.append(("MIXED_VERSIONS", "nodes run different releases: an upgrade is in progress or was interrupted."))
-    return [{"code": code, "message": message} for code, message in found]
+        yield "MIXED_VERSIONS", "nodes run different releases: an upgrade is in progress or was interrupted."
