@@ -117,26 +117,23 @@ accepted:
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import node
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import create, isolation, vendor
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import create, isolation
 
 
 def main() -> None:
     spec = dict(
-        module.kubeconfig_spec(vendor.TIMEOUTS["create"]),
+        module.kubeconfig_spec(1800.0),
         self_address={"type": "str", "required": True},
         config={"type": "path", "required": True},
         drop_directory={"type": "str"},
         forbidden_paths={"type": "list", "elements": "str", "default": []},
         own_version={"type": "str"},
         purpose={"type": "str", "choices": ["recovery", "drill"], "default": "recovery"},
+        **module.confirmed_spec(),
+        **module.accept_spec(),
+        **node.state_paths_spec(),
+        **isolation.isolation_spec(),
     )
-    for more in (
-        module.confirmed_spec(),
-        module.accept_spec(),
-        node.state_paths_spec(),
-        isolation.isolation_spec(),
-    ):
-        spec.update(more)
     spec["run_id"] = {"type": "str", "required": True}
     module.run_module(spec, lambda shell: create.Creating(shell).run())
 

@@ -169,12 +169,12 @@ accepted:
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import node
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import join, vendor
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import join
 
 
 def main() -> None:
     spec = dict(
-        module.kubeconfig_spec(vendor.TIMEOUTS["join"]),
+        module.kubeconfig_spec(3600.0),
         **dict(module.host_spec(), confirm={"type": "str"}),
         peer={"type": "str", "required": True},
         token={"type": "str", "no_log": True},

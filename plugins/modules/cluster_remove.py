@@ -130,7 +130,7 @@ def former_nodes(shell):
         recorded += [dict(entry, name=name) for name, entry in (ledger.get(kind) or {}).items()]
     return [
         *_cluster.removed_here(shell.operations),
-        *(spellings(party.names) for witness in heard.witnesses for party in witness.listed),
+        *(party.names for witness in heard.witnesses for party in witness.listed),
         *(spellings(filter(None, (one["name"], *one.get("addresses", ()), one.get("host_id")))) for one in recorded),
     ]
 
@@ -200,7 +200,7 @@ def body(shell: module.Shell) -> module.Outcome:
 
 def main() -> None:
     spec = dict(
-        module.kubeconfig_spec(vendor.TIMEOUTS["remove"]),
+        module.kubeconfig_spec(1800.0),
         node={"type": "str", "required": True},
         also_dead={"type": "list", "elements": "str", "default": []},
         minimum_size={"type": "int", "default": 3},

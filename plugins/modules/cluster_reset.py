@@ -208,7 +208,7 @@ def body(shell: module.Shell) -> module.Outcome:
 def main() -> None:
     person = {"by": {"type": "str", "required": True}, "reason": {"type": "str", "required": True}}
     spec = dict(
-        module.kubeconfig_spec(vendor.TIMEOUTS["reset"]),
+        module.kubeconfig_spec(900.0),
         because={"type": "str", "required": True, "choices": ["planned", "removed", "own_trial", "retired"]},
         trial_hosts={"type": "list", "elements": "str", "default": []},
         approval={"type": "dict", "options": person},

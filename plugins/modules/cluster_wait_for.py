@@ -85,12 +85,11 @@ OF_THE_API = {"api_up": "plain", "health_quorum": "quorum", "health_all": "all"}
 CHOICES = ["member_ready", "ring_normal", "health_all", "health_quorum", "node_absent", "node_object", "api_up"]
 
 
-def look(shell: module.Shell, former: list[frozenset[str]] | None = None) -> tuple[bool, t.Any]:
+def look(shell: module.Shell, former: list[frozenset[str]]) -> tuple[bool, t.Any]:
     """Check once whether the condition is met. Return this, and the observed state.
 
     :param former: names and addresses of each possible former node; a node that is found is added
     """
-    former = [] if former is None else former
     condition, node = shell.params["condition"], shell.params["node"]
     if condition in OF_THE_API:
         api = _cluster.api_of(shell.params, shell.host_identity().addresses)
@@ -118,8 +117,8 @@ def look(shell: module.Shell, former: list[frozenset[str]] | None = None) -> tup
     if condition == "node_absent":
         gone = member is None and cluster.ring_known
         if gone:
-            reasons, accept = _cluster.never_known(cluster, node, former), shell.params.get("accept") or ()
-            errors.refuse_unless_accepted(reasons, accept, "Cannot confirm that this node was removed.")
+            reasons = _cluster.never_known(cluster, node, former)
+            errors.refuse_unless_accepted(reasons, shell.params["accept"], "Cannot confirm that this node was removed.")
         return gone, seen
     return member is not None and topology.whole(member), seen
 

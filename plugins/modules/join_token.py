@@ -99,13 +99,12 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster impor
 MARK = "kmsops.fortanix_dsm"
 
 
-def run(shell: module.Shell, *words: str, secrets: t.Sequence[str] = (), reading: bool = False, check: bool = True):
+def run(shell: module.Shell, *words: str, reading: bool = False, check: bool = True):
     environ = {"KUBECONFIG": shell.params["kubeconfig"]}
     return shell.runner.run(
         ["kubeadm", "token", *words],
         timeout=shell.params["timeout"],
         environ=environ,
-        secrets=secrets,
         reading=reading,
         check=check,
     )

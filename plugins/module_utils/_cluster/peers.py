@@ -26,7 +26,6 @@ class Witness:
     fingerprint: str | None
     listed: tuple[Party, ...]
     up: tuple[str, ...]
-    version: str | None
     marker: dict[str, t.Any] | None
     #: whether a cluster was changed after this result
     outdated: bool = False
@@ -41,7 +40,7 @@ class Testimony:
 
     witnesses: tuple[Witness, ...] = ()
     ledger: dict[str, t.Any] | None = None
-    unusable: tuple[str, ...] = field(default=())
+    unusable: tuple[str, ...] = ()
     #: host that sent requests -> API addresses that it could not connect to
     silent: t.Mapping[str, frozenset[str]] = field(default_factory=dict)
     #: the next step of the last plan in this run
@@ -121,7 +120,6 @@ def _witness(host: str, result: t.Mapping[str, t.Any]) -> Witness:
         cluster.get("fingerprint"),
         listed,
         tuple(str(node["name"]) for node in nodes if node.get("up")),
-        cluster.get("version"),
         marker if isinstance(marker, dict) else None,
         bool(result.get("outdated")),
     )

@@ -17,8 +17,6 @@ from .._base.module import Shell
 from .._base.reasons import Reason
 from .._base.runner import OperationResult
 
-#: Default timeouts of the modules in seconds.
-TIMEOUTS = {"create": 1800.0, "join": 3600.0, "remove": 1800.0, "reset": 900.0}
 #: Operations that must not run at the same time on one host.
 EXCLUDES = {
     "create": ("join", "reset", "restore"),

@@ -29,7 +29,7 @@ def codes(reasons, hard=None):
 def witness(
     party, listed=(N1, N2, N3), fingerprint=PRODUCTION, membership="member", up=("n1", "n2", "n3"), marker=None
 ):
-    return Witness(party.name, party, membership, fingerprint, tuple(listed), tuple(up), "5.4.1", marker)
+    return Witness(party.name, party, membership, fingerprint, tuple(listed), tuple(up), marker)
 
 
 def record(*parties, fingerprint=PRODUCTION, **more):
