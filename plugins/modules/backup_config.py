@@ -182,20 +182,7 @@ after:
 import os
 import stat
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import (
-    CommandFailed,
-    DsmError,
-    Refused,
-    reasons_of,
-    refuse_unless_accepted,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    Outcome,
-    Shell,
-    accept_spec,
-    run_module,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import fill_template
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module, runner
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import config_yaml
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config_file import ConfigFile
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import backup_job_rules
@@ -221,7 +208,7 @@ BLOCK = {
 }
 ARTICLE = "Fortanix DSM Backup and Restore Using SCP (Password-Based or Passwordless), section on configuring backups"
 ARGUMENT_SPEC = dict(
-    accept_spec(),
+    module.accept_spec(),
     path={"type": "path", "required": True},
     backup={"type": "dict", "options": BLOCK},
     audit_backup={"type": "dict", "options": BLOCK},
@@ -235,7 +222,7 @@ ARGUMENT_SPEC = dict(
 OPERATION = "apply-config"
 
 
-def body(shell: Shell) -> Outcome:
+def body(shell: module.Shell) -> module.Outcome:
     """Edit the file and apply it. A note that it must be applied is written first, so that the next run can resume."""
     params = shell.params
     config = ConfigFile(params["path"], params["state_dir"])
@@ -246,7 +233,7 @@ def body(shell: Shell) -> Outcome:
     apply = params["apply"] and (new != old or pending)
     argv, spoiled = _command(params) if apply else ([], [])
     reasons = emptied + backup_job_rules.lint(wanted, params["dsm_version"], exposed) + spoiled
-    accepted = refuse_unless_accepted(reasons, params["accept"], f"{params['path']} was not changed.")
+    accepted = errors.refuse_unless_accepted(reasons, params["accept"], f"{params['path']} was not changed.")
     rewrite = new != old or exposed
     before = _shown(now, None, config.mode, not pending)
     after = _shown(wanted, now, 0o600 if rewrite else config.mode, params["apply"] or not pending)
@@ -259,7 +246,7 @@ def body(shell: Shell) -> Outcome:
             hidden = [one for block in [*now.values(), *wanted.values()] for one in backup_job_rules.secrets(block)]
             _apply(shell, argv, hidden, config.pending_since())
             config.note_applied()
-    return Outcome(
+    return module.Outcome(
         bool(rewrite or apply),
         before,
         after,
@@ -275,14 +262,14 @@ def _command(params: dict) -> tuple[list, list]:
     """Return the command that applies the file, and the errors of its template."""
     try:
         values = {"config": params["path"]}
-        return fill_template(
+        return runner.fill_template(
             params["apply_argv"], values, name="apply_argv (applies a changed file)", article=params["article"]
         ), []
-    except DsmError as error:
-        return [], reasons_of(error)
+    except errors.DsmError as error:
+        return [], errors.reasons_of(error)
 
 
-def _apply(shell: Shell, argv: list, hidden: list, since: str) -> None:
+def _apply(shell: module.Shell, argv: list, hidden: list, since: str) -> None:
     """Run the command. A run that started before the file was written is awaited first, and does not count."""
     timeout = shell.params["timeout"]
     earlier = shell.operations.status(OPERATION)
@@ -292,7 +279,7 @@ def _apply(shell: Shell, argv: list, hidden: list, since: str) -> None:
         shell.operations.forget(OPERATION)
     done = shell.operations.start_or_attach(OPERATION, argv, timeout=timeout, secrets=hidden)
     if done.rc != 0:
-        raise CommandFailed(
+        raise errors.CommandFailed(
             f"The file is written, but applying it ended with exit code {done.rc}.",
             "APPLY_FAILED",
             "Fix the problem shown in the output, then run the task again. It applies the file again.",
@@ -311,7 +298,7 @@ def _plan(text: str, params: dict) -> tuple[dict, dict, str, list]:
             new = config_yaml.write_block(new, key, wanted[key])
         emptied = backup_job_rules.emptied(params["path"], config_yaml.settings_besides(text, now))
     except config_yaml.ConfigTextError as error:
-        raise Refused(
+        raise errors.Refused(
             f"{params['path']} cannot be edited safely: {error}",
             "CONFIG_UNSAFE",
             "Correct that line manually, then run this again. Nothing was changed.",
@@ -328,7 +315,7 @@ def _shown(blocks: dict, other: dict | None, mode: int, applied: bool) -> dict:
 
 
 def main() -> None:
-    run_module(ARGUMENT_SPEC, body)
+    module.run_module(ARGUMENT_SPEC, body)
 
 
 if __name__ == "__main__":

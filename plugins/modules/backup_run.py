@@ -160,17 +160,13 @@ seconds:
 """
 
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    accept_spec,
-    kubeconfig_spec,
-    run_module,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.backup_job import BackingUp
 
 ARTICLE = "Fortanix DSM Backup and Restore Using SCP (Password-Based or Passwordless), section on configuring backups"
 ARGUMENT_SPEC = {
-    **kubeconfig_spec(),
-    **accept_spec(),
+    **module.kubeconfig_spec(),
+    **module.accept_spec(),
     "mode": {"type": "str", "choices": ["now", "cron"], "default": "now"},
     "argv": {"type": "list", "elements": "str"},
     "article": {"type": "str", "default": ARTICLE},
@@ -182,7 +178,7 @@ ARGUMENT_SPEC = {
 
 
 def main() -> None:
-    run_module(ARGUMENT_SPEC, lambda shell: BackingUp(shell).run())
+    module.run_module(ARGUMENT_SPEC, lambda shell: BackingUp(shell).run())
 
 
 if __name__ == "__main__":

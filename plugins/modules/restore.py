@@ -231,47 +231,17 @@ after:
 import os
 import time
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import Api, Endpoint
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import refuse_unless_accepted
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
-    HostIdentity,
-    Outcome,
-    Shell,
-    accept_spec,
-    confirmed_spec,
-    kubeconfig_spec,
-    run_module,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import peers
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_reader import (
-    ClusterReader,
-    api_spec,
-    ask_version,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.node import local_fingerprint, read_marker
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import restore_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.isolation import (
-    isolation_spec,
-    probe_isolation,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.restore import (
-    Journal,
-    await_service,
-    carry_out,
-    choose,
-    filled_steps,
-    none_chosen,
-    secrets_reasons,
-    template_reasons,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import client, health
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader, node, peers
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import isolation, restore, restore_rules
 
 ARGUMENT_SPEC = {
-    **kubeconfig_spec(7200.0),
-    **confirmed_spec(),
-    **accept_spec(),
-    **isolation_spec(),
-    **api_spec(),
+    **module.kubeconfig_spec(7200.0),
+    **module.confirmed_spec(),
+    **module.accept_spec(),
+    **isolation.isolation_spec(),
+    **cluster_reader.api_spec(),
     "candidates": {
         "type": "list",
         "elements": "dict",
@@ -307,39 +277,41 @@ ARGUMENT_SPEC = {
 }
 
 
-def body(shell: Shell) -> Outcome:
+def body(shell: module.Shell) -> module.Outcome:
     """Restore a backup and wait for DSM. Do nothing if one of the candidates is already restored."""
     params = shell.params
     me = shell.host_identity()
     reasons = shell.wrong_host_reasons(me)
     if not params["candidates"]:
         # Role dr_restore learns from this what is wrong with the secrets before it changes the node.
-        reasons += [restore_rules.NO_CANDIDATE, *secrets_reasons(params, None, me.name)]
-        refuse_unless_accepted(reasons, params["accept"], f"Nothing was restored onto {me.name}.", "NO_CANDIDATE")
+        reasons += [restore_rules.NO_CANDIDATE, *restore.secrets_reasons(params, None, me.name)]
+        errors.refuse_unless_accepted(
+            reasons, params["accept"], f"Nothing was restored onto {me.name}.", "NO_CANDIDATE"
+        )
     candidates = [restore_rules.candidate_of(option) for option in params["candidates"]]
-    fingerprint = local_fingerprint(params["kubeconfig"])
-    journal = Journal(params["state_dir"])
+    fingerprint = node.local_fingerprint(params["kubeconfig"])
+    journal = restore.Journal(params["state_dir"])
     entry = journal.of(fingerprint)
     ids = [candidate.id for candidate in candidates]
     if not reasons and entry is not None and entry["state"] == restore_rules.RESTORED and entry["candidate"] in ids:
         return _outcome(journal, entry["candidate"], entry["candidate"], seconds=0.0, version=entry.get("version"))
     addresses = [params["api_address"], *params["expected_addresses"], *me.addresses, "127.0.0.1"]
-    endpoint = Endpoint(next(filter(None, addresses)), params["api_port"], params["api_host"])
-    api = Api(endpoint, params["ca_path"], ca_pem=params["ca_pem"])
+    endpoint = client.Endpoint(next(filter(None, addresses)), params["api_port"], params["api_host"])
+    api = client.Api(endpoint, params["ca_path"], ca_pem=params["ca_pem"])
     host = _host(shell, me, fingerprint, api)
     reasons += restore_rules.journal_reasons(entry, ids, [step["name"] for step in params["steps"]])
     reasons += restore_rules.host_reasons(host, peers.read(params["testimony"]))
-    reasons += probe_isolation(params["isolation"], me.every_address)
-    reasons += template_reasons(params, candidates)
-    reasons += secrets_reasons(params, entry, me.name)
-    accepted = refuse_unless_accepted(reasons, params["accept"], f"Nothing was restored onto {me.name}.")
+    reasons += isolation.probe_isolation(params["isolation"], me.every_address)
+    reasons += restore.template_reasons(params, candidates)
+    reasons += restore.secrets_reasons(params, entry, me.name)
+    accepted = errors.refuse_unless_accepted(reasons, params["accept"], f"Nothing was restored onto {me.name}.")
     if entry is None:
-        chosen, doubts, passed_over = choose(candidates, host, params)
+        chosen, doubts, passed_over = restore.choose(candidates, host, params)
     else:
         chosen, doubts, passed_over = candidates[ids.index(entry["candidate"])], [], []
     if chosen is None:
-        raise none_chosen(host, passed_over, api)
-    steps = filled_steps(params, chosen)
+        raise restore.none_chosen(host, passed_over, api)
+    steps = restore.filled_steps(params, chosen)
     extra = {"accepted": [reason.as_dict() for reason in [*accepted, *doubts]], "passed_over": passed_over}
     if shell.check_mode:
         return _outcome(journal, None, chosen.id, state="planned", **extra)
@@ -347,29 +319,31 @@ def body(shell: Shell) -> Outcome:
     started = time.monotonic()
     if entry is None:
         journal.begin(chosen, fingerprint, params["run_id"] or "", [step.name for step in steps])
-    carry_out(steps, journal, shell.operations, params["timeout"])
-    reader = ClusterReader(shell.runner, params["kubeconfig"])
-    await_service(api, params["health_timeout"], journal, reader.database_up)
-    version = ask_version(api)[0]
+    restore.carry_out(steps, journal, shell.operations, params["timeout"])
+    reader = cluster_reader.ClusterReader(shell.runner, params["kubeconfig"])
+    restore.await_service(api, params["health_timeout"], journal, reader.database_up)
+    version = cluster_reader.ask_version(api)[0]
     journal.note(state=restore_rules.RESTORED, version=version, key_opens=None)
     return _outcome(journal, None, chosen.id, seconds=round(time.monotonic() - started, 3), version=version, **extra)
 
 
-def _host(shell: Shell, me: HostIdentity, fingerprint: str | None, api: Api) -> restore_rules.Host:
+def _host(shell: module.Shell, me: module.HostIdentity, fingerprint: str | None, api: client.Api) -> restore_rules.Host:
     nodes: tuple = ()
     if fingerprint is not None:
-        found = ClusterReader(shell.runner, shell.params["kubeconfig"]).nodes()
-        nodes = tuple(me.name if node.answers_to([me.name, *me.addresses]) else node.name for node in found)
+        found = cluster_reader.ClusterReader(shell.runner, shell.params["kubeconfig"]).nodes()
+        nodes = tuple(me.name if one.answers_to([me.name, *me.addresses]) else one.name for one in found)
     role = shell.params["host_role"]
-    marker = read_marker(os.path.join(shell.params["state_dir"], "trial.json"))
-    version = ask_version(api)[0]
+    marker = node.read_marker(os.path.join(shell.params["state_dir"], "trial.json"))
+    version = cluster_reader.ask_version(api)[0]
     distrusted = version is None and api.ask_health("plain").failure in health.NOT_VERIFIED
     return restore_rules.Host(me.name, role, me.serial, version, fingerprint, nodes, marker, distrusted)
 
 
-def _outcome(journal: Journal, before: str | None, after: str, state: str = "restored", **returns) -> Outcome:
+def _outcome(
+    journal: restore.Journal, before: str | None, after: str, state: str = "restored", **returns
+) -> module.Outcome:
     defaults = {"accepted": [], "passed_over": [], "seconds": 0.0, "version": None}
-    return Outcome(
+    return module.Outcome(
         before != after,
         {"restored": before},
         {"restored": after},
@@ -381,7 +355,7 @@ def _outcome(journal: Journal, before: str | None, after: str, state: str = "res
 
 
 def main() -> None:
-    run_module(ARGUMENT_SPEC, body)
+    module.run_module(ARGUMENT_SPEC, body)
 
 
 if __name__ == "__main__":
