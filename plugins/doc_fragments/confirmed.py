@@ -9,7 +9,8 @@ from __future__ import annotations
 
 class ModuleDocFragment:
     """Documents the expected identity of the host. The variation ``role`` is for modules that can destroy data: it adds
-    the role in the inventory, and the states of other hosts, which the action plugin collects."""
+    the role in the inventory, and the states of other hosts, which the action plugin collects. ``extra_args`` is for
+    modules that run a command of the vendor."""
 
     DOCUMENTATION = r"""
 options:
@@ -53,4 +54,14 @@ options:
         M(kmsops.fortanix_dsm.cluster_info) and M(kmsops.fortanix_dsm.ledger) that are not older than two minutes.
       - Tasks must not set it, and the module refuses to run without its action plugin.
     type: dict
+"""
+
+    EXTRA_ARGS = r"""
+options:
+  extra_args:
+    description:
+      - Additional arguments of the vendor's command, for DSM releases that need them.
+    type: list
+    elements: str
+    default: []
 """

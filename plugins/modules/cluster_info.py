@@ -31,7 +31,6 @@ options:
   timeout:
     description:
       - Time to wait for one response of the control plane, in seconds.
-    type: float
     default: 60
   config_path:
     description:

@@ -22,6 +22,7 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes.node_group
   - kmsops.fortanix_dsm.kubeconfig
   - kmsops.fortanix_dsm.confirmed
+  - kmsops.fortanix_dsm.confirmed.extra_args
   - kmsops.fortanix_dsm.accept
   - kmsops.fortanix_dsm.node
 options:
@@ -97,12 +98,6 @@ options:
     type: bool
     default: false
     version_added: 0.2.0
-  extra_args:
-    description:
-      - Additional arguments of the vendor's command, for DSM releases that need them.
-    type: list
-    elements: str
-    default: []
   wait:
     description:
       - Whether to wait until the node is a member. If V(false), the module returns as soon as the operation has

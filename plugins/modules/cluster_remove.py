@@ -23,6 +23,7 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes.node_group
   - kmsops.fortanix_dsm.kubeconfig
   - kmsops.fortanix_dsm.confirmed
+  - kmsops.fortanix_dsm.confirmed.extra_args
   - kmsops.fortanix_dsm.accept
 options:
   node:
@@ -48,12 +49,6 @@ options:
   confirm:
     description:
       - Hostname of the remaining node that this runs on, exactly as C(hostname) prints it there.
-  extra_args:
-    description:
-      - Additional arguments of the vendor's command, for DSM releases that need them.
-    type: list
-    elements: str
-    default: []
   testimony:
     description:
       - State that other hosts reported in this play. Set by the action plugin of the module. Tasks must not set it.

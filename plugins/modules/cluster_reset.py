@@ -30,6 +30,7 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.kubeconfig
   - kmsops.fortanix_dsm.confirmed
   - kmsops.fortanix_dsm.confirmed.role
+  - kmsops.fortanix_dsm.confirmed.extra_args
   - kmsops.fortanix_dsm.accept
   - kmsops.fortanix_dsm.node
   - kmsops.fortanix_dsm.node.own_api
@@ -62,12 +63,6 @@ options:
           - Reason for the approval.
         type: str
         required: true
-  extra_args:
-    description:
-      - Additional arguments of the vendor's command, for DSM releases that need them.
-    type: list
-    elements: str
-    default: []
   timeout:
     default: 900
 """

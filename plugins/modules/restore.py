@@ -123,7 +123,6 @@ options:
     default: 600
   timeout:
     description: Time to wait for each step, in seconds. The step continues after that, and a second run attaches to it.
-    type: float
     default: 7200
   state_dir:
     description: Directory for the records of this collection on the node.
