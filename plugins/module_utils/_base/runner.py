@@ -112,16 +112,11 @@ def fill_template(
             article=article,
         )
     used = {name for word in argv_template for name in _PLACEHOLDER.findall(str(word))}
-    unknown = sorted(used - set(values))
-    unused = sorted(set(required) - used)
-    if unknown or unused:
+    wrong = {"unknown placeholders": used - set(values), "required placeholders not used:": set(required) - used}
+    told = [f"{what} {', '.join(sorted(found))}" for what, found in wrong.items() if found]
+    if told:
         raise Refused(
-            f"The template for {name} does not fit: "
-            + "; ".join(
-                ([f"unknown placeholders {', '.join(unknown)}"] if unknown else [])
-                + ([f"required placeholders not used: {', '.join(unused)}"] if unused else [])
-            )
-            + ".",
+            f"The template for {name} does not fit: {'; '.join(told)}.",
             "TEMPLATE_PLACEHOLDER",
             f"Known placeholders: {', '.join(sorted(values)) or 'none'}.",
         )
@@ -189,7 +184,6 @@ class Runner:
                 stderr=subprocess.PIPE,
                 env=env,
                 start_new_session=True,
-                close_fds=True,
             )
         except OSError as error:
             raise CommandFailed(f"{shown[0]} could not be started: {error.strerror}.", "COMMAND_NOT_STARTED") from None
@@ -316,27 +310,33 @@ class Operations:
         """
         words = check_argv(argv, secrets)
         shown = [redact(word, secrets) for word in words]
-        digest = _digest(shown)
         os.makedirs(self._path(name), mode=0o700, exist_ok=True)
         # All names share one lock, so that operations that exclude each other cannot start at the same time.
         lock = os.open(os.path.join(self.directory, ".lock"), os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
         try:
             _lock(lock, time.monotonic() + max(timeout, 5.0), name)
-            attached = self._to_attach(name, digest, shown, report_within)
+            attached = self._to_attach(name, shown, report_within)
             if not attached:
                 self._refuse_beside(excludes, name)
-                self._start(name, words, shown, digest, secrets, patterns, note, lock)
+                record = {
+                    "argv": shown,
+                    "argv_sha256": _digest(shown),
+                    "run_id": self.run_id,
+                    "patterns": list(patterns),
+                    "has_secrets": any(secrets),
+                    "note": dict(note) if note is not None else None,
+                }
+                self._start(name, words, secrets, record, lock)
         finally:
             os.close(lock)
-        return self._wait(name, shown, attached, timeout if wait else 0.0, secrets, wait)
+        return self._wait(name, shown, attached, timeout, secrets, wait)
 
     def would_attach(self, name: str, argv: t.Sequence[str], report_within: float = 3600.0) -> bool:
         """Whether :meth:`start_or_attach` would attach to an operation instead of starting one. Changes nothing.
 
         :raises Refused: another argv runs under this name (code ``OPERATION_CONFLICT``)
         """
-        words = check_argv(argv)
-        return self._to_attach(name, _digest(words), words, report_within)
+        return self._to_attach(name, check_argv(argv), report_within)
 
     def acknowledge(self, name: str) -> OperationResult | None:
         """Mark the end of an operation as reported, so that no later call reports it again. Starts nothing."""
@@ -377,12 +377,12 @@ class Operations:
             )
         return os.path.join(self.directory, name, part) if part else os.path.join(self.directory, name)
 
-    def _to_attach(self, name: str, digest: str, shown: list[str], report_within: float) -> bool:
+    def _to_attach(self, name: str, shown: list[str], report_within: float) -> bool:
         record = _read_json(self._path(name, "record.json"))
         if record is None:
             return False
         if _runs(record):
-            if record.get("argv_sha256") != digest:
+            if record.get("argv_sha256") != _digest(shown):
                 raise Refused(
                     f"Another operation '{name}' has been running on this host since {record.get('started_at')}: "
                     f"{' '.join(record.get('argv', []))}",
@@ -394,32 +394,20 @@ class Operations:
                 )
             return True
         end = _read_json(self._path(name, "exit.json"))
-        if end is None or end.get("reported") or record.get("argv_sha256") != digest:
+        if end is None or end.get("reported") or record.get("argv_sha256") != _digest(shown):
             return False
         return time.time() - float(end.get("ended", 0.0)) <= report_within
 
     def _start(
-        self,
-        name: str,
-        words: list[str],
-        shown: list[str],
-        digest: str,
-        secrets: t.Sequence[str],
-        patterns: t.Sequence[str],
-        note: t.Mapping[str, t.Any] | None,
-        lock: int,
+        self, name: str, words: list[str], secrets: t.Sequence[str], record: dict[str, t.Any], lock: int
     ) -> None:
         env = child_environment()
         spec = {
             "argv": [find_tool(words[0], env), *words[1:]],
-            "shown": shown,
-            "argv_sha256": digest,
-            "run_id": self.run_id,
             "environ": env,
             "directory": self._path(name),
+            "record": record,
             "secrets": [secret for secret in secrets if secret],
-            "patterns": list(patterns),
-            "note": dict(note) if note is not None else None,
             "hidden": HIDDEN,
             "lock": lock,
         }
@@ -434,10 +422,8 @@ class Operations:
         )
         answer, _unused = supervisor.communicate(json.dumps(spec).encode("utf-8"))
         if answer.strip() != b"started":
-            raise CommandFailed(
-                f"{' '.join(shown)} could not be started: {answer.decode('utf-8', 'replace').strip() or 'no response'}",
-                "COMMAND_NOT_STARTED",
-            )
+            why = answer.decode("utf-8", "replace").strip() or "no response"
+            raise CommandFailed(f"{' '.join(record['argv'])} could not be started: {why}", "COMMAND_NOT_STARTED")
 
     def _wait(
         self, name: str, shown: list[str], attached: bool, timeout: float, secrets: t.Sequence[str], wait: bool

@@ -20,34 +20,21 @@ import subprocess
 import sys
 import time
 import typing as t
+from pathlib import Path
 
 
-class Files:
-    """The files of one operation."""
-
-    def __init__(self, directory: str) -> None:
-        self._directory = directory
-
-    def path(self, part: str) -> str:
-        return os.path.join(self._directory, part)
-
-    def save(self, part: str, value: t.Any) -> None:
-        """Write a JSON file atomically."""
-        with open(self.path(part + ".new"), "w", encoding="utf-8") as handle:
-            json.dump(value, handle)
-            handle.flush()
-            os.fsync(handle.fileno())
-        os.rename(self.path(part + ".new"), self.path(part))
-
-    def remove(self, part: str) -> None:
-        with contextlib.suppress(FileNotFoundError):
-            os.unlink(self.path(part))
+def save(path: Path, value: t.Any) -> None:
+    """Write a JSON file atomically."""
+    with open(f"{path}.new", "w", encoding="utf-8") as handle:
+        json.dump(value, handle)
+        handle.flush()
+        os.fsync(handle.fileno())
+    os.rename(f"{path}.new", path)
 
 
 def boot_id() -> str:
     """Return the ID of the current boot of the host."""
-    with open("/proc/sys/kernel/random/boot_id", encoding="ascii") as handle:
-        return handle.read().strip()
+    return Path("/proc/sys/kernel/random/boot_id").read_text("ascii").strip()
 
 
 def start_time(pid: int) -> int:
@@ -65,24 +52,19 @@ def new_record(spec: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return the record of an operation whose command has not started yet."""
     now = time.time()
     return {
-        "argv": spec["shown"],
-        "argv_sha256": spec["argv_sha256"],
-        "run_id": spec["run_id"],
+        **spec["record"],
         "boot": boot_id(),
         "started": now,
         "started_at": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(now)),
         "supervisor": [os.getpid(), start_time(os.getpid())],
         "child": None,
-        "patterns": spec["patterns"],
-        "has_secrets": bool(spec["secrets"]),
-        "note": spec["note"],
     }
 
 
-def start(spec: t.Mapping[str, t.Any], files: Files) -> subprocess.Popen[bytes]:
+def start(spec: t.Mapping[str, t.Any], directory: Path) -> subprocess.Popen[bytes]:
     """Start the command. If that fails, report the reason to ``runner`` and end this program."""
     try:
-        with open(files.path("output.raw"), "wb") as raw:
+        with open(directory / "output.raw", "wb") as raw:
             return subprocess.Popen(
                 spec["argv"],
                 stdin=subprocess.DEVNULL,
@@ -93,7 +75,7 @@ def start(spec: t.Mapping[str, t.Any], files: Files) -> subprocess.Popen[bytes]:
                 start_new_session=True,
             )
     except OSError as error:
-        files.remove("record.json")
+        (directory / "record.json").unlink(missing_ok=True)
         os.write(1, str(error.strerror).encode("utf-8"))
         os._exit(1)
 
@@ -113,7 +95,7 @@ def hide(text: bytes, spec: t.Mapping[str, t.Any]) -> bytes:
     hidden = spec["hidden"].encode("utf-8")
     for secret in sorted(spec["secrets"], key=len, reverse=True):
         text = text.replace(secret.encode("utf-8"), hidden)
-    for pattern in spec["patterns"]:
+    for pattern in spec["record"]["patterns"]:
         text = re.sub(pattern.encode("utf-8"), hidden, text)
     return text
 
@@ -125,20 +107,18 @@ def main() -> None:
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
     if os.fork():
         os._exit(0)
-    files, record = Files(spec["directory"]), new_record(spec)
+    directory, record = Path(spec["directory"]), new_record(spec)
     for part in ("exit.json", "output", "output.raw"):
-        files.remove(part)
-    files.save("record.json", record)
-    child = start(spec, files)
-    files.save("record.json", dict(record, child=[child.pid, start_time(child.pid)]))
+        (directory / part).unlink(missing_ok=True)
+    save(directory / "record.json", record)
+    child = start(spec, directory)
+    save(directory / "record.json", dict(record, child=[child.pid, start_time(child.pid)]))
     let_starter_go(spec["lock"])
     rc = child.wait()
-    with open(files.path("output.raw"), "rb") as handle:
-        text = handle.read()
-    with open(files.path("output"), "wb") as handle:
-        handle.write(hide(text, spec))
-    files.remove("output.raw")
-    files.save("exit.json", {"rc": rc, "ended": time.time(), "reported": False})
+    raw = directory / "output.raw"
+    (directory / "output").write_bytes(hide(raw.read_bytes(), spec))
+    raw.unlink(missing_ok=True)
+    save(directory / "exit.json", {"rc": rc, "ended": time.time(), "reported": False})
 
 
 if __name__ == "__main__":
