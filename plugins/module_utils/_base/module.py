@@ -85,21 +85,12 @@ class Outcome:
     :param changed: whether the module changed, or in check mode would change, anything
     :param before: state before the change, also used in the diff
     :param after: state after the change (predicted in check mode), also used in the diff
-    :param actions: commands that changed something. The default are those of the shell's runner.
     """
 
-    def __init__(
-        self,
-        changed: bool,
-        before: t.Any = None,
-        after: t.Any = None,
-        actions: list[dict[str, t.Any]] | None = None,
-        **returns: t.Any,
-    ) -> None:
+    def __init__(self, changed: bool, before: t.Any = None, after: t.Any = None, **returns: t.Any) -> None:
         self.changed = changed
         self.before = before
         self.after = after
-        self.actions = actions
         self.returns = returns
 
 
@@ -111,17 +102,12 @@ class Shell:
         params: dict[str, t.Any],
         check_mode: bool = False,
         runner: Runner | None = None,
-        operations: Operations | None = None,
         warn: t.Callable[[str], None] | None = None,
     ) -> None:
         self.params = params
         self.check_mode = check_mode
         self.runner = runner if runner is not None else Runner()
-        self.operations = (
-            operations
-            if operations is not None
-            else Operations(run_id=params.get("run_id"), actions=self.runner.actions)
-        )
+        self.operations = Operations(run_id=params.get("run_id"), actions=self.runner.actions)
         self._warn = warn
 
     def warn(self, text: str) -> None:
@@ -297,7 +283,7 @@ def result_of(outcome: Outcome, shell: Shell) -> dict[str, t.Any]:
     """Return the result of a module. ``diff`` has the same objects as ``before`` and ``after``."""
     result = dict(outcome.returns)
     result["changed"] = outcome.changed
-    result["actions"] = shell.runner.actions if outcome.actions is None else outcome.actions
+    result["actions"] = shell.runner.actions
     result["before"] = outcome.before
     result["after"] = outcome.after
     if outcome.before is not None or outcome.after is not None:
