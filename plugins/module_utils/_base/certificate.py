@@ -10,7 +10,7 @@ import ipaddress
 from datetime import datetime, timezone
 from typing import Iterator, NamedTuple
 
-from .reasons import Reason
+from .reasons import Reason, Reasons
 
 _SEQUENCE, _BMP_STRING, _UTC_TIME = 0x30, 0x1E, 0x17
 _EXPLICIT_VERSION, _EXPLICIT_EXTENSIONS = 0xA0, 0xA3
@@ -88,51 +88,42 @@ def distrust(found: Certificate | None, of: str, wanted: str, code: int, detail:
     """
     its, clock = f"the certificate of {of}", f"the clock of this host shows {_told(now)}"
     if found is None:
-        return [_reason(f"{its} cannot be verified ({detail})", "Inspect it with openssl s_client -connect.")]
-    reasons = []
+        remedy = "Inspect it with openssl s_client -connect."
+        return Reasons.of("API_CERTIFICATE", f"{its} cannot be verified ({detail})", remedy)
+    reasons = Reasons()
     if now > found.not_after:
-        reasons.append(
-            _reason(
-                f"{its} expired on {_told(found.not_after)}; {clock}",
-                "Install a new certificate for the DSM API. If the clock is wrong, correct that instead.",
-            )
+        reasons.add(
+            "API_CERTIFICATE",
+            f"{its} expired on {_told(found.not_after)}; {clock}",
+            "Install a new certificate for the DSM API. If the clock is wrong, correct that instead.",
         )
     if now < found.not_before:
-        reasons.append(
-            _reason(
-                f"{its} is not valid before {_told(found.not_before)}, and {clock}",
-                "Correct the clock of this host (NTP). If it is right, install a certificate that is valid now.",
-            )
+        reasons.add(
+            "API_CERTIFICATE",
+            f"{its} is not valid before {_told(found.not_before)}, and {clock}",
+            "Correct the clock of this host (NTP). If it is right, install a certificate that is valid now.",
         )
     if code in _OTHER_NAME:
-        reasons.append(
-            _reason(
-                f"{its} is not for the name {wanted}, but for {_listed(found.names)}",
-                "Check that this is the right host. If it is, ask for a name that the certificate has (host or "
-                "api_host).",
-            )
+        reasons.add(
+            "API_CERTIFICATE",
+            f"{its} is not for the name {wanted}, but for {_listed(found.names)}",
+            "Check that this is the right host. If it is, ask for a name that the certificate has (host or api_host).",
         )
     if code in _NO_AUTHORITY:
-        reasons.append(
-            _reason(
-                f"{its} (for {_listed(found.names)}) is signed by {found.issuer}, which is not trusted here",
-                "Check that this is the right host. If it is, set dsm_api_ca to a file with the certificate of that "
-                "authority (ca_path or ca_pem of a module).",
-            )
+        reasons.add(
+            "API_CERTIFICATE",
+            f"{its} (for {_listed(found.names)}) is signed by {found.issuer}, which is not trusted here",
+            "Check that this is the right host. If it is, set dsm_api_ca to a file with the certificate of that "
+            "authority (ca_path or ca_pem of a module).",
         )
     if not reasons and code in (_EXPIRED, _NOT_YET_VALID):
         state = "has expired" if code == _EXPIRED else "is not valid yet"
-        reasons.append(
-            _reason(
-                f"{its} is valid, but that of its authority {found.issuer} {state}; {clock}",
-                "Renew the certificate of the authority, and set dsm_api_ca to it (ca_path or ca_pem of a module).",
-            )
+        reasons.add(
+            "API_CERTIFICATE",
+            f"{its} is valid, but that of its authority {found.issuer} {state}; {clock}",
+            "Renew the certificate of the authority, and set dsm_api_ca to it (ca_path or ca_pem of a module).",
         )
     return reasons or distrust(None, of, wanted, code, detail, now)
-
-
-def _reason(message: str, remedy: str) -> Reason:
-    return Reason("API_CERTIFICATE", message, remedy)
 
 
 def _elements(data: bytes) -> Iterator[Element]:
