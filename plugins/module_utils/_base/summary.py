@@ -12,6 +12,7 @@ import typing as t
 from dataclasses import dataclass, field
 
 from .playbooks import COMMAND, HOST, command, prepare, rehearse, with_commands
+from .tables import grouped
 
 #: Lines of one message that are repeated at most, and their width. Commands and addresses are never broken.
 LINES, COLUMNS = 40, 100
@@ -119,7 +120,8 @@ def lines(run: Run, failed: t.Collection[str]) -> list[str]:
     for texts in (*_causes(run, failed), *alarms, *answers, *others):
         new = [text for text in texts if text.strip() and text not in told]
         told += new[:LINES] + ([f"{len(new) - LINES} more lines are in the output above."] if new[LINES:] else [])
-    for tasks, hosts in _alike({host: "; ".join(dict.fromkeys(names)) for host, names in run.changes.items()}):
+    changes = grouped(("; ".join(dict.fromkeys(names)), host) for host, names in run.changes.items())
+    for tasks, hosts in changes.items():
         told.append(f"{'Would change' if run.check else 'Changed'} on {', '.join(hosts)}: {tasks}")
     told += _silence(run, failed)
     if run.changes and run.playbook in _NEXT and not (failed or run.check or run.goes_on):
@@ -134,15 +136,10 @@ def _headline(run: Run, failed: t.Collection[str]) -> str:
     return f"{name} {end}.{'' if run.touched else ' Nothing was changed.'}"
 
 
-def _alike(texts: t.Mapping[str, str]) -> list[tuple[str, list[str]]]:
-    """Return each text once, with the hosts that have it."""
-    return [(text, [host for host in texts if texts[host] == text]) for text in dict.fromkeys(texts.values())]
-
-
 def _causes(run: Run, failed: t.Collection[str]) -> t.Iterator[list[str]]:
     """Yield the lines of each cause of failure, with its hosts if the hosts have different causes."""
-    found = _alike({host: plain(run.failures[host]) for host in failed if host in run.failures})
-    for text, hosts in found:
+    found = grouped((plain(run.failures[host]), host) for host in failed if host in run.failures)
+    for text, hosts in found.items():
         where = f"{', '.join(hosts)}: " if len(found) > 1 and hosts != ["localhost"] else ""
         yield f"{where}{text}".split("\n")
         if "sudo password" in text and " -K " not in text:
@@ -152,7 +149,7 @@ def _causes(run: Run, failed: t.Collection[str]) -> t.Iterator[list[str]]:
 def _silence(run: Run, failed: t.Collection[str]) -> t.Iterator[str]:
     """Yield a line with the unreachable hosts for each reason, and what to do."""
     offline = len(run.silent) > 1 and not run.heard and "SSH login denied" not in run.silent.values()
-    for why, hosts in _alike(run.silent):
+    for why, hosts in grouped((why, host) for host, why in run.silent.items()).items():
         yield f"No response from {', '.join(hosts)}: {why}"
         lost = [host for host in hosts if host in failed and host not in run.failures]
         if lost and not offline:

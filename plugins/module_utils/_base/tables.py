@@ -2,15 +2,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Formats tables of backups. Similar rows in succession are merged, so that the important ones stand out. Pure."""
+"""Formats tables, and merges similar rows, so that the important ones stand out. Pure."""
 
 from __future__ import annotations
 
 import itertools
-from typing import Iterable, NamedTuple, Sequence
+from typing import Iterable, NamedTuple, Sequence, TypeVar
 
 #: Up to this number, similar rows are not merged.
 FEW = 3
+Key = TypeVar("Key")
 
 
 class Row(NamedTuple):
@@ -20,6 +21,14 @@ class Row(NamedTuple):
     bytes: int
     said: tuple[str, ...]
     alone: bool = False
+
+
+def grouped(pairs: Iterable[tuple[Key, str]]) -> dict[Key, list[str]]:
+    """Return each key once with all its texts, such as a message with the hosts that it is about."""
+    found: dict[Key, list[str]] = {}
+    for key, text in pairs:
+        found.setdefault(key, []).append(text)
+    return found
 
 
 def lines(heading: Sequence[str], rows: Iterable[Sequence[str]]) -> list[str]:

@@ -12,6 +12,7 @@ from dataclasses import replace
 from .._base import names, summary
 from .._base.playbooks import prepare
 from .._base.reasons import Reason, Reasons
+from .._base.tables import grouped
 from .._cluster import topology, versions
 from .._plan.backups import best, passed_over
 from .._plan.site import Node, Site
@@ -27,36 +28,28 @@ def variable_problems(hosts: t.Mapping[str, Known], broken: t.Mapping[str, t.Map
     :param hosts: for each host its variables whose names begin like those of this collection
     :param broken: for each host the variables that could not be read, and the reason
     """
-    found: dict[Reason, list[str]] = {}
-    for host, known in hosts.items():
-        for name, value in known.items():
-            for reason in values.unknown(name) or values.wrong(name, value):
-                found.setdefault(reason, []).append(host)
-        for reason in _shared_files(known):
-            found.setdefault(reason, []).append(host)
-        for name, why in broken.get(host, {}).items():
-            reason = Reason(
-                "VARIABLE_UNREADABLE",
-                f"{name} cannot be read: {why.rstrip('.')}",
-                "define the variables that it refers to; for a vault, add --ask-vault-pass or --vault-password-file",
-            )
-            found.setdefault(reason, []).append(host)
+    found = grouped((reason, host) for host in hosts for reason in _of_variables(hosts[host], broken.get(host, {})))
     return [
         reason if len(on) == len(hosts) else replace(reason, message=f"{reason.message} ({', '.join(on)})")
         for reason, on in found.items()
     ]
 
 
-def _shared_files(known: Known) -> t.Iterator[Reason]:
-    """Find variables that name the same file, which each job would overwrite."""
-    named: dict[str, list[str]] = {}
+def _of_variables(known: Known, broken: t.Mapping[str, str]) -> t.Iterator[Reason]:
+    """Yield the problems in the variables of one host."""
     for name, value in known.items():
-        if name.endswith(("_metrics", "_output")) and isinstance(value, str) and value.strip():
-            named.setdefault(value.strip(), []).append(name)
-    for path, several in named.items():
-        if len(several) > 1:
+        yield from values.unknown(name) or values.wrong(name, value)
+    files = [name for name in known if name.endswith(("_metrics", "_output")) and isinstance(known[name], str)]
+    for path, several in grouped((known[name].strip(), name) for name in files).items():
+        if path and len(several) > 1:
             told = f"{' and '.join(several)} name the same file, {path}, and each job replaces what the other wrote"
             yield Reason("FILE_SHARED", told, "give each of them a file of its own")
+    for name, why in broken.items():
+        yield Reason(
+            "VARIABLE_UNREADABLE",
+            f"{name} cannot be read: {why.rstrip('.')}",
+            "define the variables that it refers to; for a vault, add --ask-vault-pass or --vault-password-file",
+        )
 
 
 def standby_problems(dr_nodes: t.Sequence[str], spares: t.Sequence[str]) -> list[Reason]:
@@ -78,10 +71,8 @@ def alike_problems(identities: t.Mapping[str, t.Iterable[str]]) -> list[Reason]:
 
     :param identities: the other names, addresses and serial numbers of each host
     """
-    found: dict[str, list[str]] = {}
-    for host, known_as in identities.items():
-        for one in names.spellings(filter(None, (host, *known_as))):
-            found.setdefault(one, []).append(host)
+    spelled = {host: names.spellings(filter(None, (host, *others))) for host, others in identities.items()}
+    found = grouped((one, host) for host in spelled for one in spelled[host])
     return [
         Reason(
             "HOSTS_ALIKE",
@@ -260,10 +251,7 @@ def place_problems(production: t.Collection[str], standing_by: t.Mapping[str, st
     :param standing_by: data centre of each DR node, spare node and store, as far as it is known
     """
     taken = {place.casefold() for place in production if place}
-    found: dict[str, list[str]] = {}
-    for host, place in standing_by.items():
-        if place.casefold() in taken:
-            found.setdefault(place, []).append(host)
+    found = grouped((place, host) for host, place in standing_by.items() if place.casefold() in taken)
     used = {place for place in (*production, *standing_by.values()) if place}
     return [replace(reason, hard=False) for reason in topology.unusable(used) + topology.spelling(used)] + [
         Reason(

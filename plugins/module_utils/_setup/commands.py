@@ -11,6 +11,7 @@ import typing as t
 
 from .._base import variables
 from .._base.reasons import Reason, Reasons
+from .._base.tables import grouped
 from .._lifecycle import restore_rules
 
 Given = t.Mapping[str, t.Any]
@@ -54,10 +55,7 @@ def problems(
     for one in _COMMANDS:
         argvs = _argvs(one, given.get(one.name))
         started = {argv[0] for argv in argvs}
-        absent: dict[str, list[str]] = {}
-        for program, host in missing:
-            if program in started:
-                absent.setdefault(program, []).append(host or "the controller")
+        absent = grouped((program, host or "the controller") for program, host in missing if program in started)
         reasons += [
             Reason(
                 "BINARY_MISSING",

@@ -12,6 +12,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.reasons import Reason, Reasons, passed_on
+from .._base.tables import grouped
 from .check import merged, unreachable
 
 Result = t.Mapping[str, t.Any]
@@ -57,9 +58,7 @@ def _changes(result: Result) -> bool:
 
 def _differences(read: t.Mapping[str, Result], path: str) -> list[Reason]:
     """Check that the files differ in their backup sections only, which this run sets."""
-    versions: dict[str, list[str]] = {}
-    for host, one in read.items():
-        versions.setdefault(repr(sorted(one["settings"].items())), []).append(host)
+    versions = grouped((repr(sorted(one["settings"].items())), host) for host, one in read.items())
     if len(versions) < 2:
         return []
     every = [set(one["settings"].items()) for one in read.values()]
