@@ -95,60 +95,56 @@ def wrong(name: str, value: t.Any) -> list[Reason]:
     """Return what is wrong with a value. Messages contain no values, except for numbers and words of commands."""
     if name not in variables.BY_NAME or value is None or value == "":
         return []
-    kind, text = variables.BY_NAME[name].type, isinstance(value, str)
-    message = remedy = ""
-    if kind == variables.COMMAND and text and len(value.split()) > 1:
-        message, remedy = (
-            "is a string, but a command must be a list of arguments",
-            f"write {name}: [{value.split()[0]}, argument, ...]",
-        )
-    elif kind == variables.COMMAND and not (text or _words_only(value)):
-        message, remedy = "must be a list of arguments", f"write {name}: [/path/of/the/program, argument]"
-    elif kind == variables.STEPS and not (isinstance(value, list) and all(map(_step, value))):
-        message, remedy = (
-            "must be a list of steps",
-            f"write {name}: [{{name: what it does, argv: [/path/of/the/program]}}]",
-        )
-    elif kind in ("str", "dict", "list") and _has_truth(value):
-        read, typed = ("true", "ON") if _says_yes(value) else ("false", "NO")
-        message = (
-            f"{'is' if isinstance(value, bool) else 'contains'} {read}, because YAML reads {typed} without "
-            f"quotes as {read}"
-        )
-        remedy = f'put the name in quotes: "{typed}"'
-    elif kind == "str" and (isinstance(value, float) or (name.endswith(("password", "key")) and not text)):
-        message, remedy = "is a number, so YAML may have changed it", "put it in quotes"
-    elif kind == "str" and text and not name.endswith(("password", "key", "_by")) and _COMMENT.search(value):
-        message = "has a comment in its value, because an INI inventory has no comments after values"
-        remedy = "write the comment on a line of its own"
-    elif changed := next(_retyped(name, value), ""):
-        message, remedy = f"has {changed} as a number, a date or a truth value, not as text", "put it in quotes"
-    elif kind == "dict" and not isinstance(value, t.Mapping):
-        message, remedy = "must be a dictionary", "write its keys below it, as in examples/inventory"
-    elif kind == "list" and (isinstance(value, t.Mapping) or not isinstance(value, (str, list, tuple))):
-        message, remedy = "must be a list", f"write {name}: [first, second]"
-    elif kind == "list" and text and value.lstrip().startswith("["):
-        message, remedy = (
-            "is a string that looks like a list",
-            f"""on the command line write -e '{{"{name}": ["..."]}}'""",
-        )
-    elif kind in ("int", "float") and (isinstance(value, bool) or not _NUMBER.match(str(value))):
-        message, remedy = "must be a number", "write it without a unit or text"
-        if "in seconds" in variables.BY_NAME[name].meaning:
-            message, remedy = "must be a number of seconds", "write it without a unit, for example 3600 for an hour"
-    elif kind == "bool" and str(value).lower() not in _TRUTH:
-        message, remedy = "must be true or false", f"write {name}: true or {name}: false"
-    elif kind == "str" and not isinstance(value, (str, int, float)):
-        message, remedy = "must be a single value", "write one name or number"
+    kind = variables.BY_NAME[name].type
+    message, remedy = _wrong_type(name, kind, value)
     if message:
         return [Reason("VARIABLE_TYPE", f"{name} {message}", remedy)]
     if name in ("dsm_watch_metrics", "dsm_store_metrics"):
         return watch_rules.metrics_reasons(name, str(value))
     if name == "dsm_watch_references":
-        return watch_rules.reference_reasons([value] if text else value)
+        return watch_rules.reference_reasons([value] if isinstance(value, str) else value)
     if name == "dsm_watch_notify_on":
         return watch_rules.notify_reasons(names.several(value))
     return _backup(name, value) if name.endswith("_backup") and kind == "dict" else []
+
+
+def _wrong_type(name: str, kind: str, value: t.Any) -> tuple[str, str]:
+    """Return why a value does not have the type of its variable, and the remedy. Both are empty if it has."""
+    text = isinstance(value, str)
+    if kind == variables.COMMAND and text and len(value.split()) > 1:
+        remedy = f"write {name}: [{value.split()[0]}, argument, ...]"
+        return "is a string, but a command must be a list of arguments", remedy
+    if kind == variables.COMMAND and not (text or _words_only(value)):
+        return "must be a list of arguments", f"write {name}: [/path/of/the/program, argument]"
+    if kind == variables.STEPS and not (isinstance(value, list) and all(map(_step, value))):
+        return "must be a list of steps", f"write {name}: [{{name: what it does, argv: [/path/of/the/program]}}]"
+    if kind in ("str", "dict", "list") and _truths(value):
+        read, typed = ("true", "ON") if any(_truths(value)) else ("false", "NO")
+        has = "is" if isinstance(value, bool) else "contains"
+        message = f"{has} {read}, because YAML reads {typed} without quotes as {read}"
+        return message, f'put the name in quotes: "{typed}"'
+    if kind == "str" and (isinstance(value, float) or (name.endswith(("password", "key")) and not text)):
+        return "is a number, so YAML may have changed it", "put it in quotes"
+    if kind == "str" and text and not name.endswith(("password", "key", "_by")) and _COMMENT.search(value):
+        message = "has a comment in its value, because an INI inventory has no comments after values"
+        return message, "write the comment on a line of its own"
+    if changed := next(_retyped(name, value), ""):
+        return f"has {changed} as a number, a date or a truth value, not as text", "put it in quotes"
+    if kind == "dict" and not isinstance(value, t.Mapping):
+        return "must be a dictionary", "write its keys below it, as in examples/inventory"
+    if kind == "list" and not isinstance(value, (str, list, tuple)):
+        return "must be a list", f"write {name}: [first, second]"
+    if kind == "list" and text and value.lstrip().startswith("["):
+        return "is a string that looks like a list", f"""on the command line write -e '{{"{name}": ["..."]}}'"""
+    if kind in ("int", "float") and (isinstance(value, bool) or not _NUMBER.match(str(value))):
+        if "in seconds" in variables.BY_NAME[name].meaning:
+            return "must be a number of seconds", "write it without a unit, for example 3600 for an hour"
+        return "must be a number", "write it without a unit or text"
+    if kind == "bool" and str(value).lower() not in _TRUTH:
+        return "must be true or false", f"write {name}: true or {name}: false"
+    if kind == "str" and not isinstance(value, (str, int, float)):
+        return "must be a single value", "write one name or number"
+    return "", ""
 
 
 def _backup(name: str, value: Known) -> list[Reason]:
@@ -183,15 +179,10 @@ def _retyped(place: str, value: t.Any) -> t.Iterator[str]:
             yield from _retyped(place, one)
 
 
-def _has_truth(value: t.Any) -> bool:
-    """Whether YAML has read a name as true or false: the value itself, an entry of a list, or a key."""
-    return isinstance(value, bool) or (
-        isinstance(value, (list, tuple, t.Mapping)) and any(isinstance(one, bool) for one in value)
-    )
-
-
-def _says_yes(value: t.Any) -> bool:
-    return value is True or (isinstance(value, (list, tuple, t.Mapping)) and any(one is True for one in value))
+def _truths(value: t.Any) -> list[bool]:
+    """Return the names that YAML has read as true or false: the value itself, entries of a list, or keys."""
+    entries = value if isinstance(value, (list, tuple, t.Mapping)) else [value]
+    return [one for one in entries if isinstance(one, bool)]
 
 
 def _words_only(value: t.Any) -> bool:
