@@ -140,3 +140,44 @@ def test_variables_that_were_edited_in_awx_as_yaml_are_set_again() -> None:
     found = {**NOTHING, "job_templates": [{"name": "DSM cluster status", "extra_vars": "---\ndsm_keep: 7\n"}]}
     jobs = {one["name"]: one for one in awx.objects(KIT, {}, awx.Site(["dr1"], "store1"), found)["job_templates"]}
     assert not jobs["DSM cluster status"]["same"]
+
+
+def saved(nodes: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    """The nodes of a workflow as AWX returns them."""
+    ids = {one["identifier"]: number for number, one in enumerate(nodes)}
+    return [
+        {
+            "id": ids[one["identifier"]],
+            "identifier": one["identifier"],
+            "job_type": one.get("job_type"),
+            "extra_data": one.get("extra_data", {}),
+            "summary_fields": {
+                "unified_job_template": {
+                    **one["unified_job_template"],
+                    "unified_job_type": one["unified_job_template"]["type"].replace("job_template", "job"),
+                }
+            },
+            **{edge: [ids[to["identifier"]] for to in one["related"].get(edge, ())] for edge in awx.EDGES},
+        }
+        for one in nodes
+    ]
+
+
+def test_a_workflow_is_complete_only_with_every_node_job_variable_and_link() -> None:
+    nodes = objects("dr1", "store1")["workflows"][0]["nodes"]
+    found = saved(nodes)
+    assert awx.complete(nodes, found) and awx.complete(nodes, found[::-1])
+    assert not awx.complete(nodes, [*found, {**found[0], "id": 999}])
+    for at, one in enumerate(found):
+        others = [*found[:at], *found[at + 1 :]]
+        runs = one["summary_fields"]["unified_job_template"]
+        changes = [{"identifier": "other"}, {"summary_fields": {}}]
+        changes += [{edge: [] if one[edge] else [0]} for edge in awx.EDGES]
+        if runs["unified_job_type"] == "job":
+            changes += [{"job_type": "other"}, {"extra_data": {"dsm_confirm": "dsm1"}}]
+            jobs = [{"name": "other"}, {"unified_job_type": "workflow_approval"}]
+        else:
+            jobs = [{key: "other"} for key in ("name", "description", "timeout", "unified_job_type")]
+        changes += [{"summary_fields": {"unified_job_template": {**runs, **job}}} for job in jobs]
+        assert not awx.complete(nodes, others)
+        assert [change for change in changes if awx.complete(nodes, [*others, {**one, **change}])] == []

@@ -407,39 +407,27 @@ def steps(found: t.Iterable[Data]) -> list[str]:
     return told
 
 
-def nodes(found: t.Iterable[Data]) -> list[dict[str, t.Any]]:
-    """Convert the nodes of a workflow in AWX to the format in which they are created."""
-    listed = list(found)
-    names = {one["id"]: one["identifier"] for one in listed}
-    made = []
-    for one in listed:
-        runs = one.get("summary_fields", {}).get("unified_job_template") or {}
-        approval = runs.get("unified_job_type") == "workflow_approval"
-        node: dict[str, t.Any] = {
-            "identifier": one["identifier"],
-            "unified_job_template": {
-                "name": runs.get("name"),
-                "type": "workflow_approval" if approval else "job_template",
-            },
-            "related": {edge: [{"identifier": names.get(to)} for to in one[edge]] for edge in EDGES if one[edge]},
-        }
-        if approval:
-            node["unified_job_template"].update(description=runs.get("description"), timeout=runs.get("timeout"))
-        else:
-            node.update(job_type=one.get("job_type"), extra_data=one.get("extra_data") or {})
-        made.append(node)
-    return made
-
-
 def complete(wanted: t.Iterable[Data], found: t.Iterable[Data]) -> bool:
     """Whether the workflow in AWX has all nodes with the right jobs and variables, and all links."""
-    return _comparable(wanted) == _comparable(nodes(found))
+    listed = list(found)
+    here = {one["identifier"]: one for one in listed}
+    names = {one["id"]: one["identifier"] for one in listed}
+    nodes = {one["identifier"]: one for one in wanted}
+    return sorted(nodes) == sorted(names.values()) and all(_same_node(nodes[key], here[key], names) for key in nodes)
 
 
-def _comparable(given: t.Iterable[Data]) -> list[t.Any]:
-    made = []
-    for one in given:
-        runs = {key: value for key, value in one["unified_job_template"].items() if key != "organization"}
-        links = {edge: sorted(to["identifier"] or "" for to in ends) for edge, ends in one["related"].items()}
-        made.append((one["identifier"], runs, one.get("job_type") or "run", one.get("extra_data") or {}, links))
-    return sorted(made, key=lambda node: str(node[0]))
+def _same_node(wanted: Data, found: Data, names: t.Mapping[int, str]) -> bool:
+    """Whether a node in AWX is as wanted. ``names``: the identifier of each node of the workflow, by its ID."""
+    for edge in EDGES:
+        if {names.get(to) for to in found[edge]} != {to["identifier"] for to in wanted["related"].get(edge, ())}:
+            return False
+    job, runs = wanted["unified_job_template"], found.get("summary_fields", {}).get("unified_job_template") or {}
+    if job["type"] == "workflow_approval":
+        same = all(runs.get(key) == job[key] for key in ("name", "description", "timeout"))
+        return same and runs.get("unified_job_type") == "workflow_approval"
+    return bool(
+        runs.get("unified_job_type") != "workflow_approval"
+        and runs.get("name") == job["name"]
+        and (found.get("job_type") or "run") == wanted.get("job_type", "run")
+        and (found.get("extra_data") or {}) == wanted["extra_data"]
+    )
