@@ -29,12 +29,15 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _inventory, _variables
 
 Known = t.Mapping[str, t.Any]
+ByHost = t.Mapping[str, Known]
 #: Working directory of all execution environments that ansible-builder creates
 EXECUTION_ENVIRONMENT = "/runner"
+#: What role ``setup_check`` registers on each host, besides its searches for programs
+_RESULTS = ("user", "cluster", "config", "authority", "version", "free", "backups", "events", "canary")
 
 
 def report(
-    hostvars: t.Mapping[str, Known],
+    hostvars: ByHost,
     groups: t.Mapping[str, t.Sequence[str]],
     names: t.Mapping[str, str],
     accept: t.Any = (),
@@ -45,8 +48,10 @@ def report(
     hosts = list(dict.fromkeys(host for group in members.values() for host in group)) or list(groups.get("all") or ())
     read = {host: _variables.ours(hostvars[host]) for host in hosts}
     known = {host: found for host, (found, _broken) in read.items()}
+    seen = {host: _results(hostvars[host]) for host in hosts}
+    store = seen[members["dsm_store"][0]] if members["dsm_store"] else _results({})
+    log, backups = store["events"], store["backups"].get("backups") or []
     reasons = _inventory_problems(hostvars, groups, names)
-    log = next((hostvars[host].get("__setup_check_events") for host in members["dsm_store"][:1]), None) or {}
     nodes = [names[group] for group in ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")]
     reasons += [Reason(**one) for one in _inventory.production(log, groups, hostvars, nodes, "refuse")["reasons"]]
     reasons += check.variable_problems(known, {host: broken for host, (_found, broken) in read.items()})
@@ -65,26 +70,21 @@ def report(
         reasons += targets.command_reasons(given_there, host, standby, known)
     shown: list[Reason] = []
     for host in hosts:
-        seen = {
-            name: hostvars[host].get(f"__setup_check_{name}") for name in ("user", "cluster", "config", "authority")
-        }
         path = str(known[host].get("dsm_config_path") or "/etc/dsm/config.yaml")
         joined = EventLog(log.get("folded")).joined(str(known[host].get("dsm_node_name") or host))
-        shown += check.host_problems(host, seen, path, bool(joined) and host in members["dsm_dr_nodes"])
-        own, serial = (seen["cluster"] or {}).get("host"), known[host].get("dsm_serial")
+        shown += check.host_problems(host, seen[host], path, bool(joined) and host in members["dsm_dr_nodes"])
+        own, serial = seen[host]["cluster"].get("host"), known[host].get("dsm_serial")
         if own and serial:
             found = module.reported_identity_reasons(own, serial=serial)
             shown += [replace(reason, message=f"{host}: {reason.message}") for reason in found]
-    reasons += check.merged(shown + _openers(hostvars, members, known))
-    reasons += _production(hostvars, members, known)
-    asked = next(
-        (hostvars[host]["__setup_check_canary"] for host in hosts if "__setup_check_canary" in hostvars[host]), {}
-    )
+    reasons += check.merged(shown + _openers(seen, members, known, log.get("folded") or {}, backups))
+    reasons += _production(seen, members, known, backups)
+    asked: Known = next((one["canary"] for one in seen.values() if one["canary"]), {})
     if not any("dsm_api_key" in broken for _found, broken in read.values()):
         reasons += check.canary_problems(bool(given.get("dsm_api_key")), asked)
     notes: list[str] = []
     for host in members["dsm_store"][:1]:
-        notes, more = _room(hostvars[host], host, known[host])
+        notes, more = _room(store["free"], backups, host, known[host])
         reasons += more
     standing, _accepted = split(list(dict.fromkeys(reasons)), accept)
     hard = [reason.as_dict() for reason in standing if reason.hard]
@@ -95,51 +95,47 @@ def report(
     return {"reasons": hard, "notes": notes + soft, "told": verdict + soft + notes}
 
 
-def _production(
-    hostvars: t.Mapping[str, Known], members: t.Mapping[str, t.Sequence[str]], known: t.Mapping[str, Known]
-) -> list[Reason]:
+def _results(variables: Known) -> Known:
+    """Return the results of a host. That of a task that did not run is empty."""
+    return {name: variables.get(f"__setup_check_{name}") or {} for name in _RESULTS}
+
+
+def _production(seen: ByHost, members: Known, known: ByHost, backups: t.Sequence[Known]) -> list[Reason]:
     """Return weak spots of production, and hosts that the same disaster would hit."""
-    seen = [(hostvars[host].get("__setup_check_cluster") or {}).get("cluster") or {} for host in members["dsm_nodes"]]
+    clusters = [seen[host]["cluster"].get("cluster") or {} for host in members["dsm_nodes"]]
     given = {host: known[host].get("dsm_datacenter") for host in known}
     # YAML reads ON as true, which is reported as a wrong value.
     places = {host: "" if isinstance(place, bool) else str(place or "") for host, place in given.items()}
     aside = [host for group in ("dsm_dr_nodes", "dsm_spare_nodes", "dsm_store") for host in members[group]]
     # A DR node is temporarily a member while it is prepared.
     passing = {str(known[host].get("dsm_node_name") or host) for host in aside}
-    nodes = [node for one in seen for node in one.get("nodes") or () if node["name"] not in passing]
+    nodes = [node for one in clusters for node in one.get("nodes") or () if node["name"] not in passing]
     production = {str(node.get("datacenter") or "") for node in nodes} | {places[host] for host in members["dsm_nodes"]}
     found = check.place_problems(production, {host: places[host] for host in aside})
     steps = list(filter(None, (known[host].get("dsm_restore_steps") for host in members["dsm_dr_nodes"])))
-    stores = [hostvars[host].get("__setup_check_backups") or {} for host in members["dsm_store"][:1]]
-    backups = [backup for one in stores for backup in one.get("backups") or ()]
-    found += check.secrets_problems([str(one.get("server_mode")) for one in seen], steps, backups)
-    return check.production_problems(seen) + found
+    found += check.secrets_problems([str(one.get("server_mode")) for one in clusters], steps, backups)
+    return check.production_problems(clusters) + found
 
 
-def _openers(
-    hostvars: t.Mapping[str, Known], members: t.Mapping[str, t.Sequence[str]], known: t.Mapping[str, Known]
-) -> list[Reason]:
+def _openers(seen: ByHost, members: Known, known: ByHost, folded: Known, backups: t.Sequence[Known]) -> list[Reason]:
     """Check the DSM releases of the DR and spare nodes, and whether the DR nodes can open a backup."""
-    shown = {host: hostvars[host].get("__setup_check_cluster") or {} for group in members.values() for host in group}
-    releases = [(shown[host].get("cluster") or {}).get("version") for host in members["dsm_nodes"]]
+    releases = [(seen[host]["cluster"].get("cluster") or {}).get("version") for host in members["dsm_nodes"]]
     production = str(next(filter(None, releases), ""))
-    store = hostvars[members["dsm_store"][0]] if members["dsm_store"] else {}
-    folded = (store.get("__setup_check_events") or {}).get("folded") or {}
-    site = remembered(folded, (store.get("__setup_check_backups") or {}).get("backups") or ())
+    site = remembered(folded, backups)
     reasons = []
     for host in [*members["dsm_dr_nodes"], *members["dsm_spare_nodes"]]:
-        version = versions.printed(str((hostvars[host].get("__setup_check_version") or {}).get("stdout") or ""))
+        version = versions.printed(str(seen[host]["version"].get("stdout") or ""))
         reasons += check.release_problems(host, version, production)
-        if host in members["dsm_dr_nodes"] and shown[host].get("membership") == "none":
-            name, serial = known[host].get("dsm_node_name") or host, (shown[host].get("host") or {}).get("serial")
-            # A node that was never prepared is no surprise.
-            if EventLog(folded).joined(str(name)):
-                reasons += check.backup_problems(Node(str(name), str(serial or name), version), site)
+        name, shown = str(known[host].get("dsm_node_name") or host), seen[host]["cluster"]
+        # A node that was never prepared is no surprise.
+        if host in members["dsm_dr_nodes"] and shown.get("membership") == "none" and EventLog(folded).joined(name):
+            serial = (shown.get("host") or {}).get("serial")
+            reasons += check.backup_problems(Node(name, str(serial or name), version), site)
     return reasons
 
 
 def _inventory_problems(
-    hostvars: t.Mapping[str, Known], groups: t.Mapping[str, t.Sequence[str]], names: t.Mapping[str, str]
+    hostvars: ByHost, groups: t.Mapping[str, t.Sequence[str]], names: t.Mapping[str, str]
 ) -> list[Reason]:
     """Return the problems for which any playbook would refuse the inventory."""
     needed = [names[group] for group in discovery.GROUPS if group != "dsm_spare_nodes"]
@@ -160,12 +156,11 @@ def _looked(seen: Known, host: str) -> t.Iterator[dict[str, t.Any]]:
                 yield {"program": one["__setup_check_program"], "host": where, "rc": one["rc"]}
 
 
-def _room(seen: Known, host: str, known: Known) -> tuple[list[str], list[Reason]]:
-    """Check whether the store has space for the backups that retention keeps."""
-    free = str((seen.get("__setup_check_free") or {}).get("stdout") or "").split()
+def _room(shown: Known, backups: t.Sequence[Known], host: str, known: Known) -> tuple[list[str], list[Reason]]:
+    """Check whether the store has space for the backups that retention keeps. ``shown``: the result of ``df``."""
+    free = str(shown.get("stdout") or "").split()
     if not free or not free[-1].isdigit():
         return [], []
-    backups = (seen.get("__setup_check_backups") or {}).get("backups") or ()
     sizes = [int(one["bytes"]) for one in backups if one.get("published") and one.get("bytes")]
     counts = known.get("dsm_object_counts")
     told = []
