@@ -12,10 +12,27 @@ argument_specs:
     author:
       - The kmsops.fortanix_dsm contributors
     options:
-      discover_kubeconfig: {type: str, description: Taken from C(dsm_kubeconfig).}
-      discover_node_api_ca: {type: str, description: Taken from C(dsm_node_api_ca).}
-      discover_service_name: {type: str, description: Taken from C(dsm_service_name).}
-      discover_config_path: {type: str, description: Taken from C(dsm_config_path).}
+      <<: &shared
+        discover_kubeconfig: {type: str, description: Taken from C(dsm_kubeconfig).}
+        discover_node_api_ca: {type: str, description: Taken from C(dsm_node_api_ca).}
+        discover_service_name: {type: str, description: Taken from C(dsm_service_name).}
+        discover_config_path: {type: str, description: Taken from C(dsm_config_path).}
+        discover_articles:
+          description: Base URL of the vendor's articles.
+          type: str
+          default: https://support.fortanix.com/docs/
+        discover_production_hosts:
+          description: Inventory hosts of the production members.
+          type: list
+          elements: str
+          default: []
+        discover_restore_steps: {type: list, elements: dict, description: Taken from C(dsm_restore_steps).}
+        discover_apply_config_argv: {type: list, elements: str, description: Taken from C(dsm_apply_config_argv).}
+        discover_backup_now_argv: {type: list, elements: str, description: Taken from C(dsm_backup_now_argv).}
+        discover_isolate_argv: {type: list, elements: str, description: Taken from C(dsm_isolate_argv).}
+        discover_unisolate_argv: {type: list, elements: str, description: Taken from C(dsm_unisolate_argv).}
+        discover_open_service_steps: {type: list, elements: dict, description: Taken from C(dsm_open_service_steps).}
+        discover_controller_host: {type: str, description: Taken from C(dsm_isolate_host) or C(dsm_control_host).}
       discover_directory: {type: str, description: Taken from C(dsm_discover_directory).}
       discover_files_host: {type: str, description: Taken from C(dsm_control_host).}
       discover_replace: {type: bool, description: Taken from C(dsm_discover_replace).}
@@ -28,15 +45,6 @@ argument_specs:
         description: Names of the groups in the existing inventory, by default name.
         type: dict
         default: {}
-      discover_articles:
-        description: Base URL of the vendor's articles.
-        type: str
-        default: https://support.fortanix.com/docs/
-      discover_production_hosts:
-        description: Inventory hosts of the production members.
-        type: list
-        elements: str
-        default: &id001 []
       discover_inventory_outdated:
         description:
           - Whether the inventory still has the production that C(discover_production_hosts) replaced. The files of the
@@ -47,13 +55,6 @@ argument_specs:
         description: Hosts that the groups of nodes should have if the inventory is outdated, by group name.
         type: dict
         default: {}
-      discover_restore_steps: {type: list, elements: dict, description: Taken from C(dsm_restore_steps).}
-      discover_apply_config_argv: {type: list, elements: str, description: Taken from C(dsm_apply_config_argv).}
-      discover_backup_now_argv: {type: list, elements: str, description: Taken from C(dsm_backup_now_argv).}
-      discover_isolate_argv: {type: list, elements: str, description: Taken from C(dsm_isolate_argv).}
-      discover_unisolate_argv: {type: list, elements: str, description: Taken from C(dsm_unisolate_argv).}
-      discover_open_service_steps: {type: list, elements: dict, description: Taken from C(dsm_open_service_steps).}
-      discover_controller_host: {type: str, description: Taken from C(dsm_isolate_host) or C(dsm_control_host).}
   check_templates:
     short_description: Check the command templates without running them
     description:
@@ -63,24 +64,5 @@ argument_specs:
     author:
       - The kmsops.fortanix_dsm contributors
     options:
-      discover_kubeconfig: {type: str, description: Taken from C(dsm_kubeconfig).}
-      discover_node_api_ca: {type: str, description: Taken from C(dsm_node_api_ca).}
-      discover_service_name: {type: str, description: Taken from C(dsm_service_name).}
-      discover_config_path: {type: str, description: Taken from C(dsm_config_path).}
+      <<: *shared
       discover_output: {type: str, description: Taken from C(dsm_discover_output).}
-      discover_articles:
-        description: Base URL of the vendor's articles.
-        type: str
-        default: https://support.fortanix.com/docs/
-      discover_production_hosts:
-        description: Inventory hosts of the production members.
-        type: list
-        elements: str
-        default: *id001
-      discover_restore_steps: {type: list, elements: dict, description: Taken from C(dsm_restore_steps).}
-      discover_apply_config_argv: {type: list, elements: str, description: Taken from C(dsm_apply_config_argv).}
-      discover_backup_now_argv: {type: list, elements: str, description: Taken from C(dsm_backup_now_argv).}
-      discover_isolate_argv: {type: list, elements: str, description: Taken from C(dsm_isolate_argv).}
-      discover_unisolate_argv: {type: list, elements: str, description: Taken from C(dsm_unisolate_argv).}
-      discover_open_service_steps: {type: list, elements: dict, description: Taken from C(dsm_open_service_steps).}
-      discover_controller_host: {type: str, description: Taken from C(dsm_isolate_host) or C(dsm_control_host).}
