@@ -368,7 +368,8 @@ def example(group: str) -> str:
 
 def host_text(name: str, given: Result) -> str:
     """Return the YAML of a host with its variables."""
-    return f"{scalar(name)}: {_flow(given)}"
+    told = ", ".join(f"{key}: {scalar(value)}" for key, value in given.items())
+    return f"{scalar(name)}: {{{told}}}"
 
 
 def scalar(value: t.Any) -> str:
@@ -384,10 +385,6 @@ def scalar(value: t.Any) -> str:
 def _comment(text: str) -> str:
     """Replace line ends and control characters in text from another host."""
     return "".join(one if one.isprintable() else "?" for one in str(text))
-
-
-def _flow(given: Result) -> str:
-    return "{" + ", ".join(f"{name}: {scalar(value)}" for name, value in given.items()) + "}"
 
 
 def _asked(seen: t.Sequence[Seen], production: str, successor: Successor | None = None) -> list[Seen]:
