@@ -89,6 +89,6 @@
   ansible.builtin.file:
     path: "{{ __backup_store_old_collection }}"
     state: absent
-  loop: "{{ (__backup_store_old.files | sort(attribute='mtime') | map(attribute='path') | list | difference([__backup_store_collections]))[:-1] }}"
+  loop: "{{ (__backup_store_old.files | sort(attribute='mtime') | map(attribute='path') | reject('equalto', __backup_store_collections) | list)[:-1] }}"
   loop_control:
     loop_var: __backup_store_old_collection

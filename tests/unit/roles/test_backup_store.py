@@ -227,3 +227,17 @@ def test_a_collection_is_packed_whole_and_the_same_everywhere(tmp_path):
     (copy / "plugins" / "_core" / "a.py").write_text("other", encoding="utf-8")
     assert pack(copy).stdout != digest
     assert pack(copy / "plugins").returncode != 0
+
+
+def test_the_copy_of_the_collection_that_a_running_job_may_use_is_kept(decide):
+    """That is the one before the current copy, whatever its name."""
+    paths = [f"/opt/kmsops/collections-{letter * 16}" for letter in "3a07c95e1bf"]
+    *older, _previous, _current = paths
+    *_others, deletion = yaml.safe_load((ROLE / "tasks" / "timers.yml").read_text(encoding="utf-8"))
+    inputs = {
+        **STORE,
+        "__backup_store_packed": {"stdout": "f" * 64},
+        "__backup_store_old": {"files": [{"path": path, "mtime": paths.index(path)} for path in sorted(paths)]},
+        "deleted": deletion["loop"],
+    }
+    assert decide("backup_store", inputs, "deleted") == {"deleted": older}
