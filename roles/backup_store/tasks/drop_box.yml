@@ -54,16 +54,8 @@
           before any Match, which needs OpenSSH 8.2 or newer, then run this playbook again.
 
 - name: Reload sshd
-  block:
-    - name: Reload sshd
-      ansible.builtin.systemd_service:
-        name: "{{ backup_store_ssh_service }}"
-        state: reloaded
-  rescue:
-    - name: Reload sshd where its unit has this name, as on RHEL and SUSE
-      ansible.builtin.systemd_service:
-        name: sshd
-        state: reloaded
+  ansible.builtin.include_tasks:
+    file: reload_sshd.yml
 
 - name: Create the delivery account without shell and password
   ansible.builtin.user:

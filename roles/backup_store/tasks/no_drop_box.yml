@@ -17,16 +17,8 @@
     state: absent
 
 - name: Reload sshd
-  block:
-    - name: Reload sshd
-      ansible.builtin.systemd_service:
-        name: "{{ backup_store_ssh_service }}"
-        state: reloaded
-  rescue:
-    - name: Reload sshd where its unit has this name, as on RHEL and SUSE
-      ansible.builtin.systemd_service:
-        name: sshd
-        state: reloaded
+  ansible.builtin.include_tasks:
+    file: reload_sshd.yml
 
 # Backups that were not pulled yet are kept.
 - name: Remove the directories of the delivery account if they are empty
