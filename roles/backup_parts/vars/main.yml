@@ -58,9 +58,7 @@ __backup_parts_checks:
     remedy: >-
       create the bundle: openssl cms -encrypt -binary -aes256 -outform PEM -in SECRETS -out FILE RECIPIENT.pem
       (one certificate file for each person)
-  - refuse: >-
-      {{ __backup_parts_secrets_wanted | bool and __backup_parts_secrets_text | length > 0
-         and '-----BEGIN CMS-----' not in __backup_parts_secrets_text }}
+  - refuse: "{{ __backup_parts_secrets_text | length > 0 and '-----BEGIN CMS-----' not in __backup_parts_secrets_text }}"
     code: NOT_ENCRYPTED
     message: "{{ backup_parts_secrets_bundle }} is not an encrypted bundle in PEM format, so it was not copied from the controller"
     remedy: >-
