@@ -83,13 +83,8 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.transfer
 attributes:
   check_mode:
-    support: full
     details: Reads the other store without writing anything. Backup data is not transferred, so damaged data is not
       detected.
-  diff_mode:
-    support: full
-  idempotent:
-    support: full
 seealso:
   - module: kmsops.fortanix_dsm.backup_ship
   - module: kmsops.fortanix_dsm.backup_verify

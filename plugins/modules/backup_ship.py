@@ -83,7 +83,7 @@ options:
         description: Host name or address. If omitted, O(sources[].path) is a directory on the store itself (a drop
           box).
         type: str
-      port:
+      port: &port
         description: SSH port.
         type: int
         default: 22
@@ -301,10 +301,7 @@ options:
         description: Host name or address.
         type: str
         required: true
-      port:
-        description: SSH port.
-        type: int
-        default: 22
+      port: *port
       user:
         description: SSH user that can write to O(push.path).
         type: str
@@ -331,13 +328,8 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.transfer
 attributes:
   check_mode:
-    support: full
     details: Reads the sources without writing anything. RV(backups) lists the backups that would be pulled, without
       hashes.
-  diff_mode:
-    support: full
-  idempotent:
-    support: full
 seealso:
   - module: kmsops.fortanix_dsm.backup_verify
   - module: kmsops.fortanix_dsm.backup_info

@@ -40,13 +40,10 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes.store_group
 attributes:
   check_mode:
-    support: full
     details: This module only reads.
   diff_mode:
     support: none
     details: Nothing changes.
-  idempotent:
-    support: full
 seealso:
   - module: kmsops.fortanix_dsm.backup_ship
 """
