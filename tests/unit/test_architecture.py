@@ -7,6 +7,7 @@ from __future__ import annotations
 import ast
 import collections
 import re
+import runpy
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -17,6 +18,15 @@ def test_every_path_of_the_page_exists() -> None:
     paths = [path for path in re.findall(r"`([^`\s]+/[^`\s]*)`", PAGE) if not path.startswith("_")]
     assert len(paths) > 10
     assert [path for path in paths if not (ROOT / path).exists()] == []
+
+
+def test_no_more_lines_run_as_root_than_the_page_says(capsys) -> None:
+    runpy.run_path(str(ROOT / "tests" / "payload"), run_name="__main__")
+    sent = {name: int(lines) for name, lines in re.findall(r"`(\w+)` \| \d+ \| (\d+)", capsys.readouterr().out)}
+    rows = re.findall(r"^\| (`.+`) \| .+ \| ([\d,]+) \|$", SAFETY, re.MULTILINE)
+    rows.append(("`all`", re.findall(r"([\d,]+) lines in total", SAFETY)[0]))
+    said = {name: int(lines.replace(",", "")) for names, lines in rows for name in re.findall(r"`(\w+)`", names)}
+    assert {name: lines for name, lines in sent.items() if lines > 1.05 * said[name]} == {}
 
 
 def test_every_safety_rule_that_is_referred_to_is_on_the_page() -> None:

@@ -20,8 +20,7 @@ from .._base.errors import CommandFailed, DsmError, Refused, TimedOut, reasons_o
 from .._base.files import read_json, write_json
 from .._base.reasons import Reason, Reasons, split
 from .._base.runner import Operations, fill_template
-from .._store.bundle_rules import is_encrypted
-from .._store.bundles import LARGEST
+from .._store.bundle_rules import LARGEST, is_encrypted
 from .._store.manifest import FileEntry, tree_digest
 from . import restore_rules
 from .restore_rules import ARTICLE, Candidate
