@@ -53,16 +53,27 @@ def forge(filler: Filler, name: str, content: bytes = b"other bytes") -> None:
     resealed(filler.backups / name / "manifest.json", **told)
 
 
-def failing(patched: pytest.MonkeyPatch, owner: Any, name: str, end: str, number: int, times: int = 10**6) -> None:
-    """Let a function fail with errno ``number`` for paths that end with ``end``, the first ``times`` times."""
+def failing(patched: pytest.MonkeyPatch, owner: Any, name: str, part: str, number: int, times: int = 10**6) -> None:
+    """Let a function fail with errno ``number`` for paths that contain ``part``, the first ``times`` times."""
     real, left = getattr(owner, name), itertools.repeat(0, times)
 
-    def instead(path: Any, *more: Any, **named: Any) -> Any:
-        if str(path).endswith(end) and next(left, None) is not None:
-            raise OSError(number, os.strerror(number), str(path))
-        return real(path, *more, **named)
+    def instead(*given: Any, **named: Any) -> Any:
+        path = next((str(one) for one in given if isinstance(one, (str, Path))), "")
+        if part in path and next(left, None) is not None:
+            raise OSError(number, os.strerror(number), path)
+        return real(*given, **named)
 
     patched.setattr(owner, name, instead)
+
+
+def disk(monkeypatch: pytest.MonkeyPatch, capacity: int) -> None:
+    """Simulate a disk with ``capacity`` bytes for the data of published backups."""
+
+    def free(self: ClusterStore) -> tuple[int, int]:
+        files = Path(self.backups_path).glob("*/data/**/*")
+        return capacity - sum(path.stat().st_size for path in files if path.is_file()), 1 << 30
+
+    monkeypatch.setattr(ClusterStore, "free", free)
 
 
 class Filler:

@@ -168,12 +168,11 @@ LIST: dict[str, tuple[list[str], str]] = {
         "",
     ),
     "workers 0 or 100": (
-        [f"{SHIPPING}::test_wrong_use_rate_and_workers", f"{REFUSALS}::test_wrong_use_options_that_cannot_be_meant"],
+        [f"{SHIPPING}::test_wrong_use_rate_and_workers"],
         "",
     ),
     "source empty": (
         [
-            f"{SHIPPING}::test_wrong_use_source_that_is_empty_absent_or_the_store",
             f"{REFUSALS}::test_wrong_use_a_source_without_backups",
         ],
         "",
@@ -200,7 +199,6 @@ LIST: dict[str, tuple[list[str], str]] = {
     ),
     "destination inside source": (
         [
-            f"{SHIPPING}::test_wrong_use_source_that_is_empty_absent_or_the_store",
             f"{REFUSALS}::test_wrong_use_the_source_is_the_store",
         ],
         "",

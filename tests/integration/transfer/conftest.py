@@ -4,9 +4,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
+import os
 import random
 import socket
+import subprocess
 import syslog
 from pathlib import Path
 from typing import Any, Callable, Iterator
@@ -79,6 +82,21 @@ def site(server: Sshd, tmp_path: Path) -> Site:
     source.mkdir()
     store.mkdir()
     return Site(server, source, store)
+
+
+@pytest.fixture
+def tiny() -> Iterator[Callable[[Path, int], None]]:
+    """Mount file systems with a size in KiB."""
+    if os.geteuid() != 0:
+        pytest.skip("needs root to mount")
+    with contextlib.ExitStack() as mounted:
+
+        def mount(path: Path, size: int) -> None:
+            path.mkdir(parents=True, exist_ok=True)
+            subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size}k", "tmpfs", path], check=True)
+            mounted.callback(subprocess.run, ["umount", path], check=False, capture_output=True)
+
+        yield mount
 
 
 @pytest.fixture

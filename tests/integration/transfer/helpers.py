@@ -58,7 +58,7 @@ OTHER = hashlib.sha256(b"another cluster").hexdigest()
 CANARY = "canary-7f3a-passphrase"
 #: Seconds to wait for an event before a test fails.
 PATIENCE = 120.0
-RANGE = 64 << 10
+RANGE, MEBI = 64 << 10, 1 << 20
 MEMBERS = [{"name": f"dc{n}-n1", "addresses": [f"192.0.2.{n}"], "host_id": f"host-{n}"} for n in (1, 2, 3)]
 
 
@@ -182,12 +182,6 @@ class Sshd:
         """Return the known_hosts line of this server for a port of this machine."""
         kind, blob = (self.directory / "host.pub").read_text().split()[:2]
         return f"[127.0.0.1]:{port} {kind} {blob}\n"
-
-    def new_host_key(self) -> None:
-        """Replace the host key, as after a reinstallation or in a man-in-the-middle attack."""
-        for path in (self.host_key, self.directory / "host.pub"):
-            path.unlink()
-        keygen(self.host_key)
 
     def stop(self) -> None:
         """Kill the listener and every session, as a power cut would."""
@@ -335,7 +329,7 @@ def _child(module: str, args: dict[str, Any], check: bool, request: dict[str, An
 
 
 #: The steps of a run, as its calls to the file system and to the SFTP server show them.
-STEPS = {
+SHIPPING = {
     "cluster directory": r"mkdir .*/[0-9a-f]{16}",
     "store.json": r"replace .*/store.json",
     "incoming made": r"mkdir .*/(incoming|repair)/[^/]+",
@@ -343,18 +337,19 @@ STEPS = {
     "range landed": r"pwrite .*/data/.*",
     "pulled": r"fsync .*/data/.*",
     "directory made": r"mkdir .*/backups/[^/]+",
-    "bad data aside": r"rename .*/bad/data",
     "data moved": r"rename .*/backups/[^/]+/data",
     "manifest written": r"replace .*/manifest.json",
-    "document written": r"replace .*",
     "incoming removed": r"rmdir .*/incoming/[^/]+",
     "recorded": r"fsync .*/ledger.jsonl",
+}
+STAGING = {
     "node directory made": r"mkdir .*\.incoming",
     "pushed": r"write .*/data/.*",
     "manifest pushed": r"write .*/manifest.json",
-    "old one removed": r"rmdir .*/node/[^./]+",
-    "renamed": r"rename .*/node/[^/]+",
+    "old one removed": r"rmdir .*/node/restore/[^./]+",
+    "renamed": r"rename .*/node/restore/[^/]+",
 }
+STEPS = {**SHIPPING, **STAGING, "bad data aside": r"rename .*/bad/data", "document written": r"replace .*"}
 
 
 @contextlib.contextmanager
@@ -411,14 +406,23 @@ def through(site: Site, link: Proxy) -> dict[str, Any]:
     return site.sshd.login(path=f"{site.source}/*", port=link.port, known_hosts=str(hosts))
 
 
-def staging(site: Site, target: Path, **login: Any) -> dict[str, Any]:
-    return {
-        "state": "staged",
-        "store": str(site.store),
-        "cluster_id": FINGERPRINT[:16],
-        "id": "newest",
-        "push": site.sshd.login(path=str(target), **login),
-    }
+def killed(act: Callable[[Callable[[str], None]], object], step: str, after: int = 0) -> bool:
+    """Run ``act`` in a child process, and kill it at a step, ``after`` so many of that name. Returns whether it was."""
+    passed = itertools.count()
+    child = os.fork()
+    if child == 0:
+        try:
+            act(lambda at: os.kill(os.getpid(), signal.SIGKILL) if at == step and next(passed) == after else None)
+        finally:
+            os._exit(0)
+    return os.WIFSIGNALED(os.waitpid(child, 0)[1])
+
+
+def leave_free(disk: Path, size: int) -> None:
+    """Fill a small file system with a file, so that this number of bytes is free."""
+    with open(disk / "filler", "wb") as file:
+        now = os.statvfs(disk)
+        os.posix_fallocate(file.fileno(), 0, now.f_bavail * now.f_frsize - size)
 
 
 def spoil(path: Path) -> bytes:
@@ -448,6 +452,14 @@ class Site:
         payload.unlink()
         self.at(draft, age)
         draft.replace(path)
+        return path
+
+    def blob(self, name: str = "backup.bin", size: int = 3 * MEBI, age: float = 600) -> Path:
+        """Deliver a file in no known format. Its bytes depend on its name."""
+        path = self.source / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(random.Random(name).randbytes(size))
+        self.at(path, age)
         return path
 
     def at(self, path: Path, age: float) -> None:
@@ -486,6 +498,30 @@ class Site:
     def ship(self, check: bool = False, request: dict[str, Any] | None = None, **changes: Any) -> Result:
         return run_module("backup_ship", self.args(**changes), check, **(request or {}))
 
+    def do(self, module: str, check: bool = False, **options: Any) -> Result:
+        """Run another module on the store."""
+        return run_module(module, {"store": str(self.store), **options}, check)
+
+    def verdicts(self) -> list[str]:
+        """Verify the store, and return the verdict of each backup."""
+        return [item["verdict"] for item in self.do("backup_verify", report_only=True).verdicts]
+
+    def names(self) -> list[str]:
+        """Return the names that the published backups have at the source, oldest first."""
+        return [Path(one.source["path"]).name for one in self.published().values()]
+
+    def staging(self, **changes: Any) -> dict[str, Any]:
+        """Return options of backup_ship that copy the newest backup to :attr:`node`."""
+        store = {"store": str(self.store), "cluster_id": FINGERPRINT[:16]}
+        return {**store, "state": "staged", "id": "newest", "push": self.sshd.login(path=str(self.node)), **changes}
+
+    def stage(self, check: bool = False, **changes: Any) -> Result:
+        return run_module("backup_ship", self.staging(**changes), check)
+
+    @property
+    def node(self) -> Path:
+        return self.store.parent / "node" / "restore"
+
     @property
     def cluster(self) -> Path:
         return self.store / FINGERPRINT[:16]
@@ -494,10 +530,6 @@ class Site:
     def incoming(self) -> list[Path]:
         """Unfinished transfers."""
         return list(self.cluster.glob("incoming/*"))
-
-    def snapshot(self) -> dict[str, str]:
-        """Return the hash of every file in the store."""
-        return tree(self.store)
 
 
 def growing(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -12,7 +12,13 @@ from typing import Any, Callable
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import companions
-from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import Result, Site, run_module, tree
+from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
+    Result,
+    Site,
+    run_module,
+    spoil,
+    tree,
+)
 
 DAY = 86_400
 
@@ -28,11 +34,6 @@ def sums(path: Path, tool: str = "sha256sum") -> Path:
     companion = path.with_name(f"{path.name}.{tool.removesuffix('sum')}")
     companion.write_bytes(said)
     return companion
-
-
-def names(site: Site) -> list[str]:
-    """Return the names that the published backups have at the source."""
-    return [Path(str(one.source["path"])).name for _id, one in sorted(site.published().items())]
 
 
 def told(result: Result, code: str) -> list[str]:
@@ -57,16 +58,19 @@ def test_nightly_archives_with_checksums_are_all_that_counts(site: Site, source:
     (site.source / "night-4.tar.gz.asc").write_text("-----BEGIN PGP SIGNATURE-----\n")
     result = site.ship(sources=[source])
     assert not result.failed, result.output
-    assert names(site) == [one.name for one in archives]
+    assert site.names() == [one.name for one in archives]
     assert {one["source"]["hash"] for one in result.backups} == {"sha256"}, "known from the source"
     kept = {path.name for path in site.cluster.glob("backups/00000004-*/beside/*")}
     assert kept == {"night-4.tar.gz.sha256", "night-4.tar.gz.sha512", "night-4.tar.gz.asc", "MD5SUMS"}
-    store = {"store": str(site.store)}
-    assert [one["verdict"] for one in run_module("backup_verify", store).verdicts] == ["ok"] * 4
-    pruned = run_module("backup_prune", {**store, "keep": 4, "max_copies": 4})
+    assert site.verdicts() == ["ok"] * 4
+    pruned = site.do("backup_prune", keep=4, max_copies=4)
     assert pruned.removed == [] and pruned.verified == 4
     before = tree(site.store)
     assert not site.ship(sources=[source], run_id="run-2").changed and tree(site.store) == before
+    second = site.store.parent / "second"
+    second.mkdir()
+    assert site.do("backup_replicate", store=str(second), other={**source, "path": str(site.store)}).changed
+    assert tree(second / site.cluster.name / "backups") == tree(site.cluster / "backups")
 
 
 def test_a_checksum_file_that_contradicts_its_backup_refuses_that_one(site: Site, source: dict[str, Any]) -> None:
@@ -77,9 +81,9 @@ def test_a_checksum_file_that_contradicts_its_backup_refuses_that_one(site: Site
     result = site.ship(sources=[source])
     (message,) = told(result, "SOURCE_HASH")
     assert str(companion) in message and str(bad) in message and result.reasons[0]["remedy"]
-    assert names(site) == [good.name] and not site.incoming
+    assert site.names() == [good.name] and not site.incoming
     sums(bad)
-    assert site.ship(sources=[source], run_id="run-2").changed and names(site) == [good.name, bad.name]
+    assert site.ship(sources=[source], run_id="run-2").changed and site.names() == [good.name, bad.name]
 
 
 @pytest.mark.parametrize("when", ["right", "wrong"])
@@ -93,7 +97,7 @@ def test_a_checksum_file_may_come_later(site: Site, source: dict[str, Any], when
         companion.write_text(f"{'0' * 64}  {archive.name}\n")
     result = site.ship(sources=[source], run_id="run-2")
     assert [one["already"] for one in (result.value.get("details") or result.value)["backups"]] == [True]
-    assert names(site) == [archive.name]
+    assert site.names() == [archive.name]
     kept = [path.read_text() for path in site.cluster.glob("backups/*/beside/*")]
     if when == "right":
         assert not result.failed and kept == [companion.read_text()]
@@ -110,22 +114,20 @@ def test_a_checksum_file_that_says_nothing_of_a_backup_is_no_reason(site: Site, 
     (site.source / f"{archive.name}.md5").symlink_to("/etc/hostname")
     result = site.ship(sources=[source])
     assert not result.failed, result.output
-    assert names(site) == [archive.name] and not list(site.cluster.glob("backups/*/beside"))
+    assert site.names() == [archive.name] and not list(site.cluster.glob("backups/*/beside"))
 
 
 def test_checksums_in_a_directory_are_checked_there(site: Site, source: dict[str, Any]) -> None:
     day = site.source / "20261122"
-    (day / "n1").mkdir(parents=True)
-    (day / "n1" / "data.db").write_bytes(b"data")
-    site.at(day / "n1" / "data.db", 600)
+    data = site.blob("20261122/n1/data.db", 4)
     assert site.ship(sources=[source]).changed
     listed = day / "SHA256SUMS"
-    listed.write_text(f"{hashlib.sha256(b'data').hexdigest().upper()} *n1/data.db\r\n")
+    listed.write_text(f"{hashlib.sha256(data.read_bytes()).hexdigest().upper()} *n1/data.db\r\n")
     site.at(listed, 600)
     again = site.ship(sources=[source], run_id="run-2")
     assert [one["already"] for one in again.backups] == [True] and not again.failed, "late, and the same backup"
-    (day / "n1" / "data.db").write_bytes(b"atad")
-    site.at(day / "n1" / "data.db", 500)
+    spoil(data)
+    site.at(data, 500)
     refused = site.ship(sources=[source], run_id="run-3")
     (message,) = told(refused, "SOURCE_HASH")
     assert f"{listed} says" in message and len(site.published()) == 1
@@ -138,7 +140,7 @@ def test_what_systems_and_uploads_leave_is_told_and_stops_nothing(site: Site, so
     for name in ("night-2.tar.gz.part", "x.tmp", "Thumbs.db", "README.txt", "@eaDir/x", "notes.log"):
         (site.source / name).write_bytes(b"x" * 5000)
     result = site.ship(sources=[source], extend_exclude=["*.log"])
-    assert not result.failed and names(site) == [archive.name], result.output
+    assert not result.failed and site.names() == [archive.name], result.output
     assert {(one["host"], Path(one["path"]).name): one["pattern"] for one in result.excluded} == {
         (source.get("host", ""), name): pattern
         for name, pattern in {
@@ -161,17 +163,15 @@ def test_what_is_far_too_small_is_refused_by_name_until_it_is_accepted(
     site: Site, source: dict[str, Any], select: str
 ) -> None:
     (archive,) = nights(site, 1)
-    small = site.source / "status"
-    small.write_text("backup ok\n")
-    site.at(small, 300)
+    small = site.blob("status", 10, 300)
     result = site.ship(sources=[source], select=select)
     (message,) = told(result, "TOO_SMALL")
-    assert str(small) in message and names(site) == [archive.name]
+    assert str(small) in message and site.names() == [archive.name]
     archive.unlink()
     again = site.ship(sources=[source], select=select, run_id="run-2")
     assert len(told(again, "TOO_SMALL")) == 1, "beside what came from there before"
     assert site.ship(sources=[source], select=select, run_id="run-3", accept=["TOO_SMALL"]).changed
-    assert names(site) == [archive.name, small.name]
+    assert site.names() == [archive.name, small.name]
 
 
 # -- stores of earlier releases ----------------------------------------------------------------------------------------
@@ -199,21 +199,16 @@ def test_a_checksum_file_that_was_published_counts_for_nothing(site: Site, older
     for number, archive in enumerate(nights(site)):
         site.at(sums(archive), (3 - number) * DAY + 590)
     older()
-    assert len(site.published()) == 8 and names(site)[-1] == "night-4.tar.gz.sha256"
-    store = {"store": str(site.store)}
-    backups = run_module("backup_info", store).backups
+    assert len(site.published()) == 8 and site.names()[-1] == "night-4.tar.gz.sha256"
+    backups = site.do("backup_info").backups
     assert [one["verdict"] for one in backups] == ["ok", "failed"] * 4
     assert backups[-1]["reasons"][0]["code"] == "CHECKSUM_FILE"
-    checked = run_module("backup_verify", {**store, "newest": True})
+    checked = site.do("backup_verify", newest=True)
     assert not checked.failed and [one["id"] for one in checked.verdicts] == [backups[-2]["id"]]
-    assert len(run_module("backup_verify", store).verdicts) == 4
-    target = site.store.parent / "node"
-    push = {"state": "staged", "id": "newest", "push": site.sshd.login(path=str(target))}
-    staged = run_module("backup_ship", {**store, **push, "cluster_id": site.cluster.name})
-    assert staged.staged["id"] == backups[-2]["id"]
-    pruned = run_module("backup_prune", {**store, "keep": 4, "max_copies": 4, "failed_grace": 0, "max_age": 10 * DAY})
+    assert len(site.verdicts()) == 4 and site.stage().staged["id"] == backups[-2]["id"]
+    pruned = site.do("backup_prune", keep=4, max_copies=4, failed_grace=0, max_age=10 * DAY)
     assert not pruned.failed and pruned.verified_after == 4, pruned.output
-    assert [name for name in names(site) if name.endswith(".gz")] == [f"night-{n}.tar.gz" for n in (1, 2, 3, 4)]
+    assert [name for name in site.names() if name.endswith(".gz")] == [f"night-{n}.tar.gz" for n in (1, 2, 3, 4)]
     second = site.store.parent / "second"
     second.mkdir()
     other = {"store": str(second), "other": site.sshd.login(path=str(site.store), name="first")}
@@ -224,24 +219,7 @@ def test_a_checksum_file_that_was_published_counts_for_nothing(site: Site, older
 def test_a_directory_that_was_published_with_its_checksums_does_not_come_again(
     site: Site, older: Callable[[], None]
 ) -> None:
-    day = site.source / "20261122"
-    day.mkdir()
-    (day / "data.db").write_bytes(b"data")
-    site.at(sums(day / "data.db"), 600)
-    site.at(day / "data.db", 600)
+    site.at(sums(site.blob("20261122/data.db", 4)), 600)
     older()
     result = site.ship(run_id="run-2")
     assert not result.changed and [one["already"] for one in result.backups] == [True]
-
-
-def test_what_is_kept_beside_a_backup_goes_with_it_to_the_second_store(site: Site) -> None:
-    sums(nights(site, 1)[0])
-    site.ship()
-    second = site.store.parent / "second"
-    second.mkdir()
-    other = {"store": str(second), "other": site.sshd.login(path=str(site.store), name="first")}
-    assert not run_module("backup_replicate", other).failed
-    assert {path: name for path, name in tree(second).items() if "/beside/" in path} == {
-        path: name for path, name in tree(site.store).items() if "/beside/" in path
-    }
-    assert any("/beside/" in path for path in tree(second))

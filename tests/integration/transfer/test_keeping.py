@@ -4,23 +4,20 @@
 
 from __future__ import annotations
 
-import contextlib
 import hashlib
 import os
-from pathlib import Path
-from typing import Iterator
 
 import pytest
+from many_backups import disk
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import ledger
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
-    FINGERPRINT,
     Site,
     run_here,
-    run_module,
     spoil,
+    tree,
 )
 
 
@@ -29,17 +26,12 @@ def prune_now(site: Site, keep: int = 1) -> list[str]:
     return run_here("backup_prune", {"store": str(site.store), "keep": keep, "max_copies": keep}).removed
 
 
-def verified(site: Site) -> list[str]:
-    result = run_module("backup_verify", {"store": str(site.store), "report_only": True, "accept": ["LOST"]})
-    return [item["verdict"] for item in result.verdicts]
-
-
 def delivered(site: Site, *ages: int) -> list[str]:
     """Ship and verify deliveries of these ages. Returns the ids of all backups."""
     for age in ages:
         site.deliver(f"backup_{10000 - age}.tar.gz", 20_000, age)
     assert not site.ship().failed
-    assert set(verified(site)) == {"ok"}
+    assert set(site.verdicts()) == {"ok"}
     return sorted(site.published())
 
 
@@ -47,52 +39,25 @@ def test_a_copy_that_was_pruned_because_it_failed_comes_home_again(site: Site) -
     ids = delivered(site, 900, 800)
     data = next((site.cluster / "backups" / ids[0] / "data").iterdir())
     spoil(data)
-    assert "failed" in verified(site)
+    assert "failed" in site.verdicts()
     assert prune_now(site) == ids[:1]
     assert not site.ship().failed
     assert [name[:8] for name in sorted(site.published())] == ["00000002", "00000003"]
-    assert verified(site) == ["ok", "ok"]
+    assert site.verdicts() == ["ok", "ok"]
 
 
-def test_f22_prune_while_a_backup_is_pushed_to_the_node(
-    site: Site, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_f22_prune_while_a_backup_is_pushed_to_the_node(site: Site) -> None:
     """The backup that is copied to the node is kept and arrives complete. The others are removed."""
-    ids = delivered(site, 900, 800, 700)
-    real = ClusterStore.reading
+    ids, pruned = delivered(site, 900, 800, 700), []
 
-    @contextlib.contextmanager
-    def reading(store: ClusterStore, backup_id: str) -> Iterator[None]:
-        with real(store, backup_id):
-            child = os.fork()
-            if child == 0:
-                code = 1
-                try:
-                    prune_now(site)
-                except DsmError as error:
-                    code = 0 if error.code == "BEING_READ" and error.details["removed"] == [ids[1]] else 2
-                finally:
-                    os._exit(code)
-            assert os.WEXITSTATUS(os.waitpid(child, 0)[1]) == 0
-            yield
+    def step(name: str) -> None:
+        if name == "node directory made":
+            pruned.append(site.do("backup_prune", keep=1, max_copies=1))
 
-    monkeypatch.setattr(ClusterStore, "reading", reading)
-    node = tmp_path / "node"
-    result = run_module(
-        "backup_ship",
-        {
-            "store": str(site.store),
-            "cluster": {"fingerprint": FINGERPRINT},
-            "state": "staged",
-            "id": ids[0],
-            "push": site.sshd.login(path=str(node)),
-        },
-    )
-    assert not result.failed, result.value
+    run_here("backup_ship", site.staging(id=ids[0]), step)
+    assert pruned[0].error_code == "BEING_READ" and ids[0] in pruned[0].reasons[0]["message"]
     assert sorted(site.published()) == [ids[0], ids[2]]
-    (staged,) = (node / ids[0] / "data").iterdir()
-    (stored,) = (site.cluster / "backups" / ids[0] / "data").iterdir()
-    assert staged.read_bytes() == stored.read_bytes()
+    assert tree(site.node / ids[0]) == tree(site.cluster / "backups" / ids[0])
     assert prune_now(site) == [ids[0]]
 
 
@@ -101,26 +66,12 @@ def test_f22_prune_while_a_backup_is_pushed_to_the_node(
 DAY = 86400.0
 
 
-def room_for(monkeypatch: pytest.MonkeyPatch, site: Site, capacity: int) -> None:
-    """Limit the disk to ``capacity`` bytes of backups."""
-
-    def free(_store: ClusterStore) -> tuple[int, int]:
-        return capacity - sum(manifest.bytes for manifest in site.published().values()), 1000
-
-    monkeypatch.setattr(ClusterStore, "free", free)
-
-
-def names(site: Site) -> list[str]:
-    """Return the file names of the published backups at the source, by sequence number."""
-    return [os.path.basename(str(one.source["path"])) for _id, one in sorted(site.published().items())]
-
-
 def full_for_a_month(site: Site, monkeypatch: pytest.MonkeyPatch) -> list[str]:
     """Fill the disk with three verified backups, then deliver one a day for 30 days. Returns the names of those 30."""
     for day in (33, 32, 31):
         site.deliver(f"day_{day}.tar.gz", 20_000, day * DAY)
-    assert not site.ship().failed and set(verified(site)) == {"ok"}
-    room_for(monkeypatch, site, int(3.5 * max(manifest.bytes for manifest in site.published().values())))
+    assert not site.ship().failed and set(site.verdicts()) == {"ok"}
+    disk(monkeypatch, int(3.5 * max(manifest.bytes for manifest in site.published().values())))
     days = [f"day_{day:02}.tar.gz" for day in range(30, 0, -1)]
     for day, name in zip(range(30, 0, -1), days):
         site.deliver(name, 20_000, day * DAY)
@@ -138,28 +89,27 @@ def test_f13_a_store_that_was_full_for_30_days_recovers_with_the_newest(
     days = full_for_a_month(site, monkeypatch)
     with pytest.raises(DsmError) as caught:
         site.run()
-    assert caught.value.code == "STORE_FULL" and names(site) == ["day_33.tar.gz", "day_32.tar.gz", "day_31.tar.gz"]
+    assert caught.value.code == "STORE_FULL" and site.names() == ["day_33.tar.gz", "day_32.tar.gz", "day_31.tar.gz"]
     assert "30 backups are waiting" in str(caught.value.reasons[0].message)
     assert len(make_room(site)) == 1
     with pytest.raises(DsmError) as caught:
         site.run()
     assert caught.value.code == "STORE_FULL" and "29" in str(caught.value.reasons[0].message)
-    assert names(site) == ["day_32.tar.gz", "day_31.tar.gz", days[-1]], "the newest came first"
-    assert verified(site) == ["ok"] * 3
+    assert site.names() == ["day_32.tar.gz", "day_31.tar.gz", days[-1]], "the newest came first"
+    assert site.verdicts() == ["ok"] * 3
     # Backups that were skipped for lack of space are not shipped after a newer one, even when there is room again.
     assert not site.run().changed
     monkeypatch.undo()
-    assert not site.run().changed and names(site)[-1] == days[-1]
+    assert not site.run().changed and site.names()[-1] == days[-1]
     site.deliver("now.tar.gz", 20_000, 60)
-    assert site.run().changed and names(site)[-2:] == [days[-1], "now.tar.gz"]
+    assert site.run().changed and site.names()[-2:] == [days[-1], "now.tar.gz"]
 
 
 def test_f13_what_had_no_room_comes_when_nothing_newer_did(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     days = full_for_a_month(site, monkeypatch)
-    with pytest.raises(DsmError):
-        site.run()
+    assert site.refused()
     monkeypatch.undo()
-    assert site.run().changed and names(site)[3:] == days, "all of them, the eldest first"
+    assert site.run().changed and site.names()[3:] == days, "all of them, the eldest first"
 
 
 def test_f09_a_run_that_dies_when_the_newest_came_brings_nothing_older_behind_it(
@@ -174,9 +124,9 @@ def test_f09_a_run_that_dies_when_the_newest_came_brings_nothing_older_behind_it
 
     with pytest.raises(KeyboardInterrupt):
         site.run(checkpoint=die)
-    assert names(site)[-1] == days[-1]
+    assert site.names()[-1] == days[-1]
     monkeypatch.undo()
-    assert not site.run().changed and names(site)[-1] == days[-1]
+    assert not site.run().changed and site.names()[-1] == days[-1]
 
 
 def test_f13_what_has_no_room_is_recorded_once_however_often_the_newest_fails(
@@ -192,31 +142,25 @@ def test_f13_what_has_no_room_is_recorded_once_however_often_the_newest_fails(
     for run in range(4):
         if run == 2:
             make_room(site)
-        with pytest.raises(DsmError):
-            site.run(run_id=f"run-{run}", sources=[site.sshd.login(path=f"{site.source}/*", hashes=wrong)])
+        assert site.refused(run_id=f"run-{run}", sources=[site.sshd.login(path=f"{site.source}/*", hashes=wrong)])
         counts.append(left())
     assert counts == [1, 1, 30, 30], "the newest that waits; then the 29 that are left for it"
 
 
 def test_f13_that_a_large_one_has_no_room_is_said_again_when_a_small_one_of_another_source_came(
-    site: Site, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    site: Site, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     delivered(site, 900, 800, 700)
     size = max(manifest.bytes for manifest in site.published().values())
-    room_for(monkeypatch, site, int(4.5 * size))
+    disk(monkeypatch, int(4.5 * size))
     site.deliver("large.tar.gz", 32_000, 60)
-    with pytest.raises(DsmError):
-        site.run()
-    other = tmp_path / "other"
-    other.mkdir()
-    (other / "small").write_bytes(b"x")
-    site.at(other / "small", 600)
+    assert site.refused()
+    other = site.blob("../other/small", 1).parent.resolve()
     assert site.run(sources=[{"path": f"{other}/*"}]).changed
     events = ClusterStore.require(str(site.store)).ledger
     assert ledger.wanted_room(events.chain().events) == (0, 0)
     for _again in range(2):
-        with pytest.raises(DsmError):
-            site.run()
+        assert site.refused()
         assert ledger.wanted_room(events.chain().events) > (32_000, 1)
     assert sum(event.kind == "no_room" for event in events.chain().events) == 2
 
@@ -250,11 +194,11 @@ def test_what_is_delivered_again_comes_once_the_copy_in_the_store_is_bad(site: S
     assert not site.ship().failed and sorted(site.published()) == ids
     data = next((site.cluster / "backups" / ids[0] / "data").iterdir())
     spoil(data)
-    assert "failed" in verified(site)
+    assert "failed" in site.verdicts()
     assert not site.ship().failed and len(site.published()) == 3
-    assert sorted(verified(site)) == ["failed", "ok", "ok"]
+    assert sorted(site.verdicts()) == ["failed", "ok", "ok"]
     assert prune_now(site, 2) == ids[:1]
-    assert not site.ship().changed and verified(site) == ["ok", "ok"]
+    assert not site.ship().changed and site.verdicts() == ["ok", "ok"]
 
 
 def test_a_copy_that_was_not_verified_yet_stands_for_nothing(site: Site) -> None:
@@ -262,15 +206,15 @@ def test_a_copy_that_was_not_verified_yet_stands_for_nothing(site: Site) -> None
     assert not site.ship().failed
     an_hour_later(site)
     assert not site.ship().failed and len(site.published()) == 2
-    assert verified(site) == ["ok", "ok"]
+    assert site.verdicts() == ["ok", "ok"]
     # One of two equal copies is pruned. It is not shipped again while the other one is good.
     assert len(prune_now(site)) == 1
     left = site.published()
     assert not site.ship().changed and site.published() == left
     data = next((site.cluster / "backups" / next(iter(left)) / "data").iterdir())
     data.write_bytes(b"?")
-    assert verified(site) == ["failed"]
-    assert site.ship().changed and sorted(verified(site)) == ["failed", "ok"]
+    assert site.verdicts() == ["failed"]
+    assert site.ship().changed and sorted(site.verdicts()) == ["failed", "ok"]
 
 
 def test_what_was_hashed_at_the_source_is_not_even_transferred(site: Site) -> None:

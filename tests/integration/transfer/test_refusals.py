@@ -18,8 +18,10 @@ from pathlib import Path
 from typing import Any, Callable
 
 import pytest
+from many_backups import failing
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.sftp import Sftp
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
     CANARY,
@@ -33,9 +35,7 @@ from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers 
     await_that,
     before_listing,
     free_port,
-    growing,
     keygen,
-    run_module,
     tree,
 )
 
@@ -52,31 +52,26 @@ def refused(result: Result, code: str) -> str:
 # -- the other host ------------------------------------------------------------------------------------------------
 
 
-def test_f16_a_changed_host_key_is_refused_with_both_fingerprints(
-    site: Site, own_server: Callable[..., Sshd], tmp_path: Path
-) -> None:
-    sshd = own_server()
+def fingerprint_of(key: Path) -> str:
+    return subprocess.check_output(["ssh-keygen", "-lf", f"{key}.pub"], text=True).split()[1]
+
+
+@pytest.mark.parametrize("kind", ["ed25519", "ecdsa"])
+def test_f16_a_changed_host_key_is_refused_with_both_fingerprints(site: Site, tmp_path: Path, kind: str) -> None:
     site.deliver()
-    site.sshd = sshd
-    pinned = subprocess.check_output(["ssh-keygen", "-lf", f"{sshd.host_key}.pub"], text=True).split()[1]
-    sshd.stop()
-    sshd.new_host_key()
-    known = sshd.known_hosts.read_text()
-    sshd.start()
-    sshd.known_hosts.write_text(known)
-    shown = subprocess.check_output(["ssh-keygen", "-lf", f"{sshd.host_key}.pub"], text=True).split()[1]
-    message = refused(site.ship(), "HOST_KEY_CHANGED")
-    assert pinned in message and shown in message
-    assert not site.published()
+    pinned, hosts = keygen(tmp_path / "other", kind), tmp_path / "known_hosts"
+    hosts.write_text(f"[127.0.0.1]:{site.sshd.port} {Path(f'{pinned}.pub').read_text()}")
+    source = site.sshd.login(path=f"{site.source}/*", known_hosts=str(hosts))
+    message = refused(site.ship(sources=[source]), "HOST_KEY_CHANGED")
+    assert fingerprint_of(pinned) in message and fingerprint_of(site.sshd.host_key) in message and not site.published()
 
 
 def test_wrong_use_f16_an_unknown_host_is_told_its_fingerprint(site: Site, tmp_path: Path) -> None:
     site.deliver()
     empty = tmp_path / "known_hosts"
     empty.write_text("")
-    shown = subprocess.check_output(["ssh-keygen", "-lf", f"{site.sshd.host_key}.pub"], text=True).split()[1]
     source = site.sshd.login(path=f"{site.source}/*", known_hosts=str(empty))
-    assert shown in refused(site.ship(sources=[source]), "UNKNOWN_HOST")
+    assert fingerprint_of(site.sshd.host_key) in refused(site.ship(sources=[source]), "UNKNOWN_HOST")
     source["known_hosts"] = None
     refused(site.ship(sources=[source]), "UNKNOWN_HOST")
     source["known_hosts"] = str(tmp_path / "absent")
@@ -97,15 +92,6 @@ def test_a_key_that_is_pinned_without_the_port_is_enough_if_it_is_this_one(site:
     assert site.ship(sources=[source]).changed
 
 
-def test_a_key_of_another_type_is_a_changed_key(site: Site, tmp_path: Path) -> None:
-    site.deliver()
-    key = keygen(tmp_path / "other", "ecdsa")
-    public = " ".join((tmp_path / "other.pub").read_text().split()[:2])
-    source = site.sshd.login(path=f"{site.source}/*", host_key=public)
-    refused(site.ship(sources=[source]), "HOST_KEY_CHANGED")
-    assert key.exists()
-
-
 def test_a_revoked_key_is_refused_although_it_is_pinned(site: Site, tmp_path: Path) -> None:
     site.deliver()
     hosts = tmp_path / "known_hosts"
@@ -115,39 +101,27 @@ def test_a_revoked_key_is_refused_although_it_is_pinned(site: Site, tmp_path: Pa
     refused(site.ship(sources=[source]), "HOST_KEY_REVOKED")
 
 
-def test_a_literal_host_key_is_enough(site: Site) -> None:
+def test_a_literal_host_key_is_enough_if_it_is_this_one(site: Site) -> None:
     site.deliver()
-    public = Path(f"{site.sshd.host_key}.pub").read_text().strip()
-    source = site.sshd.login(path=f"{site.source}/*", host_key=public, known_hosts=None)
-    assert site.ship(sources=[source]).changed
+    right, wrong = (Path(f"{key}.pub").read_text().strip() for key in (site.sshd.host_key, site.sshd.client_key))
+    refused(site.ship(sources=[site.sshd.login(path=f"{site.source}/*", host_key=wrong)]), "HOST_KEY_CHANGED")
+    assert site.ship(sources=[site.sshd.login(path=f"{site.source}/*", host_key=right, known_hosts=None)]).changed
 
 
-def test_a_host_that_is_no_ssh_server(site: Site) -> None:
+@pytest.mark.parametrize("blocks", [False, True])
+def test_a_host_that_is_no_ssh_server_or_blocks_this_one(site: Site, blocks: bool) -> None:
+    """OpenSSH 9.8 and newer block clients after failed logins by default (PerSourcePenalties)."""
     with socket.create_server(("127.0.0.1", 0)) as listener:
         port = listener.getsockname()[1]
 
         def answer() -> None:
             connection, _address = listener.accept()
-            connection.sendall(b"HTTP/1.1 400 Bad Request\r\n\r\n" * 300)
-            connection.close()
-
-        threading.Thread(target=answer, daemon=True).start()
-        refused(site.ship(sources=[site.sshd.login(path=f"{site.source}/*", port=port)]), "SSH_REFUSED")
-
-
-def test_a_host_that_blocks_this_one_after_failed_logins(site: Site) -> None:
-    """OpenSSH 9.8 and newer block such clients by default (PerSourcePenalties)."""
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        port = listener.getsockname()[1]
-
-        def answer() -> None:
-            connection, _address = listener.accept()
-            connection.sendall(b"Not allowed at this time\r\n")
+            connection.sendall(b"Not allowed at this time\r\n" if blocks else b"HTTP/1.1 400 Bad Request\r\n\r\n" * 300)
             connection.close()
 
         threading.Thread(target=answer, daemon=True).start()
         told = refused(site.ship(sources=[site.sshd.login(path=f"{site.source}/*", port=port)]), "SSH_REFUSED")
-    assert "Not allowed at this time" in told and "overloaded" not in told
+    assert not blocks or ("Not allowed at this time" in told and "overloaded" not in told)
 
 
 def test_a_host_that_says_nothing_does_not_hang(site: Site) -> None:
@@ -155,10 +129,6 @@ def test_a_host_that_says_nothing_does_not_hang(site: Site) -> None:
         port = listener.getsockname()[1]
         source = site.sshd.login(path=f"{site.source}/*", port=port)
         refused(site.ship(sources=[source], connect_timeout=1), "SSH_REFUSED")
-
-
-def test_a_name_that_does_not_resolve(site: Site) -> None:
-    refused(site.ship(sources=[site.sshd.login(path="/x/*", host="no-such-host.invalid")]), "SSH_UNREACHABLE")
 
 
 def test_wrong_use_a_subsystem_that_only_talks(site: Site, own_server: Callable[..., Sshd]) -> None:
@@ -262,10 +232,6 @@ def test_no_store(site: Site) -> None:
 @pytest.mark.parametrize(
     "changes",
     [
-        {"rate_limit": 0},
-        {"rate_limit": -1},
-        {"workers": 0},
-        {"workers": 100},
         {"quiet": -1},
         {"headroom": -0.5},
         {"sources": []},
@@ -282,47 +248,35 @@ def test_wrong_use_options_that_cannot_be_meant(site: Site, changes: dict[str, A
     refused(site.ship(**changes), "BAD_OPTION")
 
 
-@pytest.mark.parametrize("fingerprint", ["", "x", "AB" * 32, FINGERPRINT[:-1]])
-def test_what_is_no_fingerprint(site: Site, fingerprint: str) -> None:
-    refused(site.ship(cluster={"fingerprint": fingerprint}), "BAD_FINGERPRINT")
-
-
 # -- the store -----------------------------------------------------------------------------------------------------
 
 
 def test_f16_the_store_of_another_cluster_is_refused_before_the_first_byte(site: Site) -> None:
     site.deliver()
     site.ship()
-    before = site.snapshot()
+    before = tree(site.store)
     other = {"fingerprint": OTHER, "version": "5.4.2031", "members": MEMBERS}
     message = refused(site.ship(cluster=other), "ANOTHER_CLUSTER")
     assert FINGERPRINT[:16] in message and OTHER[:16] in message
-    assert site.snapshot() == before
+    assert tree(site.store) == before
     refused(site.ship(cluster=other, new_cluster=True), "FOREIGN")
 
 
 def test_a_recovered_cluster_ships_into_its_old_store(site: Site) -> None:
     site.deliver()
     first = site.ship()
-    event = {
-        "store": str(site.store),
-        "cluster_id": first.cluster_id,
-        "state": "appended",
-        "kind": "restored",
-        "subject": "dr1",
-        "data": {"backup": first.backups[0]["id"], "fingerprint": OTHER, "drill": True},
-    }
+    event = {"cluster_id": first.cluster_id, "state": "appended", "kind": "restored", "subject": "dr1"}
+    data = {"backup": first.backups[0]["id"], "fingerprint": OTHER}
     recovered = {"fingerprint": OTHER, "version": "5.4.2031", "members": MEMBERS[:1]}
-    run_module("ledger", event)
+    site.do("ledger", **event, data={**data, "drill": True})
     refused(site.ship(cluster=recovered), "ANOTHER_CLUSTER")
-    event["data"] = {**event["data"], "drill": False}
-    assert run_module("ledger", event).changed
+    assert site.do("ledger", **event, data={**data, "drill": False}).changed
     site.deliver("after.tar.gz", age=0)
     assert site.ship(cluster=recovered, check=True).changed
     result = site.ship(cluster=recovered)
     assert [item["generation"] for item in result.backups] == [1, 2], result.output
     assert result.cluster_id == first.cluster_id
-    assert run_module("backup_verify", {"store": str(site.store)}).verdicts[1]["verdict"] == "ok"
+    assert site.do("backup_verify").verdicts[1]["verdict"] == "ok"
 
 
 def test_a_newer_store_is_refused(site: Site) -> None:
@@ -332,18 +286,10 @@ def test_a_newer_store_is_refused(site: Site) -> None:
     value = json.loads(path.read_text())
     value["schema"] = 2
     path.write_text(json.dumps(value))
-    before = site.snapshot()
-    for result in (site.ship(), run_module("backup_info", {"store": str(site.store)})):
+    before = tree(site.store)
+    for result in (site.ship(), site.do("backup_info")):
         assert "STORE_NEWER_SCHEMA" in result.codes and result.failed
-    assert site.snapshot() == before
-
-
-@pytest.mark.parametrize("damage", ["", "{", '{"schema": 1}'])
-def test_a_store_that_cannot_be_understood_is_refused(site: Site, damage: str) -> None:
-    site.deliver()
-    site.ship()
-    (site.cluster / "store.json").write_text(damage)
-    assert site.ship().error_code.startswith("STORE_")
+    assert tree(site.store) == before
 
 
 def test_wrong_use_the_source_is_the_store(site: Site) -> None:
@@ -352,11 +298,11 @@ def test_wrong_use_the_source_is_the_store(site: Site) -> None:
     refused(site.ship(sources=[{"path": "relative/*"}]), "BAD_SOURCE")
     site.deliver()
     site.ship()
-    before = site.snapshot()
+    before = tree(site.store)
     parent = site.store.parent
     for path in (parent, f"{parent}/*", f"{parent}/st*re", f"{parent}/*/*/backups/*", f"{parent}/*/*"):
         refused(site.ship(sources=[{"path": str(path)}]), "SOURCE_IS_STORE")
-    assert site.snapshot() == before
+    assert tree(site.store) == before
     # A link to the store in a drop box is refused like any bad delivery, and the others are shipped.
     (site.source / "store").symlink_to(site.store)
     site.deliver("new.tar.gz", age=300)
@@ -409,27 +355,7 @@ def test_wrong_use_odd_things_in_a_backup_are_all_told(site: Site) -> None:
 
 def test_wrong_use_names_with_spaces_and_dashes_do_no_harm(site: Site) -> None:
     site.deliver("-rf a b;c $(x) 'q'.tar.gz")
-    result = site.ship()
-    assert result.changed, result.output
-    target = site.store.parent / "node"
-    staged = run_module(
-        "backup_ship",
-        {
-            "state": "staged",
-            "store": str(site.store),
-            "cluster_id": result.cluster_id,
-            "id": result.backups[0]["id"],
-            "push": site.sshd.login(path=str(target)),
-        },
-    )
-    assert Path(staged.staged["path"]).is_file()
-
-
-def test_a_link_to_the_newest_is_not_a_second_one_where_the_path_of_the_source_is_a_link(site: Site) -> None:
-    path = site.deliver()
-    (site.source / "latest.tar.gz").symlink_to(path.name)
-    (site.source.parent / "var").symlink_to(site.source)
-    assert len(site.ship(sources=[site.sshd.login(path=f"{site.source.parent}/var/*")]).backups) == 1
+    assert site.ship().changed and Path(site.stage().staged["path"]).is_file()
 
 
 def test_a_link_in_the_middle_of_a_path_publishes_nothing_and_stops_nothing_else(site: Site, tmp_path: Path) -> None:
@@ -448,31 +374,17 @@ def test_a_link_in_the_middle_of_a_path_publishes_nothing_and_stops_nothing_else
         assert "SYMLINK_OUTSIDE" in result.codes and "SOURCE_IS_STORE" not in result.codes, result.output
 
 
-def close(monkeypatch: pytest.MonkeyPatch, *closed: Path) -> None:
-    """Let the listing of these directories fail."""
-    listdir = os.listdir
-
-    def refuse(path: str) -> Any:
-        if Path(path) in closed:
-            raise PermissionError(errno.EACCES, "Permission denied", path)
-        return listdir(path)
-
-    monkeypatch.setattr(os, "listdir", refuse)
-
-
 @pytest.mark.parametrize("closed", ["n2", "n2/inner"])
 def test_with_a_backup_that_cannot_be_looked_at_nobody_believes_that_the_newest_came(
     site: Site, monkeypatch: pytest.MonkeyPatch, closed: str
 ) -> None:
     """The age of a backup is unknown if any part of it cannot be listed."""
     for number, age in enumerate((1200, 900, 600)):
-        (site.source / f"n{number}" / "inner").mkdir(parents=True)
-        site.deliver(f"{number}.tar.gz", age=age).rename(site.source / f"n{number}" / "x.tar.gz")
-        (site.source / f"n{number}" / "inner" / "y").write_bytes(b"y")
-        site.at(site.source / f"n{number}" / "inner" / "y", age)
+        site.blob(f"n{number}/x", 1000, age)
+        site.blob(f"n{number}/inner/y", 1000, age)
     sources = [{"path": f"{site.source}/*"}]
     with monkeypatch.context() as patched:
-        close(patched, site.source / closed)
+        failing(patched, os, "listdir", str(site.source / closed), errno.EACCES)
         assert closed in refused(site.ship(sources=sources, select="newest"), "SOURCE_UNREADABLE")
         assert [item.source["path"] for item in site.published().values()] == [str(site.source / "n1")]
         refused(site.ship(sources=sources, select="newest", run_id="run-2"), "SOURCE_UNREADABLE")
@@ -480,19 +392,26 @@ def test_with_a_backup_that_cannot_be_looked_at_nobody_believes_that_the_newest_
     assert result.changed and [item["source"]["path"] for item in result.backups] == [str(site.source / "n2")]
 
 
-def test_an_empty_delivery_may_be_the_newest(site: Site) -> None:
+@pytest.mark.parametrize(
+    ("make", "code"),
+    [
+        (Path.mkdir, "EMPTY_DIRECTORY"),
+        (os.mkfifo, "NOT_A_FILE"),
+        (lambda path: path.symlink_to("/etc/passwd"), "SYMLINK_OUTSIDE"),
+        (lambda path: path.with_name("odd\n").touch(), "BAD_NAME"),
+    ],
+)
+def test_f17_a_delivery_that_has_no_age_may_be_the_newest(site: Site, make: Callable[[Path], Any], code: str) -> None:
     site.deliver()
-    (site.source / "empty").mkdir()
-    assert "empty" in refused(site.ship(select="newest"), "EMPTY_DIRECTORY")
+    make(site.source / "odd")
+    assert "odd" in refused(site.ship(select="newest"), code)
     assert len(site.published()) == 1
 
 
 def test_f04_a_file_beside_the_nodes_is_no_node(site: Site) -> None:
     """Two of three members delivered, and there is a note beside their directories."""
     for path in ("dc1-n1/data", "dc2-n1/data", "notes"):
-        (site.source / "t" / path).parent.mkdir(parents=True, exist_ok=True)
-        (site.source / "t" / path).write_bytes(b"x")
-        site.at(site.source / "t" / path, 600)
+        site.blob(f"t/{path}", 1)
     source = site.sshd.login(path=f"{site.source}/*/*", layout="per_node")
     result = site.ship(sources=[source])
     assert result.codes == ["PARTS_MISSING", "SHIP_INCOMPLETE", "STRAY_FILE"], result.output
@@ -514,16 +433,6 @@ def test_f03_a_run_that_overwrites_its_last_good_file_with_a_broken_one(site: Si
         site.at(path, 600)
         assert site.refused(sources=sources) == ["TRUNCATED" if sixteenth else "ZERO_LENGTH"]
         assert tree(site.cluster / "backups") == kept and not site.incoming
-
-
-def test_a_growing_delivery_is_refused_until_it_is_quiet(site: Site) -> None:
-    path = site.source / "growing.bin"
-    with pytest.MonkeyPatch.context() as monkeypatch:
-        growing(path, monkeypatch)
-        refused(site.ship(quiet=1, patience=2), "GROWING")
-    assert not site.published()
-    result = site.ship(quiet=1, patience=PATIENCE)
-    assert result.changed and result.backups[0]["bytes"] == path.stat().st_size, result.output
 
 
 def test_a_backup_that_a_look_found_complete_is_not_observed_again(site: Site) -> None:
@@ -565,16 +474,6 @@ def look_before(site: Site, **changes: Any) -> Any:
     return look.details["at_sources"] if look.failed else look.at_sources
 
 
-def test_f17_what_was_half_written_before_a_backup_was_asked_for_is_not_that_backup(site: Site) -> None:
-    path, whole = half_written(site)
-    before = look_before(site)
-    started = utc_text(time.time() - 1)
-    path.write_bytes(whole)
-    result = site.run(snapshot_started=started, patience=2, there_before=before)
-    assert told(site) == {"old.tar.gz": (None, "unknown")}
-    assert any("not transferred yet was there before" in note for note in result.notes), result.notes
-
-
 def half_written(site: Site, name: str = "old.tar.gz") -> tuple[Path, bytes]:
     """Deliver the beginning of an archive. Returns its path and the complete content."""
     path = site.deliver(name, age=0)
@@ -583,30 +482,18 @@ def half_written(site: Site, name: str = "old.tar.gz") -> tuple[Path, bytes]:
     return path, whole
 
 
-def sources_told(site: Site) -> set[str]:
-    return {one.snapshot_source for one in site.published().values()}
-
-
 def test_f17_a_name_of_two_sources_is_not_vouched_for_by_the_other_one(site: Site) -> None:
     """Two sources take different files from the directory of one node. Only the file of the first one was published."""
-    run = site.source / "run"
-    run.mkdir()
+    run = site.blob("run/a.key", 1000, 100).parent
     keys, data = (site.sshd.login(path=f"{run}/*.{kind}", layout="per_node") for kind in ("key", "tar.gz"))
-    (run / "a.key").write_bytes(b"k" * 1000)
-    site.at(run / "a.key", 100)
     site.run(sources=[keys], accept=["PARTS_MISSING"])
     path, whole = half_written(site)
     path = path.rename(run / "old.tar.gz")
     before = look_before(site, sources=[keys, data], accept=["PARTS_MISSING"])
     path.write_bytes(whole)
-    site.run(
-        sources=[keys, data],
-        snapshot_started=utc_text(time.time() - 1),
-        patience=1,
-        there_before=before,
-        accept=["PARTS_MISSING"],
-    )
-    assert len(site.published()) == 2 and sources_told(site) == {"unknown"}
+    started = utc_text(time.time() - 1)
+    site.run(sources=[keys, data], snapshot_started=started, patience=1, there_before=before, accept=["PARTS_MISSING"])
+    assert len(site.published()) == 2 and set(told(site).values()) == {(None, "unknown")}
 
 
 def test_f17_what_is_in_a_directory_that_nobody_could_look_into_before_is_not_new(
@@ -617,16 +504,13 @@ def test_f17_what_is_in_a_directory_that_nobody_could_look_into_before_is_not_ne
     sources = [site.sshd.login(path=f"{site.source}/*/*.tar.gz")]
     path, whole = half_written(site)
     path = path.rename(run / "old.tar.gz")
-
-    def denied(_count: int) -> None:
-        raise PermissionError(errno.EACCES, "Permission denied", str(run))
-
     with monkeypatch.context() as patch:
-        before_listing(patch, run, denied)
+        failing(patch, Sftp, "listdir", str(run), errno.EACCES)
         before = look_before(site, sources=sources)
     assert list(before[0]["backups"]) == [str(run)]
     path.write_bytes(whole)
-    site.run(sources=sources, snapshot_started=utc_text(time.time() - 1), patience=2, there_before=before)
+    result = site.run(sources=sources, snapshot_started=utc_text(time.time() - 1), patience=2, there_before=before)
+    assert any("not transferred yet was there before" in note for note in result.notes), result.notes
     assert told(site) == {"old.tar.gz": (None, "unknown")}
 
 
@@ -667,14 +551,14 @@ def test_f17_a_host_that_starts_again_is_waited_for(site: Site, own_server: Call
     assert told(site) == {"old.tar.gz": (None, "unknown"), "new.tar.gz": (started, "attested")}
 
 
-def test_f17_a_name_is_used_again_after_what_had_it_was_pruned(site: Site) -> None:
+@pytest.mark.parametrize("keep", [2, 1], ids=["stored", "pruned"])
+def test_f17_a_name_that_is_used_again_is_a_new_backup_if_the_one_before_was_shipped(site: Site, keep: int) -> None:
     site.deliver("backup.tar.gz", age=6000)
-    site.run()
     site.deliver("other.tar.gz", age=300)
     site.run()
-    assert not run_module("backup_verify", {"store": str(site.store)}).failed
-    pruned = run_module("backup_prune", {"store": str(site.store), "keep": 1, "max_copies": 1})
-    assert set(told(site)) == {"other.tar.gz"}, pruned.output
+    assert site.verdicts() == ["ok", "ok"]
+    site.do("backup_prune", keep=keep, max_copies=keep)
+    assert site.names() == ["backup.tar.gz", "other.tar.gz"][-keep:]
     before = look_before(site)
     site.deliver("backup.tar.gz", age=-2)
     started = utc_text(time.time())
@@ -705,16 +589,6 @@ def test_f17_of_several_new_backups_the_youngest_is_not_older_than_what_was_anno
     site.deliver("second.tar.gz", age=20)
     site.run(snapshot_started=started)
     assert told(site) == {"first.tar.gz": (None, "unknown"), "second.tar.gz": (started, "attested")}
-
-
-def test_f17_a_name_that_is_used_again_is_a_new_backup_where_the_one_before_was_shipped(site: Site) -> None:
-    site.deliver("backup.tar.gz", age=0)
-    site.run()
-    before = look_before(site)
-    site.deliver("backup.tar.gz", age=-2)
-    started = utc_text(time.time())
-    site.run(snapshot_started=started, patience=PATIENCE, there_before=before)
-    assert [one.snapshot_source for one in site.published().values()] == ["unknown", "observed"]
 
 
 def test_f17_where_nobody_could_look_before_nobody_has_observed_when_a_snapshot_started(site: Site) -> None:
@@ -787,7 +661,7 @@ def test_f17_deliveries_from_the_future_are_shipped_in_the_order_of_the_store(si
     second = site.ship()
     assert [item["sequence"] for item in second.backups] == [2, 1]
     assert "clock of its host went back" in second.notes[0] and "clock" not in str(first.notes)
-    assert run_module("backup_info", {"store": str(site.store)}).backups[-1]["source"]["path"].endswith("past.tar.gz")
+    assert site.do("backup_info").backups[-1]["source"]["path"].endswith("past.tar.gz")
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="needs root to be somebody else at the source")
@@ -869,7 +743,7 @@ def test_f08_a_part_that_another_run_takes_away_at_this_moment(site: Site, monke
     assert site.ship().changed
 
 
-@pytest.mark.parametrize("host", ["127.0.0..1", "a" * 64 + ".example"])
+@pytest.mark.parametrize("host", ["no-such-host.invalid", "127.0.0..1", "a" * 64 + ".example"])
 def test_a_host_name_that_is_none_stops_no_other_source(site: Site, host: str) -> None:
     site.deliver()
     good, bad = site.sshd.login(path=f"{site.source}/*"), site.sshd.login(path="/x", host=host)

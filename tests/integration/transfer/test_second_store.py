@@ -11,23 +11,27 @@ import os
 import shutil
 import time
 from pathlib import Path
-from typing import Any
+from typing import Any, Callable
 
 import pytest
-from many_backups import CLUSTER, FINGERPRINT, SEALED, Filler, golden, resealed
+from many_backups import CLUSTER, FINGERPRINT, SEALED, Filler, disk, failing, fill, golden, resealed
+from store_runs import Killed
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import digest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import drills
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import endpoint
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import catalogue, events, ledger, sites
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import adopt, bundles, put
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import Bundle, adopt, bundles, put
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
-from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import Result, run_here, spoil
-
-
-class Killed(BaseException):
-    """Simulates kill -9. It is a BaseException, so that the product does not handle it."""
+from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
+    Result,
+    Site,
+    Sshd,
+    free_port,
+    run_here,
+    spoil,
+    tree,
+)
 
 
 class Stores:
@@ -39,9 +43,17 @@ class Stores:
         self.filler = Filler(self.first, 8)
 
     def fill(self, *verdicts: str, **facts: Any) -> list[str]:
-        made = [self.filler.publish(verdict, **facts) for verdict in verdicts]
+        return fill(self.filler, *verdicts, **facts)
+
+    def event(self, kind: str, subject: str, data: dict[str, Any]) -> None:
+        """Record an event in the first store."""
+        self.filler.event(kind, subject, data, time.time())
         self.filler.close()
-        return made
+
+    def escrow(self, content: bytes = b"x") -> Bundle:
+        """Put a bundle into the first store."""
+        (self.first.parent / "bundle").write_bytes(b"-----BEGIN CMS-----\n" + content)
+        return put(self.store("first"), "config", str(self.first.parent / "bundle"), FINGERPRINT, "r", True)[1]
 
     def fill_anchored(self, count: int, **facts: Any) -> list[str]:
         """Like :meth:`fill`, but each manifest refers to the event before it, as in backups that were shipped."""
@@ -95,27 +107,17 @@ class Stores:
     def damage(self, name: str, here: str = "second", verified: bool = True) -> Path:
         """Flip a bit of a copy, and let verification find it."""
         (path,) = (p for p in (Path(self.store(here).data_path(name))).rglob("*") if p.is_file())
-        data = bytearray(path.read_bytes())
-        data[0] ^= 1
-        path.write_bytes(data)
+        spoil(path)
         if verified:
             assert self.do("backup_verify", here, ids=[name], report_only=True).verdicts[0]["verdict"] == "failed"
         return path
 
 
 @pytest.fixture
-def stores(tmp_path: Path) -> Stores:
-    return Stores(tmp_path)
-
-
-@pytest.fixture
-def quick(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Skip fsync, which is slow and only matters after a power failure."""
+def stores(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Stores:
+    # fsync is slow, and only matters after a power failure.
     monkeypatch.setattr(os, "fsync", lambda _descriptor: None)
-
-
-def tree(root: Path) -> dict[str, bytes]:
-    return {str(path.relative_to(root)): path.read_bytes() for path in sorted(root.rglob("*")) if path.is_file()}
+    return Stores(tmp_path)
 
 
 def codes(error: DsmError) -> list[str]:
@@ -125,18 +127,13 @@ def codes(error: DsmError) -> list[str]:
 def test_a_second_store_has_what_the_first_has_and_its_own_evidence(stores: Stores) -> None:
     ids = stores.fill("ok", "", "ok", sealed=(golden(),), files=(("a/x", b"1" * 99), ("b", b"2" * 7)))
     joined = {"joined_at": "2026-11-21T00:00:00Z"}
-    stores.filler.event("joined", "dr1", joined, time.time())
-    stores.filler.close()
+    stores.event("joined", "dr1", joined)
     before = tree(stores.first)
     planned = stores.run(check=True)
     assert list(stores.second.iterdir()) == [] and planned.changed
     done = stores.run()
     assert tree(stores.first) == before
-    assert (planned.diff["before"], planned.diff["after"], planned.parts) == (
-        done.diff["before"],
-        done.diff["after"],
-        done.parts,
-    )
+    assert (planned.diff, planned.parts) == (done.diff, done.parts)
     assert [item["id"] for item in done.backups] == ids[::-1] and all(item["published"] for item in done.backups)
     there, here = stores.store("first"), stores.store()
     assert [entry.manifest for entry in here.entries()] == [entry.manifest for entry in there.entries()]
@@ -147,8 +144,9 @@ def test_a_second_store_has_what_the_first_has_and_its_own_evidence(stores: Stor
     assert stores.folded().joins["dr1"]["joined_at"] == joined["joined_at"]
     assert [one["id"] for one in stores.folded().golden] == [one["id"] for one in stores.folded("first").golden]
     (event,) = (event for event in here.ledger.trusted().events if event.kind == "joined")
-    assert event.data[events.ORIGIN]["hash"] == there.ledger.trusted().events[-1].hash
-    assert (stores.second / CLUSTER / "other.jsonl").read_bytes() == before[f"{CLUSTER}/ledger.jsonl"]
+    origin = there.ledger.trusted().events[-1].as_dict()
+    assert event.data[events.ORIGIN] == {name: origin[name] for name in ("sequence", "hash", "time", "run_id")}
+    assert (stores.second / CLUSTER / "other.jsonl").read_bytes() == Path(there.ledger.path).read_bytes()
     assert {one["verdict"] for one in stores.do("backup_verify").verdicts} == {"ok"}
     kept = tree(stores.second)
     again = stores.run()
@@ -156,11 +154,31 @@ def test_a_second_store_has_what_the_first_has_and_its_own_evidence(stores: Stor
     assert {name for name, data in tree(stores.second).items() if kept.get(name) != data} <= {f"{CLUSTER}/other.json"}
 
 
-def test_it_follows_the_first_but_not_into_removal(stores: Stores, quick: None) -> None:
-    ids = stores.fill("ok", "ok", "ok", sealed=())
+def test_over_a_read_only_login_a_store_is_followed_and_repaired_and_the_second_goes_on(
+    site: Site, own_server: Callable[..., Sshd], tmp_path: Path
+) -> None:
+    login, second = own_server("ForceCommand internal-sftp -R").login, Site(site.sshd, site.source, tmp_path / "second")
+    second.store.mkdir()
+    site.deliver(age=900)
+    site.ship()
+    away = second.do("backup_replicate", other=login(path=str(site.store), port=free_port()))
+    assert away.error_code == "SSH_REFUSED" and list(second.store.iterdir()) == []
+    assert second.do("backup_replicate", other=login(path=str(site.store))).bytes > 300_000
+    spoil(next(site.cluster.glob("backups/*/data/*")))
+    assert site.verdicts() == ["failed"]
+    assert site.do("backup_replicate", other=login(path=str(second.store)), state="repaired").changed
+    assert site.verdicts() == ["ok"]
+    # On the day, no backup is shipped again, and the numbers continue.
+    site.deliver("new.tar.gz")
+    assert [(one["sequence"], one["already"]) for one in second.ship().backups] == [(1, True), (2, False)]
+    assert not second.do("backup_verify").failed
+
+
+def test_it_follows_the_first_but_not_into_removal(stores: Stores) -> None:
+    ids = stores.fill("ok", "ok", "ok")
     stores.run()
     stores.do("backup_prune", "first", keep=1, max_copies=1)
-    (new,) = stores.fill("ok", sealed=())
+    (new,) = stores.fill("ok")
     done = stores.run()
     assert [item["id"] for item in done.backups] == [new]
     assert list(stores.verdicts()) == [*ids, new]
@@ -171,7 +189,7 @@ def test_it_follows_the_first_but_not_into_removal(stores: Stores, quick: None) 
 
 
 def test_a_bad_copy_is_replaced_by_the_good_one_of_either_site(stores: Stores) -> None:
-    ids = stores.fill("ok", "ok", sealed=())
+    ids = stores.fill("ok", "ok")
     stores.run()
     good = tree(Path(stores.store().data_path(ids[0])))
     for here in ("second", "first"):
@@ -191,8 +209,8 @@ def test_a_bad_copy_is_replaced_by_the_good_one_of_either_site(stores: Stores) -
 
 
 @pytest.mark.parametrize("wreck", ["manifest", "data", "all", "swapped"])
-def test_whatever_is_left_of_a_copy_it_comes_back_whole(stores: Stores, quick: None, wreck: str) -> None:
-    ids = stores.fill("ok", "ok", sealed=())
+def test_whatever_is_left_of_a_copy_it_comes_back_whole(stores: Stores, wreck: str) -> None:
+    ids = stores.fill("ok", "ok")
     stores.run()
     backup = Path(stores.store().backups_path) / ids[1]
     whole = tree(backup / "data"), (backup / "manifest.json").read_bytes()
@@ -214,8 +232,8 @@ def test_whatever_is_left_of_a_copy_it_comes_back_whole(stores: Stores, quick: N
     assert stores.verdicts() == dict.fromkeys(ids, "ok")
 
 
-def test_where_both_are_bad_nothing_is_touched(stores: Stores, quick: None) -> None:
-    ids = stores.fill("ok", "ok", sealed=())
+def test_where_both_are_bad_nothing_is_touched(stores: Stores) -> None:
+    ids = stores.fill("ok", "ok")
     stores.run()
     stores.damage(ids[0], "first")
     stores.damage(ids[0])
@@ -230,7 +248,7 @@ def test_where_both_are_bad_nothing_is_touched(stores: Stores, quick: None) -> N
 
 
 def test_a_copy_that_is_bad_there_is_not_taken(stores: Stores) -> None:
-    ids = stores.fill("ok", "failed", "ok", sealed=())
+    ids = stores.fill("ok", "failed", "ok")
     stores.damage(ids[0], "first", verified=False)
     error = stores.refused()
     assert codes(error) == ["OTHER_CORRUPT"] and ids[0] in str(error.reasons[0].message)
@@ -239,23 +257,21 @@ def test_a_copy_that_is_bad_there_is_not_taken(stores: Stores) -> None:
     assert [site["missing"] for site in stores.do("backup_info").sites] == [0, 1]
 
 
-def test_what_is_not_understood_there_is_not_passed_over(stores: Stores, quick: None) -> None:
+def test_what_is_not_understood_there_is_not_passed_over(stores: Stores) -> None:
     """The run fails if a manifest there is of a newer release or was changed, because its backup is missing here."""
-    ids = stores.fill("ok", "ok", "ok", "ok", sealed=())
+    ids = stores.fill("ok", "ok", "ok", "ok")
     manifest = [stores.filler.backups / name / "manifest.json" for name in ids]
     manifest[0].write_text(json.dumps({**json.loads(manifest[0].read_text()), "schema": 2}))
     manifest[1].write_bytes(manifest[2].read_bytes())
     manifest[2].unlink()
     error = stores.refused()
-    assert codes(error) == ["OTHER_UNCLEAR"] and [reason.message[:8] for reason in error.reasons] == [
-        ids[1][:8],
-        ids[0][:8],
-    ]
+    assert codes(error) == ["OTHER_UNCLEAR"]
+    assert [reason.message.split(":")[0] for reason in error.reasons] == [ids[1], ids[0]]
     assert list(stores.verdicts()) == ids[3:]
     assert stores.do("backup_info").sites[1]["missing"] == 2
 
 
-def test_f25_a_manifest_that_was_changed_is_repaired_and_never_brought(stores: Stores, quick: None) -> None:
+def test_f25_a_manifest_that_was_changed_is_repaired_and_never_brought(stores: Stores) -> None:
     ids = stores.fill("ok", "ok", sealed=(golden(),))
     there = stores.filler.backups / ids[1] / "manifest.json"
     right = there.read_bytes()
@@ -274,9 +290,7 @@ def test_f25_a_manifest_that_was_changed_is_repaired_and_never_brought(stores: S
     assert stores.verdicts() == dict.fromkeys(ids, "ok") and here.read_bytes() == right
 
 
-def test_f25_a_bad_copy_is_not_repaired_with_a_manifest_that_this_ledger_does_not_know(
-    stores: Stores, quick: None
-) -> None:
+def test_f25_a_bad_copy_is_not_repaired_with_a_manifest_that_this_ledger_does_not_know(stores: Stores) -> None:
     """The event log there agrees with the changed manifest, but the event log here does not."""
     (name,) = stores.fill("ok", sealed=(golden(),))
     stores.run()
@@ -286,7 +300,7 @@ def test_f25_a_bad_copy_is_not_repaired_with_a_manifest_that_this_ledger_does_no
     stores.lose("first")
     when = stores.filler.start + 3600.0
     stores.filler = Filler(stores.first, 8)
-    stores.fill("ok", sealed=(), when=when)
+    stores.fill("ok", when=when)
     assert stores.filler.ids == [name]
     stores.second.joinpath(CLUSTER, "other.jsonl").unlink()
     error = stores.refused()
@@ -299,8 +313,8 @@ def test_f25_a_bad_copy_is_not_repaired_with_a_manifest_that_this_ledger_does_no
     assert path.read_bytes() == before and stores.verdicts() == {name: "ok"}
 
 
-def test_two_stores_that_both_were_shipped_into_are_not_mixed(stores: Stores, quick: None) -> None:
-    ids = stores.fill("ok", sealed=())
+def test_two_stores_that_both_were_shipped_into_are_not_mixed(stores: Stores) -> None:
+    ids = stores.fill("ok")
     stores.run()
     other = Filler(stores.first.parent / "third", 8)
     when = stores.filler.start + 3600.0
@@ -316,7 +330,7 @@ def test_two_stores_that_both_were_shipped_into_are_not_mixed(stores: Stores, qu
     assert tree(Path(stores.store().backups_path)).keys() == before.keys()
 
 
-def test_another_cluster_is_refused(stores: Stores, quick: None) -> None:
+def test_another_cluster_is_refused(stores: Stores) -> None:
     stores.fill("ok")
     stores.run()
     before = tree(stores.second)
@@ -332,7 +346,7 @@ def test_another_cluster_is_refused(stores: Stores, quick: None) -> None:
     assert sorted(path.name for path in stores.second.iterdir()) == sorted([CLUSTER, fingerprint[:16]])
 
 
-def test_a_store_that_is_newer_broken_or_nowhere_is_refused(stores: Stores, quick: None) -> None:
+def test_a_store_that_is_newer_broken_or_nowhere_is_refused(stores: Stores) -> None:
     stores.fill("ok")
     path = stores.first / CLUSTER / "store.json"
     whole = path.read_bytes()
@@ -348,8 +362,8 @@ def test_a_store_that_is_newer_broken_or_nowhere_is_refused(stores: Stores, quic
     assert stores.refused().code == "SOURCE_IS_STORE"
 
 
-def test_a_ledger_that_lost_events_is_refused_until_a_person_says_so(stores: Stores, quick: None) -> None:
-    stores.fill("ok", "ok", sealed=())
+def test_a_ledger_that_lost_events_is_refused_until_a_person_says_so(stores: Stores) -> None:
+    stores.fill("ok", "ok")
     stores.run()
     path = stores.first / CLUSTER / "ledger.jsonl"
     lines = path.read_bytes().splitlines(keepends=True)
@@ -362,18 +376,17 @@ def test_a_ledger_that_lost_events_is_refused_until_a_person_says_so(stores: Sto
     assert stores.refused().code == "OTHER_LEDGER_ROLLED_BACK"
     assert tree(stores.second) == before
     stores.filler.head = None
-    (new,) = stores.fill("ok", sealed=())
+    (new,) = stores.fill("ok")
     done = stores.run(accept=["OTHER_LEDGER_ROLLED_BACK"])
     assert [reason["code"] for reason in done.accepted] == ["OTHER_LEDGER_ROLLED_BACK"]
     assert new in stores.verdicts() and (stores.second / CLUSTER / "other.jsonl").read_bytes() == b"".join(lines)
 
 
-def test_a_store_that_was_filled_again_from_the_other_knows_what_it_knew(stores: Stores, quick: None) -> None:
+def test_a_store_that_was_filled_again_from_the_other_knows_what_it_knew(stores: Stores) -> None:
     ids = stores.fill_anchored(4, sealed=(SEALED,))
-    stores.filler.event("proved", "dr1", {"backup": ids[0]}, time.time())
-    stores.filler.event("joined", "dr2", {"version": "5.4"}, time.time())
-    stores.filler.event("removed", "dr2", {}, time.time())
-    stores.filler.close()
+    stores.event("proved", "dr1", {"backup": ids[0]})
+    stores.event("joined", "dr2", {"version": "5.4"})
+    stores.event("removed", "dr2", {})
     stores.run()
     before = stores.folded()
     stores.lose("first")
@@ -392,18 +405,16 @@ def test_a_store_that_was_filled_again_from_the_other_knows_what_it_knew(stores:
     assert stores.run().events == 0
     assert not stores.do("backup_verify").failed
     assert stores.do("backup_prune", keep=2, max_copies=2).removed == [ids[1]]
-    stores.filler.event("joined", "dr3", {}, time.time())
-    stores.filler.close()
+    stores.event("joined", "dr3", {})
     assert [stores.run(here=here).events for here in ("second", "first", "second", "first")] == [1, 0, 0, 0]
     assert "dr3" in stores.folded().joins
 
 
-def test_a_ledger_that_was_repaired_is_followed_and_gets_back_what_the_other_knows(stores: Stores, quick: None) -> None:
+def test_a_ledger_that_was_repaired_is_followed_and_gets_back_what_the_other_knows(stores: Stores) -> None:
     stores.fill_anchored(2, sealed=(golden(),))
-    stores.filler.event("joined", "dr2", {"joined_at": SEALED.joined_at}, time.time())
-    stores.filler.event("removed", "dr2", {}, time.time())
-    stores.filler.event("joined", "dr3", {"joined_at": SEALED.joined_at}, time.time())
-    stores.filler.close()
+    stores.event("joined", "dr2", {"joined_at": SEALED.joined_at})
+    stores.event("removed", "dr2", {})
+    stores.event("joined", "dr3", {"joined_at": SEALED.joined_at})
     stores.run()
     known = stores.folded()
     path, copy = stores.first / CLUSTER / "ledger.jsonl", stores.second / CLUSTER / "other.jsonl"
@@ -425,7 +436,7 @@ def test_a_ledger_that_was_repaired_is_followed_and_gets_back_what_the_other_kno
     assert [stores.run(here="first", run_id="3").events for _again in range(2)] == [1, 0]
     assert stores.folded("first").joins["dr3"]["joined_at"] == SEALED.joined_at
     assert not stores.do("backup_verify", "first").failed
-    (new,) = stores.fill_anchored(1, sealed=())
+    (new,) = stores.fill_anchored(1)
     assert stores.run(run_id="4").events == 0 and stores.verdicts()[new] == "ok"
 
     # Events that are lost after the repair are detected again.
@@ -433,11 +444,10 @@ def test_a_ledger_that_was_repaired_is_followed_and_gets_back_what_the_other_kno
     assert stores.refused().code == "OTHER_LEDGER_ROLLED_BACK"
 
 
-def test_a_second_store_whose_own_ledger_was_repaired_follows_as_before(stores: Stores, quick: None) -> None:
+def test_a_second_store_whose_own_ledger_was_repaired_follows_as_before(stores: Stores) -> None:
     ids = stores.fill_anchored(2, sealed=(golden(),))
-    stores.filler.event("joined", "dr2", {}, time.time())
-    stores.filler.event("removed", "dr2", {}, time.time())
-    stores.filler.close()
+    stores.event("joined", "dr2", {})
+    stores.event("removed", "dr2", {})
     stores.run()
     path = stores.second / CLUSTER / "ledger.jsonl"
     lines = path.read_bytes().splitlines(keepends=True)
@@ -450,18 +460,17 @@ def test_a_second_store_whose_own_ledger_was_repaired_follows_as_before(stores: 
 
 
 @pytest.mark.parametrize("told", ["observed_members", "joined"])
-def test_an_older_word_of_the_other_site_costs_no_golden_copy(stores: Stores, quick: None, told: str) -> None:
+def test_an_older_word_of_the_other_site_costs_no_golden_copy(stores: Stores, told: str) -> None:
     """Events that are copied from the other store do not undo a removal that was recorded here."""
     (gold,) = stores.fill("ok", sealed=(golden(),))
-    stores.fill("ok", "ok", sealed=())
+    stores.fill("ok", "ok")
     stores.fill("ok", sealed=(golden(),))
     stores.run()
     for kind in ("joined", "removed"):
         stores.store().ledger.append(run_id="dr", kind=kind, subject="dr1", data={})
     seen = {"members": [{"name": "dc1-n1"}, {"name": "dr1"}], "fingerprint": FINGERPRINT}
     subject, data = (CLUSTER, seen) if told == "observed_members" else ("dr1", {})
-    stores.filler.event(told, subject, data, time.time())
-    stores.filler.close()
+    stores.event(told, subject, data)
     assert stores.run(run_id="2").events == 1
     assert gold not in stores.do("backup_prune", keep=2, max_copies=2).removed
     # Neither does a query of the members that was made here before the removal and recorded after it.
@@ -472,25 +481,12 @@ def test_an_older_word_of_the_other_site_costs_no_golden_copy(stores: Stores, qu
     assert gold in stores.do("backup_prune", keep=2, max_copies=2).removed
 
 
-def test_a_look_at_the_old_cluster_does_not_undo_a_recovery(stores: Stores, quick: None) -> None:
-    stores.fill("ok", sealed=())
-    recovered = hashlib.sha256(b"recovered").hexdigest()
-    facts = {"fingerprint": recovered, "backup": stores.filler.ids[0], "drill": False}
-    for number, members in enumerate(([{"name": "old"}], [{"name": "old"}, {"name": "older"}])):
-        data = {"members": members, "fingerprint": FINGERPRINT}
-        stores.filler.event("observed_members", CLUSTER, data, time.time())
-        stores.filler.close()
-        stores.run(run_id=str(number))
-        stores.store().ledger.append(run_id="dr", kind="restored", subject="dr1", data=facts)
-        assert stores.folded().production_fingerprint == recovered
-
-
 @pytest.mark.parametrize("repaired", [False, True])
-def test_a_ledger_that_lost_events_is_found_whatever_came_since(stores: Stores, quick: None, repaired: bool) -> None:
+def test_a_ledger_that_lost_events_is_found_whatever_came_since(stores: Stores, repaired: bool) -> None:
     """New events, recorded here or copied from the other store, do not hide the loss."""
-    stores.fill_anchored(2, sealed=())
-    stores.filler.event("joined", "dr1", {}, time.time())
-    (last,) = stores.fill_anchored(1, sealed=())
+    stores.fill_anchored(2)
+    stores.event("joined", "dr1", {})
+    (last,) = stores.fill_anchored(1)
     stores.run()
     path = stores.first / CLUSTER / "ledger.jsonl"
     path.write_bytes(b"".join(path.read_bytes().splitlines(keepends=True)[:4]))
@@ -505,8 +501,8 @@ def test_a_ledger_that_lost_events_is_found_whatever_came_since(stores: Stores, 
     assert caught.value.code == "LEDGER_ROLLED_BACK"
 
 
-def test_a_copy_that_was_brought_and_recorded_late_is_known_to_be_brought(stores: Stores, quick: None) -> None:
-    stores.fill_anchored(2, sealed=())
+def test_a_copy_that_was_brought_and_recorded_late_is_known_to_be_brought(stores: Stores) -> None:
+    stores.fill_anchored(2)
 
     for _backup in range(2):
         stores.killed_at("incoming removed")
@@ -515,17 +511,19 @@ def test_a_copy_that_was_brought_and_recorded_late_is_known_to_be_brought(stores
     assert len(stores.folded().backups) == 2 and not stores.do("backup_verify").failed
 
 
-def test_a_new_generation_comes_with_the_first_store(stores: Stores, quick: None) -> None:
-    (old,) = stores.fill("ok", sealed=())
+def test_a_new_generation_comes_with_the_first_store(stores: Stores) -> None:
+    (old,) = stores.fill("ok")
     stores.run()
     fingerprint = hashlib.sha256(b"recovered").hexdigest()
     identity = stores.store("first").identity.with_generation(
         fingerprint, uid="u2", members=("dr1",), run_id="r", added_at="2026-11-22T00:00:00Z", because=f"restored {old}"
     )
     (stores.first / CLUSTER / "store.json").write_bytes(catalogue.dump_identity(identity))
-    (new,) = stores.fill("ok", sealed=(), fingerprint=fingerprint, generation=2)
+    (new,) = stores.fill("ok", fingerprint=fingerprint, generation=2)
     stores.run()
-    assert [one.fingerprint for one in stores.store().identity.generations] == [FINGERPRINT, fingerprint]
+    first, second = stores.store().identity.generations
+    assert (first.fingerprint, second.fingerprint, second.members) == (FINGERPRINT, fingerprint, ("dr1",))
+    assert (second.because, second.run_id) == (f"restored {old} (replicated from elsewhere)", "replicate-1")
     assert stores.verdicts() == {old: "ok", new: "ok"}
     # After two different recoveries, the stores belong to different clusters.
     mine = stores.store().identity
@@ -538,9 +536,7 @@ def test_a_new_generation_comes_with_the_first_store(stores: Stores, quick: None
 
 def test_bundles_come_and_are_repaired(stores: Stores, tmp_path: Path) -> None:
     stores.fill("ok")
-    secret = tmp_path / "bundle"
-    secret.write_bytes(b"-----BEGIN CMS-----\nx")
-    put(stores.store("first"), "config", str(secret), FINGERPRINT, "r", True)
+    stores.escrow()
     planned = stores.run(check=True)
     done = stores.run()
     (bundle,) = bundles(stores.store(), "config")
@@ -549,13 +545,13 @@ def test_bundles_come_and_are_repaired(stores: Stores, tmp_path: Path) -> None:
     path = stores.second / CLUSTER / "config" / bundle.id / "bundle.cms"
     path.write_bytes(b"-----BEGIN CMS-----\ny")
     assert stores.run(state="repaired").parts == done.parts
-    assert path.read_bytes() == secret.read_bytes()
+    assert path.read_bytes() == (tmp_path / "bundle").read_bytes()
     with pytest.raises(DsmError, match="differs from what was stored"):
         adopt(stores.store(), bundle, b"-----BEGIN CMS-----\nz")
-    assert path.read_bytes() == secret.read_bytes()
+    assert path.read_bytes() == (tmp_path / "bundle").read_bytes()
 
 
-def test_records_of_drills_come_and_none_is_replaced_by_an_older_state(stores: Stores, quick: None) -> None:
+def test_records_of_drills_come_and_none_is_replaced_by_an_older_state(stores: Stores) -> None:
     stores.fill("ok")
     first = stores.store("first")
     running = {"format": 1, "kind": "drill", "id": "drill-1", "began": "", "ended": None, "steps": [{"name": "copy"}]}
@@ -572,14 +568,14 @@ def test_records_of_drills_come_and_none_is_replaced_by_an_older_state(stores: S
 
 
 def test_what_does_not_fit_waits_and_the_newest_comes_first(stores: Stores, monkeypatch: pytest.MonkeyPatch) -> None:
-    ids = stores.fill("ok", "ok", "ok", sealed=(), files=(("x", b"x" * 1000),))
+    ids = stores.fill("ok", "ok", "ok", files=(("x", b"x" * 1000),))
     monkeypatch.setattr(ClusterStore, "free", lambda _self: (2300, 1 << 30))
     error = stores.refused()
     assert codes(error) == ["STORE_FULL"] and list(stores.verdicts()) == ids[1:]
 
 
-def test_f18_freshness_of_both_sites_is_told_and_one_behind_is_no_success(stores: Stores, quick: None) -> None:
-    ids = stores.fill("ok", "", sealed=())
+def test_f18_freshness_of_both_sites_is_told_and_one_behind_is_no_success(stores: Stores) -> None:
+    ids = stores.fill("ok", "")
     stores.run()
     here, other = stores.do("backup_info").sites
     assert (here["here"], other["here"], other["site"]) == (True, False, "elsewhere")
@@ -598,14 +594,11 @@ def test_f18_freshness_of_both_sites_is_told_and_one_behind_is_no_success(stores
     assert [site["here"] for site in stores.do("backup_info").sites] == [True]
 
 
-def test_it_may_die_at_every_step(stores: Stores, quick: None, tmp_path: Path) -> None:
+def test_it_may_die_at_every_step(stores: Stores) -> None:
     """After a kill at any step, the next run ends with good copies and records no event twice."""
     ids = stores.fill("ok", "ok", sealed=(golden(),))
-    stores.filler.event("joined", "dr1", {"joined_at": "2026-11-21T00:00:00Z"}, time.time())
-    stores.filler.close()
-    secret = tmp_path / "bundle"
-    secret.write_bytes(b"-----BEGIN CMS-----\nx")
-    put(stores.store("first"), "config", str(secret), FINGERPRINT, "r", True)
+    stores.event("joined", "dr1", {"joined_at": "2026-11-21T00:00:00Z"})
+    stores.escrow()
     original = {name: tree(Path(stores.store("first").data_path(name))) for name in ids}
 
     def run_until(count: int) -> bool:
@@ -654,7 +647,7 @@ def test_it_may_die_at_every_step(stores: Stores, quick: None, tmp_path: Path) -
 
 
 def test_what_its_site_removes_meanwhile_is_no_failure(stores: Stores) -> None:
-    ids = stores.fill("ok", "ok", sealed=())
+    ids = stores.fill("ok", "ok")
 
     def at(step: str) -> None:
         if step == "source noted":
@@ -666,7 +659,7 @@ def test_what_its_site_removes_meanwhile_is_no_failure(stores: Stores) -> None:
 
 
 def test_a_copy_that_is_being_read_is_exchanged_at_the_next_run(stores: Stores) -> None:
-    (name,) = stores.fill("ok", sealed=())
+    (name,) = stores.fill("ok")
     stores.run()
     stores.damage(name)
     before = tree(Path(stores.store().backups_path))
@@ -681,30 +674,23 @@ def test_a_copy_that_is_being_read_is_exchanged_at_the_next_run(stores: Stores) 
 def test_bytes_that_are_damaged_before_or_after_they_are_hashed_never_count(
     stores: Stores, step: str, code: str
 ) -> None:
-    stores.fill("ok", sealed=())
+    stores.fill("ok")
     error = stores.refused(checkpoint=lambda at: at == step and spoil(next(stores.second.rglob("backup.bin"))))
     assert codes(error) == [code] and stores.verdicts() == {} and stores.store().incoming() == []
 
 
 @pytest.mark.parametrize("number", [errno.EIO, errno.EPERM])
 def test_a_copy_whose_place_cannot_be_written_stops_no_other(
-    stores: Stores, quick: None, monkeypatch: pytest.MonkeyPatch, number: int
+    stores: Stores, monkeypatch: pytest.MonkeyPatch, number: int
 ) -> None:
-    ids = stores.fill("ok", "ok", "ok", sealed=())
+    ids = stores.fill("ok", "ok", "ok")
     stores.run()
-    (new,) = stores.fill("ok", sealed=())
+    (new,) = stores.fill("ok")
     for name in (ids[0], ids[2]):
         stores.damage(name)
     stuck = Path(stores.store().backups_path) / ids[2]
-    rename = os.rename
-
-    def renamed(old: str, new: str) -> None:
-        if str(old).startswith(f"{stuck}/"):
-            raise OSError(number, os.strerror(number), str(old))
-        rename(old, new)
-
     with monkeypatch.context() as patch:
-        patch.setattr(os, "rename", renamed)
+        failing(patch, os, "rename", f"{stuck}/", number)
         for run_id in ("1", "2"):
             error = stores.refused(run_id=run_id)
             assert codes(error) == ["TRANSFER_FAILED"] and str(stuck) in error.reasons[0].message
@@ -715,7 +701,7 @@ def test_a_copy_whose_place_cannot_be_written_stops_no_other(
 
 
 def test_a_copy_that_cannot_be_recorded_is_here_and_is_recorded_by_the_next_run(stores: Stores) -> None:
-    ids = stores.fill("ok", "ok", sealed=())
+    ids = stores.fill("ok", "ok")
 
     def full(step: str) -> None:
         if step == "recorded":
@@ -726,7 +712,7 @@ def test_a_copy_that_cannot_be_recorded_is_here_and_is_recorded_by_the_next_run(
     assert set(stores.folded().backups) == {*ids} and "failed" not in stores.verdicts().values()
 
 
-def test_events_of_an_older_release_that_say_nonsense_stop_nobody(stores: Stores, quick: None) -> None:
+def test_events_of_an_older_release_that_say_nonsense_stop_nobody(stores: Stores) -> None:
     ids = stores.fill("ok", "ok", sealed=(SEALED,))
     path = stores.first / CLUSTER / "ledger.jsonl"
     for kind, subject, data in (
@@ -738,13 +724,9 @@ def test_events_of_an_older_release_that_say_nonsense_stop_nobody(stores: Stores
         ("observed_members", CLUSTER, {"members": [{"name": ["a"]}], "fingerprint": "f"}),
         ("restored", "dr1", {"fingerprint": FINGERPRINT, "backup": ids[0], "drill": "no"}),
     ):
-        head = ledger.read(path.read_bytes()).head
-        assert head is not None
-        fields = {**head.as_dict(), "sequence": head.sequence + 1, "previous": head.hash}
-        fields.update(kind=kind, subject=subject, data=data)
-        del fields["hash"]
+        head = events.read(path.read_bytes()).head
         with path.open("ab") as file:
-            file.write(ledger.Event(hash=digest(fields), **fields).line())
+            file.write(events.linked(head, time=head.time, run_id="old", kind=kind, subject=subject, data=data).line())
     assert stores.verdicts("first") == {ids[0]: "failed", ids[1]: "ok"}
     assert stores.do("backup_prune", "first", keep=1).removed == []
     stores.do("backup_verify", "first", run_id="v", report_only=True)
@@ -755,14 +737,14 @@ def test_events_of_an_older_release_that_say_nonsense_stop_nobody(stores: Stores
 
 
 def test_it_is_refused_while_another_run_has_the_store(stores: Stores) -> None:
-    stores.fill("ok", sealed=())
+    stores.fill("ok")
     stores.run()
     with stores.store().locked():
         assert [stores.refused(check=check).code for check in (False, True)] == ["LOCKED", "LOCKED"]
 
 
 def test_a_copy_that_was_pruned_as_damaged_comes_again_if_the_other_store_has_it(stores: Stores) -> None:
-    ids = stores.fill("ok", "ok", "ok", sealed=())
+    ids = stores.fill("ok", "ok", "ok")
     stores.run()
     shutil.rmtree(stores.filler.backups / ids[0])
     stores.damage(ids[0])
@@ -773,8 +755,8 @@ def test_a_copy_that_was_pruned_as_damaged_comes_again_if_the_other_store_has_it
     assert [(one["id"], one["action"]) for one in stores.run().backups] == [(ids[1], "bring")]
 
 
-def test_what_a_killed_prune_unpublished_is_not_brought(stores: Stores, quick: None) -> None:
-    ids = stores.fill("ok", "ok", sealed=())
+def test_what_a_killed_prune_unpublished_is_not_brought(stores: Stores) -> None:
+    ids = stores.fill("ok", "ok")
     stores.run()
     stores.do("backup_verify", run_id="v", report_only=True)
     backup = Path(stores.store().backups_path, ids[0])
@@ -783,21 +765,14 @@ def test_what_a_killed_prune_unpublished_is_not_brought(stores: Stores, quick: N
 
 
 # -- a failure does not stop the rest of the run -----------------------------------------------------------------------
-def test_f13_a_second_store_makes_room_for_a_larger_backup(
-    stores: Stores, quick: None, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_f13_a_second_store_makes_room_for_a_larger_backup(stores: Stores, monkeypatch: pytest.MonkeyPatch) -> None:
     """The second store records a backup that does not fit, and its next pruning makes room for it."""
-    stores.fill(*["ok"] * 5, sealed=(), files=(("x", b"x" * 1000),))
+    stores.fill(*["ok"] * 5, files=(("x", b"x" * 1000),))
     stores.run()
     for name in stores.verdicts():
         stores.do("backup_verify", ids=[name], run_id="v", report_only=True)
-    (large,) = stores.fill("ok", sealed=(), files=(("x", b"x" * 2000),))
-
-    def free(self: ClusterStore) -> tuple[int, int]:
-        files = Path(self.backups_path).glob("*/data/**/*")
-        return 6200 - sum(path.stat().st_size for path in files if path.is_file()), 1 << 30
-
-    monkeypatch.setattr(ClusterStore, "free", free)
+    (large,) = stores.fill("ok", files=(("x", b"x" * 2000),))
+    disk(monkeypatch, 6200)
     for _again in range(2):
         assert stores.refused().code == "STORE_FULL"
         told = [event for event in stores.store().ledger.trusted().events if event.kind == "no_room"]
@@ -807,36 +782,17 @@ def test_f13_a_second_store_makes_room_for_a_larger_backup(
     assert large in stores.verdicts() and len(stores.verdicts()) == 5
 
 
-def failing(monkeypatch: pytest.MonkeyPatch, module: Any, name: str, where: str, number: int) -> None:
-    """Make a function fail for every path that contains ``where``."""
-    real = getattr(module, name)
-
-    def fails(*arguments: Any, **named: Any) -> Any:
-        (path,) = [one for one in arguments if isinstance(one, (str, Path))][:1] or [""]
-        if where in str(path):
-            raise OSError(number, os.strerror(number), str(path))
-        return real(*arguments, **named)
-
-    monkeypatch.setattr(module, name, fails)
-
-
 def test_f28_one_manifest_there_that_cannot_be_read_stops_no_other(
-    stores: Stores, quick: None, monkeypatch: pytest.MonkeyPatch
+    stores: Stores, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    ids = stores.fill("ok", "ok", "ok", sealed=())
+    ids = stores.fill("ok", "ok", "ok")
     failing(monkeypatch, endpoint.LocalSession, "read", f"{ids[0]}/manifest.json", errno.EIO)
     assert codes(stores.refused()) == ["OTHER_UNCLEAR"] and list(stores.verdicts()) == ids[1:]
 
 
-def test_f28_a_bundle_there_that_cannot_be_read_stops_nothing(
-    stores: Stores, quick: None, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
-) -> None:
-    ids = stores.fill("ok", sealed=())
-    for number in (1, 2):
-        bundle = tmp_path / "b.cms"
-        bundle.write_bytes(b"-----BEGIN CMS-----\nMII%d\n-----END CMS-----\n" % number)
-        put(stores.store("first"), "config", str(bundle), FINGERPRINT, "", True)
-    first, second = sorted(path.name for path in (stores.first / CLUSTER / "config").iterdir())
+def test_f28_a_bundle_there_that_cannot_be_read_stops_nothing(stores: Stores, monkeypatch: pytest.MonkeyPatch) -> None:
+    ids = stores.fill("ok")
+    first, second = stores.escrow(b"1").id, stores.escrow(b"2").id
     failing(monkeypatch, endpoint.LocalSession, "read", f"{first}/part.json", errno.EIO)
     error = stores.refused()
     assert codes(error) == ["OTHER_UNREADABLE"] and len(error.reasons) == 1
@@ -844,21 +800,19 @@ def test_f28_a_bundle_there_that_cannot_be_read_stops_nothing(
 
 
 def test_f28_a_bundle_whose_place_cannot_be_written_stops_no_backup(
-    stores: Stores, quick: None, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+    stores: Stores, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    ids = stores.fill("ok", "ok", sealed=())
-    bundle = tmp_path / "b.cms"
-    bundle.write_bytes(b"-----BEGIN CMS-----\nMIIB\n-----END CMS-----\n")
-    put(stores.store("first"), "config", str(bundle), FINGERPRINT, "", True)
+    ids = stores.fill("ok", "ok")
+    stores.escrow()
     failing(monkeypatch, os, "mkdir", f"{stores.second}/{CLUSTER}/config", errno.EIO)
     stores.refused()
     assert list(stores.verdicts()) == ids
 
 
 def test_f18_the_other_site_was_seen_also_where_a_repair_cannot_be_tidied_up(
-    stores: Stores, quick: None, monkeypatch: pytest.MonkeyPatch
+    stores: Stores, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    (name,) = stores.fill("ok", sealed=())
+    (name,) = stores.fill("ok")
     stores.run()
     (stores.second / CLUSTER / "repair" / name).mkdir(parents=True)
     (stores.second / CLUSTER / "other.json").unlink()

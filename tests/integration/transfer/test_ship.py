@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import hashlib
-import json
 import os
 import tempfile
 import time
@@ -17,7 +16,8 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
     Site,
     Sshd,
-    run_module,
+    spoil,
+    tree,
 )
 
 SEALED = [
@@ -41,15 +41,15 @@ def test_a_delivery_is_published_listed_and_verified(site: Site) -> None:
     assert backup["sha256"] == hashlib.sha256(archive.read_bytes()).hexdigest()
     assert backup["sealed_for"] == SEALED and backup["provenance"] == "by_source"
     assert result.bytes == archive.stat().st_size and result.peak_rss < 200 << 20
-    listed = run_module("backup_info", {"store": str(site.store)})
+    listed = site.do("backup_info")
     assert [item["id"] for item in listed.backups] == [backup["id"]]
     assert listed.backups[0]["verdict"] == "unverified"
-    verified = run_module("backup_verify", {"store": str(site.store), "run_id": "run-1"})
+    verified = site.do("backup_verify", run_id="run-1")
     assert [item["verdict"] for item in verified.verdicts] == ["ok"] and not verified.changed
     assert verified.verdicts[0]["structure"] == "archive"
-    again = run_module("backup_info", {"store": str(site.store), "cluster_id": result.cluster_id})
+    again = site.do("backup_info", cluster_id=result.cluster_id)
     assert again.backups[0]["verified"] is True
-    kinds = [event["kind"] for event in run_module("ledger", {"store": str(site.store), "state": "verified"}).events]
+    kinds = [event["kind"] for event in site.do("ledger", state="verified").events]
     assert kinds == ["shipped", "observed_members", "verified"]
 
 
@@ -61,7 +61,7 @@ def test_bytes_behind_a_complete_archive_are_told_and_refuse_nothing(site: Site)
     told = "signed.tar.gz: other bytes follow the complete gzip data"
     shipped = site.ship()
     assert not shipped.failed and any(note.startswith(told) for note in shipped.notes), shipped.output
-    verified = run_module("backup_verify", {"store": str(site.store), "run_id": "run-1"})
+    verified = site.do("backup_verify", run_id="run-1")
     assert [item["verdict"] for item in verified.verdicts] == ["ok"]
     assert verified.notes[0].startswith(f"{shipped.backups[0]['id']}: {told}")
 
@@ -70,16 +70,6 @@ def test_the_progress_is_in_the_system_log(site: Site, logged: list[str]) -> Non
     path = site.deliver()
     site.run()
     assert logged[-1].startswith(f"{path}: 293.") and " KB of 293." in logged[-1]
-
-
-def test_a_second_run_changes_nothing(site: Site) -> None:
-    site.deliver()
-    assert site.ship().changed
-    before = site.snapshot()
-    second = site.ship(run_id="run-2")
-    assert not second.changed and second.diff["before"] == second.diff["after"]
-    assert [item["already"] for item in second.backups] == [True]
-    assert site.snapshot() == before
 
 
 def test_several_sources_come_together_the_eldest_first_and_one_that_is_away_stops_no_other(
@@ -98,34 +88,32 @@ def test_several_sources_come_together_the_eldest_first_and_one_that_is_away_sto
         place.deliver(f"backup_{number}.tar.gz", size=50_000, age=900 - 100 * number)
     result = site.ship(sources=sources)
     assert not result.failed, result.output
-    came = [os.path.basename(one.source["path"]) for _id, one in sorted(site.published().items())]
-    assert came == [f"backup_{number}.tar.gz" for number in range(5)]
+    assert site.names() == [f"backup_{number}.tar.gz" for number in range(5)]
     host.sshd.stop()
     site.deliver("backup_5.tar.gz", age=90)
     box.deliver("backup_6.tar.gz", age=80)
     again = site.ship(sources=sources)
     assert again.error_code == "SSH_REFUSED" and len(site.published()) == 7, again.output
-    assert not run_module("backup_verify", {"store": str(site.store), "run_id": "run-1"}).failed
+    assert not site.do("backup_verify", run_id="run-1").failed
 
 
 def test_check_mode_predicts_exactly_and_writes_nothing(site: Site) -> None:
     site.deliver()
-    before = site.snapshot()
+    before = tree(site.store)
     predicted = site.ship(check=True)
-    assert predicted.changed and site.snapshot() == before
+    assert predicted.changed and tree(site.store) == before
     real = site.ship()
     assert [item["id"] for item in predicted.backups] == [item["id"] for item in real.backups]
     assert predicted.diff == real.diff
-    assert not site.ship(check=True).changed
+    second = site.ship(run_id="run-2")
+    assert not site.ship(check=True).changed and not second.changed and second.diff["before"] == second.diff["after"]
 
 
 @pytest.mark.parametrize("layout", ["single", "per_node", "together"])
 def test_it_is_told_where_each_file_lies_at_the_source_whatever_the_layout(site: Site, layout: str) -> None:
     """The path is returned in check mode, so that the file can be hashed at the source, and by every later run."""
-    (site.source / "b" / "n1").mkdir(parents=True)
     for name in ("n1/part-1", "n1/part-2", "n1/part-3"):
-        (site.source / "b" / name).write_bytes(name.encode())
-        site.at(site.source / "b" / name, 600)
+        site.blob(f"b/{name}", 9)
     (site.source / "b" / "n1" / "link").symlink_to("part-1")
     pattern = f"{site.source}/b/*" if layout == "single" else f"{site.source}/b/n1/part-*"
     sources = [site.sshd.login(path=pattern, layout=layout)]
@@ -153,42 +141,26 @@ def test_snapshot_started_makes_the_pair_golden(site: Site) -> None:
         (None, "presumed"),
         (started, "golden"),
     ]
-    folded = run_module("ledger", {"store": str(site.store)}).folded
+    folded = site.do("ledger").folded
     assert [(item["id"], item["node"]) for item in folded["golden"]] == [(result.backups[1]["id"], "dr1")]
 
 
 def test_staging_puts_the_published_bytes_on_the_node(site: Site) -> None:
     archive = site.deliver()
-    shipped = site.ship()
-    target = site.store.parent / "node" / "restore"
-    args = {
-        "state": "staged",
-        "store": str(site.store),
-        "cluster_id": shipped.cluster_id,
-        "id": "newest",
-        "push": site.sshd.login(path=str(target)),
-    }
-    predicted = run_module("backup_ship", args, check=True)
-    assert predicted.changed and not target.exists()
-    staged = run_module("backup_ship", args)
-    assert staged.changed and staged.staged["sha256"] == shipped.backups[0]["sha256"]
-    landed = (target / shipped.backups[0]["id"] / "data" / archive.name).read_bytes()
-    assert staged.staged["path"] == str(target / shipped.backups[0]["id"] / "data" / archive.name)
-    assert landed == archive.read_bytes()
-    assert not run_module("backup_ship", args).changed
-    (target / shipped.backups[0]["id"] / "data" / archive.name).write_bytes(landed[:-1] + b"x")
-    repaired = run_module("backup_ship", args)
-    assert repaired.changed and json.dumps(repaired.staged)
-    assert (target / shipped.backups[0]["id"] / "data" / archive.name).read_bytes() == archive.read_bytes()
+    (backup,) = site.ship().backups
+    assert site.stage(check=True).changed and not site.node.exists()
+    result, landed = site.stage(), site.node / backup["id"] / "data" / archive.name
+    assert result.changed and (result.staged["sha256"], result.staged["path"]) == (backup["sha256"], str(landed))
+    assert not site.stage(cluster_id=None, cluster={"fingerprint": backup["fingerprint"]}).changed
+    assert spoil(landed) == archive.read_bytes()
+    assert site.stage().changed and landed.read_bytes() == archive.read_bytes()
 
 
 def test_what_landed_goes_to_the_disk_while_the_rest_is_still_coming(
     site: Site, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Each byte is written to the disk once, after it was hashed, so that there is no long wait at the end."""
-    path = site.source / "backup.bin"
-    path.write_bytes(bytes(5_000_000))
-    site.at(path, 600)
+    path = site.blob(size=5_000_000)
     given: list[tuple[int, int]] = []
 
     def note(_descriptor: int, at: int, length: int, advice: int) -> None:

@@ -7,10 +7,6 @@ Each store has one good backup that could be lost. test_refusals.py and test_fau
 
 from __future__ import annotations
 
-import contextlib
-import os
-import subprocess
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, Callable
 
@@ -23,6 +19,8 @@ from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers 
     free_port,
     growing,
     keygen,
+    leave_free,
+    tree,
 )
 
 
@@ -37,9 +35,9 @@ def kept(site: Site) -> Site:
 
 def refused(site: Site, expected: list[str], attempt: Callable[[], Result], error_code: str = "") -> Result:
     """Check that the run was refused for exactly these reasons, and that it changed only the event log of the store."""
-    before = {path: digest for path, digest in site.snapshot().items() if not path.endswith("ledger.jsonl")}
+    before = {path: digest for path, digest in tree(site.store).items() if not path.endswith("ledger.jsonl")}
     result = attempt()
-    after = {path: digest for path, digest in site.snapshot().items() if not path.endswith("ledger.jsonl")}
+    after = {path: digest for path, digest in tree(site.store).items() if not path.endswith("ledger.jsonl")}
     assert result.failed and "Traceback" not in result.output
     assert sorted(reason["code"] for reason in result.reasons) == sorted(expected), result.output
     assert result.error_code == (error_code or expected[0]), result.output
@@ -64,22 +62,18 @@ def test_wrong_use_empty_truncated_and_growing_backup(kept: Site, monkeypatch: p
 
 
 @pytest.fixture
-def tiny(site: Site) -> Iterator[None]:
+def small(site: Site, tiny: Callable[..., None]) -> None:
     """The store is a file system of one MiB."""
-    if os.geteuid() != 0:
-        pytest.skip("needs root to mount")
-    subprocess.run(["mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", str(site.store)], check=True)
-    yield
-    subprocess.run(["umount", str(site.store)], check=False, capture_output=True)
+    tiny(site.store, 1024)
 
 
-def test_wrong_use_store_full(tiny: None, kept: Site) -> None:
+def test_wrong_use_store_full(small: None, kept: Site) -> None:
     kept.deliver(size=900_000)
     result = refused(kept, ["STORE_FULL"], kept.ship)
     assert result.details["bytes"] == 0
 
 
-def test_wrong_use_what_would_not_fit_into_the_empty_store_holds_nothing_else_up(tiny: None, kept: Site) -> None:
+def test_wrong_use_what_would_not_fit_into_the_empty_store_holds_nothing_else_up(small: None, kept: Site) -> None:
     """A sparse file can be that large. With a time in the future, it is always the newest delivery."""
     with (kept.source / "giant").open("wb") as file:
         file.truncate(8 << 40)
@@ -91,12 +85,10 @@ def test_wrong_use_what_would_not_fit_into_the_empty_store_holds_nothing_else_up
     assert "no_room" not in (kept.cluster / "ledger.jsonl").read_text()
 
 
-def test_wrong_use_store_full_to_the_last_byte(tiny: None, kept: Site) -> None:
+def test_wrong_use_store_full_to_the_last_byte(small: None, kept: Site) -> None:
     """There is not even room for an event."""
     kept.deliver()
-    with open(kept.store / "filler", "wb", buffering=0) as file, contextlib.suppress(OSError):
-        while True:
-            file.write(b"f" * 4096)
+    leave_free(kept.store, 0)
     refused(kept, ["STORE_FULL"], kept.ship)
 
 
@@ -121,17 +113,6 @@ def test_wrong_use_rate_and_workers(kept: Site) -> None:
     for changes in ({"rate_limit": 0}, {"rate_limit": -1}, {"workers": 0}, {"workers": 100}):
         refused(kept, ["BAD_OPTION"], lambda changes=changes: kept.ship(**changes))
     refused(kept, ["BAD_OPTION", "BAD_OPTION"], lambda: kept.ship(rate_limit=-1, workers=100))
-
-
-def test_wrong_use_source_that_is_empty_absent_or_the_store(kept: Site) -> None:
-    refused(kept, ["SOURCE_EMPTY"], kept.ship)
-    (kept.source / "20261122").mkdir()
-    refused(kept, ["EMPTY_DIRECTORY"], kept.ship)
-    absent = [kept.sshd.login(path=f"{kept.source}/absent/*")]
-    refused(kept, ["SOURCE_UNREADABLE"], lambda: kept.ship(sources=absent))
-    # The store is inside the source, or the source inside the store.
-    for path in (kept.store.parent, f"{kept.store.parent}/*", kept.store, f"{kept.cluster}/backups/*"):
-        refused(kept, ["SOURCE_IS_STORE"], lambda path=path: kept.ship(sources=[{"path": str(path)}]))
 
 
 def test_wrong_use_key_permissions_passphrase_and_unknown_host(kept: Site, tmp_path: Path) -> None:

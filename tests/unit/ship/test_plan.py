@@ -194,15 +194,6 @@ def test_what_is_new_is_hashed_at_the_path_that_it_has_there():
     assert [hashes(look, *given)["complete"] for look in looks] == [keys, keys, []]
 
 
-def test_a_source_that_did_not_answer_has_no_hashes():
-    answers = [
-        {"__backup_ship_host": LANDING, "hashes": {"/b/x": "0" * 64}},
-        {"__backup_ship_host": dict(LANDING, address="192.0.2.51"), "unreachable": True},
-    ]
-    found = hashes({"backups": []}, LANDING, dict(LANDING, address="192.0.2.51"), LOCAL, answers=answers)
-    assert found["found"] == {"192.0.2.50": {"/b/x": "0" * 64}}
-
-
 HASHED = {"__backup_ship_host": LANDING, "hashes": {"/b/x": "0" * 64}}
 GONE = {"path": "/b/y", "code": "GONE", "message": "/b/y no longer exists"}
 LOOK = {"backups": [expected("/b/backup_7.tar.gz", [ONE])]}
@@ -225,8 +216,9 @@ UNHASHED = {
 
 @pytest.mark.parametrize(("look", "answer", "wanted"), UNHASHED.values(), ids=UNHASHED)
 def test_a_source_that_gave_no_hash_is_told_with_the_reason(look, answer, wanted):
-    told = sentences(hashes(look, LANDING, LOCAL, answers=[answer] if answer else [])["reasons"])
-    assert len(told) == bool(wanted)
+    found = hashes(look, LANDING, LOCAL, answers=[answer] if answer else [])
+    told = sentences(found["reasons"])
+    assert len(told) == bool(wanted) and bool(found["found"]) == ("hashes" in (answer or {}))
     for sentence in told:
         assert sentence.startswith("NO_SOURCE_HASH: landing ") and wanted in sentence
         assert ". What to do: " in sentence

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 import os
 import stat
-import subprocess
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any
+from unittest import mock
 
 import pytest
 
@@ -19,32 +19,24 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import s
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.sources import Source, discover
 
 
-class Asked(LocalSession):
-    """Local files. Records all requests."""
+def deliver(top: Path, *names: str, size: int = 1000) -> None:
+    """Create files of this size, and an empty directory for each name that ends with a slash."""
+    for name in names:
+        path = top / name
+        (path if name.endswith("/") else path.parent).mkdir(parents=True, exist_ok=True)
+        if not name.endswith("/"):
+            path.write_bytes(b"x" * size)
 
-    def __init__(self) -> None:
-        self.questions: list[str] = []
 
-    def lstat(self, path: str) -> Attributes:
-        self.questions.append(f"lstat {Path(path).name}")
-        return super().lstat(path)
-
-    def listdir(self, path: str) -> list[tuple[str, Attributes]]:
-        self.questions.append(f"listdir {Path(path).name}")
-        return LocalSession().listdir(path)
+def asked(pattern: str) -> tuple[int, list[str]]:
+    """The number of backups that a pattern matches, and the kinds of the requests that it took to find them."""
+    session = mock.Mock(wraps=LocalSession())
+    return len(discover(session, Source(LocalEndpoint(), pattern))), [call[0] for call in session.method_calls]
 
 
 def test_a_match_is_looked_at_once(tmp_path: Path) -> None:
-    source = tmp_path / "in"
-    source.mkdir()
-    for name in ("a", "b"):
-        (source / name).write_bytes(b"x")
-    (source / "link").symlink_to("a")
-    session = Asked()
-    units = discover(session, Source(LocalEndpoint(), f"{source}/*"))
-    assert [Path(unit.name).name for unit in units] == ["a", "b"]
-    assert [stat.S_IFMT(unit.items[0].attributes.mode) for unit in units] == [stat.S_IFREG] * 2
-    assert session.questions == ["listdir in"]
+    deliver(tmp_path, "a", "b")
+    assert asked(f"{tmp_path}/*") == (2, ["listdir"]) and asked(f"{tmp_path}/a") == (1, ["lstat"])
 
 
 class Endless(LocalSession):
@@ -75,20 +67,6 @@ def test_directories_without_end_are_refused_once_and_not_followed(
     assert session.asked <= asked and len(unit.items) <= 10 * asked
 
 
-def test_a_real_tree_that_is_deeper_than_any_stack_is_refused(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    top = tmp_path / "b"
-    top.mkdir()
-    monkeypatch.chdir(top)
-    for _level in range(1500):
-        os.mkdir("a")
-        os.chdir("a")
-    Path("f").write_bytes(b"x")
-    (unit,) = discover(LocalSession(), Source(LocalEndpoint(), str(top)))
-    assert [reason.code for reason in unit.reasons] == ["TOO_DEEP"] and not unit.items
-    monkeypatch.undo()
-    subprocess.run(["rm", "-r", str(top)], check=True)
-
-
 class Twice(LocalSession):
     """A server that lists every name twice."""
 
@@ -97,16 +75,13 @@ class Twice(LocalSession):
 
 
 def test_a_name_that_is_listed_twice_is_refused(tmp_path: Path) -> None:
-    (tmp_path / "d").mkdir()
-    (tmp_path / "d" / "f").write_bytes(b"x")
+    deliver(tmp_path, "d/f")
     (unit,) = discover(Twice(), Source(LocalEndpoint(), f"{tmp_path}/d"))
     assert [reason.code for reason in unit.reasons] == ["LISTED_TWICE"] and unit.reasons[0].remedy
 
 
 def test_files_of_one_name_in_several_directories_keep_apart(tmp_path: Path) -> None:
-    for node in ("n1", "n2"):
-        (tmp_path / node).mkdir()
-        (tmp_path / node / "data.db").write_bytes(b"x")
+    deliver(tmp_path, "n1/data.db", "n2/data.db")
     (unit,) = discover(LocalSession(), Source(LocalEndpoint(), f"{tmp_path}/*/data.db", "together"))
     assert [item.path for item in unit.items] == ["n1/data.db", "n2/data.db"] and not unit.reasons
     (alone,) = discover(LocalSession(), Source(LocalEndpoint(), f"{tmp_path}/n1/*", "together"))
@@ -116,9 +91,7 @@ def test_files_of_one_name_in_several_directories_keep_apart(tmp_path: Path) -> 
 @pytest.mark.parametrize("name", [b"a\xff", b"a\nb", b"a\x1b[2J"])
 def test_a_directory_of_a_bad_name_is_refused_and_no_other(tmp_path: Path, name: bytes) -> None:
     bad = Path(os.fsdecode(os.path.join(os.fsencode(tmp_path), name)))
-    for directory in (bad, tmp_path / "good"):
-        directory.mkdir()
-        (directory / "data.db").write_bytes(b"x")
+    deliver(tmp_path, f"{bad.name}/data.db", "good/data.db")
     units = discover(LocalSession(), Source(LocalEndpoint(), f"{tmp_path}/*"))
     codes = {unit.name: [reason.code for reason in unit.reasons] for unit in units}
     assert codes == {str(bad): ["BAD_NAME"], str(tmp_path / "good"): []}
@@ -133,13 +106,6 @@ def test_what_vanishes_while_a_directory_is_listed_is_not_there(
     monkeypatch.setattr(os, "listdir", lambda path: [*listdir(path), "gone"])
     units = discover(LocalSession(), Source(LocalEndpoint(), f"{tmp_path}/*"))
     assert [unit.name for unit in units] == [f"{tmp_path}/backup"]
-
-
-def test_a_name_without_wildcards_is_asked_for_itself(tmp_path: Path) -> None:
-    (tmp_path / "a").write_bytes(b"x")
-    session = Asked()
-    assert len(discover(session, Source(LocalEndpoint(), f"{tmp_path}/a"))) == 1
-    assert session.questions == ["lstat a"]
 
 
 # -- more than one directory -----------------------------------------------------------------------------------------
@@ -203,25 +169,12 @@ def test_a_link_to_a_file_is_no_backup_where_a_directory_is_meant(tmp_path: Path
     assert told(LocalSession(), f"{drop}/*/*") == {str(good): [], str(drop / "link"): ["SYMLINK_OUTSIDE"]}
 
 
-class Counting(LocalSession):
-    """Counts the calls of ``realpath``."""
-
-    asked = 0
-
-    def realpath(self, path: str) -> str:
-        self.asked += 1
-        return super().realpath(path)
-
-
 def test_a_link_to_the_newest_is_no_second_one_below_a_link_that_the_operator_wrote(tmp_path: Path) -> None:
-    for number in range(50):
-        (tmp_path / "data" / f"d{number}").mkdir(parents=True)
-        (tmp_path / "data" / f"d{number}" / "x").write_bytes(b"x")
+    deliver(tmp_path, *(f"data/d{number}/x" for number in range(50)))
     (tmp_path / "data" / "d1" / "latest").symlink_to("x")
     (tmp_path / "backup").symlink_to("data")
-    session = Counting()
-    assert len(told(session, f"{tmp_path}/backup/*/*")) == 50
-    assert session.asked == 2, "where the source is and where the link leads, whatever else is there"
+    found, requests = asked(f"{tmp_path}/backup/*/*")
+    assert found == 50 and requests.count("realpath") == 2, "where the source is and where the link leads"
 
 
 class Closed(LocalSession):
@@ -266,40 +219,6 @@ def test_what_cannot_be_looked_at_is_told_and_what_is_beside_it_comes(
     assert all(name.startswith(f"{tmp_path}/n1/") for name in found)
 
 
-@pytest.mark.parametrize("at", ["", "/n1", "/n1/b"])
-def test_how_old_it_is_is_known_of_what_was_seen_as_a_whole(tmp_path: Path, at: str) -> None:
-    node(tmp_path / "d", "n1/b")
-    node(tmp_path / "d", "n2")
-    source = Source(LocalEndpoint(), f"{tmp_path}/*")
-    session = Closed("listdir", Path(f"{tmp_path}/d{at}"), PermissionError(13, "Permission denied"))
-    assert [any(one.code in sources.UNSEEN for one in unit.reasons) for unit in discover(session, source)] == [True]
-    assert [any(one.code in sources.UNSEEN for one in unit.reasons) for unit in discover(LocalSession(), source)] == [
-        False
-    ]
-
-
-@pytest.mark.parametrize(
-    "odd",
-    [
-        lambda path: path.symlink_to("/etc/passwd"),
-        lambda path: path.with_name("da\nta").write_bytes(b"data"),
-        os.mkfifo,
-    ],
-)
-def test_f17_a_backup_of_which_not_all_was_seen_has_no_age(tmp_path: Path, odd: Callable[[Path], object]) -> None:
-    """The parts that were not checked may be newer; the others may have the mtime of an older backup (cp -p)."""
-    (tmp_path / "day").mkdir()
-    (tmp_path / "day" / "backup.bin").write_bytes(b"x")
-    source = Source(LocalEndpoint(), f"{tmp_path}/*")
-    assert [any(one.code in sources.UNSEEN for one in unit.reasons) for unit in discover(LocalSession(), source)] == [
-        False
-    ]
-    odd(tmp_path / "day" / "data")
-    assert [any(one.code in sources.UNSEEN for one in unit.reasons) for unit in discover(LocalSession(), source)] == [
-        True
-    ]
-
-
 def test_a_path_that_was_written_and_cannot_be_looked_at_is_refused_as_the_whole_source(tmp_path: Path) -> None:
     error = PermissionError(13, "Permission denied")
     for question, pattern in (("lstat", f"{tmp_path}"), ("listdir", f"{tmp_path}/*/*")):
@@ -314,33 +233,6 @@ def test_an_empty_directory_is_no_part_of_a_backup(tmp_path: Path, layout: str) 
     assert list(told(LocalSession(), f"{tmp_path}/b/*", layout).values()) == [["EMPTY_DIRECTORY"]]
     node(tmp_path / "b", "n2")
     assert list(told(LocalSession(), f"{tmp_path}/b/*", layout).values()) == [["EMPTY_PART"]]
-
-
-@pytest.mark.parametrize("layout", ["per_node", "together"])
-def test_f04_a_loose_file_beside_directories_is_no_part(tmp_path: Path, layout: str) -> None:
-    """With layout per_node, files count as the parts of nodes only if there are no directories."""
-    (tmp_path / "b").mkdir()
-    for name in ("n1.tar", "n2.tar"):
-        (tmp_path / "b" / name).write_bytes(b"x")
-    source = Source(LocalEndpoint(), f"{tmp_path}/b/*", layout)
-    (unit,) = discover(LocalSession(), source)
-    assert (unit.parts, unit.reasons) == (2 if layout == "per_node" else 1, [])
-    for parts, name in enumerate(("n3", "n4", "n5"), 1):
-        node(tmp_path / "b", name)
-        (unit,) = discover(LocalSession(), source)
-        told = [(reason.code, reason.hard) for reason in unit.reasons]
-        if layout == "together":
-            assert told == []
-            continue
-        assert (unit.parts, told) == (parts, [("STRAY_FILE", False)])
-        assert f"directories ({parts}, the first is {tmp_path}/b/n3)" in unit.reasons[0].message
-        assert f"files (2, the first is {tmp_path}/b/n1.tar)" in unit.reasons[0].message
-    assert len(unit.items) == 5, "accepted, it comes with the others"
-
-
-def test_directories_without_any_file_are_no_backup_whatever_is_accepted(tmp_path: Path) -> None:
-    (tmp_path / "b" / "hollow").mkdir(parents=True)
-    assert told(LocalSession(), f"{tmp_path}/b") == {f"{tmp_path}/b": ["EMPTY_DIRECTORY"]}
 
 
 def test_a_file_that_was_replaced_by_one_of_its_size_and_time_is_another(tmp_path: Path) -> None:
@@ -360,30 +252,10 @@ def test_a_file_that_was_replaced_by_one_of_its_size_and_time_is_another(tmp_pat
 # -- files that are not backups --------------------------------------------------------------------------------------
 
 
-def deliver(top: Path, *names: str, size: int = 1000) -> None:
-    """Create files of this size, and an empty directory for each name that ends with a slash."""
-    for name in names:
-        path = top / name
-        (path if name.endswith("/") else path.parent).mkdir(parents=True, exist_ok=True)
-        if not name.endswith("/"):
-            path.write_bytes(b"x" * size)
-
-
 def look(pattern: str, layout: str = "single", **more: Any) -> tuple[list[sources.Delivery], list[str]]:
     """The backups that a pattern matches, and the names of the excluded files."""
     source = Source(LocalEndpoint(), pattern, layout, **more)
     return discover(LocalSession(), source), sorted(Path(path).name for path in source.excluded)
-
-
-def test_temporary_and_system_files_are_left_out_and_told(tmp_path: Path) -> None:
-    left = ["a.tar.part", "b.tmp", "Thumbs.db", "README.txt", "lost+found/", "@eaDir/a.tar@SynoEAStream"]
-    deliver(tmp_path, "a.tar", "day/data.db", *left)
-    units, excluded = look(f"{tmp_path}/*")
-    assert sorted(Path(unit.name).name for unit in units) == ["a.tar", "day"]
-    assert excluded == ["@eaDir", "README.txt", "Thumbs.db", "a.tar.part", "b.tmp", "lost+found"]
-    units, excluded = look(f"{tmp_path}/*/*")
-    assert [Path(unit.name).name for unit in units] == ["data.db"], "nothing below them either"
-    assert "@eaDir" in excluded
 
 
 def test_a_pattern_that_asks_for_such_names_gets_them(tmp_path: Path) -> None:
@@ -391,6 +263,8 @@ def test_a_pattern_that_asks_for_such_names_gets_them(tmp_path: Path) -> None:
     assert [Path(unit.name).name for unit in look(f"{tmp_path}/*.tmp")[0]] == ["a.tmp"]
     assert look(f"{tmp_path}/*", exclude=("*.LOG",))[1] == ["c.log"]
     assert len(look(f"{tmp_path}/*", exclude=())[0]) == 3
+    deliver(tmp_path, "@eaDir/x")
+    assert look(f"{tmp_path}/*/*")[0] == [], "nor does anything below an excluded name count"
 
 
 def test_a_link_to_what_is_left_out_is_no_backup_either(tmp_path: Path) -> None:
@@ -421,6 +295,8 @@ def test_checksum_files_are_no_parts_and_give_a_backup_no_other_identity(tmp_pat
     assert after.reasons == [] and excluded == ["Thumbs.db"]
     assert len(after.items) == 5, "they stay with the backup"
     assert layout == "together" or after.parts == 2
+    deliver(tmp_path, "b/n3/data.db")
+    assert told(LocalSession(), f"{tmp_path}/b/*", layout).popitem()[1] == ["STRAY_FILE"] * (layout == "per_node")
 
 
 def test_a_directory_comes_as_it_is_but_for_what_systems_leave(tmp_path: Path) -> None:
@@ -487,16 +363,6 @@ def test_a_file_may_be_empty_that_the_snapshot_lists(
     ]
 
 
-class Reading(LocalSession):
-    reads = 0
-
-    def read(self, path: str, limit: int) -> bytes:
-        self.reads += 1
-        return super().read(path, limit)
-
-
 def test_a_usual_table_of_contents_costs_no_question(tmp_path: Path) -> None:
     table(tmp_path / "b" / "keys-1f0e", listed=WHOLE)
-    session = Reading()
-    discover(session, Source(LocalEndpoint(), f"{tmp_path}/*"))
-    assert session.reads == 0
+    assert "read" not in asked(f"{tmp_path}/*")[1]

@@ -146,14 +146,6 @@ def test_a_block_that_was_filled_up_with_zeros_is_no_damage(
     assert kind and not problem
 
 
-def test_other_bytes_behind_gzip_data_are_remarked(tmp_path: Path) -> None:
-    """A signature may have been appended."""
-    found: list[str] = []
-    (tmp_path / "a").write_bytes(FORMATS["gz"] + b"something else")
-    assert archive_check.check_file(str(tmp_path / "a"), remark=found.append) == ("gzip", "")
-    assert found == ["a: other bytes follow the complete gzip data; they were ignored, as gzip does."]
-
-
 def test_a_disk_that_fails_is_not_told_as_a_file_that_was_cut(tmp_path: Path) -> None:
     """Reading the start of /proc/self/mem fails with an I/O error, as on a bad disk."""
     (tmp_path / "a.tar").symlink_to("/proc/self/mem")
@@ -189,25 +181,24 @@ def check(root: Path) -> tuple[str, list[str]]:
     return kind, sorted(problem.code for problem in problems)
 
 
-def test_a_complete_snapshot_passes(table: Path) -> None:
-    assert check(table) == ("snapshot", [])
-
-
 @pytest.mark.parametrize("component", ["Data.db", "Index.db", "Statistics.db", "Digest.crc32"])
 def test_each_missing_component_is_found(table: Path, component: str) -> None:
     (table / "t" / f"nb-1-big-{component}").unlink()
     assert check(table) == ("snapshot", ["COMPONENT_MISSING"])
 
 
-def test_components_that_cassandra_builds_anew_may_be_missing(table: Path) -> None:
-    with open(table / "t" / "nb-1-big-TOC.txt", "a") as file:
-        file.write("Summary.db\nFilter.db\n")
-    assert check(table) == ("snapshot", [])
-
-
-def test_a_table_of_contents_that_nobody_can_read_lists_what_is_not_there(table: Path) -> None:
-    (table / "t" / "nb-1-big-TOC.txt").write_bytes(b"Data\xff.db\n")
-    assert check(table) == ("snapshot", ["COMPONENT_MISSING"])
+@pytest.mark.parametrize(
+    ("listed", "missing"),
+    [
+        (b"Data.db\nSummary.db\nFilter.db\n", 0),
+        (b"Data\xff.db\n", 1),
+        (b"".join(b"%d.db\n" % n for n in range(5000)), 10),
+    ],
+    ids=["Cassandra builds them anew", "unreadable", "of many some are told"],
+)
+def test_what_a_table_of_contents_lists_beyond_its_files(table: Path, listed: bytes, missing: int) -> None:
+    (table / "t" / "nb-1-big-TOC.txt").write_bytes(listed)
+    assert check(table) == ("snapshot", ["COMPONENT_MISSING"] * missing)
 
 
 @pytest.mark.parametrize("sixteenth", range(16))
@@ -225,8 +216,3 @@ def test_a_table_of_contents_that_is_none_is_not_read_to_its_end(table: Path) ->
         assert tracemalloc.get_traced_memory()[1] < 8 << 20
     finally:
         tracemalloc.stop()
-
-
-def test_of_many_missing_components_some_are_told(table: Path) -> None:
-    (table / "t" / "nb-1-big-TOC.txt").write_text("".join(f"{number}.db\n" for number in range(5_000)))
-    assert check(table) == ("snapshot", ["COMPONENT_MISSING"] * 10)

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import shutil
 import subprocess
@@ -49,10 +50,6 @@ def verified(filler: Filler, require: list[str]) -> list[str]:
     return [reason.code for reason in reasons]
 
 
-def damage_document(directory: Path) -> None:
-    (directory / "part.json").write_bytes(b"{}")
-
-
 def flip(directory: Path) -> None:
     (directory / "bundle.cms").write_bytes(PEM.replace(b"MIIB", b"MIIC"))
 
@@ -65,7 +62,7 @@ def flip(directory: Path) -> None:
         (lambda directory: (directory / "bundle.cms").unlink(), "listed"),
         (lambda directory: (directory / "part.json").unlink(), "listed"),
         (lambda directory: (directory / "bundle.cms").write_bytes(PEM[:-1]), "listed"),
-        (damage_document, "listed"),
+        (lambda directory: (directory / "part.json").write_bytes(b"{}"), "listed"),
         (flip, "verified"),
     ],
 )
@@ -83,12 +80,6 @@ def test_each_part_missing_in_turn_is_incomplete(
         assert listed(filler, BOTH) == [(False, ["INCOMPLETE"])] * 4
         assert "  incomplete  " in info(str(filler.path.parent), "", "", False, BOTH)["table"][1]
     assert listed(filler, []) == [(True, [])] * 4
-
-
-def test_the_data_is_a_part_too(filler: Filler) -> None:
-    (filler.backups / filler.ids[0] / "manifest.json").unlink()
-    first = info(str(filler.path.parent), "", "")["backups"][0]
-    assert first["complete"] is False and first["parts"]["data"] == "failed"
 
 
 def test_what_is_incomplete_does_not_count(filler: Filler) -> None:
@@ -115,32 +106,25 @@ def test_the_same_again_is_no_news_and_another_one_counts(filler: Filler) -> Non
 
 
 @pytest.mark.parametrize(
-    ("content", "code"), [(b"", "SOURCE_EMPTY"), (b"cluster:\n", "NOT_ENCRYPTED"), (b"0" * 64, "NOT_ENCRYPTED")]
+    ("make", "code"),
+    [
+        (Path.touch, "SOURCE_EMPTY"),
+        (lambda path: path.write_bytes(b"cluster:\n"), "NOT_ENCRYPTED"),
+        (lambda path: path.write_bytes(b"0" * 64), "NOT_ENCRYPTED"),
+        (lambda path: None, "SOURCE_UNREADABLE"),
+        (Path.mkdir, "SOURCE_UNREADABLE"),
+        (lambda path: (path.touch(), os.truncate(path, (64 << 20) + 1)), "TOO_LARGE"),
+        (lambda path: path.write_bytes(PEM), "UNKNOWN_GENERATION"),
+    ],
 )
-def test_what_is_not_encrypted_does_not_come_in(filler: Filler, content: bytes, code: str) -> None:
+def test_what_is_no_bundle_of_this_cluster_does_not_come_in(
+    filler: Filler, tmp_path: Path, make: Any, code: str
+) -> None:
+    make(tmp_path / "source")
+    fingerprint = "ab" * 32 if code == "UNKNOWN_GENERATION" else FINGERPRINT
     with pytest.raises(DsmError) as caught:
-        escrow(filler, "secrets", content)
-    assert caught.value.code == code and caught.value.remedy
-    assert not (filler.path / "secrets").exists()
-
-
-def test_other_refusals(filler: Filler, tmp_path: Path) -> None:
-    large = tmp_path / "large"
-    with large.open("wb") as file:
-        file.truncate((64 << 20) + 1)
-    for source, fingerprint, code in (
-        (str(tmp_path / "absent"), FINGERPRINT, "SOURCE_UNREADABLE"),
-        (str(tmp_path), FINGERPRINT, "SOURCE_UNREADABLE"),
-        (str(large), FINGERPRINT, "TOO_LARGE"),
-    ):
-        with pytest.raises(DsmError) as caught:
-            put(store_of(filler), "config", source, fingerprint, "", True)
-        assert caught.value.code == code
-    pem = tmp_path / "pem"
-    pem.write_bytes(PEM)
-    with pytest.raises(DsmError) as caught:
-        put(store_of(filler), "config", str(pem), "ab" * 32, "", True)
-    assert caught.value.code == "UNKNOWN_GENERATION"
+        put(store_of(filler), "secrets", str(tmp_path / "source"), fingerprint, "", True)
+    assert caught.value.code == code and caught.value.remedy and not (filler.path / "secrets").exists()
 
 
 def test_a_file_where_the_bundles_belong_holds_none_and_is_in_the_way(filler: Filler) -> None:

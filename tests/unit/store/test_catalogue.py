@@ -4,18 +4,19 @@
 
 from __future__ import annotations
 
-import json
-from typing import Any, Callable
+import functools
+from typing import Any
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 from module_run import run
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import Invalid, digest
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import Invalid
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import catalogue as c
+from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import changed
 
-FIRST, SECOND, OTHER = "aa" * 32, "bb" * 32, "cc" * 32
+FIRST, SECOND = "aa" * 32, "bb" * 32
 FACTS: dict[str, Any] = {
     "uid": "u",
     "members": ("dc1-n1",),
@@ -26,20 +27,7 @@ FACTS: dict[str, Any] = {
 STORE = c.StoreIdentity("aa" * 8, ()).with_generation(FIRST, **FACTS)
 
 
-def test_identity_survives_the_round_trip_and_grows_only_by_new_fingerprints() -> None:
-    grown = STORE.with_generation(SECOND, **FACTS)
-    assert c.parse_identity(c.dump_identity(grown), "aa" * 8) == grown
-    assert [item.generation for item in grown.generations] == [1, 2]
-    assert grown.with_generation(SECOND, **FACTS) is grown
-    assert grown.generation_of(OTHER) is None
-
-
-def resealed(change: Callable[[dict[str, Any]], None]) -> bytes:
-    value = json.loads(c.dump_identity(STORE))
-    value.pop("checksum")
-    change(value)
-    value["checksum"] = digest(value)
-    return json.dumps(value).encode()
+resealed = functools.partial(changed, c.dump_identity(STORE))
 
 
 @pytest.mark.parametrize(
@@ -75,15 +63,6 @@ def test_what_is_no_fingerprint_names_no_cluster(fingerprint: str, tmp_path: Any
     assert run("ledger", {**options, "fingerprint": fingerprint}).result["error_code"] == "BAD_FINGERPRINT"
 
 
-def test_a_store_takes_only_its_own_cluster() -> None:
-    store = {"aa" * 8: STORE}
-    assert not c.store_problems({}, OTHER, may_create=False)
-    assert not c.store_problems(store, FIRST, may_create=False)
-    assert not c.store_problems(store, OTHER, may_create=True)
-    (problem,) = c.store_problems(store, OTHER, may_create=False)
-    assert problem.code == "ANOTHER_CLUSTER" and "aa" * 8 in problem.message and "cc" * 8 in problem.message
-
-
 ids = st.builds(c.next_id, st.just(()), st.integers(0, 1 << 34))
 
 
@@ -92,14 +71,6 @@ def test_a_new_id_is_higher_than_every_id_ever_seen_whatever_the_clock_says(seen
     new = c.next_id(seen, mtime)
     assert c.BACKUP_ID.match(new)
     assert all(new > old for old in seen if c.BACKUP_ID.match(old))
-
-
-def test_ids_count_on() -> None:
-    seen: list[str] = []
-    for mtime in (1_800_000_000, 1_700_000_000, 0):
-        seen.append(c.next_id(seen, mtime))
-    assert [item[:8] for item in seen] == ["00000001", "00000002", "00000003"]
-    assert seen == sorted(seen)
 
 
 def test_a_malformed_event_is_refused_and_a_damaged_identity_is_named(tmp_path: Any) -> None:

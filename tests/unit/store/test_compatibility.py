@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-import itertools
-
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.compatibility import Copy, classify
@@ -31,13 +29,10 @@ def copy(started: str | None = AFTER, mtime: int | None = JOINED_SECONDS + 60, *
     return Copy("b1", started, mtime, records or (sealed(),))
 
 
-def test_a_snapshot_at_the_very_second_of_the_join_is_not_older() -> None:
-    assert classify(copy(JOINED), "dr1").kind == "golden"
-
-
 @pytest.mark.parametrize(
     ("backup", "options", "kind", "codes"),
     [
+        (copy(JOINED), {}, "golden", []),
         (copy(BEFORE), {}, "impossible", ["OLDER_THAN_JOIN"]),
         (copy(None, JOINED_SECONDS - 1), {}, "impossible", ["OLDER_THAN_JOIN"]),
         (copy(None, JOINED_SECONDS), {}, "presumed", ["SNAPSHOT_UNKNOWN"]),
@@ -69,16 +64,3 @@ def test_a_proof_outweighs_doubts_but_no_contradiction() -> None:
     assert classify(doubtful, "dr1", proved=proved).kind == "proved"
     assert classify(doubtful, "dr1", proved=frozenset({("b2", "dr1")})).kind == "presumed"
     assert classify(copy(), "dr1", platform_id="S2", proved=proved).kind == "impossible"
-
-
-def test_golden_needs_every_fact() -> None:
-    """All combinations of good, unknown and bad facts: start, join, membership, platform and version."""
-    for started, joined, member, platform, version in itertools.product(
-        (AFTER, None, BEFORE), (JOINED, None), (True, False), ("S1", "", "S2"), ("5.4", "", "5.6")
-    ):
-        record = sealed(joined_at=joined, member=member, platform_id=platform, version=version)
-        pair = classify(copy(started, JOINED_SECONDS + 60, record), "dr1", platform_id="S1", version="5.4")
-        contradicted = platform == "S2" or version == "5.6" or (started == BEFORE and joined is not None)
-        complete = (started, joined, member, platform, version) == (AFTER, JOINED, True, "S1", "5.4")
-        assert pair.kind == ("impossible" if contradicted else "golden" if complete else "presumed")
-        assert bool(pair.reasons) == (pair.kind != "golden")

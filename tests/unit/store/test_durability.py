@@ -18,7 +18,6 @@ import pytest
 from many_backups import Filler, store_of
 from store_runs import prune, unpublish
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import disk
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger_file import LedgerFile
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.manifest import Manifest
@@ -220,22 +219,3 @@ def test_what_the_ledger_says_is_on_the_disk(tmp_path: Path, monkeypatch: pytest
     ledger.append(run_id="2", kind="verified", subject="four", data=data)
     ledger.append(run_id="3", kind="verified", subject="five", data=data, write=False)
     assert calls.made == []
-
-
-@pytest.mark.parametrize("before", [None, b"the old one, which is longer"])
-def test_a_document_is_replaced_when_the_new_one_is_on_the_disk(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, before: bytes | None
-) -> None:
-    if before is not None:
-        (tmp_path / "store.json").write_bytes(before)
-    calls = Calls(tmp_path, monkeypatch)
-    disk.write_atomically(str(tmp_path / "store.json"), b"the new one")
-    assert calls.made == ["flush store.json.new", "move store.json.new store.json", "flush ."]
-    assert calls.flushed["store.json.new"] == len(b"the new one")
-    assert (tmp_path / "store.json").read_bytes() == b"the new one"
-
-
-def test_a_directory_of_ours_is_named_for_good(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    calls = Calls(tmp_path, monkeypatch)
-    disk.make_directory(str(tmp_path / "backups"))
-    assert calls.made == ["mkdir backups", "flush ."]

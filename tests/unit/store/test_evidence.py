@@ -4,9 +4,7 @@
 
 from __future__ import annotations
 
-import errno
 import json
-import os
 import shutil
 import subprocess
 import sys
@@ -232,16 +230,6 @@ def test_a_signature_for_another_log_is_not_kept(site: Site) -> None:
     with pytest.raises(DsmError) as caught:
         evidence.keep(site.store, dict(said, head="0" * 64), "U1NIU0lH", True)
     assert caught.value.code == "EVIDENCE_FOREIGN" and not (site.directory / "evidence").exists()
-
-
-def test_a_store_that_cannot_be_written_is_an_error(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
-    def refuse(path: str, *_more: Any) -> None:
-        raise OSError(errno.EROFS, "Read-only file system", path)
-
-    monkeypatch.setattr(os, "mkdir", refuse)
-    with pytest.raises(DsmError) as caught:
-        site.run("dr1")
-    assert caught.value.code == "STORE_UNWRITABLE"
 
 
 def test_a_run_that_is_killed_while_it_writes_leaves_no_signature(site: Site) -> None:

@@ -5,15 +5,15 @@
 from __future__ import annotations
 
 import dataclasses
-import json
 from typing import Any
 
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import cron
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import Invalid, digest, utc_seconds
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import Invalid, utc_seconds
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import freshness, ledger, manifest, pins
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.pins import Notes, Saying
+from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import chain, changed
 
 CLUSTER, BACKUP = "aa" * 8, "00000001-20261122T000000Z"
 SAID = Saying("j.doe", "2026-11-22T00:00:00Z", "audit")
@@ -63,23 +63,20 @@ def test_saying_the_same_again_is_no_news() -> None:
     assert noted.said("noted", Saying("j.doe", SAID.at, "more")).notes[1].why == "more"
 
 
-def changed(change: dict[str, Any], resealed: bool = True) -> bytes:
-    value = {**json.loads(pins.dump(Notes(pin=SAID), CLUSTER, BACKUP)), **change}
-    if resealed:
-        value["checksum"] = digest({name: item for name, item in value.items() if name != "checksum"})
-    return json.dumps(value).encode()
+def notes_with(**facts: Any) -> bytes:
+    return changed(pins.dump(Notes(pin=SAID), CLUSTER, BACKUP), lambda value: value.update(facts))
 
 
 @pytest.mark.parametrize(
     ("data", "code"),
     [
-        (changed({"pin": None}, resealed=False), "CHECKSUM"),
-        (changed({"id": "other"}), "FOREIGN"),
-        (changed({"cluster_id": "other"}), "FOREIGN"),
-        (changed({"notes": [1]}), "WRONG_TYPE"),
-        (changed({"pin": {"who": "x"}}), "MISSING_KEY"),
-        (changed({"released": {"who": "x", "at": "now", "why": "", "until": None}}), "WRONG_VALUE"),
-        (changed({"pin": {"who": "x", "at": SAID.at, "why": "", "until": "soon"}}), "WRONG_VALUE"),
+        (notes_with().replace(b"j.doe", b"a.roe"), "CHECKSUM"),
+        (notes_with(id="other"), "FOREIGN"),
+        (notes_with(cluster_id="other"), "FOREIGN"),
+        (notes_with(notes=[1]), "WRONG_TYPE"),
+        (notes_with(pin={"who": "x"}), "MISSING_KEY"),
+        (notes_with(released={"who": "x", "at": "now", "why": "", "until": None}), "WRONG_VALUE"),
+        (notes_with(pin={"who": "x", "at": SAID.at, "why": "", "until": "soon"}), "WRONG_VALUE"),
     ],
 )
 def test_notes_that_are_not_understood_are_an_error(data: bytes, code: str) -> None:
@@ -184,14 +181,6 @@ def test_the_age_is_that_of_the_snapshot_by_the_right_time() -> None:
 # -- verdicts in the event log -----------------------------------------------------------------------------------------
 
 
-def events(*said: tuple[str, str, dict[str, Any]]) -> list[ledger.Event]:
-    made: list[ledger.Event] = []
-    for kind, subject, data in said:
-        head = made[-1] if made else None
-        made.append(ledger.make(head, time=SAID.at, run_id="r", kind=kind, subject=subject, data=data))
-    return made
-
-
 CORRUPT = {"verdict": "failed", "codes": ["CORRUPT"]}
 #: a verification in slices cannot find missing components
 BLIND = {"verdict": "failed", "codes": ["COMPONENT_MISSING", "CORRUPT"]}
@@ -219,14 +208,14 @@ SLICED = {"verdict": "ok", "partial": True, "digest": "d", "turns": 3, "slices":
     ],
 )
 def test_slices_add_up_to_a_whole(said: list[dict[str, Any]], whole: bool) -> None:
-    told = events(("shipped", "a", {}), *(("verified", "a", {**SLICED, **one}) for one in said))
+    told = chain(("shipped", "a", {}), *(("verified", "a", {**SLICED, **one}) for one in said))
     before = "failed" if any("verdict" in one for one in said) else "unverified"
     assert ledger.fold(told).backups["a"]["verdict"] == ("ok" if whole else before)
 
 
 def test_slices_of_what_was_there_before_do_not_count_for_what_was_brought_again() -> None:
     first, second = ("verified", "a", {**SLICED, "slice": 1}), ("verified", "a", {**SLICED, "slice": 3})
-    told = events(("shipped", "a", {}), first, ("shipped", "a", {}), second)
+    told = chain(("shipped", "a", {}), first, ("shipped", "a", {}), second)
     assert ledger.fold(told).backups["a"]["verdict"] == "unverified"
-    other = events(("shipped", "a", {}), first, ("verified", "b", {**SLICED, "slice": 3}))
+    other = chain(("shipped", "a", {}), first, ("verified", "b", {**SLICED, "slice": 3}))
     assert ledger.fold(other).backups["a"]["verdict"] == "unverified"

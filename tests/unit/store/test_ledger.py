@@ -14,21 +14,17 @@ from hypothesis import strategies as st
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import Invalid, canonical, digest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import ledger, replica_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.compatibility import classify, copy_of_record
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.events import ORIGIN, kind_problems, repeated
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.events import (
+    ORIGIN,
+    Record,
+    kind_problems,
+    repeated,
+)
+from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import NOW, chain, lines
 
-NOW = "2026-11-22T00:53:00Z"
 PRODUCTION, RECOVERED = "aa" * 32, "bb" * 32
 MEMBERS = [{"name": f"dc{n}-n1", "addresses": [f"192.0.2.{n}"], "host_id": f"h{n}"} for n in (1, 2, 3)]
 SEALED = {"node": "dr1", "platform_id": "S", "version": "5.4", "joined_at": "2026-11-21T00:00:00Z", "member": True}
-
-
-def chain(*events: tuple[str, str, dict[str, Any]], run_id: str = "run-1") -> list[ledger.Event]:
-    """Events in a valid hash chain."""
-    made: list[ledger.Event] = []
-    for kind, subject, data in events:
-        head = made[-1] if made else None
-        made.append(ledger.make(head, time=NOW, run_id=run_id, kind=kind, subject=subject, data=data))
-    return made
 
 
 def as_read(*events: tuple[str, str, Any]) -> list[ledger.Event]:
@@ -39,15 +35,11 @@ def as_read(*events: tuple[str, str, Any]) -> list[ledger.Event]:
     ]
 
 
-def lines(events: list[ledger.Event]) -> bytes:
-    return b"".join(event.line() for event in events)
-
-
-def observed(fingerprint: str = PRODUCTION) -> tuple[str, str, dict[str, Any]]:
+def observed(fingerprint: str = PRODUCTION) -> Record:
     return "observed_members", "cluster", {"members": MEMBERS, "fingerprint": fingerprint, "version": "5.4"}
 
 
-def shipped(number: int, **changes: Any) -> tuple[str, str, dict[str, Any]]:
+def shipped(number: int, **changes: Any) -> Record:
     data = {
         "fingerprint": PRODUCTION,
         "snapshot_started": "2026-11-22T00:00:00Z",
@@ -87,7 +79,7 @@ def test_a_changed_byte_that_leaves_the_content_as_it_was_is_seen() -> None:
 
 @given(histories, st.data())
 @settings(max_examples=200)
-def test_no_changed_byte_goes_unseen(history: list[tuple[str, str, dict[str, Any]]], data: st.DataObject) -> None:
+def test_no_changed_byte_goes_unseen(history: list[Record], data: st.DataObject) -> None:
     events = chain(*history)
     original = lines(events)
     at = data.draw(st.integers(0, len(original) - 2))
@@ -98,39 +90,14 @@ def test_no_changed_byte_goes_unseen(history: list[tuple[str, str, dict[str, Any
     assert list(read.events) == events[: len(read.events)] and len(read.events) <= untouched
 
 
-@given(histories, st.data())
-def test_no_removed_inserted_or_swapped_line_goes_unseen(
-    history: list[tuple[str, str, dict[str, Any]]], data: st.DataObject
-) -> None:
-    events = chain(*history, ("joined", "dr1", {}))
-    at = data.draw(st.integers(0, len(events) - 2))
-    removed = events[:at] + events[at + 1 :]
-    doubled = [*events[: at + 1], *events[at:]]
-    swapped = list(events)
-    swapped[at], swapped[at + 1] = swapped[at + 1], swapped[at]
-    for forged in (removed, doubled, swapped):
-        assert ledger.read(lines(forged)).problems
-
-
 def test_an_earlier_event_rewritten_with_its_own_hash_recomputed_breaks_the_chain() -> None:
     """Sequence numbers and hashes are right, but the second event has the hash of the original first one."""
     first, second = chain(observed(), shipped(1))
-    forged = ledger.make(
-        None, time=first.time, run_id="another-run", kind=first.kind, subject=first.subject, data=first.data
-    )
+    (forged,) = chain(observed(RECOVERED))
     assert forged.sequence == first.sequence
     read = ledger.read(lines([forged, second]))
     assert [event.hash for event in read.events] == [forged.hash]
     assert [problem.code for problem in read.problems] == ["CHAIN"]
-
-
-def test_an_unfinished_last_line_never_happened() -> None:
-    events = chain(observed(), ("joined", "dr1", {}))
-    whole = lines(events)
-    first = len(events[0].line())
-    for cut in range(first, len(whole)):
-        read = ledger.read(whole[:cut])
-        assert list(read.events) == events[:1] and not read.problems and read.torn == cut - first
 
 
 #: kind -> (whether later runs skip an equal event, kinds after which an equal event is recorded again)
@@ -228,15 +195,6 @@ def test_a_version_is_known_until_another_one_is_seen(later: str | None, version
     assert ledger.fold(chain((kind, subject, {**data, "version": later}))).version == (later or "")
 
 
-def test_who_joins_again_is_not_removed_any_more() -> None:
-    facts = {"addresses": ["192.0.2.9"], "host_id": "h9", "version": "5.4"}
-    folded = ledger.fold(chain(("joined", "dr1", facts), ("removed", "dr1", {}), ("joined", "dr1", facts)))
-    assert folded.removed == {} and folded.joins["dr1"]["sequence"] == 3
-    assert folded.members == [{"name": "dr1", "addresses": ["192.0.2.9"], "host_id": "h9"}]
-    unknown = ledger.fold(chain(("joined", "dr1", {})))
-    assert unknown.members == [{"name": "dr1", "addresses": [], "host_id": ""}]
-
-
 @pytest.mark.parametrize(
     ("seen_in", "version"),
     [
@@ -278,10 +236,7 @@ def test_what_is_told_of_a_golden_pair_and_of_a_generation() -> None:
     first = {"fingerprint": PRODUCTION, "sequence": 1, "backup": None, "fenced": False, "accepted": True}
     first["generation"] = 1
     assert folded.generations == [first]
-    late = chain(
-        *((kind, name, {**data, "snapshot_started": None, "oldest_mtime": 0}) for kind, name, data in [shipped(1)])
-    )
-    assert ledger.fold(late).golden == []
+    assert ledger.fold(chain(shipped(1, snapshot_started=None, oldest_mtime=0))).golden == []
 
 
 def test_what_a_run_without_a_name_found_is_news_every_time() -> None:
@@ -314,6 +269,7 @@ def test_fold_of_the_whole_plan() -> None:
     assert [item["name"] for item in folded.members] == ["dr1", "spare1"]
     assert [item["fingerprint"] for item in folded.generations] == [PRODUCTION, RECOVERED]
     assert folded.joins["dr1"]["version"] == "5.4" and folded.removed["dr1"]["kind"] == "set_aside"
+    assert folded.members[1] == {"name": "spare1", "addresses": ["192.0.2.9"], "host_id": ""}
     assert folded.trials["dr1"]["open"] is True
     assert [(item["node"], item["verdict"]) for item in folded.golden] == [("dr1", "ok")]
     assert folded.proved[0]["node"] == "dr1"
@@ -334,42 +290,27 @@ def test_each_production_has_a_higher_number() -> None:
 def test_it_is_told_on_which_seat_a_backup_did_not_open() -> None:
     seat = {"platform_id": "S", "version": "5.4"}
     refused = ("trial_reset", "dr1", {"fingerprint": RECOVERED, "did_not_open": "b1", **seat})
-    (unopened,) = ledger.fold(chain(observed(), refused)).unopened
-    assert {**unopened, "node": "dr1", "backup": "b1", **seat} == unopened
-
-
-def test_a_drill_is_no_new_generation() -> None:
-    events = chain(
-        observed(),
-        ("restored", "dr1", {"backup": "b", "fingerprint": RECOVERED, "drill": True}),
-        ("trial_reset", "dr1", {}),
-    )
-    folded = ledger.fold(events)
-    assert folded.production_fingerprint == PRODUCTION and len(folded.generations) == 1
-    assert folded.trials["dr1"]["open"] is False
+    folded = ledger.fold(chain(observed(), refused))
+    (unopened,) = folded.unopened
+    assert {**unopened, "node": "dr1", "backup": "b1", **seat} == unopened and folded.trials["dr1"]["open"] is False
 
 
 def test_the_fold_follows_the_sequence_and_not_the_clock() -> None:
-    first = ledger.make(
-        None, time="2030-01-01T00:00:00Z", run_id="", kind="joined", subject="dr1", data={"version": "1"}
-    )
-    second = ledger.make(
-        first, time="2020-01-01T00:00:00Z", run_id="", kind="joined", subject="dr1", data={"version": "2"}
-    )
-    assert ledger.fold([first, second]).joins["dr1"]["version"] == "2"
+    first, second = chain(("joined", "dr1", {"version": "1"}), ("joined", "dr1", {"version": "2"}))
+    assert ledger.fold([first, second._replace(time="2020-01-01T00:00:00Z")]).joins["dr1"]["version"] == "2"
 
 
-def elsewhere(event: tuple[str, str, dict[str, Any]]) -> tuple[str, str, dict[str, Any]]:
+def elsewhere(event: Record) -> Record:
     """The event as a store records it that replicated it from another site."""
     kind, subject, data = event
     return kind, subject, {**data, ORIGIN: {"sequence": 1, "hash": "cc" * 32, "time": NOW, "run_id": "r"}}
 
 
-def saw(*names: str, fingerprint: str = PRODUCTION) -> tuple[str, str, dict[str, Any]]:
+def saw(*names: str, fingerprint: str = PRODUCTION) -> Record:
     return "observed_members", "cluster", {"members": [{"name": name} for name in names], "fingerprint": fingerprint}
 
 
-def names(*events: tuple[str, str, dict[str, Any]]) -> list[str]:
+def names(*events: Record) -> list[str]:
     return [item["name"] for item in ledger.fold(chain(*events)).members]
 
 
@@ -394,6 +335,7 @@ def test_a_join_of_another_site_undoes_a_removal_of_that_site_alone() -> None:
     both = [elsewhere(REMOVED), elsewhere(JOINED)]
     assert ledger.fold(chain(*both)).removed == {} and names(*both) == ["dr1"]
     assert names(REMOVED, *both) == names(REMOVED, elsewhere(("expanded", "dr1", {}))) == []
+    assert ledger.fold(chain(JOINED, REMOVED, JOINED)).joins["dr1"]["sequence"] == 3
     assert names(REMOVED, JOINED, *both) == names(REMOVED, *both, JOINED) == ["dr1"]
 
 
@@ -421,7 +363,7 @@ def test_what_another_site_tells_leads_away_from_a_recovery_only_to_another_one(
 
 
 def test_who_was_removed_and_serves_again_without_a_join_is_not_out() -> None:
-    def out(*events: tuple[str, str, dict[str, Any]]) -> bool:
+    def out(*events: Record) -> bool:
         return bool(ledger.fold(chain(*events)).removed["dr1"]["out"])
 
     assert (

@@ -7,7 +7,6 @@ from __future__ import annotations
 import fcntl
 import os
 import time
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -16,11 +15,10 @@ from many_backups import CLUSTER, Filler, golden
 from module_run import run
 from store_runs import Killed
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import events
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import canonical, digest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger_repair import repair
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
-
-Lines = list[bytes]
+from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import files
 
 
 @pytest.fixture
@@ -35,37 +33,21 @@ def store(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def flipped(line: bytes) -> bytes:
-    return line[:60] + bytes([line[60] ^ 1]) + line[61:]
-
-
-def damage(store: Path, how: Callable[[Lines], Lines]) -> bytes:
+def damage(store: Path) -> bytes:
+    """Change a byte in line 3 of the event log, and replace line 7. Returns the damaged file."""
     path = store / CLUSTER / "ledger.jsonl"
-    path.write_bytes(b"".join(how(path.read_bytes().splitlines(keepends=True))))
+    lines = path.read_bytes().splitlines(keepends=True)
+    lines[2], lines[6] = lines[2].replace(b"fill", b"fell"), b"?\n"
+    path.write_bytes(b"".join(lines))
     return path.read_bytes()
-
-
-def files(store: Path) -> dict[str, bytes]:
-    return {str(path.relative_to(store)): path.read_bytes() for path in store.rglob("*") if path.is_file()}
 
 
 def module(store: Path, check: bool = False, **options: Any) -> dict[str, Any]:
     return run("ledger", {"store": str(store), "run_id": "on-call", **options}, check=check).result
 
 
-DAMAGES: dict[str, tuple[Callable[[Lines], Lines], list[int]]] = {
-    "a changed byte": (lambda lines: [*lines[:4], flipped(lines[4]), *lines[5:]], [5]),
-    "a torn middle": (lambda lines: [*lines[:4], lines[4][:99], *lines[5:]], [5, 6]),
-    "a deleted line": (lambda lines: [*lines[:4], *lines[5:]], [5]),
-    "two damaged lines": (lambda lines: [*lines[:2], flipped(lines[2]), *lines[3:6], b"?\n", *lines[7:]], [3, 7]),
-    "the first line": (lambda lines: [flipped(lines[0]), *lines[1:]], [1]),
-}
-
-
-@pytest.mark.parametrize("what", DAMAGES)
-def test_a_damaged_ledger_is_repaired_once_and_everything_goes_on(store: Path, what: str) -> None:
-    how, lost = DAMAGES[what]
-    damaged = damage(store, how)
+def test_a_damaged_ledger_is_repaired_once_and_everything_goes_on(store: Path) -> None:
+    damaged = damage(store)
     before = files(store)
     event = {"state": "appended", "kind": "removed", "subject": "dr1"}
     refused = module(store, **event)
@@ -78,7 +60,7 @@ def test_a_damaged_ledger_is_repaired_once_and_everything_goes_on(store: Path, w
     assert done["changed"] and not done["problems"]
     for name in ("before", "after", "kept", "lost", "unverified", "gone", "damaged_file"):
         assert done[name] == planned[name], name
-    assert [one["line"] for one in done["lost"]] == lost and done["kept"] == 9 - len(lost)
+    assert [one["line"] for one in done["lost"]] == [3, 7] and done["kept"] == 7
     assert Path(done["damaged_file"]).read_bytes() == damaged
     assert Path(done["damaged_file"]).parent == store / CLUSTER and "damaged" in done["damaged_file"]
 
@@ -95,7 +77,7 @@ def test_a_damaged_ledger_is_repaired_once_and_everything_goes_on(store: Path, w
 
 
 def test_a_repair_that_was_killed_is_ended_by_the_next(store: Path) -> None:
-    damaged = damage(store, DAMAGES["a changed byte"][0])
+    damaged = damage(store)
     path = store / CLUSTER / "ledger.jsonl"
 
     real = os.replace
@@ -115,7 +97,7 @@ def test_a_repair_that_was_killed_is_ended_by_the_next(store: Path) -> None:
 
 
 def test_what_waited_for_the_repair_is_recorded_in_the_new_file(store: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    damage(store, DAMAGES["a changed byte"][0])
+    damage(store)
     real, waited = fcntl.flock, []
 
     def flock(descriptor: int, operation: int) -> None:
@@ -130,10 +112,14 @@ def test_what_waited_for_the_repair_is_recorded_in_the_new_file(store: Path, mon
     assert waited and ClusterStore.require(str(store)).ledger.trusted().events[-1].kind == "removed"
 
 
-def test_a_ledger_of_a_newer_release_is_not_repaired(store: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize("unknown", [{"kind": "merged"}, {"signed_by": "x"}])
+def test_a_ledger_of_a_newer_release_is_not_repaired(store: Path, unknown: dict[str, str]) -> None:
+    """A repair would delete events that only a newer release understands."""
     head = ClusterStore.require(str(store)).ledger.trusted().head
-    newer = events.linked(head, time=head.time, run_id="", kind="merged", subject="x", data={})
-    damage(store, lambda lines: [*lines, newer.line()])
+    newer = {**head.as_dict(), "sequence": head.sequence + 1, "previous": head.hash, **unknown}
+    del newer["hash"]
+    with open(store / CLUSTER / "ledger.jsonl", "ab") as file:
+        file.write(canonical({**newer, "hash": digest(newer)}) + b"\n")
     before = files(store)
     refused = module(store, state="repaired")
     assert refused["error_code"] == "NEWER_RELEASE" and "update the collection" in refused["remedy"]

@@ -13,12 +13,7 @@ import pytest
 from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import (
-    Invalid,
-    canonical,
-    digest,
-    utc_text,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import digest, utc_text
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import ledger
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.catalogue import StoreIdentity
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.events import Chain, is_recovery, shipped_data
@@ -247,18 +242,6 @@ def test_a_recovery_is_known_from_the_store_where_all_its_events_are_lost(site: 
     assert [one["fingerprint"] for one in folded.generations] == [cluster(1), cluster(2)]
     assert folded.production_fingerprint == cluster(2) and [one["name"] for one in folded.members] == ["dr1"]
     assert not folded.generations[1]["accepted"] and folded.backups.keys() == site.manifests.keys()
-
-
-def test_events_of_a_newer_release_are_no_damage(site: Site) -> None:
-    """A repair would delete events that only a newer release understands."""
-    for forms in ({"kind": "merged"}, {"signed_by": "x"}):
-        value = {**site.events[4].as_dict(), **forms}
-        del value["hash"]
-        newer = canonical({**value, "hash": digest(value)}) + b"\n"
-        assert ledger.read(b"".join([*site.lines[:4], newer])).problems
-        with pytest.raises(Invalid) as caught:
-            site.repaired(*site.lines[:4], newer, *site.lines[5:])
-        assert [problem.code for problem in caught.value.problems] == ["NEWER_RELEASE"]
 
 
 STEPS = st.one_of(

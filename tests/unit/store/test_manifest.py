@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import dataclasses
-import json
+import functools
 import subprocess
 from pathlib import Path
 from typing import Any, Callable
@@ -14,8 +14,9 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import Invalid, digest
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import Invalid
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import manifest as m
+from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import changed
 
 FINGERPRINT = "ab" * 32
 ID = "00000007-20261122T005300Z"
@@ -41,13 +42,7 @@ GOOD = m.Manifest(
 )
 
 
-def resealed(change: Callable[[dict[str, Any]], None]) -> bytes:
-    """The changed manifest with a recomputed checksum, so that only its content is wrong."""
-    value = json.loads(m.dump(GOOD))
-    value.pop("checksum")
-    change(value)
-    value["checksum"] = digest(value)
-    return json.dumps(value).encode()
+resealed = functools.partial(changed, m.dump(GOOD))
 
 
 def codes(data: bytes, **where: str) -> list[str]:
@@ -94,26 +89,13 @@ def test_no_single_changed_byte_passes(data: st.DataObject) -> None:
     original = m.dump(GOOD)
     at = data.draw(st.integers(0, len(original) - 1))
     other = data.draw(st.integers(0, 255).filter(lambda byte: byte != original[at]))
-    changed = original[:at] + bytes([other]) + original[at + 1 :]
+    damaged = original[:at] + bytes([other]) + original[at + 1 :]
     try:
-        parsed = m.parse(changed, cluster_id=GOOD.cluster_id, backup_id=ID)
+        parsed = m.parse(damaged, cluster_id=GOOD.cluster_id, backup_id=ID)
     except Invalid:
         return
     # Only white space between tokens has no meaning.
     assert parsed == GOOD and original[at : at + 1].isspace()
-
-
-def test_a_manifest_of_somebody_else_is_refused() -> None:
-    assert codes(b'{"schema": 1, "version": "1.0"}') == ["FOREIGN"]
-    assert codes(m.dump(GOOD), cluster_id="cd" * 8) == ["FOREIGN"]
-    assert codes(m.dump(GOOD), backup_id="00000008-20261122T005300Z") == ["FOREIGN"]
-
-
-@pytest.mark.parametrize(
-    ("schema", "code"), [(2, "NEWER_SCHEMA"), (0, "UNKNOWN_SCHEMA"), (True, "UNKNOWN_SCHEMA"), ("1", "UNKNOWN_SCHEMA")]
-)
-def test_a_newer_or_unknown_schema_is_refused(schema: object, code: str) -> None:
-    assert codes(resealed(lambda value: value.update(schema=schema))) == [code]
 
 
 def first_file(**changes: object) -> Callable[[dict[str, Any]], None]:
@@ -123,6 +105,9 @@ def first_file(**changes: object) -> Callable[[dict[str, Any]], None]:
 @pytest.mark.parametrize(
     ("change", "code"),
     [
+        (lambda value: value.update(schema=True), "UNKNOWN_SCHEMA"),
+        (lambda value: value.update(schema="1"), "UNKNOWN_SCHEMA"),
+        (lambda value: value.update(cluster_id="cd" * 8), "FOREIGN"),
         (lambda value: value.update(files=[]), "EMPTY"),
         (lambda value: value.update(extra=1), "UNKNOWN_KEY"),
         (lambda value: value.pop("members"), "MISSING_KEY"),

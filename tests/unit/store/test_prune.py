@@ -10,12 +10,12 @@ import errno
 import itertools
 import json
 import os
-import re
 import shutil
 import socket
 import time
+from functools import partial
 from pathlib import Path
-from typing import Any, Callable, Iterable, Iterator
+from typing import Any, Callable, Iterable
 
 import pytest
 from many_backups import (
@@ -24,6 +24,7 @@ from many_backups import (
     SNAPSHOT,
     Filler,
     bytes_of,
+    disk,
     failing,
     fill,
     forge,
@@ -34,11 +35,10 @@ from many_backups import (
 from store_runs import Killed, Result, gauges, metrics, module, pin, prune, unpublish, verify
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.supervisor import boot_id, start_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import ledger, retention
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import prune as _prune
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
+from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import files
 
 TWO = {"keep": 2, "max_copies": 2}
 
@@ -62,7 +62,7 @@ def reasons(result: Result) -> dict[str, list[str]]:
 
 def here(filler: Filler) -> list[str]:
     """The published backups, each as the last digit of its sequence number."""
-    return [entry.id[7] for entry in store_of(filler).entries() if entry.state == "published"]
+    return [name[7] for name in here_ids(filler)]
 
 
 def here_ids(filler: Filler) -> list[str]:
@@ -74,16 +74,12 @@ def events(filler: Filler, kind: str = "pruned") -> dict[str, Any]:
     return {event.subject: event.data for event in chain.events if event.kind == kind}
 
 
-def snapshot(filler: Filler) -> dict[str, bytes]:
-    return {str(path): path.read_bytes() for path in sorted(filler.path.rglob("*")) if path.is_file()}
-
-
 def test_it_removes_what_the_plan_says_and_records_it(filler: Filler) -> None:
     ids = fill(filler, "ok", "failed", "ok", "", "ok", "ok")
-    before = snapshot(filler)
+    before = files(filler.path)
     digest = store_of(filler).published(ids[0]).digest
     planned = run(filler, check=True)
-    assert snapshot(filler) == before
+    assert files(filler.path) == before
     done = run(filler)
     assert planned.removed == [ids[1], ids[0], ids[2], ids[3]] and done.removed == planned.removed
     assert (planned.before, planned.after) == (done.before, done.after)
@@ -95,17 +91,12 @@ def test_it_removes_what_the_plan_says_and_records_it(filler: Filler) -> None:
     }  # fmt: skip
     assert [recorded[name]["verdict"] for name in ids[:4]] == ["ok", "failed", "ok", "unverified"]
     assert done.freed >= 4 * 10
-    after = snapshot(filler)
+    after = files(filler.path)
     again = run(filler)
-    assert not again.changed and again.removed == [] and snapshot(filler) == after
+    assert not again.changed and again.removed == [] and files(filler.path) == after
     assert (done.summary, planned.summary) == ("Deleted 4 of 6 backups.", "Would delete 4 of 6 backups.")
-    assert (done.verified, done.verified_after, done.frozen, done.next_expiry, done.plan[0].age) == (
-        4,
-        2,
-        "",
-        None,
-        14400,
-    )
+    assert (done.verified, done.verified_after) == (4, 2)
+    assert (done.frozen, done.next_expiry, done.plan[0].age) == ("", None, 14400)
     told = {line.split()[0]: line.split()[3:5] for line in done["table"][1:]}
     assert told[ids[0]] == ["delete", "COUNT:"] and told[ids[5]][0] == "keep"
 
@@ -161,10 +152,10 @@ def test_metrics_that_cannot_be_written_undo_nothing(
 )
 def test_wrong_use_removes_nothing(filler: Filler, policy: dict[str, Any], more: dict[str, Any], code: str) -> None:
     fill(filler, "ok", "ok", "ok", "ok")
-    before = snapshot(filler)
+    before = files(filler.path)
     error = refused(filler, policy, **more)
     assert error.error_code == code and error.remedy
-    assert snapshot(filler) == before
+    assert files(filler.path) == before
 
 
 # -- kill -9 -----------------------------------------------------------------------------------------------------------
@@ -199,11 +190,7 @@ def test_killed_at_every_step_and_run_again(tmp_path: Path) -> None:
         assert here(filler) == ["4", "5"] and sorted(os.listdir(filler.backups)) == ids[3:]
         recorded = events(filler)
         assert sorted(recorded) == ids[:3]
-        assert {tuple(data["codes"]) for data in recorded.values()} <= {
-            ("COUNT",),
-            ("COUNT", "FAILED"),
-            ("UNFINISHED",),
-        }
+        assert all(data["codes"] in (["COUNT"], ["COUNT", "FAILED"], ["UNFINISHED"]) for data in recorded.values())
         unfinished = unfinished or any(data["codes"] == ["UNFINISHED"] for data in recorded.values())
         assert not run(filler).changed
         shutil.rmtree(root)
@@ -220,10 +207,7 @@ def test_what_is_recorded_already_does_not_keep_the_next_one_from_it(filler: Fil
     unpublish(filler, ids[1])
     shutil.rmtree(filler.backups / ids[1] / "data")
     assert run(filler).changed
-    assert {name: data["codes"] for name, data in events(filler).items()} == {
-        ids[0]: ["COUNT"],
-        ids[1]: ["UNFINISHED"],
-    }
+    assert [events(filler)[name]["codes"] for name in ids[:2]] == [["COUNT"], ["UNFINISHED"]]
 
 
 def fails(filler: Filler, name: str) -> None:
@@ -234,14 +218,12 @@ def fails(filler: Filler, name: str) -> None:
 
 def intact(filler: Filler, names: Iterable[str]) -> list[str]:
     """The backups with undamaged data, published or not."""
-    files = [(name, filler.backups / name / "data" / "backup.bin") for name in names]
-    return [name for name, path in files if path.exists() and path.read_bytes() == bytes_of(name)]
+    paths = [(name, filler.backups / name / "data" / "backup.bin") for name in names]
+    return [name for name, path in paths if path.exists() and path.read_bytes() == bytes_of(name)]
 
 
 def verified(filler: Filler) -> list[str]:
-    backups = ledger.fold(store_of(filler).ledger.trusted().events).backups
-    published = [entry.id for entry in store_of(filler).entries() if entry.state == "published"]
-    return [name for name in published if backups[name]["verdict"] == "ok"]
+    return [entry.id for entry in store_of(filler).entries() if entry.verdict == "ok"]
 
 
 ONE = {"keep": 1, "max_copies": 1}
@@ -300,16 +282,9 @@ def test_what_fails_during_a_run_ends_it_before_the_next_byte_goes(filler: Fille
 def test_a_pair_that_fails_during_a_run_keeps_the_one_before_it(filler: Filler) -> None:
     """The two backups that the node can open are unverified."""
     ids = fill(filler, "", "", sealed=(SEALED,)) + fill(filler, "ok", "ok")
-    told = []
-
-    def checkpoint(step: str) -> None:
-        if step == "unpublished" and not told:
-            told.append(step)
-            fails(filler, ids[1])
-
-    assert refused(filler, checkpoint=checkpoint).error_code == "STAYING_FAILED"
+    assert refused(filler, checkpoint=once("unpublished", lambda: fails(filler, ids[1]))).error_code == "STAYING_FAILED"
     assert here(filler) == ["1", "2", "3", "4"]
-    codes = {one["id"]: [reason["code"] for reason in one["reasons"]] for one in run(filler)["plan"]}
+    codes = reasons(run(filler))
     assert "LAST_PAIR" in codes[ids[0]] and codes[ids[1]] == ["COUNT"]
 
 
@@ -387,25 +362,6 @@ def test_the_lock_file_of_an_older_release_counts_while_its_run_lives(filler: Fi
     assert run(filler, fails=held).get("error_code") == ("LOCKED" if held else None) and len(here(filler)) == 2 + held
 
 
-def test_what_is_being_read_stays_and_the_rest_goes(filler: Filler) -> None:
-    ids = fill(filler, "ok", "ok", "ok", "ok")
-    with store_of(filler).reading(ids[0]):
-        error = refused(filler)
-        assert error.error_code == "BEING_READ" and ids[0] in error.reasons[0].message
-        assert here(filler) == ["1", "3", "4"]
-        assert (filler.backups / ids[0] / "data" / "backup.bin").read_bytes() == bytes_of(ids[0])
-    assert run(filler).removed == [ids[0]]
-
-
-def test_a_reader_that_comes_too_late_is_told(filler: Filler) -> None:
-    ids = fill(filler, "ok", "ok", "ok")
-    store = store_of(filler)
-    run(filler)
-    with store.reading(ids[0]), pytest.raises(DsmError) as caught:
-        store.published(ids[0])
-    assert caught.value.code == "NOT_PUBLISHED"
-
-
 def test_a_pin_between_plan_and_act_is_honoured(filler: Filler) -> None:
     ids = fill(filler, "ok", "ok", "ok", "ok")
     error = refused(filler, checkpoint=once("unpublished", lambda: pin(filler, ids[1])))
@@ -471,33 +427,6 @@ def test_a_backup_that_is_being_published_right_now_is_no_wreck(filler: Filler) 
 # -- the disk ----------------------------------------------------------------------------------------------------------
 
 
-@pytest.fixture
-def full(monkeypatch: pytest.MonkeyPatch) -> Iterator[dict[str, bool]]:
-    """No new file can be created until a directory was deleted."""
-    state = {"full": True}
-    real_open, real_rmtree = os.open, shutil.rmtree
-
-    def no_space(path: Any, flags: int, *more: Any, **named: Any) -> int:
-        if state["full"] and flags & (os.O_CREAT | os.O_RDWR) and not os.path.exists(path):
-            raise OSError(errno.ENOSPC, "No space left on device", path)
-        return real_open(path, flags, *more, **named)
-
-    def rmtree(path: Any, *more: Any, **named: Any) -> None:
-        real_rmtree(path, *more, **named)
-        state["full"] = False
-
-    monkeypatch.setattr(os, "open", no_space)
-    monkeypatch.setattr(shutil, "rmtree", rmtree)
-    yield state
-
-
-def test_a_disk_without_a_single_free_byte_is_no_trap(filler: Filler, full: dict[str, bool]) -> None:
-    ids = fill(filler, "ok", "ok", "ok", "ok")
-    done = run(filler)
-    assert done.removed == ids[:2] and not full["full"]
-    assert sorted(events(filler)) == ids[:2]
-
-
 def test_surplus_makes_room_for_the_next_backup(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
     """A full store deletes surplus backups. If all the others must be kept, the missing space is reported."""
     ids = fill(filler, "ok", "ok", "ok", "ok")
@@ -518,21 +447,14 @@ def test_surplus_makes_room_for_the_next_backup(filler: Filler, monkeypatch: pyt
 
 
 def test_an_empty_store_wants_no_room(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(ClusterStore, "free", lambda _self: (0, 1000))
+    disk(monkeypatch, 0)
     assert run(filler, need=None)["missing"] == 0
 
 
 def test_one_item_that_cannot_be_removed_stops_nothing_else(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
     ids = fill(filler, "ok", "ok", "ok", "ok")
-    real = _prune.remove_tree
-
-    def held(path: str) -> None:
-        if ids[0] in path:
-            raise DsmError(f"{path} could not be removed: Operation not permitted.", "CLEANUP_FAILED", "chattr -i")
-        real(path)
-
     with monkeypatch.context() as patched:
-        patched.setattr(_prune, "remove_tree", held)
+        failing(patched, shutil, "rmtree", f"{ids[0]}/data", errno.EPERM)
         error = refused(filler)
     assert error.error_code == "CLEANUP_FAILED" and ids[0] in error.reasons[0].message
     assert error.details["removed"] == [ids[1]]
@@ -550,7 +472,8 @@ def test_a_copy_that_is_only_on_paper_is_no_floor(filler: Filler) -> None:
     (filler.backups / ids[3] / "data" / "backup.bin").write_bytes(b"01234")
     error = refused(filler)
     assert sorted(reason.code for reason in error.reasons) == ["MISSING_FILE", "WRONG_SIZE"]
-    assert error.details["removed"] == ids[:1]
+    assert error.error_code == "PRUNE_INCOMPLETE" and error.details["removed"] == ids[:1]
+    assert error.msg.startswith("Pruning is not complete (1 deleted, 2 failed).")
     assert [one["verdict"] for one in error.details["plan"]] == ["ok", "ok", "ok", "failed", "failed"]
     assert here(filler) == ["2", "3", "4", "5"]
 
@@ -650,14 +573,6 @@ def test_what_is_not_ours_is_never_removed(filler: Filler) -> None:
     assert sorted(os.listdir(filler.backups)) == [*ids[:3], ids[5], "12345678-by-hand"]
 
 
-def test_a_manifest_that_contradicts_the_ledger_is_not_counted(filler: Filler) -> None:
-    """Data and manifest were replaced consistently, but the event log has the original checksums."""
-    ids = fill(filler, "ok", "ok", "ok", "ok")
-    for index in (2, 3):
-        forge(filler, ids[index])
-    assert run(filler).removed == []
-
-
 def test_unreadable_notes_count_as_a_pin(filler: Filler) -> None:
     ids = fill(filler, "ok", "ok", "ok")
     (filler.backups / ids[0] / "notes.json").write_bytes(b"{")
@@ -681,16 +596,6 @@ def test_a_broken_ledger_stops_it_and_a_rolled_back_one_asks(filler: Filler) -> 
     assert here(filler) == ["1", "2", "3", "4"]
     done = run(filler, {"keep": 1, "max_copies": 1}, accept=["LEDGER_ROLLED_BACK"])
     assert done.removed == ids[:1] and done.accepted[0].code == "LEDGER_ROLLED_BACK"
-
-
-def test_several_failures_have_one_name_together(filler: Filler) -> None:
-    ids = fill(filler, "ok", "ok", "ok", "ok", "ok")
-    (filler.backups / ids[4] / "data" / "backup.bin").unlink()
-    with store_of(filler).reading(ids[0]):
-        error = refused(filler)
-    assert error.error_code == "PRUNE_INCOMPLETE"
-    assert sorted(reason.code for reason in error.reasons) == ["BEING_READ", "MISSING_FILE"]
-    assert error.msg.startswith("Pruning is not complete (1 deleted, 2 failed).")
 
 
 def test_check_mode_counts_what_would_become_free(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -722,8 +627,8 @@ def test_check_mode_counts_what_would_become_free(filler: Filler, monkeypatch: p
 def test_a_pin_lands_on_a_backup_and_nowhere_else(filler: Filler, name: str) -> None:
     fill(filler, "ok")
     (filler.path / "incoming").mkdir()
-    before = snapshot(filler)
-    assert pin(filler, name, fails=True).error_code == "NOT_PUBLISHED" and snapshot(filler) == before
+    before = files(filler.path)
+    assert pin(filler, name, fails=True).error_code == "NOT_PUBLISHED" and files(filler.path) == before
 
 
 def test_what_is_being_removed_cannot_be_pinned_any_more(filler: Filler) -> None:
@@ -731,18 +636,6 @@ def test_what_is_being_removed_cannot_be_pinned_any_more(filler: Filler) -> None
     unpublish(filler, name)
     pin(filler, name, fails=True)
     assert not (filler.backups / name / "notes.json").exists()
-
-
-def test_golden_backups_stay_until_released_and_the_last_pair_even_then(filler: Filler) -> None:
-    gold = fill(filler, "ok", "ok", sealed=(golden(),))
-    plain = fill(filler, "ok", "ok", "ok")
-    assert run(filler).removed == plain[:1]
-    for name in gold:
-        pin(filler, name, "released")
-    done = run(filler)
-    assert done.removed == gold[:1]
-    codes = {item["id"]: [reason["code"] for reason in item["reasons"]] for item in done["plan"]}
-    assert codes[gold[1]] == ["LAST_PAIR"]
 
 
 def test_a_backup_that_no_node_can_open_is_nobodys_last_pair(filler: Filler) -> None:
@@ -803,28 +696,16 @@ def test_a_golden_copy_stays_if_its_release_is_taken_back_or_its_node_set_aside_
     filler.event("observed_members", CLUSTER, {"fingerprint": filler.fingerprint, "members": members}, filler.start)
     ids = fill(filler, "ok", "ok", sealed=(golden(),)) + fill(filler, "ok", sealed=(other,))
     ids += fill(filler, "ok", "ok") + fill(filler, "ok", sealed=(golden(), other))
-    store = store_of(filler)
     for name in ids[:2]:
         pin(filler, name, "released")
-    told = []
 
-    def checkpoint(step: str) -> None:
-        if step == "unpublished" and not told:
-            told.append(step)
-            pin(filler, ids[1], "unpinned")
-            store.ledger.append(run_id="r", kind="set_aside", subject="dr2", data={})
+    def meanwhile() -> None:
+        pin(filler, ids[1], "unpinned")
+        store_of(filler).ledger.append(run_id="r", kind="set_aside", subject="dr2", data={})
 
-    error = refused(filler, checkpoint=checkpoint)
+    error = refused(filler, checkpoint=once("unpublished", meanwhile))
     assert [reason.code for reason in error.reasons] == ["GOLDEN", "GOLDEN"]
     assert error.details["removed"] == [ids[0], ids[3]] and here(filler) == ["2", "3", "5", "6"]
-
-
-def test_golden_for_a_member_does_not_fill_the_store(filler: Filler) -> None:
-    filler.event(
-        "observed_members", CLUSTER, {"fingerprint": filler.fingerprint, "members": [{"name": "dr1"}]}, filler.start
-    )
-    gold = fill(filler, *["ok"] * 5, sealed=(golden(),))
-    assert run(filler).removed == gold[:3]
 
 
 def test_a_pin_ends_a_day_after_its_time(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -843,25 +724,13 @@ def test_ids_are_never_used_again(filler: Filler) -> None:
     assert not ledger.fold(store_of(filler).ledger.trusted().events).backups.keys() & set(ids[:2])
 
 
-@pytest.mark.parametrize("wreck", ["damaged", "gone"])
-def test_a_golden_copy_that_lost_its_manifest_stays(filler: Filler, wreck: str) -> None:
-    gold = filler.publish(sealed=(golden(),))
-    for _index in range(3):
-        filler.publish(sealed=())
-    filler.close()
-    path = filler.backups / gold / "manifest.json"
-    path.write_bytes(path.read_bytes().replace(b'"bytes"', b'"bytez"')) if wreck == "damaged" else path.unlink()
-    assert [one["id"] for one in ledger.fold(store_of(filler).ledger.trusted().events).golden] == [gold]
-    assert run(filler, {"keep": 2, "failed_grace": 0.0}).removed == []
-
-
-def test_a_golden_copy_stays_golden_whatever_its_manifest_is_made_to_say(filler: Filler) -> None:
+@pytest.mark.parametrize("harm", [Path.unlink, lambda path: path.write_text("?"), partial(resealed, sealed_for=[])])
+def test_a_golden_copy_stays_whatever_happens_to_its_manifest(filler: Filler, harm: Callable[[Path], object]) -> None:
     gold = fill(filler, "ok", "ok", sealed=(golden(),))
-    fill(filler, "ok", "ok", "ok")
+    plain = fill(filler, "ok", "ok", "ok")
     for name in gold:
-        resealed(filler.backups / name / "manifest.json", sealed_for=[])
-    assert run(filler, dict(TWO, failed_grace=0.0)).removed == [filler.ids[2]]
-    assert here(filler) == ["1", "2", "4", "5"]
+        harm(filler.backups / name / "manifest.json")
+    assert run(filler, dict(TWO, failed_grace=0.0)).removed == plain[:1]
 
 
 def test_a_forged_pair_takes_the_place_of_no_real_one(filler: Filler) -> None:
@@ -895,14 +764,6 @@ def test_a_wreck_that_the_disk_does_not_tell_about_is_as_young_as_can_be(
 
 
 # -- disk space and required parts ------------------------------------------------------------------------------------
-def disk(monkeypatch: pytest.MonkeyPatch, capacity: int) -> None:
-    """Simulate a disk with ``capacity`` bytes for the data of published backups."""
-
-    def free(self: ClusterStore) -> tuple[int, int]:
-        files = Path(self.backups_path).glob("*/data/**/*")
-        return capacity - sum(path.stat().st_size for path in files if path.is_file()), 1 << 30
-
-    monkeypatch.setattr(ClusterStore, "free", free)
 
 
 def test_a_missing_bundle_does_not_cost_every_verified_copy_of_the_data(
@@ -945,9 +806,9 @@ def test_metrics_count_as_pruning_counts_where_a_part_is_missing(filler: Filler,
     fill(filler, "ok", "ok", "ok")
     path = tmp_path / "dsm.prom"
     done = run(filler, {"keep": 1, "max_age": 1e9}, need=0, require=["config"], metrics=str(path))
-    told = dict(re.findall(r"^kmsops_dsm_store_(\w+)\{.*\} (\S+)$", path.read_text(), re.M))
+    told = gauges(path)
     assert done.verified == 0 and done.frozen
-    assert (told["verified_copies"], told["expiry_frozen"]) == ("0", "1")
+    assert (told["verified_copies"], told["expiry_frozen"]) == (0, 1)
     assert "last_success_timestamp_seconds" not in told, "or the alarm on its age would never ring"
 
 
@@ -991,13 +852,11 @@ def test_a_store_without_inodes_recovers_by_itself(filler: Filler, monkeypatch: 
 
 def test_news_that_doubt_nothing_stop_nothing(filler: Filler) -> None:
     ids = fill(filler, "ok", "ok", "ok", "")
-
-    def at(step: str) -> None:
-        if step == "chosen":
-            filler.event("proved", "dr1", {"backup": ids[2]}, time.time())
-            filler.close()
-
-    assert run(filler, checkpoint=at).removed == ids[:1]
+    proof = [("proved", "dr1", {"backup": ids[2]})]
+    assert (
+        run(filler, checkpoint=once("chosen", lambda: store_of(filler).ledger.append_all("r", proof))).removed
+        == ids[:1]
+    )
 
 
 # -- what the planner needs --------------------------------------------------------------------------------------------

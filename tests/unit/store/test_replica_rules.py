@@ -12,20 +12,11 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import ledger, replica_rules
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import replica_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.catalogue import StoreIdentity
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.replica_rules import (
-    choose,
-    follow,
-    merged,
-    taken_over,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.sites import (
-    Copy,
-    Site,
-    lag_problems,
-    site,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.replica_rules import choose, follow, taken_over
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.sites import Copy, Site, lag_problems, site
+from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import chain, lines
 
 NOW = 1_795_305_600.0  # 2026-11-22T00:00:00Z
 A, B, C = "a" * 64, "b" * 64, "c" * 64
@@ -67,34 +58,6 @@ def test_which_cluster_is_meant() -> None:
         assert caught.value.code == code
 
 
-def test_generations_are_followed_and_never_forked() -> None:
-    facts: dict[str, Any] = {"site": "first", "now": "2026-11-22T00:00:00Z", "run_id": "me"}
-    new = merged(None, identity(A, B), **facts)
-    assert [(one.generation, one.fingerprint, one.run_id, one.added_at) for one in new.generations] == [
-        (1, A, "me", facts["now"]),
-        (2, B, "me", facts["now"]),
-    ]
-    assert new.generations[0].because == "why (replicated from first)" and new.generations[0].members == ("n",)
-    assert merged(identity(A), identity(A, B), **facts).generations[1].fingerprint == B
-    for same in (identity(A), identity(A, B)):
-        assert merged(same, identity(A), **facts) is same
-    with pytest.raises(Refused, match="two recoveries") as caught:
-        merged(identity(A, B), identity(A, C), **facts)
-    assert caught.value.code == "ANOTHER_CLUSTER"
-
-
-def chain(*events: tuple[str, str, dict[str, Any]]) -> list[ledger.Event]:
-    made: list[ledger.Event] = []
-    for kind, subject, data in events:
-        head = made[-1] if made else None
-        made.append(ledger.make(head, time="2026-11-22T00:00:00Z", run_id="r", kind=kind, subject=subject, data=data))
-    return made
-
-
-def lines(events: list[ledger.Event]) -> bytes:
-    return b"".join(event.line() for event in events)
-
-
 JOINED = ("joined", "dr1", {"version": "5.4"})
 ALL = [
     JOINED,
@@ -104,42 +67,6 @@ ALL = [
     ("pruned", "x", {}),
     ("no_room", "y", {}),
 ]
-
-
-def test_a_ledger_is_followed_as_long_as_it_only_grows() -> None:
-    events = chain(*ALL)  # type: ignore[arg-type]
-    text = lines(events)
-    for count in range(len(events) + 1):
-        seen = lines(events[:count])
-        assert follow(seen, text) == (replica_rules.Chain(tuple(events), (), 0), [])
-        assert follow(seen, text + b'{"torn')[1] == []
-        if count < len(events):
-            assert [problem.code for problem in follow(text, seen)[1]] == ["OTHER_LEDGER_ROLLED_BACK"]
-    other = lines(chain(*ALL[::-1]))  # type: ignore[arg-type]
-    assert [problem.code for problem in follow(text, other)[1]] == ["OTHER_LEDGER_ROLLED_BACK"]
-    assert "6 events" in follow(text, b"")[1][0].message
-    found, problems = follow(b"", text.replace(b"dr1", b"dr2"))
-    assert [problem.code for problem in problems] == ["OTHER_LEDGER_BROKEN"] and found.events == ()
-
-
-def test_what_happened_to_the_cluster_is_taken_over_once() -> None:
-    theirs = chain(*ALL)  # type: ignore[arg-type]
-    taken = taken_over([], theirs)
-    assert [(kind, subject) for kind, subject, _data in taken] == [("joined", "dr1"), ("removed", "dr1")]
-    assert taken[0][2] == {
-        "version": "5.4",
-        "replicated_from": {
-            "sequence": 1, "hash": theirs[0].hash, "time": "2026-11-22T00:00:00Z", "run_id": "r",
-        },
-    }  # fmt: skip
-    mine = chain(("expanded", "n2", {}), *taken[:1])
-    assert taken_over(mine, theirs) == taken[1:]
-    assert taken_over(chain(*taken), theirs) == []
-    # In the other direction: only events that were first recorded here, and those that were lost there.
-    assert [kind for kind, _subject, _data in taken_over(theirs, mine)] == ["expanded"]
-    assert taken_over(theirs[1:], mine) == [*taken_over(theirs, mine), *taken[:1]]
-    assert taken_over([], mine)[1:] == taken[:1] and taken_over([], chain(*taken)) == taken
-    assert ledger.fold(chain(*taken)).removed.keys() == ledger.fold(theirs).removed.keys()
 
 
 def test_a_repaired_ledger_is_followed_as_long_as_it_lacks_no_more_than_it_says() -> None:

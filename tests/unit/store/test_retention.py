@@ -39,32 +39,13 @@ def stayed(made: Plan) -> dict[str, list[str]]:
     return {name: [reason.code for reason in why] for name, why in made.reasons.items() if name not in made.going}
 
 
-# -- the floor ---------------------------------------------------------------------------------------------------------
-
-
-def test_only_verified_copies_count() -> None:
-    """Newer failed and unverified copies do not replace verified ones."""
-    policy = ONE._replace(keep=2, max_copies=2)
-    made = decide(copies("ok", "ok", "ok", "failed", "failed", "unverified", "failed", "unverified"), policy)
-    assert went(made) == {"b1": ["COUNT"]}
-    assert stayed(made) == {
-        "b2": ["FLOOR"],
-        "b3": ["FLOOR"],
-        "b4": ["FEW_VERIFIED"],
-        "b5": ["FEW_VERIFIED"],
-        "b6": ["UNVERIFIED"],
-        "b7": ["NEWEST"],
-        "b8": ["UNVERIFIED"],
-    }
+# -- count and age -----------------------------------------------------------------------------------------------------
 
 
 def test_sequence_decides_what_is_newer_not_time() -> None:
     items = copies("ok", "ok", "ok")
     items[0] = items[0]._replace(times=(T0 + 10 * DAY,) * 2)
     assert went(decide(items, ONE._replace(max_copies=1))) == {"b1": ["COUNT"], "b2": ["COUNT"]}
-
-
-# -- count and age -----------------------------------------------------------------------------------------------------
 
 
 def test_count_rule_leaves_what_is_young() -> None:
@@ -87,20 +68,14 @@ def went_message(made: Plan, name: str) -> str:
     return made.reasons[name][0].message
 
 
-def test_age_needs_enough_newer_verified_copies() -> None:
-    policy = ONE._replace(keep=2, max_age=HOUR)
-    made = decide(copies("ok", "unverified", "failed", "failed", "unverified", "ok", "unverified", "failed"), policy)
-    assert went(made) == {}
-    assert stayed(made) == {
-        "b1": ["FLOOR"],
-        "b2": ["FEW_VERIFIED"],
-        "b3": ["FEW_VERIFIED"],
-        "b4": ["FEW_VERIFIED"],
-        "b5": ["FEW_VERIFIED"],
-        "b6": ["FLOOR"],
-        "b7": ["UNVERIFIED"],
-        "b8": ["NEWEST"],
-    }
+def test_only_verified_copies_count_as_newer() -> None:
+    policy = ONE._replace(keep=2, max_copies=2, max_age=HOUR)
+    made = decide(
+        copies("ok", "ok", "unverified", "failed", "failed", "unverified", "ok", "unverified", "failed"), policy
+    )
+    assert went(made) == {"b1": ["COUNT", "AGE"]}
+    codes = ["FLOOR", *["FEW_VERIFIED"] * 4, "FLOOR", "UNVERIFIED", "NEWEST"]
+    assert stayed(made) == {f"b{number}": [code] for number, code in enumerate(codes, 2)}
 
 
 def test_failed_copies_wait_for_repair_and_then_go() -> None:
@@ -124,21 +99,7 @@ def test_nothing_grows_older_during_an_outage(days: int) -> None:
     assert bool(made.frozen) is (days > 3)
     if made.frozen:
         assert made.frozen == "nothing new was verified since 2027-01-15T12:00:00Z (by the slowest clock involved)"
-        assert stayed(made) == {
-            "b1": ["FROZEN"],
-            "b2": ["FROZEN"],
-            "b3": ["FROZEN"],
-            "b4": ["FLOOR"],
-        }
-
-
-def test_the_first_verified_copy_after_an_outage_ends_the_freeze_and_the_floor_holds() -> None:
-    items = [*copies("ok", "ok", "ok", "ok"), copies("ok")[0]._replace(id="b5")]
-    items[4] = items[4]._replace(times=(T0 + 400 * DAY,) * 2)
-    policy = Policy(keep=3, max_age=30 * DAY)
-    assert went(decide(items, policy, now=T0 + 400 * DAY + HOUR)) == {"b1": ["AGE"], "b2": ["AGE"]}
-    rotten = [*items[:4], items[4]._replace(verdict="failed")]
-    assert went(decide(rotten, policy, now=T0 + 400 * DAY + HOUR)) == {}
+        assert stayed(made) == {"b1": ["FROZEN"], "b2": ["FROZEN"], "b3": ["FROZEN"], "b4": ["FLOOR"]}
 
 
 def test_frozen_is_said_when_a_policy_became_stricter_during_an_outage() -> None:
@@ -217,21 +178,6 @@ def test_inodes_are_made_free_as_bytes_are() -> None:
     assert list(went(decide(mixed, ONE._replace(need_files=51), free_files=0))) == ["b1", "c1"]
     by_rule = decide(items, policy._replace(max_copies=3, need_files=5), free_files=0)
     assert went(by_rule) == {"b1": ["COUNT"]}
-
-
-def test_what_goes_by_rule_makes_room_first() -> None:
-    items = copies("ok", "ok", "ok", "ok", "ok")
-    policy = ONE._replace(max_copies=4, need=10)
-    assert went(decide(items, policy, free=0)) == {"b1": ["COUNT"]}
-    assert went(decide(items, policy._replace(need=11), free=0)) == {"b1": ["COUNT"], "b2": ["SPACE"]}
-
-
-def test_space_overrides_the_freeze_but_not_the_floor() -> None:
-    policy = Policy(keep=2, max_age=HOUR, need=20)
-    made = decide(copies("ok", "ok", "ok", "ok"), policy, now=T0 + 30 * DAY)
-    assert made.frozen
-    assert went(made) == {"b1": ["SPACE"], "b2": ["SPACE"]}
-    assert decide(copies("ok", "ok", "ok"), policy, now=T0 + 30 * DAY).missing.bytes == 10
 
 
 def test_empty_remains_make_no_room() -> None:

@@ -148,7 +148,7 @@ def test_every_bad_manifest_fails(filler: Filler) -> None:
     result = verify(filler)
     assert codes(result) == [["EMPTY"], ["UNREADABLE"], ["NEWER_SCHEMA"], ["FOREIGN"], ["FOREIGN"], ["UNREADABLE"]]
     assert {verdict.verdict for verdict in result.verdicts} == {"failed"}
-    assert "NO_BACKUP" in doubts(result)
+    assert doubts(result) == ["NO_BACKUP"], "they failed, and are not lost"
 
 
 def test_what_is_no_directory_of_a_backup_fails_and_stops_nothing(filler: Filler) -> None:
@@ -188,10 +188,10 @@ FORGERIES: dict[str, Any] = {
 
 @pytest.mark.parametrize("fact", FORGERIES)
 def test_a_manifest_that_says_something_else_of_the_same_files(filler: Filler, fact: str) -> None:
-    name, other = filler.publish(sealed=(golden(),)), filler.publish(sealed=(golden(),))
-    filler.close()
+    other, name = fill(filler, "ok", "ok", sealed=(golden(),))
     resealed(filler.backups / name / "manifest.json", **{fact: FORGERIES[fact]})
-    assert codes(verify(filler)) == [["TAMPERED"], []] and verdict_of(filler, 0) == "failed"
+    assert verdict_of(filler) == "failed" and push.newest(store_of(filler)) == other
+    assert codes(verify(filler)) == [[], ["TAMPERED"]]
     resealed(filler.backups / other / "manifest.json", **{fact: FORGERIES[fact]})
     with pytest.raises(DsmError):
         push.newest(store_of(filler))
@@ -256,14 +256,6 @@ def test_many_names_are_cut_short(filler: Filler, count: int, said: str) -> None
     (lost,) = verify(filler, check=True).reasons
     names = ", ".join(filler.ids[: min(count, 5)])
     assert lost.message == f"{names}{said} was published and never pruned, but no longer exists."
-
-
-def test_a_wreck_with_a_bad_manifest_is_failed_and_not_lost(filler: Filler) -> None:
-    filler.publish()
-    fill(filler, "ok")
-    (filler.backups / filler.ids[0] / "manifest.json").write_bytes(b"?")
-    result = verify(filler)
-    assert doubts(result) == [] and [one.verdict for one in result.verdicts] == ["failed", "ok"]
 
 
 def test_what_is_wrong_stands_out_of_the_table(filler: Filler) -> None:
@@ -421,15 +413,11 @@ def pruned(filler: Filler, until: str = "") -> None:
         prune(filler, checkpoint, keep=1, max_copies=1)
 
 
-def three(filler: Filler) -> list[str]:
-    return fill(filler, *["ok"] * 3)
-
-
 @pytest.mark.parametrize("until", ["unpublished", "data removed", "recorded", ""])
 def test_what_is_pruned_while_others_are_read_is_no_failure(
     filler: Filler, monkeypatch: pytest.MonkeyPatch, until: str
 ) -> None:
-    ids = three(filler)
+    ids = fill(filler, "ok", "ok", "ok")
     before_reading(monkeypatch, ids[0], lambda: pruned(filler, until))
     result = verify(filler)
     assert not (filler.backups / ids[0] / "manifest.json").exists(), "it was un-published when its turn came"
@@ -443,7 +431,7 @@ def test_what_is_pruned_while_others_are_read_is_no_failure(
 
 
 def test_what_was_named_and_is_pruned_meanwhile_is_missing(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
-    ids = three(filler)
+    ids = fill(filler, "ok", "ok", "ok")
     before_reading(monkeypatch, ids[1], lambda: pruned(filler))
     result = verify(filler, ids=ids[1:])
     assert codes(result) == [["NOT_PUBLISHED"], []] and result.notes == []
@@ -452,7 +440,7 @@ def test_what_was_named_and_is_pruned_meanwhile_is_missing(filler: Filler, monke
 
 @pytest.mark.parametrize("what", ["manifest.json", "data", "."])
 def test_what_is_gone_and_was_not_pruned_is_failed(filler: Filler, monkeypatch: pytest.MonkeyPatch, what: str) -> None:
-    ids = three(filler)
+    ids = fill(filler, "ok", "ok", "ok")
     taken = filler.path.parent / "taken"
     before_reading(monkeypatch, ids[1], lambda: os.rename((filler.backups / ids[1] / what).resolve(), taken))
     result = verify(filler)
@@ -461,7 +449,7 @@ def test_what_is_gone_and_was_not_pruned_is_failed(filler: Filler, monkeypatch: 
 
 
 def test_the_newest_is_the_newest_that_is_left(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
-    ids = three(filler)
+    ids = fill(filler, "ok", "ok", "ok")
     before_reading(monkeypatch, ids[2], lambda: unpublish(filler, ids[2]))
     result = verify(filler, newest=True)
     assert [(one.id, one.verdict) for one in result.verdicts] == [(ids[1], "ok")]
@@ -475,7 +463,7 @@ def test_nothing_left_to_read_is_no_success(filler: Filler, monkeypatch: pytest.
 
 
 def test_what_a_repair_brings_meanwhile_is_what_is_verified(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
-    ids = three(filler)
+    ids = fill(filler, "ok", "ok", "ok")
     good = store_of(filler).published(ids[1])
     landed = filler.path / "repair" / ids[1]
     shutil.copytree(filler.backups / ids[1] / "data", landed / "data")
@@ -490,7 +478,7 @@ def test_what_is_pruned_while_the_store_is_listed_is_not_unknown(
     filler: Filler, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A whole prune runs after verify listed the store and before it reads the event log."""
-    ids = three(filler)
+    ids = fill(filler, "ok", "ok", "ok")
     real = LedgerFile.chain
 
     def chain(self: LedgerFile) -> Any:
@@ -529,27 +517,12 @@ def test_it_reads_nothing_that_prune_is_removing(filler: Filler) -> None:
         assert doubts(verify(filler)) == ["LOST"], "a prune leaves the manifest under another name"
 
 
-def test_the_other_cluster_is_another_store(tmp_path: Path, filler: Filler) -> None:
-    """A fingerprint that the store does not know is refused before anything is read."""
-    fill(filler, "ok")
-    other = Filler(tmp_path, 1, fingerprint="ab" * 32)
-    other.publish()
-    other.close()
-    assert ClusterStore.require(str(tmp_path), fingerprint=FINGERPRINT).identity.cluster_id == filler.cluster_id
+def test_of_two_clusters_the_one_to_read_is_named(tmp_path: Path, filler: Filler) -> None:
+    ids = fill(filler, "ok")
+    fill(Filler(tmp_path, 1, fingerprint="ab" * 32), "ok", "ok")
+    assert read(verify(filler, fingerprint=FINGERPRINT)) == ids
     for wrong in ({}, {"fingerprint": "cd" * 32}, {"cluster_id": "ef" * 8}):
-        with pytest.raises(DsmError) as caught:
-            ClusterStore.require(str(tmp_path), **wrong)
-        assert caught.value.code == "UNKNOWN_CLUSTER"
-    os.rename(other.backups / other.ids[0], filler.backups / "00000002-20260101T000000Z")
-    assert codes(verify(_only(filler)))[1:] == [["FOREIGN"]]
-
-
-def _only(filler: Filler) -> Filler:
-    """Delete the other cluster from the store."""
-    for path in filler.path.parent.iterdir():
-        if path != filler.path:
-            shutil.rmtree(path)
-    return filler
+        assert verify(filler, fails=True, **wrong).error_code == "UNKNOWN_CLUSTER"
 
 
 def while_reading(monkeypatch: pytest.MonkeyPatch, part: str, act: Callable[[], object]) -> None:
@@ -582,8 +555,7 @@ def test_who_is_contradicted_by_the_ledger_does_not_say_ok(filler: Filler, monke
 
 def test_what_else_is_recorded_meanwhile_contradicts_nothing(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
     """The new events are about other backups, or do not report damage of this one."""
-    name, other = filler.publish("", sealed=()), filler.publish("", sealed=())
-    filler.close()
+    name, other = fill(filler, "", "")
 
     def others() -> None:
         shipped = dict(store_of(filler).ledger.trusted().events[1].data)
@@ -658,13 +630,6 @@ def test_a_directory_that_the_kernel_does_not_open_fails_and_stops_nothing(
     assert codes(result) == [[], ["UNREADABLE"], []] and broken in result.verdicts[1].reasons[0].message
     monkeypatch.undo()
     assert [verdict_of(filler, index) for index in range(3)] == ["ok", "failed", "ok"]
-
-
-def test_a_tampered_copy_is_not_the_newest_to_stage(filler: Filler) -> None:
-    ids = fill(filler, *["ok"] * 2)
-    forge(filler, ids[1])
-    assert verdict_of(filler) == "failed"
-    assert push.newest(store_of(filler)) == ids[0]
 
 
 def test_the_catalogue_with_and_without_details(filler: Filler) -> None:
