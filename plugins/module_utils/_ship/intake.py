@@ -29,8 +29,6 @@ from .._store.space import Room, fitting, with_headroom
 from .._store.store import ClusterStore
 from .arguments import Options
 
-Record = t.Tuple[str, str, t.Mapping[str, t.Any]]
-
 
 class Unfit(Refused):
     """The content of a transferred backup is refused."""
@@ -94,7 +92,7 @@ class Intake:
         remedy = "Check the disk of the store, and whether this path is immutable ('lsattr -d'), then run this again."
         return Refused(f"{path}: {error.strerror or error}.", "TRANSFER_FAILED", remedy)
 
-    def record(self, *records: Record) -> None:
+    def record(self, *records: events.Record) -> None:
         """Record events (kind, subject, data), unless the event log is damaged."""
         if self.write and not self.store.ledger.chain().problems:
             self.store.ledger.append_all(self.options["run_id"], records)

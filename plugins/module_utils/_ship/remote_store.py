@@ -15,8 +15,8 @@ from .._sftp.endpoint import Item, Link
 from .._sftp.sftp import Attributes
 from .._store import companions
 from .._store.catalogue import StoreIdentity, parse_identity
+from .._store.formats import as_reasons
 from .._store.manifest import CLUSTER_ID, Manifest, parse, path_problem
-from .._store.store import as_reasons
 from .sums import BESIDE
 
 _Answer = t.TypeVar("_Answer")

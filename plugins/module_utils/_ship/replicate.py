@@ -213,7 +213,7 @@ class Replication(Intake):
             self.notes.append(f"{name} was deleted from the other store in the meantime.")
             del self.there[name]
             return
-        (self.store.exchange if repair else self.store.publish)(name, manifest)
+        (self.store.exchange if repair else self.store.publish)(manifest)
         del self.lacking[name]
         came = {events.COPIED_FROM: self.site}
         if name not in self.store.ledger.state().backups:
@@ -263,7 +263,7 @@ class Replication(Intake):
                 remove_tree(os.path.join(self.store.repairs_path, name))
         copies = [sites.Copy(name, one.get("recorded_at"), one.get("verdict", "")) for name, one in self.there.items()]
         missing = [copy for copy in copies if copy.verdict != "failed" and copy.id in self.lacking]
-        sites.remember(self.store, sites.site(self.site, utc_text(time.time()), copies, missing))
+        sites.remember(self.store, sites.site(self.site, utc_text(time.time()), sorted(copies), missing))
 
     def _leave(self, name: str, code: str, why: str) -> None:
         """Report a backup for which nothing can be done. A failed copy there is the other site's problem."""

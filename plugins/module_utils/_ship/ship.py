@@ -29,10 +29,11 @@ from .._sftp.endpoint import changed
 from .._store import archive_check, companions, events
 from .._store.catalogue import next_id
 from .._store.compatibility import describe
+from .._store.formats import as_reasons
 from .._store.freshness import MAX_SKEW, scheduled_start
 from .._store.manifest import FileEntry, Manifest, Sealed
 from .._store.space import Room, with_headroom
-from .._store.store import ClusterStore, as_reasons, identities
+from .._store.store import ClusterStore, identities
 from . import arguments, owners, sums
 from .deliveries import Arrivals, shown
 from .history import History
@@ -134,7 +135,7 @@ class Shipment(Intake):
             remove_tree(str(incoming))
             return
 
-        self.store.publish(backup_id, manifest)
+        self.store.publish(manifest)
         self._report(one, manifest, already=False)
         self._check_clock(one)
         self.history.manifests.append(manifest)

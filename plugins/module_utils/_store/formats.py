@@ -113,7 +113,7 @@ class Document(t.NamedTuple):
     def parse(self, data: bytes, what: str, **place: str) -> tuple[dict[str, t.Any], str]:
         """Return the fields and the checksum. Raises :class:`Invalid`.
 
-        :param place: values that follow from where the file was found, "" if unknown
+        :param place: values that follow from where the file was found
         """
         value = load(data, what)
         stated = value.pop("checksum", None)
@@ -129,7 +129,7 @@ class Document(t.NamedTuple):
             if checksum != stated:
                 found.append(Problem("CHECKSUM", "its own checksum does not match: it was changed or damaged"))
             for key, wanted in place.items():
-                if wanted and value.get(key, wanted) != wanted:
+                if value.get(key, wanted) != wanted:
                     found.append(Problem("FOREIGN", f"its {key} is {value[key]!r} and not {wanted!r}"))
         if found:
             raise Invalid(Problem(code, f"{what}: {message.lstrip('.')}") for code, message in found)

@@ -141,9 +141,9 @@ def dump(manifest: Manifest) -> bytes:
     return _DOCUMENT.dump(manifest.as_dict())
 
 
-def parse(data: bytes, *, cluster_id: str = "", backup_id: str = "") -> Manifest:
+def parse(data: bytes, *, cluster_id: str, backup_id: str) -> Manifest:
     """Parse a manifest. ``cluster_id`` and ``backup_id`` say where it was found. Raises :class:`Invalid`."""
-    what = f"manifest of {backup_id}" if backup_id else "manifest"
+    what = f"manifest of {backup_id}"
     value, checksum = _DOCUMENT.parse(data, what, cluster_id=cluster_id, id=backup_id)
     totals = value.pop("bytes"), value.pop("digest")
     value["files"] = files = tuple(FileEntry(**item) for item in value["files"])

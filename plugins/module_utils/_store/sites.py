@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 import socket
 import time
-from typing import Any, Iterable, NamedTuple
+from typing import Any, Iterable, NamedTuple, Sequence
 
 from .._base.disk import read_bytes, write_atomically
 from .._base.documents import Invalid, Problem, digest, load, utc_seconds, utc_text, with_checksum
@@ -41,26 +41,21 @@ class Site(NamedTuple):
     missing_since: str | None
 
 
-def site(
-    name: str, looked_at: str, copies: Iterable[Copy], missing: Iterable[Copy] = (), *, ordered: bool = False
-) -> Site:
-    """The status of a site. ``missing``: its good copies that this store should have, but does not. ``ordered``: the
-    copies are sorted, oldest first, which is not always the order of their ids."""
-    known = list(copies) if ordered else sorted(copies)
-    good = [copy for copy in known if copy.verdict == "ok"]
-    last, verified = known[-1] if known else None, good[-1] if good else None
-    lacking = list(missing)
+def site(name: str, looked_at: str, copies: Sequence[Copy], missing: Sequence[Copy] = ()) -> Site:
+    """The status of a site. ``copies``: oldest first. ``missing``: its good copies that this store should have."""
+    good = [copy for copy in copies if copy.verdict == "ok"]
+    last, verified = copies[-1] if copies else None, good[-1] if good else None
     return Site(
         site=name,
         looked_at=looked_at,
-        copies=len(known),
+        copies=len(copies),
         verified=len(good),
         newest=last.id if last else None,
         newest_published_at=last.published_at if last else None,
         newest_verified=verified.id if verified else None,
         newest_verified_published_at=verified.published_at if verified else None,
-        missing=len(lacking),
-        missing_since=min((copy.published_at for copy in lacking if copy.published_at), default=None),
+        missing=len(missing),
+        missing_since=min((copy.published_at for copy in missing if copy.published_at), default=None),
     )
 
 
@@ -84,7 +79,7 @@ def sites(store: ClusterStore, entries: Iterable[Entry] = ()) -> list[dict[str, 
     for equal in published(entries or store.entries()):
         best = min(equal, key=lambda one: one.verdict != "ok")
         copies.append(Copy(best.id, equal[0].first[1], best.verdict))
-    own = site(socket.gethostname(), utc_text(time.time()), copies, ordered=True)
+    own = site(socket.gethostname(), utc_text(time.time()), copies)
     both = filter(None, (own, other_site(store)))
     return [{"cluster_id": store.identity.cluster_id, "here": one is own, **one._asdict()} for one in both]
 

@@ -31,8 +31,6 @@ from .ledger_file import LedgerFile
 from .locks import flocked, refuse_older_release
 from .manifest import BACKUP_ID, CLUSTER_ID, Manifest
 
-__all__ = ("ClusterStore", "as_reasons", "identities", "names_in")
-
 #: Names of a manifest: while its backup is published, and while it is being deleted.
 MANIFEST, REMOVED = "manifest.json", "removed.json"
 #: Subdirectory of a backup under repair: the damaged data, kept until the good data is in place.
@@ -282,15 +280,15 @@ class ClusterStore:
         return []
 
     # -- changes ----------------------------------------------------------------------------------------------------
-    def publish(self, backup_id: str, manifest: Manifest) -> None:
+    def publish(self, manifest: Manifest) -> None:
         """Publish the data of a finished transfer. Requires the lock. Raises :class:`Refused` (BAD_MANIFEST)."""
-        self._install(os.path.join(self.incoming_path, backup_id), manifest)
+        self._install(os.path.join(self.incoming_path, manifest.id), manifest)
 
-    def exchange(self, backup_id: str, manifest: Manifest) -> None:
+    def exchange(self, manifest: Manifest) -> None:
         """Replace a damaged or lost backup with the copy in :attr:`repairs_path`. If this is killed, the backup is
         still damaged, and the repair can be repeated. Raises :class:`Refused` (BEING_READ, BAD_MANIFEST)."""
-        with self.changing(backup_id):
-            self._install(os.path.join(self.repairs_path, backup_id), manifest)
+        with self.changing(manifest.id):
+            self._install(os.path.join(self.repairs_path, manifest.id), manifest)
 
     def _install(self, source: str, manifest: Manifest) -> None:
         name, document = manifest.id, manifests.dump(manifest)

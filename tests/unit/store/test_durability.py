@@ -99,7 +99,7 @@ def test_what_is_published_is_on_the_disk_before_its_manifest_is(
     manifest = arrived(filler)
     store = store_of(filler)
     calls = Calls(filler.path, monkeypatch)
-    store.publish(manifest.id, manifest)
+    store.publish(manifest)
     monkeypatch.undo()
     incoming, target = f"incoming/{manifest.id}", f"backups/{manifest.id}"
     moved = f"move {incoming}/data {target}/data"
@@ -129,7 +129,7 @@ def test_a_repair_is_on_the_disk_step_by_step(filler: Filler, monkeypatch: pytes
         (filler.path / landed / "data" / path).parent.mkdir(parents=True, exist_ok=True)
         (filler.path / landed / "data" / path).write_bytes(content)
     calls = Calls(filler.path, monkeypatch)
-    store.exchange(name, manifest)
+    store.exchange(manifest)
     monkeypatch.undo()
     bad = f"move {target}/manifest.json {target}/bad/manifest.json"
     aside = f"move {target}/data {target}/bad/data"
@@ -148,15 +148,15 @@ def test_nothing_is_published_that_the_strict_reader_refuses(filler: Filler, how
     before = sorted(filler.path.rglob("*"))
     unreadable = dataclasses.replace(manifest, source={**manifest.source, "clock_skew": 10**30})
     with pytest.raises(Refused) as refusal:
-        getattr(store_of(filler), how)(manifest.id, unreadable)
+        getattr(store_of(filler), how)(unreadable)
     assert refusal.value.code == "BAD_MANIFEST" and "clock_skew" in str(refusal.value.as_result())
     assert sorted(filler.path.rglob("*")) == before
     (filler.path / "lock").write_text("of an older release")
     with pytest.raises(Refused) as refusal:
-        getattr(store_of(filler), how)(manifest.id, manifest)
+        getattr(store_of(filler), how)(manifest)
     assert refusal.value.code == "LEASE_LOST"
     (filler.path / "lock").unlink()
-    getattr(store_of(filler), how)(manifest.id, manifest)
+    getattr(store_of(filler), how)(manifest)
     assert store_of(filler).published(manifest.id) == manifest
 
 

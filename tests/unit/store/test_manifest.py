@@ -42,12 +42,13 @@ GOOD = m.Manifest(
 )
 
 
+parse = functools.partial(m.parse, cluster_id=GOOD.cluster_id, backup_id=ID)
 resealed = functools.partial(changed, m.dump(GOOD))
 
 
-def codes(data: bytes, **where: str) -> list[str]:
+def codes(data: bytes) -> list[str]:
     with pytest.raises(Invalid) as caught:
-        m.parse(data, **where)
+        parse(data)
     return [problem.code for problem in caught.value.problems]
 
 
@@ -62,7 +63,7 @@ def codes(data: bytes, **where: str) -> list[str]:
 )
 def test_every_kind_of_manifest_is_understood(facts: dict[str, Any]) -> None:
     manifest = dataclasses.replace(GOOD, **facts)
-    assert m.parse(m.dump(manifest)) == manifest
+    assert parse(m.dump(manifest)) == manifest
 
 
 names = st.text(
@@ -80,7 +81,7 @@ entries = st.builds(
 @given(st.lists(entries, min_size=1, max_size=6, unique_by=lambda entry: entry.path))
 def test_any_tree_survives_the_round_trip(files: list[m.FileEntry]) -> None:
     manifest = dataclasses.replace(GOOD, files=tuple(files))
-    assert m.parse(m.dump(manifest)) == manifest
+    assert parse(m.dump(manifest)) == manifest
 
 
 @given(st.data())
@@ -91,7 +92,7 @@ def test_no_single_changed_byte_passes(data: st.DataObject) -> None:
     other = data.draw(st.integers(0, 255).filter(lambda byte: byte != original[at]))
     damaged = original[:at] + bytes([other]) + original[at + 1 :]
     try:
-        parsed = m.parse(damaged, cluster_id=GOOD.cluster_id, backup_id=ID)
+        parsed = parse(damaged)
     except Invalid:
         return
     # Only white space between tokens has no meaning.
@@ -155,7 +156,7 @@ def first_file(**changes: object) -> Callable[[dict[str, Any]], None]:
     ],
 )
 def test_recomputed_sums_do_not_make_nonsense_acceptable(change: Callable[[dict[str, Any]], None], code: str) -> None:
-    assert code in codes(resealed(change), cluster_id=GOOD.cluster_id, backup_id=ID)
+    assert code in codes(resealed(change))
 
 
 def test_a_file_that_is_listed_twice_is_refused_although_all_sums_fit() -> None:

@@ -79,7 +79,7 @@ def test_a_repaired_ledger_is_followed_as_long_as_it_lacks_no_more_than_it_says(
     rolled_back = ["OTHER_LEDGER_ROLLED_BACK"]
     shipped_again = ("shipped", "x", {replica_rules.COPIED_FROM: "ledger.jsonl.damaged-1"})
     assert codes(ALL, [shipped_again, *ALL[2:], says(1)]) == []
-    assert codes(ALL, [*ALL[2:], says(2)]) == []
+    assert codes(ALL, [*ALL[2:], says(2)]) == follow(b"", lines(chain(*ALL)) + b'{"torn')[1] == []
     assert codes(ALL, [*ALL[2:], says(1)]) == codes(ALL, [*ALL[2:], says("2")]) == codes(ALL, ALL[2:]) == rolled_back
     # The report of an earlier repair does not excuse events that were lost after it.
     once = [*ALL[2:], says(2)]
@@ -154,7 +154,7 @@ def test_how_new_a_site_is() -> None:
         Copy("2", "2026-11-21T02:00:00Z", "ok"), Copy("3", None, "unverified"), Copy("1", "2026-11-21T01:00:00Z", "ok"),
         Copy("4", "2026-11-21T04:00:00Z", "failed"), Copy("0", "2026-11-21T00:30:00Z", "ok"),
     ]  # fmt: skip
-    found = site("oor", "2026-11-22T00:00:00Z", copies, copies[:3])
+    found = site("oor", "2026-11-22T00:00:00Z", sorted(copies), copies[:3])
     assert found == Site(
         "oor", "2026-11-22T00:00:00Z", 5, 3, "4", "2026-11-21T04:00:00Z", "2", "2026-11-21T02:00:00Z", 3,
         "2026-11-21T01:00:00Z",

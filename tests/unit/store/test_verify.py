@@ -468,7 +468,7 @@ def test_what_a_repair_brings_meanwhile_is_what_is_verified(filler: Filler, monk
     landed = filler.path / "repair" / ids[1]
     shutil.copytree(filler.backups / ids[1] / "data", landed / "data")
     forge(filler, ids[1])
-    before_reading(monkeypatch, ids[1], lambda: store_of(filler).exchange(ids[1], good))
+    before_reading(monkeypatch, ids[1], lambda: store_of(filler).exchange(good))
     result = verify(filler)
     assert codes(result) == [[], [], []] and result.verdicts[1].digest == good.digest
     assert recorded(filler)[1][1]["digest"] == good.digest
