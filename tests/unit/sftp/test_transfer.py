@@ -11,6 +11,7 @@ import random
 import time
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 from hypothesis import given
@@ -81,11 +82,15 @@ def test_a_host_that_ends_every_connection_is_given_up(tmp_path: Path, monkeypat
         pull(Host({"/f": CONTENT}, [0] * 99), tmp_path, workers=3)
 
 
-def test_a_refusal_ends_the_transfer_at_once(tmp_path: Path) -> None:
-    host = Host({"/f": CONTENT})
-    host.connect = lambda: (_ for _ in ()).throw(Refused("no", "AUTH_REFUSED"))  # type: ignore[method-assign]
+def test_only_a_refusal_of_the_first_connection_ends_the_transfer(tmp_path: Path, monkeypatch) -> None:
+    host, refusal = Host({"/f": CONTENT}), Refused("no", "AUTH_REFUSED")
+    host.connect = Mock(side_effect=[refusal, refusal, host.connect()])  # type: ignore[method-assign]
     with pytest.raises(Refused):
         pull(host, tmp_path)
+    # The additional connection is refused before the first one begins.
+    monkeypatch.setattr("threading.Thread.start", lambda thread: thread.run())
+    monkeypatch.setattr(transfer, "WORTH", 10_000)
+    assert pull(host, tmp_path, workers=2).workers == 1
 
 
 def test_a_file_that_became_shorter_is_told_and_a_link_in_place_of_its_copy_is_not_followed(tmp_path: Path) -> None:
