@@ -96,10 +96,11 @@ class ActionModule(ActionBase):
         try:
             result = self._call()
         except AnsibleConnectionFailure as error:
-            self._box.note_silence(self._host)
+            why = summary.reason(str(error))
+            self._box.note_silence(self._host, why)
             if not (self._task.ignore_unreachable and self._is_own()):
                 raise
-            return self._silence(summary.reason(str(error)))
+            return self._silence(why)
         if not result.get("failed") and not result.get("unreachable") and not self._task.async_val:
             as_read = {"changed": False, "events": []} if records else {}
             self._box.put(self._module, self._host, {**_kept(result), **as_read}, asked)
@@ -115,8 +116,8 @@ class ActionModule(ActionBase):
         known = self._box.recall(self._module, self._host, asked, seconds)
         if known is not None and (self._module != "ledger" or _is_about(known, self._task.args)):
             return known
-        if (silent := self._box.silent_for(self._host, seconds)) is not None:
-            return self._silence(f"checked {silent:.0f} s ago")
+        if (why := self._box.silence(self._host, seconds)) is not None:
+            return self._silence(why)
         for other in self._templar.template(self._vars.get(ONE_OF) or []):
             if responses.is_healthy_member(self._box.recall(self._module, other, None, seconds) or {}):
                 return {"skipped": True, "msg": f"{self._host} was not queried, because {other} has responded"}

@@ -79,17 +79,16 @@ class Box:
     def _changed(self, store: str = "") -> float:
         return float((self._read("changed", store) or {}).get("at", 0.0))
 
-    def note_silence(self, host: str) -> None:
+    def note_silence(self, host: str, why: str) -> None:
         """Note that a host could not be reached."""
-        self._write("silent", host)
+        self._write("silent", host, why=why)
 
-    def silent_for(self, host: str, max_age: float) -> float | None:
-        """Return how many seconds ago a host was unreachable; None if that was earlier or if it has responded since."""
+    def silence(self, host: str, max_age: float) -> str | None:
+        """Return why a host was unreachable; None if that is more than ``max_age`` seconds ago, or it has responded."""
         silent, said = self._read("silent", host), self._read("cluster_info", host)
         if silent is None or (said is not None and said["at"] >= silent["at"]):
             return None
-        age: float = self._clock() - silent["at"]
-        return age if 0 <= age <= max_age else None
+        return str(silent["why"]) if self._clock() - silent["at"] <= max_age else None
 
     def _read(self, kind: str, host: str) -> dict[str, t.Any] | None:
         try:

@@ -86,9 +86,9 @@ def test_a_plan_gets_the_last_word_of_each_host_since_the_last_change(box, clock
     for host in ("n1", "n2"):
         clock[0] += 1
         box.put("cluster_info", host, {"membership": "member"})
-        box.note_silence("n3")
+        box.note_silence("n3", "timed out")
     clock[0] += 1
-    box.note_silence("n1")
+    box.note_silence("n1", "timed out")
     box.put("failed", "n2", {"msg": "no Python"})
     box.put("cluster_info", "n3", {"membership": "none"})
     told = box.told()
@@ -193,7 +193,7 @@ def test_a_host_that_was_silent_a_moment_ago_is_not_asked_again(action, monkeypa
     with pytest.raises(AnsibleConnectionFailure, match="timed out"):
         ask(silent)
     answer, seen = ask({"membership": "member"})
-    assert (answer["skipped"], seen) == (True, []) and "no response (checked 0 s ago)" in answer["msg"]
+    assert (answer["skipped"], seen) == (True, []) and answer["msg"] == "no response (SSH timed out)"
     now = time.monotonic() + 61
     monkeypatch.setattr(_testimony.Box.__init__, "__defaults__", (None, lambda: now))
     assert ask({"membership": "member"})[0]["membership"] == "member"
