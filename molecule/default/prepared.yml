@@ -8,9 +8,9 @@
       - {playbook: discover, rc: 0, says: Write the inventory, would_change: true}
       - {playbook: check_templates, rc: 0, says: ok=}
       - {playbook: configure_backup, rc: 0, says: ok=}
-      - {playbook: prepare_dr_node, rc: 0, says: 'prepared already, nothing to do'}
+      - {playbook: prepare_dr_node, rc: 0, says: Nothing to do}
       - {playbook: ship_backups, rc: 0, says: 'the store is already set up, nothing to do'}
       - {playbook: verify_backups, rc: 0, says: ok=}
-      - {playbook: fail_over, rc: 0, says: 'dr1: stage -> isolate -> create -> restore -> prove'}
+      - {playbook: fail_over, rc: 0, says: [1. isolate dr1, 2. create a cluster on dr1 for a recovery, 3. restore backup]}
       - {playbook: expand_cluster, rc: 2, says: NO_HEALTHY_MEMBER}
-      - {playbook: rehearse, rc: 0, says: 'dr1: stage -> isolate -> create -> restore -> prove'}
+      - {playbook: rehearse, rc: 0, says: [1. isolate dr1, 2. create a cluster on dr1 for a rehearsal, 5. wipe dr1]}

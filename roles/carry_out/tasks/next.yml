@@ -1,8 +1,13 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# Before 2.19, ansible-core reads this path once more, without the variables of a host, if the file imports another one.
+# The variable of a loop is still known then.
 - name: "{{ carry_out_plan.next.told }}"
-  ansible.builtin.include_tasks: steps/{{ carry_out_plan.next.do }}.yml
+  ansible.builtin.include_tasks: steps/{{ __carry_out_kind }}.yml
+  loop: ["{{ carry_out_plan.next.do }}"]
+  loop_control:
+    loop_var: __carry_out_kind
 
 - name: Ask the hosts again that this was about, and plan the steps that are left
   ansible.builtin.include_tasks: plan.yml
