@@ -11,7 +11,7 @@
     dsm_runs_on: ["{{ __dsm_dr_host }}"]
 
 - name: Ask all nodes what they are
-  ansible.builtin.import_playbook: observe.yml
+  ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 
 - name: Cancel a recovery after a false alarm

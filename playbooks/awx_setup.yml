@@ -2,10 +2,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Creates the objects that awx/kit.yml lists. Only AWX is contacted, no host of the inventory.
+- name: Select the hosts
+  ansible.builtin.import_playbook: private/select_hosts.yml
+  vars: {__dsm_on_controller: true}
+
 - name: Set up AWX
   hosts: localhost
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   vars:
     # Set here, because the inventory may set these variables for all hosts.
     ansible_connection: local
@@ -25,14 +30,11 @@
       notification: "{{ dsm_awx_notification | default({}, true) }}"
       approval_timeout: "{{ dsm_awx_approval_timeout | default('') | kmsops.fortanix_dsm.dsm_or(14400) }}"
     __dsm_awx_site:
-      dr_nodes: >-
-        {{ [dsm_dr_host] if dsm_dr_host | default('', true) | length > 0
-           else groups[dsm_dr_nodes_group | default('dsm_dr_nodes', true)] | default([]) }}
-      store: "{{ __dsm_awx_store }}"
+      dr_nodes: "{{ [__dsm_named_dr_host] if __dsm_named_dr_host else __dsm_dr_nodes }}"
+      store: "{{ __dsm_store }}"
       # Read from the variables of a host, because localhost may have no inventory_dir.
-      inventory: "{{ hostvars[__dsm_awx_store].inventory_dir | default('', true) if __dsm_awx_store | length > 0 else '' }}"
-      api_ca: "{{ hostvars[__dsm_awx_store].dsm_api_ca | default('', true) if __dsm_awx_store | length > 0 else '' }}"
-    __dsm_awx_store: "{{ groups[dsm_store_group | default('dsm_store', true)] | default([]) | first | default('') }}"
+      inventory: "{{ hostvars[__dsm_store].inventory_dir | default('', true) if __dsm_store | length > 0 else '' }}"
+      api_ca: "{{ hostvars[__dsm_store].dsm_api_ca | default('', true) if __dsm_store | length > 0 else '' }}"
   tasks:
     - name: Read what AWX should have
       ansible.builtin.include_vars:

@@ -1,11 +1,12 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The first play of every other playbook. It runs on all hosts, so that --limit cannot skip it, but connects to none.
-# The filter in `hosts` makes Ansible load the filters of the collection once, in its main process. Otherwise each task
-# loads them again in its own process, which takes up to a second.
+- name: Select the hosts
+  ansible.builtin.import_playbook: private/select_hosts.yml
+
+# Runs on all hosts, so that --limit cannot skip it, but connects to none.
 - name: Check the inventory
-  hosts: "{{ ['localhost', 'all'] + ([] | kmsops.fortanix_dsm.dsm_sentences) }}"
+  hosts: localhost:all
   strategy: ansible.builtin.linear
   gather_facts: false
   vars_files: [vars/hosts.yml]
@@ -21,10 +22,11 @@
         __dsm_inventory_problems: >-
           {{ groups | kmsops.fortanix_dsm.dsm_inventory_problems(
                dsm_needed_groups | default([], true),
-               host=dsm_dr_host | default('', true),
+               host=__dsm_named_dr_host,
                in_play=ansible_play_hosts_all,
                limit=ansible_limit | default(''),
                runs_on=dsm_runs_on | default([], true),
+               matched=query('ansible.builtin.inventory_hostnames', dsm_runs_on | default(['localhost', 'all'], true) | join(',')),
                production=__dsm_nodes_group,
                hostvars=hostvars,
                variables=dsm_needed_variables | default({}, true),
@@ -89,7 +91,7 @@
           {{ dsm_api_ca | default('', true) | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true))
              | default(omit, true) }}
         timeout: 3
-      delegate_to: "{{ dsm_api_host | default(dsm_control_host | default('localhost', true), true) }}"
+      delegate_to: "{{ __dsm_api_host }}"
       when:
         - dsm_if_outdated == 'report'
         - __dsm_compared.clusters | length > 0

@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Select the hosts
+  ansible.builtin.import_playbook: private/select_hosts.yml
+
 - name: Check the setup of each host
   hosts: "{{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(__dsm_nodes_group, __dsm_groups.values() | list) | join(':') }}"
   strategy: ansible.builtin.linear

@@ -27,7 +27,7 @@
       when: hostvars.localhost.__dsm_production.hosts | length > 0
 
 - name: Ask all hosts what they are
-  ansible.builtin.import_playbook: observe.yml
+  ansible.builtin.import_playbook: private/observe.yml
 
 - name: Show the state of the DR nodes and spare nodes
   hosts: "{{ __dsm_dr_nodes_group }}:{{ __dsm_spare_nodes_group }}"

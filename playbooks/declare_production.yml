@@ -10,7 +10,7 @@
       - "{{ groups[__dsm_store_group] | default(['localhost'], true) | first }}"
 
 - name: Ask all nodes what they are
-  ansible.builtin.import_playbook: observe.yml
+  ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 
 - name: Record that the cluster in the inventory is production
@@ -29,7 +29,7 @@
             - refuse: "{{ dsm_attested_by | default('', true) | string | length == 0 }}"
               code: NOT_ATTESTED
               message: correcting the event log requires the name of a person who confirms it
-              remedy: add -e dsm_attested_by=YOUR-NAME
+              remedy: add -e "dsm_attested_by='YOUR-NAME'"
 
     - name: Show the result
       ansible.builtin.debug:

@@ -14,7 +14,7 @@
     dsm_runs_on: "{{ [__dsm_spare_nodes_group, __dsm_dr_nodes_group] }}"
 
 - name: Ask all nodes what they are
-  ansible.builtin.import_playbook: observe.yml
+  ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 
 # Spares come first, so that the other DR nodes keep their own copy of the master key as long as possible.

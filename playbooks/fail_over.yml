@@ -11,7 +11,7 @@
     dsm_runs_on: ["{{ __dsm_dr_host }}"]
 
 - name: Ask all nodes what they are
-  ansible.builtin.import_playbook: observe.yml
+  ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 
 - name: Restore the newest backup on the DR node, and lead clients there with dsm_open_service
@@ -59,7 +59,7 @@
           {{ inventory_hostname }} has the restored cluster, which clients cannot reach yet. Add nodes:
           ansible-playbook -i inventory kmsops.fortanix_dsm.expand_cluster. Then switch the old production off, and redirect clients:
           ansible-playbook -i inventory kmsops.fortanix_dsm.fail_over -e dsm_confirm={{ dsm_confirm }} -e dsm_open_service=true
-          -e dsm_accepted_by=YOUR-NAME
+          -e "dsm_accepted_by='YOUR-NAME'"
       when:
         - not ansible_check_mode
         - not (__dsm_opens | bool)

@@ -12,7 +12,7 @@
       - "{{ __dsm_nodes | first | default('localhost') }}"
 
 - name: Ask all nodes what they are
-  ansible.builtin.import_playbook: observe.yml
+  ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 
 # The play runs once. The role delegates all changes to a healthy node.

@@ -1,39 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Module plan needs this at the start of the same run. Hosts that respond do not wait for silent ones. The store comes first,
-# because it has most to tell. With __dsm_nodes_only, store and API are left to role carry_out, which asks them anyway.
+# Module plan needs this at the start of the same run.
+- name: Select the hosts
+  ansible.builtin.import_playbook: private/select_hosts.yml
+
 - name: Ask all hosts what they are
-  hosts: "{{ __dsm_asking + __dsm_observed }}"
-  strategy: ansible.builtin.host_pinned
-  gather_facts: false
-  vars_files: [vars/hosts.yml]
-  vars:
-    __dsm_api_host: "{{ dsm_api_host | default(dsm_control_host | default('localhost', true), true) }}"
-    __dsm_asking: "{{ [] if __dsm_nodes_only | default(false) else [__dsm_store, __dsm_api_host] | select | list }}"
-    __dsm_others: "{{ [__dsm_backup_sources_group, __dsm_store_group, __dsm_second_store_group] | select('in', groups) | map('extract', groups) | flatten }}"
-    __dsm_observed: "{{ groups | kmsops.fortanix_dsm.dsm_nodes(hostvars | default({}), __dsm_node_groups, __dsm_others) }}"
-  tasks:
-    - name: Read the state of the node
-      kmsops.fortanix_dsm.cluster_info:
-        timeout: 10
-        config_path: "{{ dsm_config_path | default('/etc/dsm/config.yaml', true) }}"
-        version_argv: "{{ dsm_version_argv | default(omit, true) }}"
-      ignore_unreachable: true
-      failed_when: false
-      when: inventory_hostname in __dsm_observed
-      vars:
-        ansible_ssh_timeout: 5
-
-    # Nodes have nothing else to tell, and each skipped task would cost time for each of them.
-    - name: End the play for all hosts but the store and the one that queries the API
-      ansible.builtin.meta: end_host
-      when: inventory_hostname not in __dsm_asking
-
-    - name: Ask the API endpoints, while the store reads its own files
-      ansible.builtin.import_role:
-        name: kmsops.fortanix_dsm.carry_out
-        tasks_from: plan.yml
-        rolespec_validate: false
-      vars:
-        __carry_out_ask: "{{ {'hosts': [], 'api': inventory_hostname == __dsm_api_host, 'store': inventory_hostname == __dsm_store, 'reuse': 60} }}"
+  ansible.builtin.import_playbook: private/observe.yml

@@ -25,7 +25,7 @@
         backup_store_sources: "{{ __dsm_deliveries }}"
 
 - name: Ask all nodes what they are
-  ansible.builtin.import_playbook: observe.yml
+  ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 
 - name: Prepare the DR nodes, one at a time

@@ -7,12 +7,12 @@
     dsm_if_outdated: report
     dsm_needed_groups:
       - "{{ __dsm_nodes_group }}"
-      - "{{ dsm_watch_group | default(__dsm_store_group, true) }}"
+      - "{{ __dsm_watch_group }}"
     dsm_runs_on:
-      - "{{ dsm_watch_group | default(__dsm_store_group, true) }}"
+      - "{{ __dsm_watch_group }}"
 
 - name: Watch the quorum of the cluster
-  hosts: "{{ dsm_watch_group | default(__dsm_store_group, true) }}"
+  hosts: "{{ __dsm_watch_group }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   vars_files: [vars/hosts.yml]

@@ -2,6 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Only uses the DSM API, so no inventory is needed.
+- name: Select the hosts
+  ansible.builtin.import_playbook: private/select_hosts.yml
+  vars: {__dsm_on_controller: true}
+
 - name: Check that read-only mode behaves as documented
   hosts: localhost
   connection: local

@@ -9,10 +9,10 @@
     dsm_needed_variables:
       dsm_address: ["{{ __dsm_dr_host }}"]
     dsm_runs_on: ["{{ __dsm_dr_host }}"]
-    __dsm_confirmed: "{{ dsm_rehearsal_host | default('', true) }}"
+    __dsm_preferred: "{{ __dsm_rehearsal_host }}"
 
 - name: Ask all nodes what they are
-  ansible.builtin.import_playbook: observe.yml
+  ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 
 - name: Rehearse the recovery while production is running
@@ -21,7 +21,7 @@
   gather_facts: false
   vars_files: [vars/hosts.yml]
   vars:
-    __dsm_confirmed: "{{ dsm_rehearsal_host | default('', true) }}"
+    __dsm_preferred: "{{ __dsm_rehearsal_host }}"
   tasks:
     - name: Rehearse, and sign what was recorded
       block:

@@ -7,16 +7,15 @@
     dsm_if_outdated: refuse
     dsm_needed_groups: "{{ [__dsm_nodes_group] }}"
     dsm_needed_variables:
-      dsm_address: ["{{ dsm_new_node | default(dsm_broken_node | default('localhost', true), true) }}"]
-    dsm_runs_on:
-      - "{{ dsm_new_node | default(dsm_broken_node | default('localhost', true), true) }}"
+      dsm_address: ["{{ __dsm_new_node }}"]
+    dsm_runs_on: ["{{ __dsm_new_node }}"]
 
 - name: Ask all nodes what they are
-  ansible.builtin.import_playbook: observe.yml
+  ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 
 - name: Replace a broken node
-  hosts: "{{ dsm_new_node | default(dsm_broken_node | default('localhost', true), true) }}"
+  hosts: "{{ __dsm_new_node }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   vars_files: [vars/hosts.yml]

@@ -43,6 +43,7 @@
 
 - name: Show the state of all clusters
   ansible.builtin.import_playbook: cluster_status.yml
+  vars: {__dsm_on_controller: true}
 
 # AWX reports a workflow as successful if its last step succeeds, even if an earlier one failed.
 - name: Let the workflow fail unless clients were redirected

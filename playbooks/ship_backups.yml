@@ -9,7 +9,7 @@
     dsm_runs_on: "{{ [__dsm_store_group] }}"
 
 - name: Ask all hosts what they are
-  ansible.builtin.import_playbook: observe.yml
+  ansible.builtin.import_playbook: private/observe.yml
 
 - name: Ship backups to the store
   hosts: "{{ __dsm_store_group }}"

@@ -2,19 +2,23 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Contacts no host. If dsm_layout is set, no inventory is needed.
+- name: Select the hosts
+  ansible.builtin.import_playbook: private/select_hosts.yml
+  vars: {__dsm_on_controller: true}
+
 - name: Simulate which failures a cluster layout survives
   hosts: localhost
   connection: local
   strategy: ansible.builtin.linear
   gather_facts: false
+  vars_files: [vars/hosts.yml]
   become: false
   vars:
     __dsm_simulation: >-
       {{ dsm_layout | default(__dsm_present.layout, true)
          | kmsops.fortanix_dsm.dsm_quorum(dsm_labelled | default('') | kmsops.fortanix_dsm.dsm_or(__dsm_labelled)) }}
     __dsm_labelled: "{{ dsm_layout | default({}, true) | length > 0 or __dsm_present.labelled }}"
-    __dsm_present: >-
-      {{ groups[dsm_nodes_group | default('dsm_nodes', true)] | default([]) | kmsops.fortanix_dsm.dsm_layout_of(hostvars) }}
+    __dsm_present: "{{ __dsm_nodes | kmsops.fortanix_dsm.dsm_layout_of(hostvars) }}"
   tasks:
     - name: Fail if the layout is invalid
       ansible.builtin.fail:

@@ -72,6 +72,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         self._run = summary.Run(name, kit="DSM_KIT" in os.environ)
         self._task = "the start"
         self._recoveries: set[str] = set()
+        self._selection: t.Mapping[str, t.Any] = {}
         process, usual = os.getpid(), signal.getsignal(signal.SIGINT)
 
         def interrupted(number: int, frame: t.Any) -> None:
@@ -96,8 +97,9 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         words += [("-e", f"{name}={value}") for name, value in given.items() if re.fullmatch(r"dsm_\w+_group", name)]
         self._run.options = "".join(f" {flag}" if one is True else f" {flag} {_word(one)}" for flag, one in words)
         groups = play.get_variable_manager()._inventory.get_groups_dict()
-        nodes = groups.get(given.get("dsm_dr_nodes_group") or "dsm_dr_nodes", [])
-        nodes = sorted(nodes, key=lambda one: (one not in given.values(), one not in self._recoveries))
+        nodes = groups.get(self._selection.get("dsm_dr_nodes_group") or "dsm_dr_nodes", [])
+        named = [*given.values(), *self._selection.values()]
+        nodes = sorted(nodes, key=lambda one: (one not in named, one not in self._recoveries))
         self._run.dr_node = next(iter(nodes), self._run.dr_node)
 
     def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
@@ -131,6 +133,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
             self._run.shown[key] = message if isinstance(message, list) else str(message).split("\n")
             return
         self._note_response(result)
+        self._selection = found.get("ansible_facts", {}).get("__dsm_selection", self._selection)
         if (found.get("marker") or {}).get("purpose") == "recovery" and not self._run.changes:
             self._recoveries.add(host)
         if found.get("changed") and not result._task.action.endswith((".ledger", *ON_CONTROLLER)):

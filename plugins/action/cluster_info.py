@@ -9,7 +9,6 @@ It gives a module what only the controller has, and keeps its result for plans a
 
 from __future__ import annotations
 
-import contextlib
 import json
 import os
 import re
@@ -24,7 +23,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import p
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import codes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import responses
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _controller_files, _variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _controller_files
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._role_options import Settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._testimony import Box
 
 Data = t.Dict[str, t.Any]
@@ -47,7 +47,7 @@ _OF_HOST = {
     "ca_path": ("dsm_node_api_ca", ASKING),
     "expected_serial": ("dsm_serial", (*GUARDED, "cluster_join")),
 }
-#: Those of these variables that a play or the options of a role may set for all hosts
+#: Those of these variables that a play may set for all hosts
 _OF_PLAY = ("dsm_kubeconfig", "dsm_service_name", "dsm_node_api_ca")
 _KUBECONFIG = "/etc/kubernetes/admin.conf"
 #: Task variable: reuse a result of the host that is at most this many seconds old, unless a cluster has changed since.
@@ -72,6 +72,7 @@ class ActionModule(ActionBase):
     def run(self, tmp: t.Any = None, task_vars: Data | None = None) -> Data:
         result: Data = super().run(tmp, task_vars)
         self._vars, self._box = task_vars or {}, Box()
+        self._settings = Settings(self._vars, self._templar.template)
         self._module = str(self._task.action).rpartition(".")[2]
         self._host = str(self._task.delegate_to or self._vars.get("inventory_hostname") or "")
         if self._module in WITNESSES:
@@ -184,10 +185,8 @@ class ActionModule(ActionBase):
         hostvars = self._vars.get("hostvars") or {}
         if not wanted or not self._is_own() or self._host not in hostvars:
             return {}
-        known = _variables.read(hostvars[self._host], wanted.values())
-        for name in _OF_PLAY:
-            with contextlib.suppress(*_variables.FAILURES):
-                known[name] = known.get(name) or self._templar.template(self._vars.get(name) or "")
+        known = self._settings.of_host(self._host, list(wanted.values()))
+        known.update(self._settings.of_play([name for name in _OF_PLAY if not known.get(name)]))
         return {option: known[name] for option, name in wanted.items() if known.get(name)}
 
     def _authority(self, arguments: Data) -> Data:
@@ -195,7 +194,7 @@ class ActionModule(ActionBase):
         named = arguments.get("ca_path")
         if not named and (self._module not in ASKING or arguments.get("ca_pem")):
             return {}
-        given = self._templar.template(self._vars.get("dsm_api_ca") or "")
+        given = self._settings.of_play(["dsm_api_ca"]).get("dsm_api_ca") or ""
         path = _controller_files.path(given, self._vars.get("ansible_inventory_sources") or ())
         if named and (named != path or self._host == "localhost"):
             return {}

@@ -21,6 +21,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation i
     seen,
     today,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._role_options import Settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._testimony import Box
 
 
@@ -48,8 +49,10 @@ class ActionModule(ActionBase):
         try:
             params = _checked(self._task.args)
             known = task_vars or {}
-            told = seen(known, params["store"] or "", bool(params["after"]), params["move"])
-            params.update(accept=accepted_now(codes(params["accept"]), today()) + accepted_by_name(known), seen=told)
+            settings = Settings(known, self._templar.template)
+            told = seen(known, settings, params["store"] or "", bool(params["after"]), params["move"])
+            accepted = accepted_now(codes(params["accept"]), today()) + accepted_by_name(settings)
+            params.update(accept=accepted, seen=told)
             shell = Shell(params, self._task.check_mode)
             result.update(result_of(plan.body(shell), shell))
             # A module that wipes a host because that was planned asks for this.

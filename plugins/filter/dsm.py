@@ -27,6 +27,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle imp
     wording,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import preflight, released
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import scenarios
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import (
     awx,
     backup_size,
@@ -42,31 +43,12 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import (
     _controller_files,
     _inventory,
     _recovery_kit,
+    _role_options,
+    _selection,
     _setup_report,
     _standby,
 )
 
-#: Options that count for one role only
-_PERSONAL = ("accept", "confirm", "hosts", "run_id")
-#: variables whose names differ from those of the role options that stand for them, by option without or with its role
-_VARIABLE_OF = {
-    "name": "dsm_node_name",
-    "canary": "dsm_canary_name",
-    "max_age": "dsm_backup_max_age",
-    "rotated_at": "dsm_master_key_rotated_at",
-    "reference_time": "dsm_disaster_at",
-    "report_host": "dsm_control_host",
-    "dr_restore_steps": "dsm_restore_steps",
-    "host_name": "dsm_node_name",
-    "node_address": "dsm_address",
-    "open_service_address": "dsm_service_address",
-    "open_service_audit_backup": "dsm_recovery_audit_backup",
-    "open_service_backup": "dsm_recovery_backup",
-    "open_service_backup_sources": "dsm_recovery_sources",
-    "open_service_host": "dsm_open_service_host",
-    "open_service_name": "dsm_service_name",
-    "open_service_steps": "dsm_open_service_steps",
-}
 #: Collection with the modules for AWX. Only playbook ``awx_setup`` needs it, so it is not a dependency.
 AWX_COLLECTION = "ansible_collections.awx.awx"
 
@@ -133,22 +115,6 @@ def missing_nodes(status: t.Mapping[str, t.Any], waits: t.Iterable[t.Mapping[str
     return rejoining.missing(status["nodes"], {str(wait["__recover_nodes_node"]): wait for wait in waits})
 
 
-def mirrored(names: t.Iterable[str], role: str, ours: t.Iterable[str]) -> list[dict[str, str]]:
-    """Return the options of a role that stand for a variable, and these variables.
-
-    What people accept in one role is not accepted in the next.
-
-    :param ours: variables of role ``carry_out``
-    """
-    known = {*variables.BY_NAME, *ours} - {f"{who}_{one}" for who in ("dsm", "carry_out") for one in _PERSONAL}
-    found = []
-    for name in names:
-        short = name[len(role) + 1 :]
-        renamed = _VARIABLE_OF.get(name) or _VARIABLE_OF.get(short)
-        found += [(name, one) for one in ([renamed] if renamed else [f"dsm_{short}", f"carry_out_{short}"])]
-    return [{"option": name, "variable": one} for name, one in found if one in known]
-
-
 def or_default(value: t.Any, default: t.Any) -> t.Any:
     """Return the default for null and empty text. Unlike ``default(x, true)``, this keeps 0 and false."""
     return default if value is None or (isinstance(value, str) and not value.strip()) else value
@@ -185,6 +151,11 @@ def resolved(name: str, dns: bool = True) -> str:
     if found or not name or not dns:
         return found or ""
     return (node.resolve(str(name)) or [""])[0]
+
+
+def scenario_problems(scenario: t.Any) -> list[dict[str, t.Any]]:
+    """Return why a scenario is not understood, as checks of role ``preflight``."""
+    return [{**reason.as_dict(), "refuse": True} for reason in scenarios.problems(scenario)]
 
 
 def store_plan(seen: dict[str, t.Any], wish: dict[str, t.Any]) -> dict[str, t.Any]:
@@ -224,7 +195,14 @@ def witnesses(
     return responses.summarise(results, clusters)
 
 
+#: Those that begin with an underscore are private, and can change at any time.
 FILTERS: dict[str, t.Callable[..., t.Any]] = {
+    "_by_variable": _role_options.by_variable,
+    "_named_endpoints": _inventory.named_endpoints,
+    "_scenario": scenarios.understood,
+    "_scenario_problems": scenario_problems,
+    "_selection": _selection.selection,
+    "_standing_for": _role_options.standing_for,
     "dsm_abort_reasons": released.abort_reasons,
     "dsm_awx_complete": awx.complete,
     "dsm_awx_notification": awx.notification_fields,
@@ -254,7 +232,6 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "dsm_label_plan": label_plan,
     "dsm_labels": _inventory.labels,
     "dsm_layout_of": _inventory.layout,
-    "dsm_mirrored": mirrored,
     "dsm_missing_nodes": missing_nodes,
     "dsm_node_report": released.node_report,
     "dsm_node_state": released.node_state,

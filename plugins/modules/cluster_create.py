@@ -71,11 +71,12 @@ options:
 """
 
 EXAMPLES = r"""
+# Isolate the node from production first.
 - name: Create a cluster on the DR node
   kmsops.fortanix_dsm.cluster_create:
     self_address: 203.0.113.11/24
     config: /etc/dsm/config.yaml
-    confirm: dr1
+    confirm: oor-dr1
     host_role: dr
     run_id: 2026-11-22-drill
     forbidden_paths: [/home/dsmbackup/backup]
@@ -83,7 +84,7 @@ EXAMPLES = r"""
       service_name: dsm.example.com
       production_endpoints:
         - address: 192.0.2.11
-        - address: 192.0.2.12
+        - address: 192.0.2.75
 """
 
 RETURN = r"""

@@ -109,20 +109,25 @@ options:
 """
 
 EXAMPLES = r"""
+# The result of join_token has the token, so only that task needs no_log.
+- name: Get a token from a member
+  kmsops.fortanix_dsm.join_token:
+  delegate_to: dsm-a1
+  register: join
+  no_log: true
+
 - name: Start the join, so that the next task can label the node
   kmsops.fortanix_dsm.cluster_join:
-    peer: 10.66.1.11
+    peer: 192.0.2.11
     token: "{{ join.token }}"
     wait: false
-  no_log: true
 
 - name: Wait until the node is a member
   kmsops.fortanix_dsm.cluster_join:
-    peer: 10.66.1.11
+    peer: 192.0.2.11
     token: "{{ join.token }}"
     timeout: 7200
   register: joined
-  no_log: true
 """
 
 RETURN = r"""

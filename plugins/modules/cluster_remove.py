@@ -60,9 +60,9 @@ options:
 EXAMPLES = r"""
 - name: Remove the DR node
   kmsops.fortanix_dsm.cluster_remove:
-    node: dr1
-    confirm: dc1-n1
-  delegate_to: dc1-n1
+    node: oor-dr1
+    confirm: dsm-a1
+  delegate_to: dsm-a1
 """
 
 RETURN = r"""

@@ -70,25 +70,22 @@ options:
 EXAMPLES = r"""
 - name: Gather the state of every production member
   kmsops.fortanix_dsm.cluster_info:
-  delegate_to: "{{ member }}"
-  loop: "{{ production }}"
-  loop_control:
-    loop_var: member
+  delegate_to: "{{ item }}"
+  loop: [dsm-a1, dsm-b1, dsm-c1]
   ignore_unreachable: true
 
 - name: Read the recorded members from the event log
   kmsops.fortanix_dsm.ledger:
     store: /srv/dsm-store
-    fingerprint: "{{ fingerprint }}"
     state: read
-  delegate_to: "{{ store }}"
+  delegate_to: oor-store
 
 - name: Wipe the node that was removed
   kmsops.fortanix_dsm.cluster_reset:
     because: removed
-    confirm: dr1
+    confirm: oor-dr1
     host_role: dr
-    expected_addresses: [10.66.9.11]
+    expected_addresses: [203.0.113.11]
 """
 
 RETURN = r"""

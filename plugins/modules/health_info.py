@@ -225,7 +225,7 @@ def body(shell: Shell) -> Outcome:
     params = shell.params
     wanted = [dict(endpoint, service=False) for endpoint in params["endpoints"]]
     if params["service_name"]:
-        wanted.extend(_service(params["service_name"], params["service_port"]))
+        wanted.extend(_service(params["service_name"].strip(), params["service_port"]))
     with ThreadPoolExecutor(max_workers=32) as pool:
         seen = pool.submit(_cluster_seen, shell) if params["kubeconfig"] else None
         endpoints = list(pool.map(lambda endpoint: _probe(endpoint, params), wanted))

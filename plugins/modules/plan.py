@@ -56,6 +56,10 @@ options:
     description: With V(expand) and without O(peer), the number of members from which on no other one joins.
     type: int
     default: 3
+  minimum_size:
+    description: With V(prepare), the number of members that production must have besides O(host).
+    type: int
+    default: 0
   also_dead:
     description: Nodes that are permanently lost, so that nobody waits for them.
     type: list
@@ -71,6 +75,34 @@ options:
     description: With V(rehearse), whether the rehearsal is over, so that the host only has to be cleaned up.
     type: bool
     default: false
+  keep:
+    description: With V(rehearse), whether the restored cluster stays on the host.
+    type: bool
+    default: false
+  tries:
+    description:
+      - Maximum number of backups that one run tries to restore. V(0) means all that may open. A backup from a time when
+        the host was a member is tried second in any case.
+    type: int
+    default: 0
+  replaced:
+    description:
+      - With V(fail_over), whether another cluster has replaced the production in the inventory. A restore is then
+        refused while that cluster responds.
+    type: bool
+    default: false
+  production:
+    description:
+      - Nodes of production besides those that the hosts and the store name. M(kmsops.fortanix_dsm.health_info) must
+        have queried them in this run.
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      name: {description: Name of the node., type: str}
+      address: {description: Address of the node., type: str, required: true}
+      port: {description: Port of the DSM API., type: int, default: 443}
+      host: {description: Name in the certificate of the API., type: str}
   after:
     description:
       - RV(progress) of the plan whose first step was carried out since. The hosts in its RV(ask) must have been asked
@@ -246,11 +278,21 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identiti
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed import observed
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_backups import Times
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import asked_for, first_unwanted
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import (
+    asked_for,
+    first_unwanted,
+    request_problems,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.states import state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal, Plan, Refusal, Step, Way
 
+_ENDPOINT = {
+    "name": {"type": "str"},
+    "address": {"type": "str", "required": True},
+    "port": {"type": "int", "default": 443},
+    "host": {"type": "str"},
+}
 ARGUMENT_SPEC = dict(
     accept_spec(),
     # What the retention policy deletes is not observed.
@@ -261,9 +303,14 @@ ARGUMENT_SPEC = dict(
     hosts={"type": "list", "elements": "str", "default": []},
     move={"type": "dict", "default": {}},
     size={"type": "int", "default": 3},
+    minimum_size={"type": "int", "default": 0},
     also_dead={"type": "list", "elements": "str", "default": []},
     again={"type": "bool", "default": False},
     ended={"type": "bool", "default": False},
+    keep={"type": "bool", "default": False},
+    tries={"type": "int", "default": 0},
+    replaced={"type": "bool", "default": False},
+    production={"type": "list", "elements": "dict", "default": [], "options": _ENDPOINT},
     after={"type": "dict", "default": {}},
     backup={"type": "str", "default": "latest"},
     store={"type": "str"},
@@ -282,14 +329,15 @@ def body(shell: Shell) -> Outcome:
     hosts = [_host(one) for one in seen.get("hosts") or ()]
     _refuse_unknown(params, [host.name for host in hosts])
     told, store = seen["told"], seen["store"]
-    site = observed(hosts, told, store, seen["unset"], Times(*seen["times"]))
+    site = observed(hosts, told, store, seen["unset"], Times(*seen["times"]), params["production"])
+    site = site._replace(second_store=seen["second_store"])
     told_before = params["after"].get("told") or []
     goal = _goal(params, site, shell.check_mode)
     planned = plan(goal, site)
     unread = [f"{name}: {one['msg']}" for name, one in told["silent"].items() if one.get("msg")]
     planned = planned._replace(notes=(*planned.notes, *unread, *asked_for(params["backup"])))
     log = told["ledger"].get(store) or {}
-    scene = Scene(goal, site, hosts, told, log, {**seen["people"], "store": store})
+    scene = Scene(goal, site, hosts, told, log, {**seen["people"], "store": store, "production": params["production"]})
     following: dict[str, t.Any] = {}
     if planned.steps and not planned.refusals:
         words = plan_wording.step(planned.steps[0], site)
@@ -339,11 +387,15 @@ def _goal(params: t.Mapping[str, t.Any], site: Site, check: bool) -> Goal:
         frozenset(params["accept"]),
         before=first_unwanted(params["backup"], seen["told"]["backup_info"].get(seen["store"]) or {}),
         proved=params["ended"],
+        keep=params["keep"],
+        tries=params["tries"],
+        replaced=params["replaced"],
         broken=params["broken"] or "",
         since=after["since"] if after else _newest(site) if params["again"] else 0,
         over=params["again"],
         named=bool(seen["people"]["accepted"].strip()),
         size=params["size"],
+        minimum_size=params["minimum_size"],
         lost=frozenset(params["also_dead"]),
         opens=move.get("opens", True),
         # Check mode shows which hosts have to be confirmed.
@@ -364,7 +416,7 @@ def _refuse_unknown(params: t.Mapping[str, t.Any], known: t.Sequence[str]) -> No
     unknown = [
         Reason("HOST_UNKNOWN", f"{name} is no host of the inventory", remedy) for name in named if name not in known
     ]
-    refuse_unless_accepted(unknown, (), "Nothing was planned.")
+    refuse_unless_accepted(unknown + request_problems(params["goal"], params["seen"]), (), "Nothing was planned.")
 
 
 def _standstill(planned: Plan, goal: Goal, following: t.Mapping[str, t.Any]) -> Plan:

@@ -206,6 +206,15 @@ def endpoints(
     return [{"name": name, "address": str(address), "port": port, **more} for name, address in found if address]
 
 
+def named_endpoints(given: t.Iterable[t.Mapping[str, t.Any]], host: str = "") -> list[dict[str, t.Any]]:
+    """Return endpoints that people have listed, in the form of :func:`endpoints`. Only ``address`` is required."""
+    more = {"host": host} if host else {}
+    return [
+        {"name": one.get("name") or one["address"], "address": one["address"], "port": one.get("port") or 443, **more}
+        for one in given
+    ]
+
+
 def dsm_nodes(
     groups: t.Mapping[str, t.Sequence[str]],
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]],

@@ -20,9 +20,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import BY_NAME
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import derived
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._role_options import Settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._testimony import Box
 
-_STORE_GROUP, _ROTATED, _MAX_AGE = "dsm_store_group", "dsm_master_key_rotated_at", "dsm_backup_max_age"
+_ROTATED, _MAX_AGE = "dsm_master_key_rotated_at", "dsm_backup_max_age"
 _REDIRECT, _HOME, _LOSS = "dsm_open_service_steps", "dsm_home_service_steps", "dsm_target_data_loss"
 #: Commands that may name the host that they act on
 _COMMANDS = ("dsm_isolate_argv", "dsm_unisolate_argv", _REDIRECT)
@@ -45,7 +46,11 @@ def today() -> datetime.date:
 
 
 def seen(
-    task_vars: t.Mapping[str, t.Any], store: str = "", going_on: bool = False, move: t.Mapping[str, t.Any] | None = None
+    task_vars: t.Mapping[str, t.Any],
+    settings: Settings,
+    store: str = "",
+    going_on: bool = False,
+    move: t.Mapping[str, t.Any] | None = None,
 ) -> dict[str, t.Any]:
     """Return the option ``seen`` of module ``plan``. Without an observation, it has no hosts.
 
@@ -55,17 +60,15 @@ def seen(
     """
     # A move tries so much before its first step that its own observation would expire meanwhile.
     told = Box().told(going_on or bool(move))
-    group = _variables.read(task_vars, [_STORE_GROUP]).get(_STORE_GROUP) or "dsm_store"
-    store = store or next(iter(task_vars["groups"].get(group) or ()), "")
+    store = store or next(iter(task_vars["groups"].get(_group("dsm_store", task_vars, settings)) or ()), "")
     hosts = (told["cluster_info"].keys() | told["silent"].keys()) - {store}
     hostvars = task_vars["hostvars"]
-    # The nodes of a replaced production may be no hosts of the inventory any more.
-    known = {host: _variables.read(hostvars[host], _READ) if host in hostvars else {} for host in hosts}
+    known = {host: settings.of_host(host, _READ) for host in hosts}
     typed = {_REDIRECT: _HOME} if move and move.get("home") else {}
     for one in known.values() if typed else ():
         one[_REDIRECT] = one.get(_HOME) or one.get(_REDIRECT)
     # A move takes the commands for all hosts from the one that it runs on.
-    settings = [known.get(task_vars["inventory_hostname"], {})] if move else list(known.values())
+    places = [known.get(task_vars["inventory_hostname"], {})] if move else list(known.values())
     age = _LOSS if move else _MAX_AGE
     return {
         "hosts": [
@@ -88,10 +91,11 @@ def seen(
         ],
         "told": told,
         "store": store,
-        "unset": [name for name in _NEEDED if not _is_set(name, settings)],
+        "second_store": _group("dsm_second_store", task_vars, settings),
+        "unset": [name for name in _NEEDED if not _is_set(name, places)],
         "today": str(today()),
-        "people": _people(task_vars),
-        "has_key": _is_set(CANARY, settings),
+        "people": _people(settings),
+        "has_key": _is_set(CANARY, places),
         "has_secrets": any("{secrets}" in str(one.get("dsm_restore_steps")) for one in known.values()),
         "times": (
             str(next((one[_ROTATED] for one in known.values() if one.get(_ROTATED)), "")),
@@ -101,6 +105,13 @@ def seen(
     }
 
 
+def _group(default: str, task_vars: t.Mapping[str, t.Any], settings: Settings) -> str:
+    """Return the name that a group has in this inventory."""
+    variable = f"{default}_group"
+    selection = task_vars["hostvars"]["localhost"].get("__dsm_selection") or {}
+    return str(settings.of_play([variable]).get(variable) or selection.get(variable) or default)
+
+
 def _mistaken(info: t.Mapping[str, t.Any], known: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:
     """Return why the host that responds may be another one than the inventory describes."""
     declared = str(known.get("dsm_address") or ""), str(known.get("dsm_serial") or "")
@@ -108,27 +119,22 @@ def _mistaken(info: t.Mapping[str, t.Any], known: t.Mapping[str, t.Any]) -> list
     return [one.as_dict() for one in found]
 
 
-def accepted_by_name(task_vars: t.Mapping[str, t.Any]) -> list[str]:
+def accepted_by_name(settings: Settings) -> list[str]:
     """Return the codes of reasons that people accept with their name, such as dsm_accepted_by."""
-    named = _named(task_vars, (*BY_NAME, "dsm_open_service"))
+    named = settings.of_play((*BY_NAME, "dsm_open_service"))
     found = [code for name, codes in BY_NAME.items() if named.get(name) for code in codes]
     # Without a name, production counts as stopped if it responds to none of two hosts.
     silent = bool(named.get("dsm_open_service")) and len(Box().told(True)["health_info"]) > 1
     return [*found, "IS_IT_OFF"] if silent else found
 
 
-def _people(task_vars: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    named = _named(task_vars, ("dsm_attested_by", "dsm_accepted_by", "dsm_fence_attested"))
+def _people(settings: Settings) -> dict[str, t.Any]:
+    named = settings.of_play(("dsm_attested_by", "dsm_accepted_by", "dsm_fence_attested"))
     return {
         "attested": str(named.get("dsm_attested_by") or ""),
         "accepted": str(named.get("dsm_accepted_by") or ""),
         "fenced": named.get("dsm_fence_attested") or {},
     }
-
-
-def _named(task_vars: t.Mapping[str, t.Any], names: t.Iterable[str]) -> dict[str, t.Any]:
-    """Return variables of the host that a task is for. The variables of the task itself may be templates."""
-    return _variables.read(task_vars["hostvars"][task_vars["inventory_hostname"]], names)
 
 
 def accepted_now(given: t.Iterable[str], today: datetime.date) -> list[str]:

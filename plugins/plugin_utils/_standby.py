@@ -18,21 +18,25 @@ HostVars = t.Mapping[str, t.Mapping[str, t.Any]]
 def standby(
     hosts: t.Mapping[str, t.Iterable[str]],
     hostvars: HostVars,
-    planned: t.Iterable[t.Mapping[str, t.Any]],
+    planned: t.Sequence[t.Any] = (),
     production: t.Container[str] = (),
 ) -> list[dict[str, t.Any]]:
     """Return name, role, data centre and state of each host.
 
     :param hosts: by role (``dr``, ``spare``, ``former``); the first role of a host counts
-    :param planned: results of module ``plan`` with goal ``status``, from a loop over the hosts
+    :param planned: results of module ``plan`` with goal ``status``, from a loop over the hosts. Without them, the
+        facts of role ``node_state`` count.
     :param production: hosts that are production now
     """
+    if planned and isinstance(planned[0], str):
+        planned, production = (), planned  # One release has the hosts of production in this place.
     states = {one["__readiness_node"]: one.get("state") or {} for one in planned}
     found: dict[str, dict[str, t.Any]] = {}
     for role, names in hosts.items():
         for host in names:
             if host not in production and host not in found:
-                found[host] = {"role": role, **_host(host, hostvars[host], states[host])}
+                state = states[host] if planned else hostvars[host].get("node_state_found") or {}
+                found[host] = {"role": role, **_host(host, hostvars[host], state)}
     return list(found.values())
 
 

@@ -8,6 +8,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import re
 import typing as t
 
@@ -34,6 +35,15 @@ def read(known: t.Mapping[str, t.Any], names: t.Iterable[str] = SOURCES) -> dict
                 found[name] = known[name]
         except FAILURES:
             continue
+    return found
+
+
+def evaluated(known: t.Mapping[str, t.Any], names: t.Iterable[str]) -> dict[str, t.Any]:
+    """Return variables as plain values, without those whose templates cannot be evaluated."""
+    found: dict[str, t.Any] = {}
+    for name, value in read(known, names).items():
+        with contextlib.suppress(*FAILURES):
+            found[name] = _plain(value)
     return found
 
 

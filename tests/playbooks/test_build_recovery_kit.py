@@ -28,14 +28,6 @@ class Kit(NamedTuple):
     path: Path
 
 
-def wheels(site: Site) -> None:
-    """Let all sites of this machine share the wheels, which are downloaded once."""
-    shared = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "kmsops-recovery-kit"
-    shared.mkdir(parents=True, exist_ok=True)
-    (site.top / ".cache").mkdir()
-    (site.top / ".cache" / shared.name).symlink_to(shared)
-
-
 def archives(site: Site) -> list[Path]:
     """Return the recovery kits in the store."""
     return sorted(site.file("store1", STORE).glob("*/recovery-kits/*.tar.gz"))
@@ -45,7 +37,7 @@ def archives(site: Site) -> list[Path]:
 def kit(preparation: tuple[Site, Played], tmp_path_factory: pytest.TempPathFactory) -> Kit:
     """The kit of a site whose inventory has secrets, and whose variables name a key, a CA and a program."""
     site = preparation[0].copy(tmp_path_factory.mktemp("site"))
-    wheels(site)
+    site.share_wheels()
     (site.top / "password").write_text(PASSWORD + "\n")
     (site.top / "keys").mkdir()
     (site.top / "keys" / "login").write_text(KEY)
@@ -160,7 +152,7 @@ def test_the_same_content_is_one_kit_and_the_last_three_are_kept(
     preparation: tuple[Site, Played], tmp_path: Path
 ) -> None:
     site = preparation[0].copy(tmp_path)
-    wheels(site)
+    site.share_wheels()
     site.variables.update(dsm_api_key=None, dsm_recovery_backup=None)
     assert site.play("build_recovery_kit").code == 0
     (first,) = archives(site)

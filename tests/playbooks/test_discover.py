@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 import yaml
-from playbook_site import NODES, OUT_OF_REGION, Host, Site
+from playbook_site import BACKUP, NODES, OUT_OF_REGION, Host, Site
 
 #: The host to which DSM delivers its backups according to config.yaml.
 LANDING = Host("landing-192.0.2.50", "192.0.2.50", production=True, alive=False)
@@ -85,6 +85,7 @@ def completed(first_day: Path, replaced: Site) -> Site:
     known = (replaced.top / "inventory" / "group_vars" / "all" / "dsm.yml").read_text()
     given = {name: value for name, value in replaced._variables().items() if f"\n{name}: " not in known}
     del given["dsm_backup_source"]
+    given["dsm_recovery_backup"] = BACKUP
     with (replaced.top / "inventory" / "group_vars" / "all" / "dsm.yml").open("a") as file:
         file.write(f"# ours\n{yaml.safe_dump(given)}")
     replaced.world.hosts[LANDING.name] = LANDING
@@ -127,7 +128,7 @@ def test_the_inventory_follows_production_home(completed: Site) -> None:
     completed.world.hosts["dc2-n1"].alive = True
     told = completed.play("report_readiness").output.partition("\nSUMMARY ")[2]
     print(told)
-    assert "prepare_dr_node -e dsm_confirm=dc2-n1 -e dsm_attested_by" in told and "fail_back --check" in told
+    assert 'prepare_dr_node -e dsm_confirm=dc2-n1 -e "dsm_attested_by' in told and "fail_back --check" in told
     head, group, rest = hosts.read_text().partition("    dsm_dr_nodes:")
     hosts.write_text(head + group + rest.replace("hosts: {}", "hosts: {dc2-n1: {}}", 1))
     played = completed.play("prepare_dr_node", dsm_confirm="dc2-n1", dsm_attested_by="Ada")

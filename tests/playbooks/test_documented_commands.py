@@ -43,6 +43,7 @@ def succeeded(site: Site, found: list[list[str]]) -> str:
     assert found
     for words in found:
         typed = [re.sub("|".join(NAMES), lambda name: NAMES[name[0]], word) for word in words[1:]]
+        typed = [word.replace("YOUR-NAME", "Ada Example") for word in typed]
         site.prepare()
         code, output = site.run_ansible([site.inventory if word == "inventory" else word for word in typed])
         with opened(site.top) as world:
@@ -62,9 +63,8 @@ def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(site: Site) -
         site.fail("sh", name, "DSM_NOT_INSTALLED")
     for name in {"dr1", *NODES} - {"dc2-n1"}:
         site.file(name, "/etc/dsm/config.yaml").unlink()
-    # The simulated site has no SSH, sudo or SFTP, and its deliveries are complete at once.
+    # The simulated site has no SSH and no sudo.
     simulated = {name: value for name, value in usual.items() if not name.startswith("dsm_")}
-    simulated |= {name: usual[name] for name in ("dsm_backup_source", "dsm_store_path", "dsm_backup_quiet")}
     (site.top / "simulated.yml").write_text(yaml.safe_dump({**simulated, "ansible_become": False}))
     site.inventory, reach = "inventory", ["-e", "@simulated.yml"]
     assert "marked UNKNOWN" in succeeded(site, [discover + reach])

@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from playbook_site import NODES, OUT_OF_REGION, STORE, Played, Site
+from playbook_site import API_CA, NODES, OUT_OF_REGION, STORE, Played, Site
 
 CHANGES = ("isolate", "cluster_reset", "cluster_create", "restore")
 OPENING = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada"}
@@ -131,7 +131,7 @@ def test_a_recovery_that_clients_cannot_reach_is_not_accepted(recovered: Site) -
 
 
 def test_clients_are_not_led_to_a_cluster_that_cannot_be_checked(recovered: Site) -> None:
-    played = recovered.play("fail_over", **OPENING, dsm_api_ca="")
+    played = recovered.play("fail_over", **OPENING, dsm_api_ca="", dsm_node_api_ca=API_CA)
     assert played.code != 0 and "API_CERTIFICATE" in played.codes and played.ran("lead") == []
 
 

@@ -96,7 +96,7 @@ def compare(site: Site, name: str, playbook: str, **variables: Any) -> None:
     assert 0 < len(summary) <= 30 and not any(line.endswith("...") for line in summary), text
     for line in summary:
         if "ansible-playbook -i" in line:
-            assert re.fullmatch(r"    ansible-playbook -i \S+ \S+( -e \w+=\S*\w| --check)*", line), text
+            assert re.fullmatch(r"    ansible-playbook -i \S+ \S+( -e \S+=\S*[^\s.,;]| --check)*", line), text
             assert "-i inventory " not in line and not re.search(r"(rehearse|prepare_dr_node|fail_over)$", line), text
     assert "Traceback" not in text and "Unknown error" not in text
     file = OUTPUTS / name / f"{playbook}.txt"

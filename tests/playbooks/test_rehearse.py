@@ -27,6 +27,14 @@ def test_a_rehearsal_restores_in_isolation_and_leaves_the_node_as_it_was(prepare
     ]
 
 
+def test_a_drill_that_was_cut_off_before_its_proof_is_not_continued(prepared: Site) -> None:
+    """The next record would have the time of the last steps as the recovery time."""
+    prepared.kill_before("restore", "dr1")
+    prepared.play("rehearse", dsm_rehearsal_host="dr1")
+    planned = prepared.play("rehearse", "--check", dsm_rehearsal_host="dr1")
+    assert "1. wipe dr1 2. create a cluster on dr1 for a rehearsal" in planned.summary, planned.output
+
+
 def test_after_a_drill_that_was_cut_off_the_next_one_is_whole(cut_off: Site) -> None:
     drill = cut_off.cluster_on("dr1")
     played = cut_off.play("rehearse", dsm_rehearsal_host="dr1")
@@ -124,3 +132,10 @@ def test_a_drill_that_may_not_begin_is_recorded_with_all_reasons(prepared: Site)
     prepared.world.hosts["store1"].alive = False
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1")
     assert played.code != 0 and "PRODUCTION_SILENT" in played.codes, played.output
+
+
+def test_a_rehearsal_that_cannot_be_recorded_says_so_and_fails(prepared: Site) -> None:
+    prepared.fail("drill", "store1", "DISK_FULL")
+    played = prepared.play("rehearse", dsm_rehearsal_host="dr1")
+    assert played.code != 0 and "NOT_RECORDED" in played.summary and "DISK_FULL" in played.summary, played.output
+    assert prepared.events("proved") and prepared.cluster_on("dr1") == ""

@@ -6,11 +6,12 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import time
 from pathlib import Path
 
 import pytest
-from playbook_site import DROP, STORE, Site
+from playbook_site import DROP, ROOT, STORE, Site
 from site_playbook import watch
 
 
@@ -48,6 +49,7 @@ def test_a_site_goes_back_to_what_it_was(site: Site) -> None:
 
 def test_playbooks_have_the_clock_of_the_site(prepared: Site) -> None:
     """After some days the newest backup is stale, and a new backup has the date of the simulated clock."""
+    prepared.variables["dsm_backup"] = None
     prepared.wait(4 * 24 * 3600)
     stale = prepared.play("verify_backups")
     assert stale.code != 0
@@ -75,3 +77,10 @@ def test_clients_write_and_the_schedule_delivers_while_a_quorum_lives(site: Site
     site.world.hosts["dc2-n1"].alive = False
     assert not site.write("tomorrow")
     assert not site.back_up("dc1-n1", "late")
+
+
+def test_the_site_sets_no_variable_that_a_customer_would_leave_out(site: Site) -> None:
+    """A variable that is always set here hides the faults of its default."""
+    asked_for = set(re.findall(r"`(dsm_\w+)`", (ROOT / "docs/first-day.md").read_text("utf-8")))
+    written_by_discover = {"dsm_api_ca", "dsm_service_name", "dsm_backup_source"}
+    assert {name for name in site._variables() if name.startswith("dsm_")} == asked_for | written_by_discover

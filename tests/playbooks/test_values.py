@@ -51,7 +51,6 @@ def test_a_name_that_yaml_changed_is_refused_before_the_first_change(site: Site)
 
 def test_variables_of_the_store_count_for_playbooks_on_other_hosts(site: Site) -> None:
     path = site.file("store1", f"{STORE}-2")
-    site.variables["dsm_store_path"] = None
     site.hostvars["store1"] = {"dsm_store_path": str(path)}
     played = site.play("prepare_dr_node", dsm_confirm="dr1")
     assert played.code == 0 and path.is_dir(), played.output
@@ -66,3 +65,27 @@ def test_the_time_of_the_disaster_needs_no_quotes(prepared: Site) -> None:
     (prepared.top / "group_vars" / "all.yml").write_text("dsm_disaster_at: 2026-03-04T10:07:00Z\ndsm_run_id: 42\n")
     played = prepared.play("fail_over", dsm_confirm="dr1")
     assert played.code == 0 and played.ran("restore"), played.output
+
+
+@pytest.mark.parametrize(("word", "code"), [("Corrupted ", "BACKUP_TIME_MISSING"), ("corupted", "SCENARIO_UNKNOWN")])
+def test_a_scenario_is_understood_or_refused(prepared: Site, word: str, code: str) -> None:
+    played = prepared.play("rehearse", dsm_rehearsal_host="dr1", dsm_scenario=word)
+    assert played.code != 0 and played.codes == {code} and not played.ran("isolate"), played.output
+
+
+@pytest.mark.parametrize(
+    "typed",
+    [
+        'dsm_accepted_by="YOUR-NAME"',
+        "dsm_accepted_by=YOUR NAME",
+        pytest.param('{"dsm_fence_attested": {"by": "your name"}}', marks=pytest.mark.nightly),
+    ],
+)
+def test_a_placeholder_is_no_person(recovered: Site, typed: str) -> None:
+    played = recovered.play("fail_over", "-e", typed, dsm_confirm="dr1", dsm_open_service=True)
+    assert played.code != 0 and "NAME_IS_PLACEHOLDER" in played.summary and not played.ran("lead"), played.output
+
+
+def test_the_time_of_a_rotation_needs_a_zone(prepared: Site) -> None:
+    played = prepared.play("prepare_dr_node", dsm_confirm="dr1", dsm_master_key_rotated_at="2030-01-01")
+    assert played.code != 0 and "ROTATION_TIME_INVALID" in played.summary, played.output

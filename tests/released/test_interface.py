@@ -18,8 +18,8 @@ HERE = Path(__file__).resolve().parent
 RELEASES = sorted(HERE.glob("interface-*.json"))
 
 
-#: Not needed any more: such a node is wiped first, every backup that may open is tried, and transfers do not fork.
-DONE_INSTEAD = {"NODE_HOLDS_DRILL", "dsm_tries", "WORKERS_DIED"}
+#: Not needed any more: such a node is wiped first, and transfers do not fork.
+DONE_INSTEAD = {"NODE_HOLDS_DRILL", "WORKERS_DIED"}
 #: No codes of a module: one of the former command for a copy by hand, and a name of sysconf.
 DONE_INSTEAD |= {"ANOTHER_BACKUP", "SC_PAGE_SIZE"}
 

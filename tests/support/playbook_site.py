@@ -50,6 +50,15 @@ API_KEY, API_CA = "YXBwOnNlY3JldA==", "/etc/dsm/ca.pem"
 #: Output of ``openssl s_client`` for the API of each node. The last certificate is that of the CA.
 TLS = ROOT / "tests/unit/fixtures/recorded/openssl/3.0.19_2026-12-21_s_client.txt"
 STORE, DROP = "/srv/dsm-store", "/srv/dsm-drop"
+OWN_GROUPS = {
+    "dsm_nodes": "my_dsm_nodes",
+    "dsm_dr_nodes": "my_dr_nodes",
+    "dsm_spare_nodes": "my_spare_nodes",
+    "dsm_home_nodes": "my_home_nodes",
+    "dsm_backup_sources": "my_delivery_hosts",
+    "dsm_store": "my_store",
+    "dsm_second_store": "my_second_store",
+}
 RELEASE = "5.4.2031"
 BACKUP = {
     "cron_schedule": "10 * * * *",
@@ -264,6 +273,11 @@ class Played(NamedTuple):
     calls: list[Call]
 
     @property
+    def summary(self) -> str:
+        """What the run printed last, on one line."""
+        return " ".join(self.output.partition("\nSUMMARY ")[2].split()[1:])
+
+    @property
     def codes(self) -> set[str]:
         """Codes of the errors and warnings in the output."""
         return set(re.findall("([A-Z]+(?:_[A-Z]+)+): ", self.output))
@@ -317,6 +331,8 @@ class Site:
                 self.world.join(host, self.production, self.file(host.name, "/"))
         for path in (STORE, DROP, "/etc/kmsops"):
             self.file("store1", path).mkdir(parents=True, mode=0o700)
+        authority = re.findall(r"(?s)-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----\n", TLS.read_text("ascii"))
+        (top / "dsm-ca.pem").write_text(authority[-1])
         self.groups = {
             "dsm_nodes": list(NODES),
             "dsm_dr_nodes": ["dr1"],
@@ -373,6 +389,19 @@ class Site:
     def file(self, host: str, path: str) -> Path:
         """Return where a path of a host is on this machine."""
         return self.top / "hosts" / host / path.strip("/")
+
+    def rename_groups(self, declared: bool = True) -> None:
+        """Give the groups the names of a customer. ``declared``: whether variables of the inventory say so."""
+        self.groups = {OWN_GROUPS[name]: hosts for name, hosts in self.groups.items()}
+        if declared:
+            self.variables.update({f"{name}_group": own for name, own in OWN_GROUPS.items()})
+
+    def share_wheels(self) -> None:
+        """Let all sites of this machine share the wheels of recovery kits, which are downloaded once."""
+        shared = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "kmsops-recovery-kit"
+        shared.mkdir(parents=True, exist_ok=True)
+        (self.top / ".cache").mkdir()
+        (self.top / ".cache" / shared.name).symlink_to(shared)
 
     def cluster_on(self, name: str) -> str:
         """The fingerprint of the cluster that a host is a node of, empty if there is none."""
@@ -531,27 +560,25 @@ class Site:
         return {"all": {"vars": known, "children": children}}
 
     def _variables(self) -> dict[str, Any]:
+        """Return what ``discover`` writes and ``docs/first-day.md`` asks for. All others keep their defaults."""
         drop = {"path": f"{self.file('store1', DROP)}/*"}
         return {
             "ansible_connection": "local",
             "ansible_python_interpreter": sys.executable,
             "ansible_remote_tmp": str(self.top / "tmp"),
             "backup_store_system_python": sys.executable,
-            "dsm_api_ca": API_CA,
+            "dsm_api_ca": str(self.top / "dsm-ca.pem"),
             "dsm_api_key": API_KEY,
             "dsm_apply_config_argv": ["apply-config"],
+            "dsm_backup": BACKUP,
             "dsm_backup_now_argv": ["backup-now"],
-            "dsm_backup_quiet": 0,
+            # As ``discover`` writes it if DSM delivers to the store itself. Without it, the store pulls from landing.
             "dsm_backup_source": drop,
             "dsm_isolate_argv": ["isolate", "{{ inventory_hostname }}"],
-            "dsm_node_api_ca": API_CA,
             "dsm_open_service_steps": [{"name": "lead clients there", "argv": ["lead", "{{ inventory_hostname }}"]}],
-            "dsm_recovery_backup": BACKUP,
             "dsm_recovery_sources": [drop],
             "dsm_rehearsal_allowed": True,
             "dsm_restore_steps": [{"name": "restore", "argv": ["restore", "{archive}"], "key_error": "SEALED"}],
-            "dsm_service_address": SERVICE_ADDRESS,
             "dsm_service_name": SERVICE,
-            "dsm_store_path": str(self.file("store1", STORE)),
             "dsm_unisolate_argv": ["unisolate", "{{ inventory_hostname }}"],
         }

@@ -40,6 +40,7 @@ from ansible.plugins.action import ActionBase
 from playbook_site import (
     API_CA,
     API_KEY,
+    BACKUP,
     DROP,
     ROOT,
     SERVICE,
@@ -58,6 +59,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner i
     OperationResult,
     Runner,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import endpoint
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.compatibility import describe
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
@@ -126,6 +128,7 @@ class Network:
             **{"return_value.wrap_socket.return_value.__enter__.return_value.getpeercert": lambda **_form: b""}
         )
         yield mock.patch.object(ssl, "SSLContext", unread)
+        yield mock.patch.object(endpoint.SftpEndpoint, "connect", lambda there: self._sftp(there.host))
         yield mock.patch.object(client, "_Connection", lambda to, ca, _timeout: Connection(self, to, ca))
 
     def reach(self, address: str, port: int) -> Host:
@@ -170,6 +173,12 @@ class Network:
             return next(iter(self._world.members(self._world.service)), None)
         return next((host for host in self._world.hosts.values() if address in (host.address, host.name)), None)
 
+    def _sftp(self, address: str) -> Files:
+        # The landing host is a directory on the store host.
+        return Files(
+            TOP / "hosts" / ("store1" if address == BACKUP["scp"]["server_ip"] else self.reach(address, 22).name)
+        )
+
     def _open(self, address: str, port: int) -> Any:
         self.reach(address, port)
         return mock.MagicMock()
@@ -181,6 +190,32 @@ class Network:
         if there is None and name not in (SERVICE, SERVICE_ADDRESS):
             raise socket.gaierror(f"{name} is not known")
         return [(socket.AF_INET, socket.SOCK_STREAM, 6, "", (there.address if there else SERVICE_ADDRESS, 0))]
+
+
+class Files(endpoint.LocalSession):
+    """Replaces an SFTP session with the host whose root directory is ``root``."""
+
+    def __init__(self, root: Path) -> None:
+        self._root = root
+
+    def lstat(self, path: str) -> Any:
+        return super().lstat(self._placed(path))
+
+    def listdir(self, path: str) -> Any:
+        return super().listdir(self._placed(path))
+
+    def realpath(self, path: str) -> str:
+        return super().realpath(self._placed(path)).removeprefix(str(self._root)) or "/"
+
+    def read(self, path: str, limit: int) -> bytes:
+        return super().read(self._placed(path), limit)
+
+    def fetch(self, following: Callable[[int], Any]) -> Iterator[tuple[Any, bytes]]:
+        while (piece := following(endpoint.LONGEST)) is not None:
+            yield piece, Path(self._placed(piece.path)).read_bytes()[piece.start : piece.end]
+
+    def _placed(self, path: str) -> str:
+        return path if path.startswith(str(self._root)) else f"{self._root}{path}"
 
 
 class Connection:
@@ -377,6 +412,10 @@ def command(world: World, argv: Sequence[str]) -> str:
         return world.hosts[world.here].release
     if program == "date":
         return str(int(time.time()))
+    if program == "openssl":
+        root = TOP / "hosts" / world.here
+        placed = [f"{root}{word}" if OWN.match(word) else word for word in argv]
+        return subprocess.run(placed, stdout=subprocess.PIPE, text=True, check=True).stdout
     if any("openssl" in word for word in words):
         return TLS.read_text("ascii")
     if program == "id":

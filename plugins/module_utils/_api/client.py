@@ -137,8 +137,7 @@ class Api:
     def __init__(
         self, endpoint: Endpoint, ca_path: str | None = None, timeout: float = 10.0, ca_pem: str | None = None
     ) -> None:
-        host = names.address(endpoint.host or "") or endpoint.host
-        self.endpoint = Endpoint(names.address(endpoint.address) or endpoint.address, endpoint.port, host)
+        self.endpoint = Endpoint(names.host(endpoint.address), endpoint.port, names.host(endpoint.host or "") or None)
         self._timeout = timeout
         self._bearer: str | None = None
         self._context = _context(ca_path, ca_pem)

@@ -23,7 +23,7 @@ CREDENTIALS = {APP: "api_key", USER: "user and password", SYSTEM: "system_user a
 def pinned(endpoint: Endpoint) -> Endpoint:
     """Resolves the endpoint to one address, because a name may lead to another data centre with each connection."""
     try:
-        found = socket.getaddrinfo(endpoint.address, endpoint.port, type=socket.SOCK_STREAM)
+        found = socket.getaddrinfo(endpoint.address.strip(), endpoint.port, type=socket.SOCK_STREAM)
     except OSError:
         return endpoint
     for _family, _type, _protocol, _name, place in found:

@@ -39,6 +39,11 @@ def address(text: str) -> str | None:
     return str((found.ipv4_mapped if isinstance(found, ipaddress.IPv6Address) else None) or found)
 
 
+def host(text: str) -> str:
+    """Return an address or a host name to connect to, without the blanks that it was pasted with."""
+    return address(text) or text.strip()
+
+
 def spelling(text: str) -> str:
     """Normalise an address, a node name or a host ID."""
     return address(text) or text.strip().rstrip(".").lower()

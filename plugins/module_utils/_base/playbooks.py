@@ -14,21 +14,42 @@ COMMAND = re.compile(
 )
 #: Stands for the DR node where a message cannot know it. The summary replaces it if it can.
 HOST = "HOST"
+#: Stands for the name of a person. People replace it.
+YOUR_NAME = "YOUR-NAME"
+#: The same in other spellings, and what Ansible leaves of it if it has a blank and lacks the inner quotes
+_PLACEHOLDER = re.compile(r"\W*your([\s_-]*name)?\W*", re.IGNORECASE)
 #: Playbooks that a sentence may tell people to run, with the variables that they need
 _NEEDS: dict[str, dict[str, str]] = {
     **{name: {} for name in ("cluster_status", "recover_nodes", "label_datacenters", "simulate_quorum")},
     **{name: {} for name in ("configure_backup", "ship_backups", "verify_backups", "prune_backups", "escrow_parts")},
     "prepare_dr_node": {"dsm_confirm": HOST},
     "fail_over": {"dsm_confirm": HOST},
-    "declare_production": {"dsm_attested_by": "YOUR-NAME"},
+    "declare_production": {"dsm_attested_by": YOUR_NAME},
 }
 #: Such a sentence, unless the playbook is to be run again, or from somewhere else
 _TOLD = re.compile(rf"\b[Rr]un (?:playbook )?({'|'.join(_NEEDS)})\b(?! again| (?:once )?from).*?(?:\.(?= )|$)")
 
 
+def option(variable: str, value: str) -> str:
+    """Return the option that sets a variable.
+
+    The name of a person is quoted twice, because both the shell and Ansible split a value at its blanks.
+    """
+    return f"-e \"{variable}='{value}'\"" if variable.endswith("_by") else f"-e {variable}={value}"
+
+
+#: Options with which a person confirms a wipe, or accepts a cluster as production
+ATTESTED, ACCEPTED = option("dsm_attested_by", YOUR_NAME), option("dsm_accepted_by", YOUR_NAME)
+
+
+def is_placeholder(name: str) -> bool:
+    """Whether a command was pasted without replacing :data:`YOUR_NAME`."""
+    return bool(_PLACEHOLDER.fullmatch(name))
+
+
 def command(playbook: str, *options: str, **variables: str) -> str:
     """Return the command that runs a playbook of the collection."""
-    given = [f"-e {name}={value}" for name, value in variables.items()]
+    given = [option(name, value) for name, value in variables.items()]
     return " ".join([f"ansible-playbook -i inventory kmsops.fortanix_dsm.{playbook}", *given, *options])
 
 

@@ -11,7 +11,7 @@ import textwrap
 import typing as t
 from dataclasses import dataclass, field
 
-from .playbooks import COMMAND, HOST, command, prepare, rehearse, with_commands
+from .playbooks import COMMAND, HOST, YOUR_NAME, command, prepare, rehearse, with_commands
 from .tables import grouped
 
 #: Lines of one message that are repeated at most, and their width. Commands and addresses are never broken.
@@ -23,7 +23,7 @@ _NEXT = {
     "configure_backup": f"prepare the DR node, unless that is done: {prepare()}",
     "prepare_dr_node": f"prove that the backup opens there: {rehearse()}",
     "expand_cluster": "switch the old production off, then redirect clients: "
-    + command("fail_over", dsm_confirm=HOST, dsm_open_service="true", dsm_accepted_by="YOUR-NAME"),
+    + command("fail_over", dsm_confirm=HOST, dsm_open_service="true", dsm_accepted_by=YOUR_NAME),
     "abort_recovery": f"see whether the node has to be prepared again: {command('cluster_status')}",
 }
 #: Parts of SSH's error messages, and their meaning
@@ -177,7 +177,8 @@ def _adapted(run: Run, inventory: str, playbook: str | None, given: str) -> str:
         return f"ansible -i {inventory} {given}{run.options}"
     if run.template:
         name = run.template[: -len(_template(run.playbook))] + _template(playbook)
-        return f'launch "{name}"{" with" if given else ""}{given.replace(" -e ", " ")}'
+        answers = re.sub("[\"']", "", given.replace(" -e ", " "))
+        return f'launch "{name}"{" with" if given else ""}{answers}'
     start = "./recover.sh " if run.kit else f"ansible-playbook -i {inventory} kmsops.fortanix_dsm."
     return f"{start}{playbook}{given}{run.options}"
 

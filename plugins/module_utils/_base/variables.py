@@ -473,7 +473,12 @@ VARIABLES = (
     Variable(
         "dsm_backup_id", "str", "`latest`", "Backup to restore: `latest`, a backup ID, or `before:` followed by a time."
     ),
-    Variable("dsm_tries", "int", "`3`", "Has no effect: every backup that may open is tried, newest first."),
+    Variable(
+        "dsm_tries",
+        "int",
+        "all that may open",
+        "Maximum number of backups that one run tries. A golden backup is tried second in any case.",
+    ),
     Variable(
         "dsm_start_timeout",
         "int",
@@ -626,7 +631,10 @@ Set them in the inventory, or for one run with `-e`. `check_setup` finds mistype
 - Lists of names and codes may be one text with commas, blanks or line ends: `-e "dsm_accept='STALE, LATE'"`.
 - Relative paths on the controller start beside the inventory, else in the working directory.
 - Variables of the store, such as `dsm_store_path`, can be set for the store alone. All playbooks read them there.
-- Options of roles that are "taken from" one of these variables have its meaning and its default.
+- Options of roles that are "taken from" one of these variables have its meaning and its default. An option wins over
+  its variable, also over `-e`, and counts only while its role runs.
+- Names of groups and hosts, such as `dsm_store_group` and `dsm_dr_host`, can be set anywhere in the inventory, but only
+  to one value.
 
 """
 BY_NAME = {one.name: one for one in VARIABLES}

@@ -140,7 +140,7 @@ def remove_markers() -> None:
 def try_connection(address: str, port: int, timeout: float = 3.0) -> Probe:
     """Try a TCP connection: ``open``, ``refused``, ``silent``, or ``unresolved`` if the name has no address."""
     try:
-        with socket.create_connection((names.address(address) or address, port), timeout=timeout):
+        with socket.create_connection((names.host(address), port), timeout=timeout):
             return Probe(address, port, "open")
     except ConnectionRefusedError:
         return Probe(address, port, "refused")
@@ -153,7 +153,7 @@ def try_connection(address: str, port: int, timeout: float = 3.0) -> Probe:
 def resolve(name: str) -> list[str]:
     """Return the addresses of a name as this host resolves it, or an empty list."""
     try:
-        found = socket.getaddrinfo(name, None, proto=socket.IPPROTO_TCP)
+        found = socket.getaddrinfo(name.strip(), None, proto=socket.IPPROTO_TCP)
     except OSError:
         return []
     return sorted({str(entry[4][0]) for entry in found})

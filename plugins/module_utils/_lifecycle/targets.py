@@ -41,6 +41,7 @@ def problems(
     in_play: t.Sequence[str] = (),
     limit: str = "",
     runs_on: t.Iterable[str] = (),
+    matched: t.Iterable[str] | None = None,
     production: str = "",
     set_aside: t.Iterable[str] = (),
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]] | None = None,
@@ -53,6 +54,7 @@ def problems(
     :param host: the host that the operator named
     :param in_play: hosts that ``limit`` (the option ``--limit``) leaves
     :param runs_on: hosts and groups of which at least one must be left
+    :param matched: the hosts that Ansible finds for ``runs_on``, which may have patterns
     :param production: group of production's nodes; none of them may be in one of the groups ``set_aside``
     :param identities: for each host its other names, addresses and serial number
     :param variables: variable -> hosts and groups for which ``hostvars`` must have it
@@ -79,6 +81,7 @@ def problems(
             f"{' or '.join(set_aside)}: a production node would be removed from production and wiped",
             "keep each host in one group only, and correct any name, address or serial number that two hosts share",
         )
+    runs_on = list(runs_on)
     wanted = {one for name in runs_on for one in groups.get(name) or (name,)}
     unknown = sorted(one for one in wanted - {"localhost", host} if _PLAIN_HOST.match(one))
     if unknown and not empty and wanted.isdisjoint(groups.get("all") or unknown):
@@ -92,6 +95,12 @@ def problems(
             "HOST_NOT_IN_LIMIT",
             f"--limit {limit} excludes {', '.join(sorted(wanted)[:5])}, so nothing would be done",
             "omit --limit; name the DR node with -e dsm_dr_host=NAME",
+        )
+    if not found and matched is not None and set(matched).isdisjoint(in_play):
+        found.add(
+            "HOST_UNKNOWN",
+            f"no host matches {', '.join(runs_on)}, so nothing would be done",
+            "write the name as the inventory has it, or add the host",
         )
     known = hostvars or {}
     for variable, names in (variables or {}).items():

@@ -29,7 +29,7 @@ class Scene:
     """The observation of a run, with what the planner does not need.
 
     :param told: results by module and host
-    :param people: who ``attested`` and ``accepted`` something, by name
+    :param people: who ``attested`` and ``accepted`` something, by name, and the endpoints of ``production`` they list
     """
 
     def __init__(
@@ -243,7 +243,7 @@ class Scene:
             "subject": old.cluster[:16] if old else "",
             "data": {
                 "fingerprint": old.cluster if old else "",
-                "probed": sorted(old.members) if old else [],
+                "probed": sorted(old.members | self._site.listed) if old else [],
                 "probed_from": sorted(self._told["health_info"]),
                 "attested": self._people["fenced"],
             },
@@ -264,7 +264,9 @@ class Scene:
         # The host may be the only member that was recorded. It does not count as reachable from itself.
         members = self._site.production().members
         found = (living.get(name) or recorded.get(name, "") for name in sorted(members))
-        return [{"address": one.partition("/")[0], "port": 443} for one in found if one]
+        known = [{"address": one.partition("/")[0], "port": 443} for one in found if one]
+        listed = [{"address": one["address"], "port": one["port"]} for one in self._people["production"]]
+        return known + [one for one in listed if one not in known]
 
     def _address(self, host: str) -> str:
         """Return the address of a host in the cluster's network."""

@@ -55,6 +55,14 @@ def best(site: Site, node: Node, before: int = ANY) -> Backup | None:
     return next(iter(found), None)
 
 
+def may_try(backup: Backup, node: Node, tried: int, limit: int) -> bool:
+    """Whether a run that has tried this many backups may try another one. A sure one is tried second in any case.
+
+    :param limit: what people allow, 0 if all
+    """
+    return not limit or tried < limit or (tried == 1 and surely(backup, node))
+
+
 def doubtful(site: Site, node: Node, before: int = ANY) -> Backup | None:
     """Return the newest backup that could open against all records. They can be wrong, so a person may try."""
     return next((one for one in newest_first(site) if one.number < before and untried(one, node)), None)

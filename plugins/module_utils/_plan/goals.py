@@ -111,9 +111,15 @@ def open_service(goal: Goal, site: Site) -> Step | None:
 
 
 def rehearse(goal: Goal, site: Site) -> Step | None:
-    """The newest backup has opened on the host in this run, and the host is empty again."""
+    """The newest backup has opened on the host in this run, and the host is empty again unless that cluster is kept.
+
+    What an earlier run has left is wiped first. Going on with it would measure only a part of the recovery time.
+    """
     node, here = site.nodes[goal.host], site.on(goal.host)
-    if here and here.purpose == REHEARSAL and not here.proved and not goal.proved:
+    if goal.proved and goal.keep:
+        return None
+    is_of_this_run = goal.did("create")
+    if here and here.purpose == REHEARSAL and is_of_this_run and not here.proved and not goal.proved:
         return _filled(goal, here, site)
     if node.cluster:
         return Step("reset", goal.host, node.cluster)

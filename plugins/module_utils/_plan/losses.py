@@ -9,6 +9,7 @@ from __future__ import annotations
 import datetime
 import typing as t
 
+from .._base.playbooks import ATTESTED
 from .backups import PassedOver, opens_golden_only, passed_over
 from .site import Backup, Node, Site
 
@@ -41,7 +42,7 @@ def unknown(site: Site, host: str) -> list[str]:
         return []
     told = (
         f"This store does not know the backup that {host} has, so it may have a newer one. To restore that instead, "
-        "add -e dsm_start_over=true -e dsm_attested_by=YOUR-NAME."
+        f"add -e dsm_start_over=true {ATTESTED}."
     )
     return [told]
 

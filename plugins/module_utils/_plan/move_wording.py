@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from .._base.playbooks import command
+from .._base.playbooks import YOUR_NAME, command
 from .goals import joined, sides
 from .site import Site
 from .steps import Goal, Plan
@@ -21,8 +21,8 @@ def answer(goal: Goal, site: Site, planned: Plan, target: str) -> list[str]:
     here, there = ", ".join(sorted(leaving)), ", ".join(goal.hosts)
     given = {"dsm_move_to": target, "dsm_confirm": joined(goal.leaving or leaving), "dsm_also_dead": joined(goal.lost)}
     if any(one.code == "RETIRED_MEMBER" for one in planned.accepted):
-        given["dsm_attested_by"] = "YOUR-NAME"
-    stages = [{}, {"dsm_open_service": "true"}, {"dsm_open_service": "true", "dsm_accepted_by": "YOUR-NAME"}]
+        given["dsm_attested_by"] = YOUR_NAME
+    stages = [{}, {"dsm_open_service": "true"}, {"dsm_open_service": "true", "dsm_accepted_by": YOUR_NAME}]
     stage = goal.opens + (goal.opens and goal.named)
 
     def run(number: int) -> str:

@@ -29,7 +29,12 @@ _READS = frozenset(("full", "degraded", "read_only"))
 
 
 def observed(
-    hosts: t.Iterable[Host], told: Told, store: str = "", unset: t.Iterable[str] = (), times: Times = NO_TIMES
+    hosts: t.Iterable[Host],
+    told: Told,
+    store: str = "",
+    unset: t.Iterable[str] = (),
+    times: Times = NO_TIMES,
+    production: t.Iterable[Result] = (),
 ) -> Site:
     """Return the observation.
 
@@ -38,8 +43,11 @@ def observed(
         ``backup_ship`` and ``cluster_join`` in check mode
     :param store: the host of the store
     :param unset: variables without a value
+    :param production: endpoints that people list as nodes of production, each with its ``name`` or ``address``
     """
-    return _Observer(tuple(hosts), told, store).site(frozenset(unset), times)
+    observer = _Observer(tuple(hosts), told, store)
+    listed = frozenset(observer.known.name(str(one.get("name") or one["address"])) for one in production)
+    return observer.site(frozenset(unset), times)._replace(listed=listed)
 
 
 def remembered(folded: Result, backups: t.Iterable[Result], times: Times = NO_TIMES) -> Site:

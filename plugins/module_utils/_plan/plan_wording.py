@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from .._base import variables
+from .._base.playbooks import ACCEPTED, ATTESTED, YOUR_NAME, option
 from .._base.reasons import Reason
 from .._lifecycle.wording import sentences
 from .site import Site
@@ -43,12 +44,12 @@ _RUN = "ansible-playbook -i inventory kmsops.fortanix_dsm."
 _WAYS = {
     "prepare": _RUN + "prepare_dr_node -e dsm_confirm={on}",
     "fail_over": _RUN + "fail_over -e dsm_confirm={on}",
-    "open": _RUN + "fail_over -e dsm_confirm={on} -e dsm_open_service=true -e dsm_accepted_by=YOUR-NAME",
-    "abort": _RUN + "abort_recovery -e dsm_confirm={on} -e dsm_attested_by=YOUR-NAME",
+    "open": _RUN + "fail_over -e dsm_confirm={on} -e dsm_open_service=true " + ACCEPTED,
+    "abort": _RUN + "abort_recovery -e dsm_confirm={on} " + ATTESTED,
     "ask_again": "run this again when nodetool responds in each database pod. Cassandra before 4.0 never tells",
-    "attest": "if you know that no client wrote there, add -e dsm_attested_by=YOUR-NAME",
+    "attest": "if you know that no client wrote there, add " + ATTESTED,
     "configure": _RUN + "configure_backup",
-    "declare": _RUN + "declare_production -e dsm_attested_by=YOUR-NAME",
+    "declare": _RUN + "declare_production " + ATTESTED,
     "expand": _RUN + "expand_cluster",
     "ship": _RUN + "ship_backups",
     "back_up": _RUN + "ship_backups -e dsm_backup_now=true",
@@ -60,12 +61,12 @@ _WAYS = {
     "lead": "lead the service name to another member than {on}",
     "look": "find out which cluster clients use",
     "other_host": "choose another host than {on}",
-    "other_store": "mount the disk of the store, or use the second store with -e dsm_store_group=dsm_second_store",
+    "other_store": "mount the disk of the store, or use the second store with -e dsm_store_group={what}",
     "say": "{what}",
     "replace": _RUN + "replace_node -e dsm_broken_node={on} -e dsm_new_node=HOST",
     "set": "set {what} in the inventory",
     "start": "start {on}: nodes that are only down rejoin on reboot",
-    "start_over": "to wipe it and restore that backup, add -e dsm_start_over=true -e dsm_attested_by=YOUR-NAME",
+    "start_over": "to wipe it and restore that backup, add -e dsm_start_over=true " + ATTESTED,
     "start_or_lose": "start {on}: it rejoins on reboot. If it never comes back, add -e dsm_also_dead={on}",
     "trust": "set dsm_api_ca to a file on the controller that has the CA of the API, or dsm_node_api_ca to one on the "
     "nodes, and dsm_service_name to a name in the certificate",
@@ -91,8 +92,8 @@ def remedy(way: Way) -> str:
 def reason(one: Refusal) -> Reason:
     """Return a refusal in the form that modules and playbooks report."""
     named = [variable for variable, codes in BY_NAME.items() if one.code in codes and one.harm]
-    if named and "YOUR-NAME" not in remedy(one.way):
-        told = f"{remedy(one.way)}. If you take that upon yourself, add -e {named[0]}=YOUR-NAME"
+    if named and YOUR_NAME not in remedy(one.way):
+        told = f"{remedy(one.way)}. If you take that upon yourself, add {option(named[0], YOUR_NAME)}"
         return Reason(one.code, one.why, told)
     return Reason(one.code, one.why, remedy(one.way), hard=not one.harm or bool(named))
 

@@ -95,7 +95,7 @@ def _notes(goal: Goal, step: Step, site: Site) -> list[str]:
 def _alive(goal: Goal, site: Site) -> str:
     """Warn people who begin a recovery while production responds."""
     production = site.production()
-    there = ", ".join(sorted(site.heard & production.members))
+    there = ", ".join(sorted(site.heard & (production.members | site.listed)))
     here = site.on(goal.host) if goal.host in site.nodes else None
     if goal.do not in ("fail_over", "open") or not there or (here and here.name == production.cluster):
         return ""

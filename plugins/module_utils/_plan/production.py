@@ -13,7 +13,7 @@ import typing as t
 from collections import Counter
 
 from .._base.names import spelling, spellings
-from .._base.playbooks import command
+from .._base.playbooks import ATTESTED, YOUR_NAME, command
 from .._base.reasons import Reason
 from .._cluster.event_log import EventLog, names_of
 from .identities import Result
@@ -65,7 +65,7 @@ def who(log: Result, groups: Groups, names: Names, then: str) -> Answer:
         "INVENTORY_OUTDATED",
         f"production is {now}, and {group} in the inventory has the former production ({former})",
         f"change the groups of the inventory to {'; '.join(lines)}. {_DISCOVER}. "
-        f"Only if the event log is wrong: {command('declare_production', dsm_attested_by='YOUR-NAME')}",
+        f"Only if the event log is wrong: {command('declare_production', dsm_attested_by=YOUR_NAME)}",
     )
     # Some inventories have no production hosts, such as that of a timer on the store, or one written in a disaster.
     refused, told = then == "refuse" and bool(listed), [f"Production is {now}."]
@@ -194,7 +194,7 @@ def _recovery(hosts: t.Sequence[Result]) -> list[str]:
         ),
         (
             "ansible-playbook -i inventory kmsops.fortanix_dsm.abort_recovery "
-            f"-e dsm_confirm={hosts[0]['name']} -e dsm_attested_by=YOUR-NAME"
+            f"-e dsm_confirm={hosts[0]['name']} {ATTESTED}"
         ),
     ]
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Answers the filters for single decisions that playbooks of users may have, with the plans of today. Pure.
+"""Answers the filters for single decisions that playbooks of users may have, with the plans of today.
 
 ``node_state`` returns what was observed together with its answer, and the other filters plan with that.
 """
@@ -11,14 +11,19 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.names import spellings
+from .._base.module import reported_identity_reasons
+from .._base.names import several, spellings
+from .._base.playbooks import command
+from .._base.reasons import Reason, Reasons, passed_on, split
+from .._cluster import versions
 from .._lifecycle import responses
-from . import plan_wording, states
-from .backups import untried
-from .identities import Host, Result
+from .._lifecycle.wording import sentences
+from . import plan_wording, planner, states
+from .backups import best, may_try, untried
+from .identities import Host, Result, reported_release
 from .observed import observed
-from .planner import plan
-from .requests import first_unwanted
+from .observed_backups import NO_TIMES, Times, undelivered
+from .requests import first_unwanted, rotation_problems
 from .site import Node, Site
 from .steps import Goal, Plan
 
@@ -37,66 +42,170 @@ def node_state(
     ledger: Result | None = None,
     backups: t.Iterable[Result] = (),
     health: t.Iterable[Result] = (),
+    endpoints: t.Iterable[Result] = (),
+    version: str = "",
+    now: str = "",
+    max_age: float = 0.0,
     **_more: t.Any,
 ) -> Answer:
-    """Return what runs on a node, and what each playbook does with it."""
+    """Return what runs on a node, and what each playbook does with it.
+
+    :param endpoints: nodes of production besides those that ``members`` and ``ledger`` name
+    :param version: the DSM release as a command on the node has printed it
+    :param max_age: seconds before ``now`` after which a node that only opens golden backups is prepared again
+    """
+    host = host or name
     infos = {responses.host_of(one): one for one in members}
-    infos[host or name] = own
+    infos[host] = _with_release(own, version)
     seen: Answer = {
-        "hosts": [(one, "", "") for one in infos if one != (host or name)] + [(host or name, name, address)],
+        "hosts": [(one, "", "") for one in infos if one != host] + [(host, name, address)],
         "told": _told(infos, ledger, backups, health),
+        "production": list(endpoints),
+        "now": now,
+        "max_age": float(max_age or NO_TIMES.max_age),
     }
-    return {**states.state(Goal("status", host or name), _site(seen), {**seen["told"], "silent": {}}), "seen": seen}
+    return {**states.state(Goal("status", host), _site(seen), {**seen["told"], "silent": {}}), "seen": seen}
 
 
-def node_report(state: Result, _recovery: Result | None = None) -> list[str]:
-    """Return the lines that describe a node."""
-    return list(state["lines"])
+def node_report(state: Result, recovery: Result | None = None) -> list[str]:
+    """Return the lines that describe a node. ``recovery``: a result of :func:`recovery_plan` for it."""
+    if not recovery or not recovery.get("reasons"):
+        return list(state["lines"])
+    refusal = f"fail_over refuses: {'; '.join(sentences(recovery['reasons']))}"
+    return [refusal if line.startswith("fail_over ") else line for line in state["lines"]]
 
 
 def recovery_plan(
-    state: Result, ledger: Result | None = None, catalogue: Result | None = None, **wish: t.Any
+    state: Result, ledger: Result | None = None, catalogue: Result | None = None, *places: str, **wish: t.Any
 ) -> Answer:
-    """Return the ``steps`` of a recovery, the IDs of the ``candidates`` to restore, and the ``reasons`` to refuse."""
-    seen = state["seen"]
+    """Return the ``steps`` of a recovery, the IDs of the ``candidates`` to restore, and the ``reasons`` to refuse.
+
+    :param places: ``store``, ``store_path``, ``cluster_id`` and ``second_store``, unless they are given by name. The
+        first three only say where ``ledger`` and ``catalogue`` were read.
+    """
+    host, seen = _host(state), state["seen"]
+    second_store = wish.get("second_store") or "".join(places[3:4])
     if ledger:
-        told = _told(seen["told"]["cluster_info"], ledger, (catalogue or {}).get("backups") or (), ())
-        seen = {**seen, "told": {**told, "health_info": seen["told"]["health_info"]}}
+        backups = list((catalogue or {}).get("backups") or ())
+        seen = _with(seen, ledger={"": ledger if "known" in ledger else {}}, backup_info={"": {"backups": backups}})
+    if own := seen["told"]["cluster_info"].get(host):
+        seen = _with(seen, cluster_info={host: _with_release(own, str(wish.get("release") or ""))})
     goal = Goal(
         "rehearse" if wish.get("drill") else "fail_over",
-        _host(state),
+        host,
         accept=_accepted(wish.get("accept"), wish.get("attested_by")),
-        before=first_unwanted(str(wish.get("backup") or "latest"), seen["told"]["backup_info"].get("") or {}),
+        before=first_unwanted(str(wish.get("backup") or "latest"), seen["told"]["backup_info"][""]),
         over=bool(wish.get("start_over")),
+        keep=True,
+        tries=int(wish.get("tries") or 0),
+        replaced=bool(wish.get("outdated")),
     )
-    site = _site(seen)
-    found = plan(goal, site)
-    names = {one.number: one.name for one in site.backups}
-    restored = [names[int(one.what)] for one in found.steps if one.do == "restore" and one.what in names]
-    return {"steps": [one.do for one in found.steps], "candidates": restored, "reasons": _reasons(found)}
+    site = _site(seen, str(wish.get("rotated_at") or ""))
+    site = site._replace(second_store=second_store or site.second_store)
+    found = planner.plan(goal, site)
+    steps = [one.do for one in found.steps]
+    return {"steps": steps, "candidates": _candidates(goal, site, found), "reasons": _reasons(found)}
 
 
-def preparation_steps(state: Result, _cluster: Result, _folded: Result, _name: str, rejoin: bool = False) -> list[str]:
-    """Return the steps that are left until a node is a DR node."""
-    found = [one.do for one in _preparation(state, rejoin).steps]
+def _candidates(goal: Goal, site: Site, planned: Plan) -> list[str]:
+    """Return the ID of the backup that a plan restores. With ``tries``, also those that follow if it does not open."""
+    first = next((one.what for one in planned.steps if one.do == "restore"), 0)
+    tried = [one for one in site.backups if one.number == first]
+    while tried and goal.tries and site.store:
+        node, last = site.nodes[goal.host], tried[-1]
+        failed = last._replace(failed=last.failed | {node.seat})
+        backups = tuple(failed if one.number == last.number else one for one in site.backups)
+        site = site._replace(store=site.store._replace(backups=backups))
+        following = best(site, node, goal.before)
+        if not following or not may_try(following, node, len(tried), goal.tries):
+            break
+        tried.append(following)
+    return [one.name for one in tried]
+
+
+def preparation_steps(
+    state: Result, _cluster: Result, folded: Result, _name: str, rejoin: bool = False, rotated_at: str = ""
+) -> list[str]:
+    """Return the steps that are left until a node is a DR node. ``state`` has the cluster and the name, too."""
+    log = {"": {"known": True, "folded": folded}} if folded else {}
+    site = _site(_with(state["seen"], ledger=log), rotated_at)
+    since = max((one.number for one in site.backups), default=0) if rejoin else 0
+    found = [one.do for one in planner.plan(Goal("prepare", _host(state), since=since), site).steps]
     cleans = found[:1] == ["reset"]
     named = [_PREPARATION[one] for one in found[int(cleans) :] if one in _PREPARATION]
     return [*(["clean_up"] if cleans else []), *named, *(["set_aside"] if found else [])]
 
 
-def preparation_reasons(state: Result, _plan: t.Any = (), _witnesses: t.Any = None, **more: t.Any) -> list[Answer]:
-    """Return the reasons against preparing a node."""
-    return _reasons(_preparation(state, accept=_accepted(more.get("accept"))))
+def preparation_reasons(
+    state: Result,
+    plan: t.Sequence[str] = (),
+    witnesses: Result | None = None,
+    own: Result | None = None,
+    expected: t.Mapping[str, str] | None = None,
+    backups: Result | None = None,
+    **wish: t.Any,
+) -> list[Answer]:
+    """Return the reasons against preparing a node.
+
+    :param plan: the result of :func:`preparation_steps`
+    :param expected: the ``name``, ``address`` and ``serial`` that ``own``, the result of ``cluster_info``, must have
+    :param backups: results of ``backup_config`` (``configured``), ``backup_ship`` (``look``) and ``canary``
+    """
+    rotated_at = str(wish.get("rotated_at") or "")
+    site = _site(_with(state["seen"], cluster_info=_unknown_answers(state, witnesses)), rotated_at)
+    goal = Goal(
+        "prepare",
+        _host(state),
+        accept=_accepted(wish.get("accept"), wish.get("attested_by")),
+        since=max((one.number for one in site.backups), default=0) if "join" in plan else 0,
+        minimum_size=int(wish.get("minimum_size") or 0),
+        lost=frozenset(several(wish.get("also_dead"))),
+    )
+    others = rotation_problems(rotated_at) + _backup_reasons(backups or {})
+    if plan and own and own.get("host"):
+        others += reported_identity_reasons(own["host"], **(expected or {}))
+    return _reasons(planner.plan(goal, site), others, goal.accept)
+
+
+def _backup_reasons(known: Result) -> list[Reason]:
+    """Return why no golden backup could follow a join, going by the results that a playbook has collected."""
+    found = Reasons(Reason(**one) for one in known.get("config_problems") or ())
+    sections = (known.get("configured") or {}).get("before") or {}
+    if "backup" in sections and not sections["backup"]:
+        found.add("BACKUP_NOT_CONFIGURED", "production has no backup destination", command("configure_backup"))
+    elif not sections.get("applied", True):
+        found.add("BACKUP_NOT_APPLIED", "the config.yaml of production was never applied", command("configure_backup"))
+    if "sources" in known and not known["sources"]:
+        found.add("SOURCE_MISSING", "it is unknown where production delivers its backups", "set dsm_backup_source")
+    if "store" in known and not known["store"]:
+        found.add("STORE_MISSING", "no host stores the backups", "add a host in another region to dsm_store")
+    if known.get("store_asked") and not (known["store_seen"].get("stat") or {}).get("writeable"):
+        found.add("STORE_NOT_WRITABLE", "the store is not a writable directory", "check its disk and mount options")
+    if (known.get("canary") or {}).get("failed"):
+        found += passed_on(known["canary"], "the canary", "CANARY_NOT_WRITTEN", "check dsm_api_key and dsm_api_ca")
+    return [*found, *undelivered(known.get("look") or {})]
 
 
 def expansion_plan(
-    state: Result, recovery: Result, _others: t.Any = None, target: int = 3, accept: t.Any = ()
+    state: Result,
+    recovery: Result,
+    others: Result | None = None,
+    target: int = 3,
+    accept: t.Any = (),
+    own: Result | None = None,
+    joining: Result | None = None,
 ) -> Answer:
-    """Return whether a node can ``join`` the restored cluster, and whether it needs a ``reset`` first."""
-    known = {responses.host_of(one): one for one in recovery.get("answers") or ()}
-    found = plan(
-        Goal("expand", _host(state), accept=_accepted(accept), size=target), _site(_with(state["seen"], known))
-    )
+    """Return whether a node can ``join`` the restored cluster, and whether it needs a ``reset`` first.
+
+    :param own: result of ``cluster_info`` on the node
+    :param joining: result of ``cluster_join`` in check mode
+    """
+    host = _host(state)
+    infos = {**_unknown_answers(state, others), **_unknown_answers(state, recovery)}
+    if own and own.get("membership"):
+        infos[host] = own
+    site = _site(_with(state["seen"], cluster_info=infos, cluster_join={host: joining or {}}))
+    found = planner.plan(Goal("expand", host, accept=_accepted(accept), size=target), site)
     steps = [] if found.refusals else [one.do for one in found.steps]
     nodes = [str(one["name"]) for one in (recovery.get("cluster") or {}).get("nodes") or ()]
     return {"join": "join" in steps, "reset": "reset" in steps, "nodes": nodes, "reasons": _reasons(found)}
@@ -107,25 +216,54 @@ def replacement_plan(
     own: Result,
     broken: str,
     production: Result,
-    _removal: t.Any = None,
+    removal: Result | None = None,
+    joining: t.Any = None,
     accept: t.Any = (),
-    **_more: t.Any,
 ) -> Answer:
-    """Return the ``steps`` that replace a broken node, the ``datacenter`` of the new one, and the ``reasons``."""
-    name = str(new["name"])
-    infos = {**{responses.host_of(one): one for one in production.get("answers") or ()}, name: own}
-    site = _site({"hosts": [(one, "", "") for one in infos], "told": _told(infos, None, (), ())})
-    found = plan(Goal("replace", name, broken=broken, accept=_accepted(accept)), site)
-    labelled = all(one.get("datacenter") for one in (production.get("cluster") or {}).get("nodes") or ())
+    """Return the ``steps`` that replace a broken node, the ``datacenter`` of the new one, and the ``reasons``.
+
+    :param new: the ``name``, ``datacenter`` and DSM ``version`` of the new node
+    :param removal: result of ``cluster_remove`` in check mode, and ``joining`` that of ``cluster_join``
+    """
+    if joining and not isinstance(joining, t.Mapping):
+        joining, accept = None, joining  # One release has the accepted codes in this place.
+    name, datacenter = str(new["name"]), str(new.get("datacenter") or "")
+    infos = {responses.host_of(one): one for one in production.get("answers") or ()}
+    infos[name] = _with_release(own, str(new.get("version") or ""))
+    seen = {
+        "hosts": [(one, "", "", datacenter if one == name else "") for one in infos],
+        "told": {**_told(infos, None, (), ()), "cluster_join": {name: joining or {}}},
+    }
+    goal = Goal("replace", name, broken=broken, accept=_accepted(accept))
+    found = planner.plan(goal, _site(seen))
     steps = [one.do for one in found.steps if one.do in ("remove", "join")]
-    return {"steps": steps, "reasons": _reasons(found), "datacenter": str(new.get("datacenter") or "") * labelled}
+    against_removal = [Reason(**one) for one in (removal or {}).get("reasons") or () if "remove" in steps]
+    labelled = all(one.get("datacenter") for one in (production.get("cluster") or {}).get("nodes") or ())
+    return {
+        "steps": steps,
+        "reasons": _reasons(found, against_removal, goal.accept),
+        "datacenter": datacenter if labelled else "",
+    }
 
 
 def abort_reasons(
-    state: Result, _own: t.Any = None, _service: t.Any = None, _address: str = "", attested_by: str = ""
+    state: Result,
+    own: Result | None = None,
+    service: t.Iterable[Result] | None = None,
+    service_address: str = "",
+    attested_by: str = "",
 ) -> list[Answer]:
-    """Return the reasons against cancelling the recovery on a node."""
-    return _reasons(plan(Goal("abort", _host(state), accept=_accepted((), attested_by)), _site(state["seen"])))
+    """Return the reasons against cancelling the recovery on a node.
+
+    :param own: result of ``cluster_info`` on the node
+    :param service: the endpoints of the service name, as ``health_info`` returns them
+    """
+    host, site = _host(state), _site(state["seen"])
+    clients_use = spellings([service_address, *(str(one.get("address")) for one in service or ())])
+    addresses = spellings(((own or {}).get("host") or {}).get("addresses") or ())
+    if host in site.nodes and clients_use & addresses:
+        site = site._replace(service=site.service | {site.nodes[host].name})
+    return _reasons(planner.plan(Goal("abort", host, accept=_accepted((), attested_by)), site))
 
 
 def backup_choice(backups: t.Iterable[Result], node: str, wanted: str = "latest", accept: t.Any = ()) -> list[Result]:
@@ -171,17 +309,29 @@ def _told(infos: t.Any, ledger: Result | None, backups: t.Iterable[Result], heal
     }
 
 
-def _with(seen: Result, infos: t.Mapping[str, Result]) -> Answer:
-    """Add hosts to an observation."""
-    told, named = seen["told"], {one[0] for one in seen["hosts"]}
-    return {
-        "hosts": [*seen["hosts"], *((host, "", "") for host in infos if host not in named)],
-        "told": {**told, "cluster_info": {**infos, **told["cluster_info"]}},
-    }
+def _with_release(info: Result, printed: str) -> Result:
+    """Return a result of ``cluster_info`` with the release that a command has printed, unless it has one."""
+    return {**info, "release": reported_release(info) or versions.printed(printed)} if printed else info
 
 
-def _site(seen: Result) -> Site:
-    return observed([Host(*one) for one in seen["hosts"]], seen["told"])
+def _unknown_answers(state: Result, witnesses: Result | None) -> dict[str, Result]:
+    """Return the results of ``cluster_info`` that filter ``dsm_witnesses`` has, and a state lacks."""
+    answers = {responses.host_of(one): one for one in (witnesses or {}).get("answers") or ()}
+    return {host: one for host, one in answers.items() if host not in state["seen"]["told"]["cluster_info"]}
+
+
+def _with(seen: Result, **results: t.Mapping[str, Result]) -> Answer:
+    """Return an observation with more results, by module and host."""
+    added = {module: {**seen["told"].get(module, {}), **by_host} for module, by_host in results.items()}
+    named = {one[0] for one in seen["hosts"]}
+    hosts = [(host, "", "") for host in results.get("cluster_info", ()) if host not in named]
+    return {**seen, "hosts": [*seen["hosts"], *hosts], "told": {**seen["told"], **added}}
+
+
+def _site(seen: Result, rotated_at: str = "") -> Site:
+    times = Times(rotated_at, seen.get("now", ""), seen.get("max_age", NO_TIMES.max_age))
+    hosts = [Host(*one) for one in seen["hosts"]]
+    return observed(hosts, seen["told"], times=times, production=seen.get("production", ()))
 
 
 def _host(state: Result) -> str:
@@ -193,11 +343,7 @@ def _accepted(codes: t.Any, attested_by: t.Any = "") -> frozenset[str]:
     return frozenset(given) | ({"NOT_ATTESTED", "RETIRED_MEMBER"} if attested_by else frozenset())
 
 
-def _preparation(state: Result, again: bool = False, accept: frozenset[str] = frozenset()) -> Plan:
-    site = _site(state["seen"])
-    since = max((one.number for one in site.backups), default=0) if again else 0
-    return plan(Goal("prepare", _host(state), accept=accept, since=since), site)
-
-
-def _reasons(found: Plan) -> list[Answer]:
-    return [plan_wording.reason(one).as_dict() for one in found.refusals]
+def _reasons(found: Plan, others: t.Iterable[Reason] = (), accept: t.Iterable[str] = ()) -> list[Answer]:
+    """Return the refusals of a plan, and other reasons unless they are accepted."""
+    refusals = [plan_wording.reason(one) for one in found.refusals]
+    return [one.as_dict() for one in (*refusals, *split(list(others), accept)[0])]

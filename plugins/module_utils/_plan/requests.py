@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Reads which backup people request, and times as people and records write them. Pure."""
+"""Reads which backup people request, their names, and times as people and records write them. Pure."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ import re
 import typing as t
 
 from .._base.errors import Refused, refuse_unless_accepted
+from .._base.playbooks import YOUR_NAME, is_placeholder, option
 from .._base.reasons import Reason, Reasons
 from .._store.manifest import BACKUP_ID
 from .steps import ANY
@@ -66,6 +67,26 @@ def wish_problems(wanted: str) -> list[Reason]:
         f"dsm_backup_id is '{wanted.strip()}', which is not a backup",
         "write latest, the ID of a backup such as 00000012-20261122T005300Z, or before: and a time in UTC",
     )
+
+
+def request_problems(goal: str, seen: Result) -> list[Reason]:
+    """Return what is wrong with the names and times that a goal relies on.
+
+    :param seen: the option of module ``plan``
+    """
+    if goal in ("ship", "status"):
+        return []
+    people, rotated_at = seen["people"], seen["times"][0]
+    # A preparation would take a node for prepared that lacks the new master key.
+    found = rotation_problems(rotated_at) if goal == "prepare" else []
+    for variable, name in (("dsm_accepted_by", people["accepted"]), ("dsm_attested_by", people["attested"])):
+        if is_placeholder(name):
+            remedy = f"replace {YOUR_NAME} with your name, and keep all quotes: {option(variable, YOUR_NAME)}"
+            found.append(Reason("NAME_IS_PLACEHOLDER", f"{variable} is {name}, which is no person", remedy))
+    if is_placeholder(fenced_by := str(people["fenced"].get("by") or "")):
+        told = f"dsm_fence_attested.by is {fenced_by}, which is no person"
+        found.append(Reason("NAME_IS_PLACEHOLDER", told, "write the name of the person who has stopped production"))
+    return found
 
 
 def rotation_problems(rotated_at: str) -> list[Reason]:

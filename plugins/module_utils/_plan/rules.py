@@ -12,13 +12,14 @@ from __future__ import annotations
 
 import typing as t
 
+from .._base.playbooks import ATTESTED
 from .._base.reasons import Reason
 from .._cluster import topology
 from .._lifecycle.guards import NO_REMOVAL_WITHOUT_QUORUM
-from .backups import as_good, best, corrupted, newer_than
+from .backups import as_good, best, corrupted, may_try, newer_than
 from .copies import ENOUGH
 from .goals import is_tied, joined, may_leave, reached, serves, sides, unsaved
-from .site import CANARY, CONFIG, NEVER, REHEARSAL, Site
+from .site import CANARY, CONFIG, NEVER, REHEARSAL, Cluster, Site
 from .steps import LOST, OLDER, TIME, Goal, Refusal, Step, Way
 
 Rule = t.Callable[[Goal, Step, Site], t.Iterator[Refusal]]
@@ -62,7 +63,7 @@ def never_was_production(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
     here = site.on(step.on)
     if here and 0 < here.generation < site.production().generation:
         why = f"{step.on} has the data of a former production, some of which may exist nowhere else"
-        way = Way("say", what="to wipe it, add -e dsm_attested_by=YOUR-NAME")
+        way = Way("say", what=f"to wipe it, add {ATTESTED}")
         yield Refusal("RETIRED_MEMBER", step.on, why, way, LOST)
 
 
@@ -139,8 +140,7 @@ def all_members_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         why = "production has no majority that responds"
         yield Refusal("QUORUM_LOST", str(step.what), why, Way("say", what=NO_REMOVAL_WITHOUT_QUORUM))
     elif cluster and cluster.distrusted:
-        why = f"its members respond, but their API certificate is not trusted: {cluster.distrusted}"
-        yield Refusal("API_CERTIFICATE", str(step.what), why, Way("trust"))
+        yield _distrusted(cluster)
     elif not cluster or not cluster.works:
         ours = step.what == production.cluster
         who = joined(production.members if ours else cluster.members if cluster else ())
@@ -159,12 +159,26 @@ def all_members_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         yield Refusal("OTHER_NODE_DOWN", str(step.what), why, Way("replace", lost))
 
 
+def _distrusted(cluster: Cluster) -> Refusal:
+    why = f"its members respond, but their API certificate is not trusted: {cluster.distrusted}"
+    return Refusal("API_CERTIFICATE", cluster.name, why, Way("trust"))
+
+
 def one_change_at_a_time(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """While a node joins or leaves, another change can lose data."""
     cluster = site.clusters.get(str(step.what))
     if cluster and (moving := joined(cluster.moving - {site.nodes[step.on].name})):
         why = f"{moving} is joining or leaving the cluster: another run works on it, or a run was interrupted"
         yield Refusal("MEMBERSHIP_CHANGING", str(step.what), why, Way("finish", moving), TIME)
+
+
+def can_leave_again(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """People may require a number of members that production keeps when a DR node leaves it."""
+    cluster = site.clusters.get(str(step.what))
+    size = len(cluster.members - cluster.guests) if cluster and cluster.works else None
+    if size is not None and size < goal.minimum_size:
+        why = f"production has {size} of at least {goal.minimum_size} nodes, so {step.on} could not leave it again"
+        yield Refusal("BELOW_MINIMUM", str(step.what), why, Way("expand"), TIME)
 
 
 def same_release(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -270,7 +284,11 @@ def copies_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 def production_works(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """A rehearsal occupies the DR node, which is needed when production is down."""
     production = site.clusters.get(site.production().cluster)
-    if goal.do == "rehearse" and not goal.proved and not (production and production.works):
+    if goal.do != "rehearse" or goal.proved or (production and production.works):
+        return
+    if production and production.distrusted:
+        yield _distrusted(production)
+    else:
         why = f"production does not work, so that {step.on} may be needed"
         yield Refusal("PRODUCTION_SILENT", step.on, why, Way("fail_over", step.on))
 
@@ -308,6 +326,23 @@ def something_opens(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     yield Refusal("NO_BACKUP", step.on, why, way, TIME if step.what else "")
 
 
+def tries_are_left(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """People may limit how many backups a run tries, because each one takes a whole restore."""
+    tried = {one.what for one in goal.done if one.do == "restore"} - {step.what}
+    backup = next((one for one in site.backups if one.number == step.what), None)
+    if backup and not may_try(backup, site.nodes[step.on], len(tried), goal.tries):
+        why = f"no backup that was tried opens on {step.on}, and dsm_tries or dr_restore_tries allows no more"
+        yield Refusal("TOO_MANY_TRIES", step.on, why, Way("say", what="to try older backups, raise that number"))
+
+
+def replacement_is_silent(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """A backup lacks what clients wrote to the cluster that has replaced production already."""
+    responding = joined(site.heard & site.production().members)
+    if goal.replaced and goal.do == "fail_over" and responding:
+        why = f"production was restored already, and responds: {responding}"
+        yield Refusal("PRODUCTION_RESTORED", step.on, why, Way("say", what="change the inventory"), OLDER)
+
+
 def has_room(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """A backup that does not fit, or secrets that are missing, stop the restore half-way."""
     yield from _found(step.on, site.nodes[step.on].unrestorable)
@@ -328,9 +363,10 @@ def nobody_else_serves(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
         return
     others = [one for one in site.accepted() if one.cluster != here.name]
     used = [one.up for one in site.clusters.values() if one != here and serves(one, site)]
-    members = frozenset[str]().union(*(one.members for one in others), *used)
+    members = site.listed.union(*(one.members for one in others), *used)
     if answering := joined(site.heard & members - here.members):
-        unknown = site.store is not None and not any(site.heard & one.members for one in site.store.accepted)
+        recorded = site.store is None or any(site.heard & one.members for one in site.store.accepted)
+        unknown = not recorded and not site.heard & site.listed
         later = any(one.generation > 1 and site.heard & one.members for one in others)
         code = "PRODUCTION_ELSEWHERE" if unknown else "PRODUCTION_RESTORED" if later else "NOT_FENCED"
         why = f"{answering}: a node of another production responds to the controller or to the store"
@@ -368,7 +404,7 @@ def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     here = site.on(step.on)
     if goal.do == "open" and site.store is None and here and here.recovers and not serves(here, site):
         why = f"the store does not respond, and may have a newer backup than {step.on} has"
-        yield Refusal("STORE_UNREADABLE", step.on, why, Way("other_store"), OLDER)
+        yield Refusal("STORE_UNREADABLE", step.on, why, _other_store(site), OLDER)
 
 
 def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -406,9 +442,14 @@ def arrival_is_checked(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
 def store_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """Without the store there are no backups, and nobody knows who became production since."""
     if site.store is None:
-        yield Refusal("STORE_UNREADABLE", "store", "the store does not respond", Way("other_store"))
+        yield Refusal("STORE_UNREADABLE", "store", "the store does not respond", _other_store(site))
     elif site.store.unread:
-        yield Refusal("CATALOGUE_UNREADABLE", "store", "the backups in the store cannot be listed", Way("other_store"))
+        why = "the backups in the store cannot be listed"
+        yield Refusal("CATALOGUE_UNREADABLE", "store", why, _other_store(site))
+
+
+def _other_store(site: Site) -> Way:
+    return Way("other_store", what=site.second_store)
 
 
 def store_takes(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -429,7 +470,7 @@ def store_is_current(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     # On the first day, production has no number yet, and every store is new.
     elif production.cluster not in site.clusters or site.clusters[production.cluster].generation:
         why = "the store does not know production: it is an old copy, or its disk is not mounted"
-        yield Refusal("OTHER_STORE", production.cluster, why, Way("other_store"), OLDER)
+        yield Refusal("OTHER_STORE", production.cluster, why, _other_store(site), OLDER)
 
 
 def delivery_host_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -570,7 +611,16 @@ RULES: dict[str, tuple[Rule, ...]] = {
     "isolate": (is_the_right_host, commands_are_for_the_host, production_works),
     "connect": (commands_are_for_the_host,),
     "create": (production_works, canary_works),
-    "restore": (production_works, store_responds, store_is_current, something_opens, has_room, backup_has_canary),
+    "restore": (
+        production_works,
+        replacement_is_silent,
+        store_responds,
+        store_is_current,
+        something_opens,
+        tries_are_left,
+        has_room,
+        backup_has_canary,
+    ),
     "prove": (arrival_is_checked,),
     "probe": (arrival_is_checked,),
     "accept": (canary_works, nobody_else_serves, declared_is_used, has_present_data, no_backup_is_newer),
@@ -583,7 +633,15 @@ RULES: dict[str, tuple[Rule, ...]] = {
         arrival_is_checked,
     ),
     "wait": (all_members_up,),
-    "visit": (is_the_right_host, all_members_up, one_change_at_a_time, is_ready, same_release, has_label),
+    "visit": (
+        is_the_right_host,
+        all_members_up,
+        one_change_at_a_time,
+        can_leave_again,
+        is_ready,
+        same_release,
+        has_label,
+    ),
     "join": (
         is_the_right_host,
         all_members_up,

@@ -151,6 +151,8 @@ class Site(t.NamedTuple):
     unproved: tuple[Reason, ...] = ()  # why the canary cannot be written in production
     days: int = 3  # after which a node that opens no scheduled backup is prepared again
     canary_since: str = ""  # when production got the canary keys (UTC), or NEVER
+    listed: frozenset[str] = NONE  # nodes that people list as production, which nothing else may know
+    second_store: str = "dsm_second_store"  # its group in the inventory
 
     @property
     def backups(self) -> tuple[Backup, ...]:

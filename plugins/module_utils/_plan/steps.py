@@ -35,11 +35,15 @@ class Goal(t.NamedTuple):
     accept: frozenset[str] = NONE  # codes of refusals, or their tokens
     before: int = ANY  # backups from this number on have corrupted data
     proved: bool = False  # this run has proved a backup, so that a rehearsal is over
+    keep: bool = False  # the cluster of a rehearsal stays on the host once it is proved
+    tries: int = 0  # backups that this run may try to restore, 0 if all
+    replaced: bool = False  # people say that production is a recovery already, which their inventory lacks
     broken: str = ""  # the member that the host replaces
     since: int = 0  # up to this number, backups do not count as a preparation
     over: bool = False  # a recovery on the host is given up and started over
     named: bool = True  # a person stands for the decision with a name
     size: int = 3  # members that a cluster needs to survive the loss of one
+    minimum_size: int = 0  # members that production must have besides a node that is being prepared
     lost: frozenset[str] = NONE  # nodes that never come back, so that no step waits for them
     opens: bool = True  # clients follow a production that moves
     leaving: frozenset[str] | None = None  # hosts that a person allows to leave production, None if all may

@@ -11,7 +11,7 @@ import typing as t
 from .._base.cron import CronError
 from .._base.cron import parse as parse_schedule
 from .._base.documents import utc_seconds, utc_text
-from .._base.playbooks import command, prepare, rehearse
+from .._base.playbooks import command, is_placeholder, prepare, rehearse
 from .._cluster.event_log import EventLog
 from .._plan import states
 from .._plan.backups import PassedOver, best, passed_over, surely
@@ -167,7 +167,8 @@ def _confirmed(known: Situation, code: str, name: str, message: str, proofs: t.S
     joined = _joined(known, name)
     for one in known.attested:
         said = utc(str(one.get("at") or ""))
-        if (one.get("code"), one.get("subject")) == (code, name) and said is not None:
+        is_signed = not is_placeholder(str(one.get("by")))
+        if (one.get("code"), one.get("subject")) == (code, name) and said is not None and is_signed:
             moments.append((said.timestamp(), ATTESTED, str(one.get("by"))))
     begun = utc_seconds(joined) if joined else 0.0
     counting = [one for one in moments if begun <= one[0] <= known.now < one[0] + PROOF_LASTS]

@@ -12,7 +12,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.documents import utc_seconds, utc_text
-from .._base.playbooks import command, prepare, rehearse
+from .._base.playbooks import YOUR_NAME, command, option, prepare, rehearse
 from .._cluster.event_log import EventLog
 from .._plan.backups import against, kind, newest_first
 from .._plan.observed import remembered
@@ -142,7 +142,7 @@ def _no_recovery(known: Situation) -> Fact:
         message = f"production has run on {nodes} since {since}, with {message}"
         remedy = (
             f"Add {host} to dsm_dr_nodes{'' if former[0].state else ' once it is repaired'}. "
-            f"This wipes and prepares it: {prepare(host)} -e dsm_attested_by=YOUR-NAME. "
+            f"This wipes and prepares it: {prepare(host)} {option('dsm_attested_by', YOUR_NAME)}. "
             f"The way home: {command('fail_back', '--check')}"
         )
     return Fact("NO_DR_NODE", known.cluster_id, BAD, OBSERVED, message, remedy)

@@ -15,6 +15,7 @@ from .._base import names, variables
 from .._base.reasons import Reason, Reasons
 from .._lifecycle import backup_job_rules
 from .._plan.requests import wish_problems
+from .._readiness import scenarios
 
 Known = t.Mapping[str, t.Any]
 
@@ -34,6 +35,14 @@ NAMES = (
 HOSTS = ("dsm_confirm", "dsm_rehearsal_host", "dsm_broken_node", "dsm_new_node")
 TYPED = (*HOSTS, "dsm_backup_id", "dsm_disaster_at")
 
+_CHOICES = {
+    "dsm_backup_provenance": ("by_template",),
+    "dsm_drop_state": ("present", "absent"),
+    "dsm_fail_when": ("not_ready", "at_risk", "never"),
+    "dsm_probe_phase": ("prepare", "probe", "clean"),
+    "dsm_replicate_state": ("replicated", "repaired"),
+    "dsm_watch_state": ("present", "absent"),
+}
 _NUMBER = re.compile(r"\s*[+-]?\d+(\.\d+)?\s*\Z")
 _TRUTH = ("true", "false", "yes", "no", "on", "off", "y", "n", "t", "f", "1", "0")
 #: Entries of dictionaries that are text, even if they look like a number
@@ -99,6 +108,10 @@ def wrong(name: str, value: t.Any) -> list[Reason]:
     message, remedy = _wrong_type(name, kind, value)
     if message:
         return [Reason("VARIABLE_TYPE", f"{name} {message}", remedy)]
+    if name == "dsm_scenario":
+        return scenarios.problems(value)
+    if name in _CHOICES and value not in _CHOICES[name]:
+        return [Reason("VARIABLE_TYPE", f"{name} is none of its choices", f"write {' or '.join(_CHOICES[name])}")]
     if name in ("dsm_watch_metrics", "dsm_store_metrics"):
         return watch_rules.metrics_reasons(name, str(value))
     if name == "dsm_watch_references":

@@ -1,9 +1,10 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# __dsm_options is only set while role carry_out calls this role. It has the options of the role that people use.
 backup_verify_store: "{{ inventory_hostname }}"
 backup_verify_store_path: >-
-  {{ hostvars[backup_verify_store].dsm_store_path | default(dsm_store_path, true)
+  {{ __dsm_options.dsm_store_path | default(hostvars[backup_verify_store].dsm_store_path, true) | default(dsm_store_path, true)
      | default('/srv/dsm-store', true) }}
 backup_verify_cluster_id: "{{ hostvars[backup_verify_store].dsm_cluster_id | default(dsm_cluster_id, true) | default('', true) | string }}"
 backup_verify_ids: []

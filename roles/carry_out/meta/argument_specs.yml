@@ -11,11 +11,14 @@ argument_specs:
     options:
       carry_out_goal: {type: dict, required: true, description: Options of module C(kmsops.fortanix_dsm.plan).}
       carry_out_entry:
-        description: Role that people use. Its options that are named like a variable, or like an option of this role, are read, too.
+        description: Role that people use. Its options that stand for a variable, or for an option of this role, win over them.
         type: str
         default: ''
       carry_out_hosts: {type: list, elements: str, default: [], description: Hosts to ask besides the nodes of the inventory.}
       carry_out_store: {type: str, description: Inventory host of the store.}
+      carry_out_store_datacenter: {type: str, description: Data centre of the store. Its C(dsm_datacenter) if not set.}
+      carry_out_production: {type: list, elements: dict, description: Nodes of production besides those that the hosts and the store name.}
+      carry_out_report_host: {type: str, description: Taken from C(dsm_control_host).}
       carry_out_sources: {type: list, elements: dict, description: Directories that production delivers its backups to.}
       carry_out_preflight:
         description: >-

@@ -10,7 +10,7 @@
   ansible.builtin.command:
     argv: [ssh-keygen, -y, -f, "{{ __carry_out_store_key }}"]
     stdin: ''
-  delegate_to: "{{ carry_out_store }}"
+  delegate_to: "{{ __carry_out_store_host }}"
   changed_when: false
   register: __carry_out_public_key
 
@@ -66,7 +66,7 @@
           key_file: "{{ __carry_out_store_key }}"
           host_key: "{{ __carry_out_host_keys.stdout }}"
         run_id: "{{ __carry_out_run }}"
-      delegate_to: "{{ carry_out_store }}"
+      delegate_to: "{{ __carry_out_store_host }}"
       vars:
         ansible_python_interpreter: "{{ __carry_out_store_python }}"
       register: __carry_out_copied

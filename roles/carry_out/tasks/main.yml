@@ -2,17 +2,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Observes, plans, and carries out the first step of the plan, until nothing is missing. The goal status only observes and plans.
+# Read once, and here, because a delegated task sees the connection variables of its delegate.
 - name: Read the options of the role that people use
   ansible.builtin.set_fact:
-    "{{ __carry_out_option.variable }}": "{{ lookup('ansible.builtin.vars', __carry_out_option.option) }}"
-  loop: >-
-    {{ query('ansible.builtin.varnames', '^' ~ carry_out_entry ~ '_')
-       | kmsops.fortanix_dsm.dsm_mirrored(carry_out_entry, query('ansible.builtin.varnames', '^carry_out_')) }}
-  loop_control:
-    loop_var: __carry_out_option
-    label: "{{ __carry_out_option.variable }}"
+    __carry_out_options: >-
+      {{ query('ansible.builtin.vars', *(__carry_out_given | map(attribute='option'))) | kmsops.fortanix_dsm._by_variable(__carry_out_given) }}
+  vars:
+    __carry_out_given: >-
+      {{ query('ansible.builtin.varnames', '^(dr_restore|' ~ carry_out_entry ~ ')_') | kmsops.fortanix_dsm._standing_for(carry_out_entry) }}
   no_log: true
-  when: carry_out_entry | length > 0
+
+- name: Read the settings
+  ansible.builtin.import_tasks: settings.yml
 
 # Results of nodes from the last minute count, unless a cluster was changed since.
 - name: Ask all hosts that this may be about, and plan the steps to the goal
@@ -24,11 +25,11 @@
 - name: Begin the record of the rehearsal
   ansible.builtin.include_tasks: report.yml
   when:
-    - __carry_out_rehearses
+    - __carry_out_cleans_up
     - not (carry_out_goal.ended | default(false))
     - not ansible_check_mode
     - carry_out_confirm == carry_out_plan.host.node
-    - carry_out_preflight.checks | selectattr('refuse') | list | length == 0
+    - __carry_out_checks | selectattr('refuse') | list | length == 0
 
 - name: Run the preflight checks
   ansible.builtin.include_role:
@@ -39,11 +40,12 @@
     preflight_confirm_required: "{{ carry_out_preflight.confirm | default(false) }}"
     preflight_allowed_hosts: "{{ carry_out_preflight.hosts | default([]) }}"
     preflight_standby: "{{ carry_out_preflight.standby | default(-1) }}"
-    preflight_checks: "{{ carry_out_preflight.checks | default([]) }}"
+    preflight_checks: "{{ __carry_out_checks }}"
+    preflight_host_name: "{{ __dsm_options.dsm_node_name | default(dsm_node_name) | default(inventory_hostname, true) | string }}"
     preflight_dsm_version: "{{ carry_out_plan.production.version }}"
     preflight_production_nodes: "{{ carry_out_preflight.datacenters | default(false) | ternary(carry_out_plan.production.nodes, []) }}"
-    preflight_datacenter: "{{ dsm_datacenter | default('', true) | string }}"
-    preflight_store_datacenter: "{{ hostvars[carry_out_store].dsm_datacenter | default('', true) | string }}"
+    preflight_datacenter: "{{ __dsm_options.dsm_datacenter | default(dsm_datacenter) | default('', true) | string }}"
+    preflight_store_datacenter: "{{ carry_out_store_datacenter }}"
     preflight_notes: "{{ (carry_out_plan.refusals | length > 0) | ternary(carry_out_plan.outline, []) }}"
     preflight_reasons: "{{ carry_out_plan.refusals }}"
   when: carry_out_goal.goal != 'status'
@@ -61,7 +63,7 @@
     - name: Begin the record of the recovery
       ansible.builtin.include_tasks: report.yml
       when:
-        - not __carry_out_rehearses
+        - not __carry_out_cleans_up
         - carry_out_plan.steps | map(attribute='do') | intersect(['restore', 'prove']) | length > 0
 
     # A condition of the block would count for every task in it, and skip the refusal of a later plan that has no steps.
@@ -72,7 +74,7 @@
     - name: Record the failure
       # A rehearsal ends when the host is clean again.
       ansible.builtin.include_tasks:
-        file: "{{ __carry_out_rehearses | ternary('record', 'report') }}.yml"
+        file: "{{ __carry_out_cleans_up | ternary('record', 'report') }}.yml"
       when: __carry_out_report | length > 0
       vars:
         __carry_out_problem: "{{ __carry_out_failure }}"

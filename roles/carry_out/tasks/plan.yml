@@ -5,8 +5,8 @@
 - name: Read the state of each node
   kmsops.fortanix_dsm.cluster_info:
     timeout: 10
-    config_path: "{{ hostvars[__carry_out_node].dsm_config_path | default('/etc/dsm/config.yaml', true) }}"
-    version_argv: "{{ hostvars[__carry_out_node].dsm_version_argv | default(omit, true) }}"
+    config_path: "{{ __carry_out_config_path_of_node }}"
+    version_argv: "{{ __carry_out_version_argv_of_node | default(omit, true) }}"
   delegate_to: "{{ __carry_out_node }}"
   loop: "{{ __carry_out_ask.hosts }}"
   loop_control:
@@ -20,12 +20,12 @@
 # The store only reaches nodes that clients and other clusters can reach, too. The controller also reaches isolated ones.
 - name: Query the API of each node and the service name
   kmsops.fortanix_dsm.health_info:
-    endpoints: "{{ __carry_out_nodes | kmsops.fortanix_dsm.dsm_endpoints(hostvars, host=__carry_out_service.host) }}"
-    service_name: "{{ dsm_service_name | default(omit, true) }}"
+    endpoints: "{{ __carry_out_nodes | kmsops.fortanix_dsm.dsm_endpoints(hostvars, host=__carry_out_service_name) + __carry_out_production }}"
+    service_name: "{{ __carry_out_service_name | default(omit, true) }}"
     ca_path: "{{ __carry_out_api_ca | default(omit, true) }}"
     timeout: 3
   delegate_to: "{{ __carry_out_place }}"
-  loop: "{{ [__carry_out_api_host, carry_out_store, 'localhost'] | select | unique }}"
+  loop: "{{ [__carry_out_api_host, __carry_out_store, 'localhost'] | select | unique }}"
   loop_control:
     loop_var: __carry_out_place
   become: false
@@ -35,14 +35,14 @@
   vars: *briefly
 
 - name: Read the store
-  when: __carry_out_ask.store and carry_out_store | length > 0
-  delegate_to: "{{ carry_out_store | default(inventory_hostname, true) }}"
+  when: __carry_out_ask.store and __carry_out_store | length > 0
+  delegate_to: "{{ __carry_out_store_host }}"
   ignore_unreachable: true
   block:
     - name: Read the event log of the store
       kmsops.fortanix_dsm.ledger:
         store: "{{ __carry_out_store_path }}"
-        cluster_id: "{{ hostvars[carry_out_store].dsm_cluster_id | default(dsm_cluster_id, true) | default('', true) | string | default(omit, true) }}"
+        cluster_id: "{{ __carry_out_cluster_id | default(omit, true) }}"
         events: false
       failed_when: false
       vars: *briefly
@@ -54,6 +54,7 @@
         cluster_id: "{{ __carry_out_ledger.cluster_id }}"
       failed_when: false
       when: __carry_out_ledger.known | default(false)
+      register: __carry_out_catalogue
 
     - name: Look for backups that the store lacks
       kmsops.fortanix_dsm.backup_ship:
@@ -84,11 +85,16 @@
     hosts: "{{ carry_out_goal.hosts | default([]) }}"
     move: "{{ carry_out_goal.move | default({}) }}"
     size: "{{ carry_out_goal.size | default(3) }}"
+    minimum_size: "{{ __dsm_options.carry_out_minimum_size | default(0, true) }}"
     also_dead: "{{ carry_out_goal.also_dead | default([]) }}"
     backup: "{{ carry_out_goal.backup | default('latest') }}"
     again: "{{ carry_out_goal.again | default(false) }}"
     ended: "{{ carry_out_goal.ended | default(false) }}"
-    store: "{{ carry_out_store }}"
+    keep: "{{ carry_out_goal.keep | default(false) }}"
+    replaced: "{{ carry_out_goal.replaced | default(false) }}"
+    tries: "{{ __dsm_options.dsm_tries | default(dsm_tries) | default(0, true) }}"
+    production: "{{ __carry_out_production }}"
+    store: "{{ __carry_out_store }}"
     accept: "{{ carry_out_accept }}"
     after: "{{ __carry_out_after | default({}) }}"
   when: carry_out_goal | length > 0

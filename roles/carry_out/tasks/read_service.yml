@@ -5,8 +5,8 @@
   kmsops.fortanix_dsm.canary:
     endpoint: "{{ __carry_out_service }}"
     ca_path: "{{ __carry_out_api_ca }}"
-    api_key: "{{ dsm_api_key }}"
-    name: "{{ dsm_canary_name | default('kmsops-canary', true) }}"
+    api_key: "{{ __carry_out_api_key }}"
+    name: "{{ __carry_out_canary_name }}"
     state: proved
     expected: "{{ carry_out_written.writing }}"
   delegate_to: "{{ __carry_out_api_host }}"

@@ -11,7 +11,7 @@
     step: "{{ __carry_out_phase | default(omit, true) }}"
     problem: "{{ __carry_out_problem | default('') | replace('\n', ' ') }}"
     backup: "{{ (carry_out_plan.restores | default({}, true)).backup.id | default(omit, true) }}"
-  delegate_to: "{{ carry_out_store }}"
+  delegate_to: "{{ __carry_out_store_host }}"
   failed_when: false
   ignore_unreachable: true
   when:
@@ -28,6 +28,6 @@
     subject: "{{ __carry_out_event.subject | default(__carry_out_step.node) }}"
     data: "{{ __carry_out_event.data | default({}) }}"
     run_id: "{{ carry_out_run_id }}"
-  delegate_to: "{{ carry_out_store }}"
+  delegate_to: "{{ __carry_out_store_host }}"
   when: __carry_out_event | length > 0 and carry_out_plan.log | length > 0
   register: carry_out_log

@@ -10,7 +10,7 @@
 # Compared before and after a rehearsal, to show that production has not changed.
 - name: Read the checksum of config.yaml on the production members
   ansible.builtin.stat:
-    path: "{{ dsm_config_path | default('/etc/dsm/config.yaml', true) }}"
+    path: "{{ __carry_out_config_path }}"
     checksum_algorithm: sha256
     get_mime: false
     get_attributes: false
@@ -29,9 +29,11 @@
     cluster_id: "{{ carry_out_plan.log.cluster_id }}"
     id: "{{ __carry_out_report if __carry_out_ends else __carry_out_new_run if __carry_out_rehearses else __carry_out_run }}"
     state: "{{ __carry_out_ends | ternary('ended', 'begun') }}"
-    scenario: "{{ dsm_scenario | default(__carry_out_rehearses | ternary('rehearsal', 'failover'), true) }}"
+    scenario: >-
+      {{ dsm_scenario | default('', true) | kmsops.fortanix_dsm._scenario
+         | default(__carry_out_rehearses | ternary('rehearsal', 'failover'), true) }}
     node: "{{ carry_out_plan.host.node }}"
-    name: "{{ dsm_service_name | default('', true) }}"
+    name: "{{ __carry_out_service_name }}"
     operator: "{{ awx_user_name | default(tower_user_name | default(lookup('ansible.builtin.env', 'USER'), true), true) }}"
     job: "{{ awx_job_id | default(tower_job_id | default('', true), true) | string }}"
     version: "{{ carry_out_plan.host.release }}"
@@ -43,10 +45,10 @@
     objects: "{{ (carry_out_proof if __carry_out_ends else carry_out_canary).objects | default(omit, true) }}"
     problem: "{{ __carry_out_problem | default('') | replace('\n', ' ') }}"
     proved: >-
-      {{ ['canary ' ~ dsm_canary_name | default('kmsops-canary', true) ~ ' of ' ~ carry_out_proof.written_at
+      {{ ['canary ' ~ __carry_out_canary_name ~ ' of ' ~ carry_out_proof.written_at
           ~ ': its keys decrypt, sign and compute MACs'] if carry_out_proof.sequence is defined else [] }}
     not_proved: [that three nodes work together, that clients reach the recovery]
-  delegate_to: "{{ carry_out_store }}"
+  delegate_to: "{{ __carry_out_store_host }}"
   # A recovery continues even if it cannot be recorded.
   failed_when: false
   ignore_unreachable: true
@@ -55,6 +57,12 @@
     __carry_out_ends: "{{ __carry_out_problem is defined }}"
   register: carry_out_reported
 
+- name: Show that the run is not recorded
+  ansible.builtin.debug:
+    msg: "{{ __carry_out_not_recorded }}"
+  when: carry_out_reported.drill is not defined
+  register: __carry_out_unrecorded
+
 - name: Show the result
   ansible.builtin.debug:
     msg: "{{ [carry_out_reported.drill.sentence] + carry_out_plan.notes }}"
@@ -62,21 +70,21 @@
 
 - name: Write the page of the drill or recovery
   when:
-    - dsm_report_directory | default('', true) | length > 0
+    - __carry_out_report_directory | length > 0
     - carry_out_reported.drill.ended | default('', true) | length > 0
-  delegate_to: "{{ __carry_out_control_host }}"
+  delegate_to: "{{ carry_out_report_host }}"
   become: false
   block:
     - name: Create the directory for reports
       ansible.builtin.file:
-        path: "{{ dsm_report_directory }}"
+        path: "{{ __carry_out_report_directory }}"
         state: directory
         mode: '0755'
 
     - name: Write the page
       kmsops.fortanix_dsm.report_page:
         document: "{{ carry_out_reported.drill }}"
-        path: "{{ dsm_report_directory }}/{{ carry_out_reported.drill.id }}.html"
+        path: "{{ __carry_out_report_directory }}/{{ carry_out_reported.drill.id }}.html"
         # The playbook signs the page at the end of the run.
         log: {signed_by: "{{ dsm_evidence_key | default('', true) | basename }}"}
       register: carry_out_page

@@ -3,10 +3,10 @@
 ---
 - name: Check that the canary can be written in production
   kmsops.fortanix_dsm.canary:
-    endpoint: {address: "{{ carry_out_plan.production.address }}", host: "{{ dsm_service_name | default(omit, true) }}"}
+    endpoint: {address: "{{ carry_out_plan.production.address }}", host: "{{ __carry_out_service_name | default(omit, true) }}"}
     ca_path: "{{ __carry_out_api_ca }}"
-    api_key: "{{ dsm_api_key }}"
-    name: "{{ dsm_canary_name | default('kmsops-canary', true) }}"
+    api_key: "{{ __carry_out_api_key }}"
+    name: "{{ __carry_out_canary_name }}"
     state: written
   delegate_to: "{{ __carry_out_api_host }}"
   become: false

@@ -5,11 +5,11 @@
 - name: Check the Kubernetes secrets of production
   kmsops.fortanix_dsm.restore:
     candidates: []
-    steps: "{{ dsm_restore_steps }}"
+    steps: "{{ __dsm_options.dsm_restore_steps | default(dsm_restore_steps) }}"
     confirm: "{{ carry_out_plan.restores.node }}"
     host_role: dr
     isolation: {production_endpoints: []}
-    secrets_path: "{{ dsm_secrets_path | default('/etc/dsm/secrets.yaml', true) }}"
+    secrets_path: "{{ __carry_out_secrets_path }}"
     accept: "{{ carry_out_accept }}"
   check_mode: true
   changed_when: false

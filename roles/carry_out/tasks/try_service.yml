@@ -4,10 +4,10 @@
 # The old production and a recovery have the same canary keys. Only a new value shows which cluster clients reach.
 - name: Write a new canary value on the host
   kmsops.fortanix_dsm.canary:
-    endpoint: {address: "{{ carry_out_plan.host.address }}", host: "{{ __carry_out_service.host }}"}
+    endpoint: {address: "{{ carry_out_plan.host.address }}", host: "{{ __carry_out_service_name }}"}
     ca_path: "{{ __carry_out_api_ca }}"
-    api_key: "{{ dsm_api_key }}"
-    name: "{{ dsm_canary_name | default('kmsops-canary', true) }}"
+    api_key: "{{ __carry_out_api_key }}"
+    name: "{{ __carry_out_canary_name }}"
     state: written
   delegate_to: "{{ __carry_out_api_host }}"
   become: false
@@ -20,8 +20,8 @@
   kmsops.fortanix_dsm.canary:
     endpoint: "{{ __carry_out_service }}"
     ca_path: "{{ __carry_out_api_ca }}"
-    api_key: "{{ dsm_api_key }}"
-    name: "{{ dsm_canary_name | default('kmsops-canary', true) }}"
+    api_key: "{{ __carry_out_api_key }}"
+    name: "{{ __carry_out_canary_name }}"
     state: proved
   delegate_to: "{{ __carry_out_api_host }}"
   become: false

@@ -1,50 +1,86 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# The options that the calling role got, by the names of the variables that they stand for. They win over these variables,
+# also in the roles and modules that this role calls, and nowhere else.
+__dsm_options: "{{ __carry_out_options | default({}) if carry_out_entry else {} }}"
+
+# -- settings: the option, else the variable, else the default. tasks/settings.yml has those that most tasks need.
+__carry_out_api_key: "{{ __dsm_options.dsm_api_key | default(dsm_api_key) | default('', true) }}"
+__carry_out_canary_name: "{{ __dsm_options.dsm_canary_name | default(dsm_canary_name) | default('kmsops-canary', true) }}"
+__carry_out_client_host: "{{ __dsm_options.dsm_client_host | default(dsm_client_host) | default(__carry_out_store_host, true) }}"
+__carry_out_control_host: "{{ dsm_control_host | default('localhost', true) }}"
+__carry_out_isolate_host: "{{ __dsm_options.dsm_isolate_host | default(dsm_isolate_host) | default(__carry_out_control_host, true) }}"
+__carry_out_prefix: "{{ __dsm_options.dsm_prefix | default(dsm_prefix) | default(0, true) }}"
+__carry_out_recovery_backup: "{{ __dsm_options.dsm_recovery_backup | default(dsm_recovery_backup) | default(dsm_backup, true) | default({}, true) }}"
+__carry_out_recovery_sources: "{{ __dsm_options.dsm_recovery_sources | default(dsm_recovery_sources) | default([], true) }}"
+__carry_out_report_directory: "{{ __dsm_options.dsm_report_directory | default(dsm_report_directory) | default('', true) }}"
+__carry_out_secrets_path: "{{ __dsm_options.dsm_secrets_path | default(dsm_secrets_path) | default('/etc/dsm/secrets.yaml', true) }}"
+
+# -- settings of the host of a step, or of __carry_out_node. Variables of the play count for its own host only.
+__carry_out_isolate_argv: >-
+  {{ __dsm_options.dsm_isolate_argv | default(dsm_isolate_argv) | default([], true)
+     if __carry_out_step.host == inventory_hostname else hostvars[__carry_out_step.host].dsm_isolate_argv | default([], true) }}
+__carry_out_unisolate_argv: >-
+  {{ __dsm_options.dsm_unisolate_argv | default(dsm_unisolate_argv) | default([], true)
+     if __carry_out_step.host == inventory_hostname else hostvars[__carry_out_step.host].dsm_unisolate_argv | default([], true) }}
+__carry_out_config_path_of_node: >-
+  {{ __carry_out_config_path if __carry_out_node == inventory_hostname
+     else __dsm_options.dsm_config_path | default(hostvars[__carry_out_node].dsm_config_path) | default('/etc/dsm/config.yaml', true) }}
+__carry_out_version_argv_of_node: >-
+  {{ __dsm_options.dsm_version_argv | default(dsm_version_argv) | default([], true) if __carry_out_node == inventory_hostname
+     else hostvars[__carry_out_node].dsm_version_argv | default([], true) }}
+
+# -- hosts. The playbooks have looked for the names of groups in the whole inventory.
+__carry_out_selected: "{{ hostvars.localhost.__dsm_selection | default({}) }}"
+__carry_out_store_group: "{{ dsm_store_group | default(__carry_out_selected.dsm_store_group, true) | default('dsm_store', true) }}"
+__carry_out_sources_group: >-
+  {{ dsm_backup_sources_group | default(__carry_out_selected.dsm_backup_sources_group, true) | default('dsm_backup_sources', true) }}
+__carry_out_node_groups:
+  - "{{ dsm_nodes_group | default(__carry_out_selected.dsm_nodes_group, true) | default('dsm_nodes', true) }}"
+  - "{{ dsm_dr_nodes_group | default(__carry_out_selected.dsm_dr_nodes_group, true) | default('dsm_dr_nodes', true) }}"
+  - "{{ dsm_spare_nodes_group | default(__carry_out_selected.dsm_spare_nodes_group, true) | default('dsm_spare_nodes', true) }}"
+  - "{{ dsm_home_nodes_group | default(__carry_out_selected.dsm_home_nodes_group, true) | default('dsm_home_nodes', true) }}"
+__carry_out_other_groups:
+  - "{{ __carry_out_sources_group }}"
+  - "{{ __carry_out_store_group }}"
+  - "{{ dsm_second_store_group | default(__carry_out_selected.dsm_second_store_group, true) | default('dsm_second_store', true) }}"
+__carry_out_production: "{{ carry_out_production | kmsops.fortanix_dsm._named_endpoints(__carry_out_service_name) }}"
+__carry_out_known: >-
+  {{ groups | kmsops.fortanix_dsm.dsm_nodes(
+       hostvars, __carry_out_node_groups, __carry_out_other_groups | select('in', groups) | map('extract', groups) | flatten) }}
+
+# -- the run
 __carry_out_step: "{{ carry_out_plan.next }}"
 __carry_out_rehearses: "{{ carry_out_goal.goal == 'rehearse' }}"
+__carry_out_cleans_up: "{{ __carry_out_rehearses and not carry_out_goal.keep | default(false) }}"
+__carry_out_checks: >-
+  {{ carry_out_preflight.checks | default([])
+     + (dsm_scenario | default('', true) | kmsops.fortanix_dsm._scenario_problems if carry_out_goal.goal in ['rehearse', 'fail_over', 'open'] else []) }}
 __carry_out_new_run: "{{ __carry_out_rehearses | ternary('drill', 'recovery') ~ now(utc=true, fmt='-%Y%m%dT%H%M%SZ') }}"
 # The ID of the report that this run has begun and not ended, if there is one
 __carry_out_report: "{{ carry_out_reported.drill.id if carry_out_reported.drill is defined and not carry_out_reported.drill.ended else '' }}"
+__carry_out_not_recorded: >-
+  NOT_RECORDED: the store has no complete record of this {{ __carry_out_rehearses | ternary('rehearsal', 'recovery') }}:
+  {{ (carry_out_reported.msg | default('its event log cannot be written')).rstrip('.') }}. What to do: check {{ __carry_out_store_path }}
+  on {{ __carry_out_store | default('the store', true) }}{{ __carry_out_rehearses | ternary(', then rehearse again', ' after the recovery') }}.
 # What record.yml writes
 __carry_out_phase: ''
 __carry_out_event: {}
-# Any node of the inventory may belong to a production that still runs.
-__carry_out_nodes: "{{ (__carry_out_known + carry_out_hosts) | unique }}"
-__carry_out_known: >-
-  {{ groups | kmsops.fortanix_dsm.dsm_nodes(
-       hostvars,
-       [dsm_nodes_group | default('dsm_nodes', true), dsm_dr_nodes_group | default('dsm_dr_nodes', true),
-        dsm_spare_nodes_group | default('dsm_spare_nodes', true), dsm_home_nodes_group | default('dsm_home_nodes', true)],
-       groups[dsm_backup_sources_group | default('dsm_backup_sources', true)] | default([])
-       + groups[dsm_store_group | default('dsm_store', true)] | default([])
-       + groups[dsm_second_store_group | default('dsm_second_store', true)] | default([])) }}
-__carry_out_store_path: "{{ hostvars[carry_out_store].dsm_store_path | default(dsm_store_path, true) | default('/srv/dsm-store', true) }}"
-__carry_out_store_key: >-
-  {{ hostvars[carry_out_store].dsm_store_key_file | default(dsm_store_key_file, true) | default('/etc/kmsops/pull_ed25519', true) }}
-__carry_out_store_python: >-
-  {{ hostvars[carry_out_store].dsm_store_python | default(dsm_store_python, true) | default('/opt/kmsops/store-venv/bin/python3', true) }}
-__carry_out_known_hosts: >-
-  {{ hostvars[carry_out_store].dsm_store_known_hosts | default(dsm_store_known_hosts, true) | default('/etc/kmsops/known_hosts', true) }}
 __carry_out_deliveries: >-
-  {{ carry_out_sources | kmsops.fortanix_dsm.dsm_ship_sources(
+  {{ __carry_out_sources | kmsops.fortanix_dsm.dsm_ship_sources(
        groups['all'], login={'key_file': __carry_out_store_key, 'known_hosts': __carry_out_known_hosts}, folded=__carry_out_ledger.folded) }}
-__carry_out_control_host: "{{ dsm_control_host | default('localhost', true) }}"
-__carry_out_api_host: "{{ dsm_api_host | default(__carry_out_control_host, true) }}"
-__carry_out_api_ca: >-
-  {{ dsm_api_ca | default('', true)
-     | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true)) }}
 __carry_out_service:
-  address: "{{ dsm_service_address | default(dsm_service_name, true) | default('', true) }}"
-  host: "{{ dsm_service_name | default('', true) }}"
+  address: "{{ __carry_out_service_address | default(__carry_out_service_name, true) }}"
+  host: "{{ __carry_out_service_name }}"
   port: "{{ carry_out_port | int }}"
 # The service of the cluster on the host itself
 __carry_out_endpoint:
   address: "{{ __carry_out_step.address }}"
-  host: "{{ dsm_service_name | default(__carry_out_step.address, true) }}"
+  host: "{{ __carry_out_service_name | default(__carry_out_step.address, true) }}"
 __carry_out_isolation:
-  service_name: "{{ dsm_service_name | default('', true) }}"
-  service_address: "{{ dsm_service_address | default('', true) }}"
+  service_name: "{{ __carry_out_service_name }}"
+  service_address: "{{ __carry_out_service_address }}"
   production_endpoints: "{{ __carry_out_step.production }}"
 __carry_out_failure: >-
   {{ [ansible_failed_result.msg | default(ansible_failed_task.name), ansible_failed_result.remedy | default('')] | select | join(' What to do: ') }}

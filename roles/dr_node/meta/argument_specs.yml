@@ -36,7 +36,10 @@ argument_specs:
         type: str
         default: ''
       dr_node_store_path: {type: str, description: Taken from C(dsm_store_path).}
-      dr_node_store_datacenter: {type: str, default: '', description: Has no effect. The hosts and the store are asked.}
+      dr_node_store_datacenter:
+        description: Data centre of the store, to warn if production has nodes there. Its C(dsm_datacenter) when empty.
+        type: str
+        default: ''
       dr_node_backup_sources:
         description: Directories that production delivers its backups to.
         type: list

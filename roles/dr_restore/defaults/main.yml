@@ -9,3 +9,5 @@ dr_restore_start_over: "{{ dsm_start_over | default(false, true) }}"
 dr_restore_trial_hosts: "{{ dr_restore_hosts }}"
 dr_restore_run_id: "{{ dsm_run_id | default('', true) | string }}"
 dr_restore_accept: "{{ dsm_accept | default([], true) | kmsops.fortanix_dsm.dsm_codes }}"
+dr_restore_drill: false
+dr_restore_inventory_outdated: false

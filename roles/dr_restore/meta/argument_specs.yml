@@ -34,7 +34,13 @@ argument_specs:
       dr_restore_store_python: {type: str, description: Taken from C(dsm_store_python).}
       dr_restore_cluster_id: {type: str, description: Taken from C(dsm_cluster_id).}
       dr_restore_backup: {type: str, description: Taken from C(dsm_backup_id).}
-      dr_restore_tries: {type: int, default: 1, description: Has no effect. The hosts and the store are asked.}
+      dr_restore_tries:
+        description:
+          - Maximum number of backups that one run tries if the master key does not open on the node. A backup from a time when the node
+            was a member is tried second in any case.
+          - Taken from C(dsm_tries). Only counts if one of them is set.
+        type: int
+        default: 1
       dr_restore_staging:
         description: Directory on the node that the backup is copied to.
         type: str
@@ -86,14 +92,14 @@ argument_specs:
         default: false
       dr_restore_service_name: {type: str, description: Taken from C(dsm_service_name).}
       dr_restore_service_address: {type: str, description: Taken from C(dsm_service_address).}
-      dr_restore_look: {type: bool, default: true, description: Has no effect. The hosts and the store are asked.}
+      dr_restore_look: {type: bool, default: true, description: Has no effect. The state of the node is always read first.}
       dr_restore_members:
         description: Inventory hosts of the production members, used to check which of them still respond.
         type: list
         elements: str
         default: []
       dr_restore_production_endpoints:
-        description: Has no effect. The hosts and the store are asked.
+        description: Nodes of production that the DR node must not reach, besides those that the hosts and the store name.
         type: list
         elements: dict
         options:
@@ -124,8 +130,16 @@ argument_specs:
       dr_restore_start_timeout: {type: int, description: Taken from C(dsm_start_timeout).}
       dr_restore_reference_time: {type: str, description: Taken from C(dsm_disaster_at).}
       dr_restore_start_over: {type: bool, description: Taken from C(dsm_start_over).}
-      dr_restore_second_store: {type: str, default: '', description: Has no effect. The hosts and the store are asked.}
-      dr_restore_inventory_outdated: {type: bool, default: false, description: Has no effect. The hosts and the store are asked.}
+      dr_restore_second_store:
+        description: Inventory group of a second store, which a refusal names if the first one cannot be read.
+        type: str
+        default: ''
+      dr_restore_inventory_outdated:
+        description:
+          - Whether another cluster has replaced the production in the inventory. A restore is then refused while that cluster responds,
+            unless C(PRODUCTION_RESTORED) is accepted.
+        type: bool
+        default: false
       dr_restore_attested_by: {type: str, description: Taken from C(dsm_attested_by).}
       dr_restore_trial_hosts:
         description:
@@ -134,7 +148,12 @@ argument_specs:
         type: list
         elements: str
       dr_restore_rotated_at: {type: str, description: Taken from C(dsm_master_key_rotated_at).}
-      dr_restore_drill: {type: bool, default: false, description: Has no effect. The hosts and the store are asked.}
+      dr_restore_drill:
+        description:
+          - Whether this is a rehearsal. Its cluster stays on the isolated node for your own checks, and is never opened to clients. The
+            next rehearsal, preparation or recovery wipes it.
+        type: bool
+        default: false
       dr_restore_report_directory: {type: str, description: Taken from C(dsm_report_directory).}
       dr_restore_report_host: {type: str, description: Taken from C(dsm_control_host).}
       dr_restore_run_id: {type: str, description: Taken from C(dsm_run_id).}

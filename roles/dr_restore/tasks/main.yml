@@ -6,7 +6,12 @@
     name: kmsops.fortanix_dsm.carry_out
   vars:
     carry_out_entry: dr_restore
-    carry_out_goal: {goal: fail_over, backup: "{{ dr_restore_backup }}", again: "{{ dr_restore_start_over }}"}
+    carry_out_goal:
+      goal: "{{ dr_restore_drill | bool | ternary('rehearse', 'fail_over') }}"
+      keep: true
+      backup: "{{ dr_restore_backup }}"
+      again: "{{ dr_restore_start_over }}"
+      replaced: "{{ dr_restore_inventory_outdated }}"
     carry_out_hosts: "{{ (dr_restore_members + dr_restore_hosts + dr_restore_trial_hosts + [inventory_hostname]) | unique }}"
     carry_out_confirm: "{{ dr_restore_confirm }}"
     carry_out_accept: "{{ dr_restore_accept }}"

@@ -28,7 +28,7 @@ argument_specs:
       node_state_store_path: {type: str, description: Taken from C(dsm_store_path).}
       node_state_cluster_id: {type: str, description: Taken from C(dsm_cluster_id).}
       node_state_production_endpoints:
-        description: Has no effect. The hosts and the store are asked.
+        description: Nodes of production, besides those that the hosts and the store name.
         type: list
         elements: dict
         options:

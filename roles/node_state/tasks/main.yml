@@ -16,6 +16,20 @@
     - node_state_must_respond | bool
     - carry_out_plan.state.kind == 'unknown'
 
-- name: Save the state of the node
+- name: Repeat what the node has reported
+  kmsops.fortanix_dsm.cluster_info:
+    kubeconfig: "{{ node_state_kubeconfig | default(omit, true) }}"
+    api_address: "{{ node_state_address | default(omit, true) }}"
+    ca_path: "{{ node_state_node_api_ca | default(omit, true) }}"
+    api_host: "{{ node_state_service_name | default(omit, true) }}"
+  ignore_unreachable: true
+  failed_when: false
+  vars:
+    __dsm_reuse_seconds: 60
+  register: node_state_own
+
+- name: Save the state of the node, and what the store has
   ansible.builtin.set_fact:
     node_state_found: "{{ carry_out_plan.state }}"
+    node_state_ledger: "{{ __carry_out_ledger | default({}) }}"
+    node_state_catalogue: "{{ __carry_out_catalogue | default({}) }}"

@@ -47,7 +47,13 @@ argument_specs:
         description: Port of the service.
         type: int
         default: 443
-      open_service_production: {type: list, elements: dict, default: [], description: Has no effect. The hosts and the store are asked.}
+      open_service_production:
+        description:
+          - Nodes of the old production, besides those that the hosts and the store name, each with C(address), C(name) and C(port). The
+            role refuses while one of them responds.
+        type: list
+        elements: dict
+        default: []
       open_service_api_host: {type: str, description: Taken from C(dsm_api_host) or C(dsm_control_host).}
       open_service_api_ca: {type: str, description: Taken from C(dsm_api_ca).}
       open_service_api_key:

@@ -141,7 +141,7 @@ def commands(node: str) -> list[tuple[str, str]]:
         (f"{recover} --check", "shows the plan; changes nothing"),
         (recover, f"restores production on {node}, in isolation. Started again, it goes on where it stopped"),
         ("./recover.sh expand_cluster", "adds nodes until the recovered cluster has three"),
-        (f'{recover} -e dsm_open_service=true -e dsm_accepted_by="YOUR NAME"', "leads clients to the recovery"),
+        (f"{recover} -e dsm_open_service=true -e \"dsm_accepted_by='YOUR-NAME'\"", "leads clients to the recovery"),
     ]
 
 

@@ -44,7 +44,7 @@ argument_specs:
       rehearsal_node_api_ca: {type: str, description: Taken from C(dsm_node_api_ca).}
       rehearsal_service_name: {type: str, description: Taken from C(dsm_service_name).}
       rehearsal_production_endpoints:
-        description: Has no effect. The hosts and the store are asked.
+        description: Nodes of production that the DR node must not reach, besides those that the hosts and the store name.
         type: list
         elements: dict
         options:

@@ -7,6 +7,7 @@
       ansible.builtin.include_role: &rehearse
         name: kmsops.fortanix_dsm.carry_out
       vars: &options
+        __rehearsal_corrupted: "{{ dsm_scenario | default('', true) | kmsops.fortanix_dsm._scenario == 'corrupted' }}"
         carry_out_entry: rehearsal
         carry_out_goal:
           goal: rehearse
@@ -25,7 +26,7 @@
               code: REHEARSAL_NOT_ALLOWED
               message: "a rehearsal restores a copy of production's keys on {{ inventory_hostname }}, which is not allowed there"
               remedy: set dsm_rehearsal_allowed for this host in the inventory, if rehearsals are approved there
-            - refuse: "{{ dsm_scenario | default('', true) == 'corrupted' and dsm_backup_id | default('latest', true) | trim | lower == 'latest' }}"
+            - refuse: "{{ __rehearsal_corrupted and dsm_backup_id | default('latest', true) | trim | lower == 'latest' }}"
               code: BACKUP_TIME_MISSING
               message: the scenario is corrupted data, and the newest backup would have the corruption
               remedy: "add the time at which it began, in UTC: -e dsm_backup_id=before:{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:00Z') }}"
@@ -55,11 +56,18 @@
     name: kmsops.fortanix_dsm.carry_out
     tasks_from: report.yml
   vars:
+    carry_out_entry: rehearsal
     carry_out_goal: {goal: rehearse}
     __carry_out_problem: "{{ __rehearsal_problem | default('') }}"
   when: carry_out_reported.drill is defined and not carry_out_reported.drill.ended
 
 - name: Fail as the rehearsal did
   ansible.builtin.fail:
-    msg: "{{ __rehearsal_problem }}"
+    msg: "{{ [__rehearsal_problem, __carry_out_unrecorded.msg | default('')] | select | join('\n') }}"
   when: __rehearsal_problem is defined
+
+# Without its record, a rehearsal proves nothing to an auditor.
+- name: Fail if the rehearsal is not recorded
+  ansible.builtin.fail:
+    msg: "The keys decrypt on {{ inventory_hostname }}, and it is empty again. {{ __carry_out_unrecorded.msg }}"
+  when: __carry_out_unrecorded.msg is defined

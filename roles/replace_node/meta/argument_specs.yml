@@ -14,7 +14,7 @@ argument_specs:
       - The kmsops.fortanix_dsm contributors
     options:
       replace_node_nodes:
-        description: Inventory hosts of the cluster nodes.
+        description: Inventory hosts of the cluster nodes, including the new one.
         type: list
         elements: str
         default: []

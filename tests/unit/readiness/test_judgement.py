@@ -252,7 +252,8 @@ def test_after_a_failover_it_names_the_next_dr_node_and_the_way_home() -> None:
     former = (StandBy("dc1-n1", "former"), host("dc2-n1", "retired", "former"))
     first = judgement.judge(replace(READY, folded=folded, standby=former))["facts"][0]
     assert "on dr1, spare1 since 22 Dec 2026 (accepted by Ada), with no DR node" in first["message"]
-    assert "dsm_confirm=dc2-n1 -e dsm_attested_by" in first["remedy"] and first["remedy"].endswith("fail_back --check")
+    assert 'dsm_confirm=dc2-n1 -e "dsm_attested_by' in first["remedy"]
+    assert first["remedy"].endswith("fail_back --check")
 
 
 def test_the_report_says_what_is_lost_how_long_it_takes_and_what_comes_next() -> None:

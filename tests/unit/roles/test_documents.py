@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import mirrored
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._role_options import standing_for
 
 ROLES = sorted((Path(__file__).resolve().parents[3] / "roles").iterdir())
 
@@ -26,8 +26,12 @@ def read_elsewhere(role: Path) -> dict[str, str]:
     """Options that role ``carry_out`` reads for a role, by name, with the variables that they stand for."""
     if "carry_out_entry" not in (role / "tasks" / "main.yml").read_text(encoding="utf-8"):
         return {}
-    found = mirrored(options(role), role.name, options(role.parent / "carry_out"))
+    found = standing_for(options(role), role.name)
     return {one["option"]: one["variable"] for one in found}
+
+
+def defaults_of(role: Path) -> dict[str, Any]:
+    return dict(yaml.safe_load((role / "defaults" / "main.yml").read_text(encoding="utf-8")))
 
 
 @pytest.fixture(params=ROLES, ids=lambda role: role.name)
@@ -44,20 +48,27 @@ def test_a_readme_shows_the_role_with_variables_that_it_has(role: Path) -> None:
     assert f"ansible-doc -t role kmsops.fortanix_dsm.{role.name}`" in text
 
 
+def is_default(specified: Any, written: Any) -> bool:
+    """Whether a default is as specified. In role ``carry_out``, it comes after the option of the calling role."""
+    after_option = re.fullmatch(r"\{\{ __dsm_options\.\w+ \| default\((.*?)(, true)?\) \}\}", str(written))
+    return bool(specified == (yaml.safe_load(after_option[1]) if after_option else written))
+
+
 def test_defaults_are_those_of_the_specification(role: Path) -> None:
-    defaults = yaml.safe_load((role / "defaults" / "main.yml").read_text(encoding="utf-8"))
+    defaults, passed_on = defaults_of(role), defaults_of(role.parent / "carry_out")
     specified, elsewhere = options(role), read_elsewhere(role)
     assert set(defaults) <= set(specified), "a default of no variable"
     differing = {
         name: (option["default"], defaults.get(name))
         for name, option in specified.items()
-        if "default" in option and name in defaults and option["default"] != defaults[name]
+        if "default" in option and name in defaults and not is_default(option["default"], defaults[name])
     }
     assert differing == {}
     for name, option in specified.items():
         text = " ".join([option["description"]] if isinstance(option["description"], str) else option["description"])
         for taken in re.findall(r"Taken from C\((dsm_\w+)\)", text):
-            assert taken in f"{defaults.get(name)} {elsewhere.get(name)}", f"{name} is not taken from {taken}"
+            read = f"{defaults.get(name)} {elsewhere.get(name)} {passed_on.get(elsewhere.get(name))}"
+            assert taken in read, f"{name} is not taken from {taken}"
 
 
 def test_what_a_role_takes_it_uses(role: Path) -> None:
@@ -68,3 +79,19 @@ def test_what_a_role_takes_it_uses(role: Path) -> None:
         text += rules.replace('given["', " preflight_")
     unused = {name for name in options(role) if not re.search(rf"\b{name}\b", text)} - set(read_elsewhere(role))
     assert [name for name in unused if "Has no effect" not in options(role)[name]["description"]] == []
+
+
+def test_no_variable_is_read_without_the_option_that_stands_for_it() -> None:
+    """Role ``carry_out`` and the roles that it calls would ignore the option."""
+    roles = ROLES[0].parent
+    variables = {variable for role in ROLES for variable in read_elsewhere(role).values()}
+    called = ("backup_config", "backup_ship", "backup_verify", "join_node")
+    files = [*(roles / "carry_out").glob("[dtv]*/**/*.yml"), *(roles / name / "defaults/main.yml" for name in called)]
+    found = set()
+    for path in files:
+        for template in re.findall(r"(?s)\{\{.*?\}\}", path.read_text(encoding="utf-8")):
+            read = set(re.findall(r"(?<![\w.])dsm_\w+", template)) & variables
+            found |= {name for name in read if f"__dsm_options.{name}" not in template}
+    passed_by_steps = {"dsm_backup_max_age", "dsm_cluster_id", "dsm_node_name"}
+    read_by_the_planner = {"dsm_second_store_group"}
+    assert found == passed_by_steps | read_by_the_planner

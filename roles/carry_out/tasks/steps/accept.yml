@@ -9,7 +9,7 @@
 # config.yaml still has the destination of the lost production. Without it, the next plan enables the backups.
 - name: Remove the backup destination of production from config.yaml
   kmsops.fortanix_dsm.backup_config:
-    path: "{{ dsm_config_path | default('/etc/dsm/config.yaml', true) }}"
+    path: "{{ __carry_out_config_path }}"
     backup: {state: absent}
     audit_backup: {state: absent}
     apply: false

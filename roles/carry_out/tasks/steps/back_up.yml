@@ -6,8 +6,8 @@
     name: kmsops.fortanix_dsm.backup_ship
   vars:
     backup_ship_members: "{{ carry_out_plan.production.hosts }}"
-    backup_ship_store: "{{ carry_out_store }}"
-    backup_ship_sources: "{{ carry_out_sources }}"
+    backup_ship_store: "{{ __carry_out_store }}"
+    backup_ship_sources: "{{ __carry_out_sources }}"
     backup_ship_now: true
     backup_ship_wait: "{{ carry_out_backup_wait }}"
     backup_ship_run_id: "{{ carry_out_run_id }}"

@@ -3,25 +3,31 @@
 ---
 - name: Read config.yaml on a member of production
   ansible.builtin.slurp:
-    src: "{{ hostvars[__carry_out_step.what].dsm_config_path | default('/etc/dsm/config.yaml', true) }}"
+    src: "{{ __carry_out_config_path_of_node }}"
   delegate_to: "{{ __carry_out_step.what }}"
+  vars:
+    __carry_out_node: "{{ __carry_out_step.what }}"
   no_log: true
   register: __carry_out_config
 
 - name: Create the directory of config.yaml on the host
   ansible.builtin.file:
-    path: "{{ hostvars[__carry_out_step.host].dsm_config_path | default('/etc/dsm/config.yaml', true) | dirname }}"
+    path: "{{ __carry_out_config_path_of_node | dirname }}"
     state: directory
     mode: '0755'
   delegate_to: "{{ __carry_out_step.host }}"
+  vars:
+    __carry_out_node: "{{ __carry_out_step.host }}"
 
 - name: Write config.yaml on the host
   ansible.builtin.copy:
     content: "{{ __carry_out_config.content | b64decode }}"
-    dest: "{{ hostvars[__carry_out_step.host].dsm_config_path | default('/etc/dsm/config.yaml', true) }}"
+    dest: "{{ __carry_out_config_path_of_node }}"
     owner: root
     group: root
     mode: '0600'
   delegate_to: "{{ __carry_out_step.host }}"
+  vars:
+    __carry_out_node: "{{ __carry_out_step.host }}"
   diff: false
   no_log: true

@@ -1,15 +1,20 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# Saved first, because a delegated task sees the connection variables of its delegate.
+- name: Read the command
+  ansible.builtin.set_fact:
+    __carry_out_firewall_argv: "{{ __carry_out_unisolate_argv }}"
+
 - name: Lift the isolation of the host
   ansible.builtin.command:
-    argv: "{{ hostvars[__carry_out_step.host].dsm_unisolate_argv }}"
+    argv: "{{ __carry_out_firewall_argv }}"
     stdin: ''
-  delegate_to: "{{ dsm_isolate_host | default(__carry_out_control_host, true) }}"
+  delegate_to: "{{ __carry_out_isolate_host }}"
   become: "{{ carry_out_isolate_become | bool }}"
   changed_when: false
   # If it is not set, a person has done that.
-  when: hostvars[__carry_out_step.host].dsm_unisolate_argv | default([], true) | length > 0
+  when: __carry_out_firewall_argv | length > 0
 
 - name: Remove the note that the host is isolated
   ansible.builtin.file:

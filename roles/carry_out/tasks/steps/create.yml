@@ -8,8 +8,8 @@
 
 - name: Bootstrap a new cluster
   kmsops.fortanix_dsm.cluster_create:
-    self_address: "{{ __carry_out_step.address }}{{ (dsm_prefix | default(0, true) | int > 0) | ternary('/' ~ dsm_prefix | default('', true), '') }}"
-    config: "{{ dsm_config_path | default('/etc/dsm/config.yaml', true) }}"
+    self_address: "{{ __carry_out_step.address }}{{ (__carry_out_prefix | int > 0) | ternary('/' ~ __carry_out_prefix, '') }}"
+    config: "{{ __carry_out_config_path }}"
     confirm: "{{ __carry_out_step.node }}"
     host_role: dr
     expected_addresses: ["{{ __carry_out_step.address }}"]

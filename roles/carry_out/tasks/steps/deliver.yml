@@ -5,14 +5,14 @@
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.backup_config
   vars:
-    backup_config_backup: "{{ dsm_recovery_backup | default(dsm_backup | default({}, true), true) }}"
-    backup_config_audit_backup: "{{ dsm_recovery_audit_backup | default({}, true) }}"
+    backup_config_backup: "{{ __carry_out_recovery_backup }}"
+    backup_config_audit_backup: "{{ __dsm_options.dsm_recovery_audit_backup | default(dsm_recovery_audit_backup) | default({}, true) }}"
 
 - name: Set the same backup destination in config.yaml on the other members
   kmsops.fortanix_dsm.backup_config:
-    path: "{{ dsm_config_path | default('/etc/dsm/config.yaml', true) }}"
-    backup: "{{ dsm_recovery_backup | default(dsm_backup | default({}, true), true) }}"
-    audit_backup: "{{ dsm_recovery_audit_backup | default({'state': 'absent'}, true) }}"
+    path: "{{ __carry_out_config_path }}"
+    backup: "{{ __carry_out_recovery_backup }}"
+    audit_backup: "{{ __dsm_options.dsm_recovery_audit_backup | default(dsm_recovery_audit_backup) | default({'state': 'absent'}, true) }}"
     apply: false
   delegate_to: "{{ __carry_out_member }}"
   loop: "{{ __carry_out_step.others }}"
@@ -30,8 +30,8 @@
     name: kmsops.fortanix_dsm.backup_ship
   vars:
     backup_ship_members: ["{{ inventory_hostname }}"]
-    backup_ship_store: "{{ carry_out_store }}"
-    backup_ship_sources: "{{ dsm_recovery_sources }}"
+    backup_ship_store: "{{ __carry_out_store }}"
+    backup_ship_sources: "{{ __carry_out_recovery_sources }}"
     backup_ship_cluster_id: "{{ carry_out_plan.log.cluster_id }}"
     backup_ship_now: true
     backup_ship_run_id: "{{ carry_out_run_id }}"

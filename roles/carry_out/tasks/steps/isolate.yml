@@ -8,11 +8,16 @@
     __carry_out_restoring: "{{ carry_out_plan.restores }}"
   when: carry_out_plan.restores | length > 0
 
+# Saved first, because a delegated task sees the connection variables of its delegate.
+- name: Read the command
+  ansible.builtin.set_fact:
+    __carry_out_firewall_argv: "{{ __carry_out_isolate_argv }}"
+
 - name: Isolate the host from clients and from production
   ansible.builtin.command:
-    argv: "{{ hostvars[__carry_out_step.host].dsm_isolate_argv }}"
+    argv: "{{ __carry_out_firewall_argv }}"
     stdin: ''
-  delegate_to: "{{ dsm_isolate_host | default(__carry_out_control_host, true) }}"
+  delegate_to: "{{ __carry_out_isolate_host }}"
   become: "{{ carry_out_isolate_become | bool }}"
   changed_when: false
 

@@ -5,13 +5,13 @@
   kmsops.fortanix_dsm.canary:
     endpoint: "{{ __carry_out_endpoint }}"
     ca_path: "{{ __carry_out_api_ca }}"
-    api_key: "{{ dsm_api_key }}"
-    name: "{{ dsm_canary_name | default('kmsops-canary', true) }}"
+    api_key: "{{ __carry_out_api_key }}"
+    name: "{{ __carry_out_canary_name }}"
     state: written
   delegate_to: "{{ __carry_out_api_host }}"
   become: false
   changed_when: false
-  when: dsm_api_key | default('', true) | length > 0
+  when: __carry_out_api_key | length > 0
   register: carry_out_written
   until: carry_out_written is not failed
   retries: "{{ carry_out_timeout | int // 5 }}"

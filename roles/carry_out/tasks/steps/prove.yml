@@ -20,10 +20,10 @@
   kmsops.fortanix_dsm.canary:
     endpoint: "{{ __carry_out_endpoint }}"
     ca_path: "{{ __carry_out_api_ca }}"
-    api_key: "{{ dsm_api_key }}"
-    name: "{{ dsm_canary_name | default('kmsops-canary', true) }}"
+    api_key: "{{ __carry_out_api_key }}"
+    name: "{{ __carry_out_canary_name }}"
     state: proved
-    reference_time: "{{ dsm_disaster_at | default('', true) | string | default(omit, true) }}"
+    reference_time: "{{ __dsm_options.dsm_disaster_at | default(dsm_disaster_at) | default('', true) | string | default(omit, true) }}"
   delegate_to: "{{ __carry_out_api_host }}"
   become: false
   register: carry_out_proof
@@ -37,6 +37,6 @@
 
 - name: Record the result of the recovery
   ansible.builtin.include_tasks: report.yml
-  when: __carry_out_report | length > 0 and not __carry_out_rehearses
+  when: __carry_out_report | length > 0 and not __carry_out_cleans_up
   vars:
     __carry_out_problem: ''

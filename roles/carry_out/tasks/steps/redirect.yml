@@ -16,7 +16,7 @@
   ansible.builtin.copy:
     dest: /var/lib/kmsops/opened.json
     content: |
-      {"schema": 1, "service_name": "{{ dsm_service_name | default('', true) }}"}
+      {"schema": 1, "service_name": "{{ __carry_out_service_name }}"}
     owner: root
     group: root
     mode: "0600"
@@ -25,9 +25,9 @@
   ansible.builtin.command:
     argv: "{{ __carry_out_command.argv }}"
     stdin: ''
-  delegate_to: "{{ dsm_open_service_host | default(__carry_out_control_host, true) }}"
+  delegate_to: "{{ __dsm_options.dsm_open_service_host | default(dsm_open_service_host) | default(__carry_out_control_host, true) }}"
   become: "{{ __carry_out_command.become | default(false) }}"
-  loop: "{{ carry_out_goal.redirection | default(dsm_open_service_steps, true) }}"
+  loop: "{{ carry_out_goal.redirection | default(__dsm_options.dsm_open_service_steps | default(dsm_open_service_steps), true) }}"
   loop_control:
     loop_var: __carry_out_command
     label: "{{ __carry_out_command.name }}"
@@ -36,13 +36,13 @@
 - name: Wait until the service name leads to no node that leaves
   kmsops.fortanix_dsm.health_info:
     endpoints: []
-    service_name: "{{ dsm_service_name }}"
+    service_name: "{{ __carry_out_service_name }}"
     timeout: 3
   delegate_to: "{{ __carry_out_api_host }}"
   become: false
   when:
     - __carry_out_step.leaving | length > 0
-    - dsm_service_name | default('', true) | length > 0
+    - __carry_out_service_name | length > 0
   register: __carry_out_led
   until: __carry_out_led.endpoints | default([]) | map(attribute='address') | intersect(__carry_out_step.leaving) | length == 0
   retries: "{{ carry_out_timeout | int // 5 }}"
@@ -56,9 +56,9 @@
 # A separate check from a client host, because the isolation may have exceptions for the hosts above.
 - name: Connect to the service as clients do
   kmsops.fortanix_dsm.health_info:
-    endpoints: ["{{ __carry_out_service | combine({'name': dsm_service_name | default('the service', true)}) }}"]
+    endpoints: ["{{ __carry_out_service | combine({'name': __carry_out_service_name | default('the service', true)}) }}"]
     timeout: 3
-  delegate_to: "{{ dsm_client_host | default(carry_out_store, true) }}"
+  delegate_to: "{{ __carry_out_client_host }}"
   become: false
   failed_when: false
   ignore_unreachable: true
@@ -70,7 +70,7 @@
 - name: Fail if clients cannot reach the service
   ansible.builtin.fail:
     msg: >-
-      SERVICE_UNREACHABLE: clients are redirected to {{ __carry_out_step.node }}, but {{ dsm_client_host | default(carry_out_store, true) }}
+      SERVICE_UNREACHABLE: clients are redirected to {{ __carry_out_step.node }}, but {{ __carry_out_client_host }}
       cannot reach the service. What to do: lift the isolation and check the firewall, then run this again. If a client can log in, add
       -e dsm_accept=SERVICE_UNREACHABLE.
   when:

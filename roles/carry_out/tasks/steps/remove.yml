@@ -6,7 +6,7 @@
     node: "{{ __carry_out_step.on }}"
     also_dead: "{{ carry_out_goal.also_dead | default([]) }}"
     confirm: "{{ __carry_out_step.member_node }}"
-    minimum_size: "{{ dr_node_minimum_size | default(__carry_out_step.minimum_size) | default(carry_out_minimum_size, true) }}"
+    minimum_size: "{{ __dsm_options.carry_out_minimum_size | default(__carry_out_step.minimum_size) | default(carry_out_minimum_size, true) }}"
     timeout: "{{ carry_out_remove_timeout }}"
     accept: "{{ carry_out_accept }}"
   delegate_to: "{{ __carry_out_step.member }}"

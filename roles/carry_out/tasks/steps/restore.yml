@@ -15,14 +15,14 @@
 - name: Restore backup {{ __carry_out_step.backup.id }}
   kmsops.fortanix_dsm.restore:
     candidates: ["{{ __carry_out_copy }}"]
-    steps: "{{ dsm_restore_steps }}"
+    steps: "{{ __dsm_options.dsm_restore_steps | default(dsm_restore_steps) }}"
     confirm: "{{ __carry_out_step.node }}"
     host_role: dr
     expected_addresses: ["{{ __carry_out_step.address }}"]
     isolation: "{{ __carry_out_isolation }}"
-    config: "{{ dsm_config_path | default('/etc/dsm/config.yaml', true) }}"
-    secrets_path: "{{ dsm_secrets_path | default('/etc/dsm/secrets.yaml', true) }}"
-    health_timeout: "{{ dsm_start_timeout | default('') | kmsops.fortanix_dsm.dsm_or(1800) }}"
+    config: "{{ __carry_out_config_path }}"
+    secrets_path: "{{ __carry_out_secrets_path }}"
+    health_timeout: "{{ __dsm_options.dsm_start_timeout | default(dsm_start_timeout) | default('') | kmsops.fortanix_dsm.dsm_or(1800) }}"
     run_id: "{{ __carry_out_run }}"
     # The planner has chosen the backup, going by all records.
     accept: "{{ carry_out_accept + ['JOIN_UNKNOWN', 'LEDGER_MISSING', 'OLDER_THAN_JOIN', 'PLATFORM', 'UNVERIFIED', 'VERSION'] }}"

@@ -8,8 +8,8 @@
         name: kmsops.fortanix_dsm.backup_ship
       vars:
         backup_ship_members: "{{ __carry_out_step.others }}"
-        backup_ship_store: "{{ carry_out_store }}"
-        backup_ship_sources: "{{ dsm_former_sources | default(carry_out_sources, true) }}"
+        backup_ship_store: "{{ __carry_out_store }}"
+        backup_ship_sources: "{{ dsm_former_sources | default(__carry_out_sources, true) }}"
         backup_ship_now: true
         backup_ship_wait: "{{ carry_out_backup_wait }}"
         backup_ship_run_id: "{{ carry_out_run_id }}"
@@ -20,9 +20,9 @@
         store: "{{ __carry_out_store_path }}"
         cluster_id: "{{ carry_out_plan.log.cluster_id }}"
         id: "{{ backup_ship_backups | selectattr('fingerprint', 'equalto', __carry_out_step.cluster) | map(attribute='id') | max }}"
-        who: "{{ dsm_attested_by | default('fail_back', true) }}"
+        who: "{{ __dsm_options.dsm_attested_by | default(dsm_attested_by) | default('fail_back', true) }}"
         why: "{{ __carry_out_step.why }}"
-      delegate_to: "{{ carry_out_store }}"
+      delegate_to: "{{ __carry_out_store_host }}"
   rescue:
     - name: Fail before a host of the former production is wiped
       ansible.builtin.fail:

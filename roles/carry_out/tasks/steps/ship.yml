@@ -6,6 +6,6 @@
     name: kmsops.fortanix_dsm.backup_ship
   vars:
     backup_ship_members: "{{ carry_out_plan.production.hosts }}"
-    backup_ship_store: "{{ carry_out_store }}"
-    backup_ship_sources: "{{ carry_out_sources }}"
+    backup_ship_store: "{{ __carry_out_store }}"
+    backup_ship_sources: "{{ __carry_out_sources }}"
     backup_ship_now: false

@@ -10,7 +10,7 @@
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.backup_verify
   vars:
-    backup_verify_store: "{{ carry_out_store }}"
+    backup_verify_store: "{{ __carry_out_store }}"
     backup_verify_cluster_id: "{{ carry_out_plan.log.cluster_id }}"
     backup_verify_ids: ["{{ __carry_out_step.what }}"]
     backup_verify_run_id: "{{ carry_out_run_id }}"

@@ -1,0 +1,34 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# The first play of every playbook. `hosts` of a play sees no variables of the inventory, such as dsm_store_group. So they
+# are read here, and vars/hosts.yml takes them from localhost. Runs on all hosts, so that --limit cannot skip it, but
+# connects to none.
+# The filter in `hosts` makes Ansible load the filters of the collection once, in its main process. Otherwise each task
+# loads them again in its own process, which takes up to a second.
+- name: Select the hosts
+  hosts: "{{ ['localhost', 'all'] + ([] | kmsops.fortanix_dsm.dsm_sentences) }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  become: false
+  run_once: true
+  tags: always
+  tasks:
+    - name: Read the variables that name groups and hosts
+      ansible.builtin.set_fact:
+        __dsm_selection: "{{ hostvars | kmsops.fortanix_dsm._selection(groups['all'], ansible_play_hosts_all) }}"
+      # An inventory may have the controller as 127.0.0.1.
+      delegate_to: "{{ hostvars.localhost.inventory_hostname }}"
+      delegate_facts: true
+
+    - name: Fail if it is not clear where the playbook runs
+      ansible.builtin.fail:
+        msg: "{{ __dsm_problems | kmsops.fortanix_dsm.dsm_sentences | join('\n') }}"
+      when: __dsm_problems | length > 0
+      vars:
+        __dsm_problems: "{{ hostvars.localhost.__dsm_selection.problems + [__dsm_excluded] | selectattr('refuse') | list }}"
+        __dsm_excluded:
+          refuse: "{{ __dsm_on_controller | default(false) and hostvars.localhost.inventory_hostname not in ansible_play_hosts_all }}"
+          code: HOST_NOT_IN_LIMIT
+          message: this playbook runs on localhost, which --limit excludes, so nothing would be done
+          remedy: omit --limit

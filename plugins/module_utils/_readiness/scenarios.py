@@ -1,0 +1,29 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Reads what a rehearsal or a recovery is for, as people write it. Pure."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from .._base.reasons import Reason, Reasons
+from .drill import SCENARIOS
+
+
+def understood(given: t.Any) -> str:
+    """Return a scenario as records have it, such as ``region_lost`` for ``Region lost``. Empty if it is not set."""
+    return re.sub(r"[\s-]+", "_", str(given or "").strip().lower())
+
+
+def problems(given: t.Any) -> list[Reason]:
+    """Return why a scenario is not understood."""
+    if understood(given) in ("", *SCENARIOS):
+        return []
+    return Reasons.of(
+        "SCENARIO_UNKNOWN",
+        f"dsm_scenario is '{given}', which is not a scenario",
+        "write region_lost, unreachable or corrupted, or omit it",
+    )

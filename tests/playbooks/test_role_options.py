@@ -1,0 +1,138 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Options of roles do what they did in every release, win over variables, and count for their role only."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+import pytest
+from playbook_site import API_KEY, NODES, STORE, Played, Site
+
+NIGHTLY = pytest.mark.nightly
+
+
+def role(name: str, options: dict[str, Any], **play: Any) -> dict[str, Any]:
+    """A play that runs a role on dr1. ``options`` lack the name of the role."""
+    given = {f"{name}_{option}": value for option, value in options.items()}
+    include = {"ansible.builtin.include_role": {"name": f"kmsops.fortanix_dsm.{name}"}, "vars": given}
+    return {"hosts": "dr1", "gather_facts": False, "tasks": [include], **play}
+
+
+def own(site: Site, *plays: dict[str, Any], check: bool = False, **variables: Any) -> Played:
+    (site.top / "own.yml").write_text(json.dumps(plays))
+    return site.play("own.yml", *(["--check"] if check else []), dsm_confirm="dr1", **variables)
+
+
+def arguments(played: Played, module: str, name: str) -> list[Any]:
+    return [call.args.get(name) for call in played.calls if call.module == module and not call.check]
+
+
+def test_a_drill_is_a_rehearsal_that_stays_for_own_checks(prepared: Site) -> None:
+    played = own(prepared, role("dr_restore", {"drill": True}))
+    assert played.code == 0 and arguments(played, "cluster_create", "purpose") == ["drill"], played.output
+    assert prepared.cluster_on("dr1") and prepared.world.hosts["dr1"].isolated
+    (record,) = prepared.file("store1", STORE).glob("*/drills/drill-*.json")
+    assert json.loads(record.read_text())["result"] == "passed"
+    planned = prepared.play("prepare_dr_node", "--check", dsm_confirm="dr1")
+    assert planned.code == 0 and "1. wipe dr1" in planned.summary, planned.output
+
+
+def test_an_option_wins_over_its_variable_and_does_not_set_it(prepared: Site) -> None:
+    """The inventory and the command line have wrong values. The variables are unchanged in the next play."""
+    prepared.lose_production()
+    prepared.hostvars["store1"] = {"dsm_store_path": "/srv/other"}
+    prepared.variables.update(dsm_isolate_argv=None, dsm_api_ca="other.pem")
+    options = {
+        "store_path": STORE,
+        "api_key": API_KEY,
+        "api_ca": "dsm-ca.pem",
+        "isolate_argv": ["isolate", "dr1"],
+        "staging": "/var/own-staging",
+        "production_endpoints": [{"address": "192.0.2.250", "port": 8443}],
+    }
+    unchanged = ["dsm_backup.scp is defined", "dsm_store_path is undefined", "dsm_api_ca == 'other.pem'"]
+    later = {"hosts": "dr1", "gather_facts": False, "tasks": [{"ansible.builtin.assert": {"that": unchanged}}]}
+    played = own(prepared, role("dr_restore", options), later, dsm_api_key="wrong")
+    assert played.code == 0 and prepared.events("proved") == [("proved", "dr1")], played.output
+    assert API_KEY not in played.output and list(prepared.file("dr1", "/var/own-staging").iterdir())
+    (isolation,) = arguments(played, "cluster_create", "isolation")
+    assert [one["address"] for one in isolation["production_endpoints"]] == [*NODES.values(), "192.0.2.250"]
+
+
+@NIGHTLY
+def test_options_reach_the_roles_that_a_role_calls(site: Site) -> None:
+    site.variables.update(dsm_store_path="/srv/other", dsm_backup_now_argv=["other"], dsm_kubeconfig="/etc/other")
+    options = {
+        "store_path": STORE,
+        "backup_now_argv": ["backup-now"],
+        "kubeconfig": "/etc/kubernetes/admin.conf",
+        "backup_sources": [site._variables()["dsm_backup_source"]],
+    }
+    played = own(site, role("dr_node", options))
+    assert played.code == 0 and len(site.events("shipped", "verified")) == 2, played.output
+    assert arguments(played, "backup_run", "argv") == [["backup-now"]]
+
+
+def test_the_options_of_one_run_of_a_role_do_not_count_for_the_next(prepared: Site) -> None:
+    first, second = role("node_state", {"store_path": "/srv/other"}), role("dr_restore", {})
+    played = own(prepared, first, second, check=True)
+    assert played.code == 0 and "3. restore backup" in played.output, played.output
+
+
+def test_variables_of_a_play_count_like_those_of_the_inventory(prepared: Site) -> None:
+    usual = {name: prepared._variables()[name] for name in ("dsm_restore_steps", "dsm_isolate_argv", "dsm_api_key")}
+    prepared.variables.update(dict.fromkeys(usual))
+    played = own(prepared, role("dr_restore", {}, vars=usual), check=True)
+    assert played.code == 0 and "1. isolate dr1" in played.output, played.output
+
+
+@NIGHTLY
+def test_fail_over_twice_in_one_playbook(prepared: Site) -> None:
+    prepared.lose_production()
+    fail_over = {"ansible.builtin.import_playbook": "kmsops.fortanix_dsm.fail_over"}
+    played = own(prepared, fail_over, {**fail_over, "vars": {"dsm_open_service": True, "dsm_accepted_by": "Ada"}})
+    assert played.code == 0 and played.ran("backup_run") and prepared.events("accepted"), played.output
+
+
+def test_clients_are_not_redirected_while_a_listed_node_responds(recovered: Site) -> None:
+    """Neither the inventory nor the store knows that node."""
+    world = recovered.world
+    world.join(world.hosts["dr2"], world.found(), recovered.file("dr2", "/"))
+    listed = [{"name": "forgotten", "address": world.hosts["dr2"].address}]
+    played = own(recovered, role("open_service", {"accepted_by": "Ada", "production": listed}))
+    assert played.code != 0 and "NOT_FENCED: forgotten: " in played.output and not played.ran("lead"), played.output
+
+
+@NIGHTLY
+def test_no_backup_is_restored_beside_the_cluster_that_has_replaced_production(replaced: Site) -> None:
+    replaced.groups["dsm_dr_nodes"].append("dr2")
+    play = role("dr_restore", {"inventory_outdated": True, "confirm": "dr2", "accept": ["NO_BACKUP"]}, hosts="dr2")
+    played = own(replaced, play)
+    assert played.code != 0 and "PRODUCTION_RESTORED" in played.codes and not played.ran("isolate"), played.output
+
+
+def test_the_second_store_is_named_as_the_inventory_names_it(prepared: Site) -> None:
+    prepared.world.hosts["store1"].alive = False
+    played = own(prepared, role("dr_restore", {"second_store": "far_away"}), check=True)
+    assert "-e dsm_store_group=far_away" in played.output, played.output
+
+
+def test_a_preparation_checks_its_options_before_the_join(site: Site) -> None:
+    site.world.clusters[site.production].labels = {name: name[:3] for name in NODES}
+    played = own(site, role("dr_node", {"store_datacenter": "dc2", "minimum_size": 4}))
+    assert "the store is in dc2, like production" in played.output, played.output
+    assert "BELOW_MINIMUM: production has 3 of at least 4 nodes" in played.output and not played.ran("cluster_join")
+
+
+@NIGHTLY
+def test_a_run_tries_no_more_backups_than_it_may(prepared: Site) -> None:
+    """No backup opens, because the hardware is new."""
+    for value in ("monday", "tuesday"):
+        prepared.deliver_scheduled(value)
+    assert prepared.play("ship_backups").code == 0
+    prepared.exchange("dr1")
+    prepared.lose_production()
+    played = prepared.play("fail_over", dsm_confirm="dr1", dsm_accept="NO_BACKUP", dsm_tries=1)
+    assert "TOO_MANY_TRIES" in played.codes and len(played.ran("restore")) == 1, played.output

@@ -1,0 +1,31 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The main job from beginning to end. ``make test`` also plays it under the oldest and the newest ansible-core."""
+
+from __future__ import annotations
+
+from playbook_site import API_KEY, SERVICE, Site
+
+
+def test_a_site_with_its_own_names_is_prepared_restored_expanded_and_opened(site: Site) -> None:
+    """The store pulls from the host that ``dsm_backup`` names, and the service name was pasted with a blank."""
+    site.rename_groups()
+    site.variables.update(dsm_backup_source=None, dsm_service_name=f"{SERVICE} ")
+    site.variables["dsm_recovery_sources"] = [{"address": "192.0.2.50", "user": "dsm", "path": "/srv/dsm-drop/*"}]
+    assert site.write("before the disaster")
+    played = [site.play("prepare_dr_node", dsm_confirm="dr1")]
+    site.lose_production()
+    played.append(site.play("fail_over", dsm_confirm="dr1"))
+    played.append(site.play("expand_cluster"))
+    name = "--extra-vars=dsm_accepted_by='Ada Example'"
+    played.append(site.play("fail_over", name, dsm_confirm="dr1", dsm_open_service=True))
+    for one in played:
+        assert one.code == 0, one.output
+        assert "DEPRECATION" not in one.output and API_KEY not in one.output and "hunter2" not in one.output
+    assert "fail_over -e dsm_confirm=dr1 " in played[2].summary
+
+    recovery = site.world.clusters[site.world.service]
+    assert list(recovery.nodes) == ["dr1", "spare1", "spare2"] and "before the disaster" in recovery.keys
+    (accepted,) = [call.args for call in played[3].calls if call.args.get("kind") == "accepted"]
+    assert accepted["data"]["by"] == "Ada Example"
+    assert played[3].ran("backup_run") == [("backup_run", "dr1")]
