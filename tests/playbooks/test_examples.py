@@ -1,0 +1,183 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The examples of roles and of the membership modules are played from their text, in groups that are not ours."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import subprocess
+from collections.abc import Callable
+from typing import NamedTuple
+
+import pytest
+import yaml
+from playbook_site import DROP, NODES, ROOT, STORE, Played, Site
+
+#: What the examples name -> what the simulated site has
+NAMES = {
+    "dsm-a1": "dc1-n1",
+    "dsm-b1": "dc2-n1",
+    "dsm-c1": "dc3-n1",
+    "dsm-a4": "spare2",
+    "oor-dr1": "dr1",
+    "oor-spare": "spare",
+    "oor-store": "store1",
+    "dsm.example.com": "dsm.example.test",
+    "/home/dsmbackup/backup": DROP,
+    "/usr/local/sbin/isolate": "isolate",
+    "/usr/local/sbin/move-vip": "lead",
+}
+RELABEL = {"name": "move the database", "argv": ["move-database", "{node}", "{datacenter}"]}
+#: Private, and in need of systemd. The stories on the lab install the watcher.
+NOT_PLAYED = {"carry_out", "quorum_watch"}
+
+
+def play(site: Site, example: str, *options: str) -> Played:
+    """Play an example. Tasks without a play run on dr1."""
+    content = yaml.safe_load(re.sub("|".join(map(re.escape, NAMES)), lambda name: NAMES[name[0]], example))
+    plays = content if "hosts" in content[0] else [{"hosts": "dr1", "gather_facts": False, "tasks": content}]
+    (site.top / "example.yml").write_text(yaml.safe_dump(plays, sort_keys=False))
+    return site.play("example.yml", *options)
+
+
+def of_module(name: str) -> str:
+    return re.findall(r'(?s)EXAMPLES = r"""(.*?)"""', (ROOT / f"plugins/modules/{name}.py").read_text("utf-8"))[0]
+
+
+def of_role(name: str) -> str:
+    return re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "roles" / name / "README.md").read_text("utf-8"))[0]
+
+
+def test_a_node_joins_leaves_is_wiped_and_gets_a_new_cluster(prepared: Site) -> None:
+    prepared.rename_groups(declared=False)
+    joined = play(prepared, of_module("cluster_join"), "-vvv")
+    assert joined.code == 0 and prepared.cluster_on("dr1") == prepared.production, joined.output
+    (token,) = {call.args["token"] for call in joined.calls if call.module == "cluster_join"}
+    assert token not in joined.output
+
+    removed = play(prepared, of_module("cluster_remove"))
+    assert removed.code == 0 and list(prepared.world.clusters[prepared.production].nodes) == [*NODES], removed.output
+    wiped = play(prepared, of_module("cluster_reset"))
+    assert wiped.code == 0 and prepared.world.hosts["dr1"].cluster == "", wiped.output
+    prepared.world.hosts["dr1"].isolated = True
+    created = play(prepared, of_module("cluster_create"))
+    assert created.code == 0 and prepared.cluster_on("dr1") not in ("", prepared.production), created.output
+
+
+def test_a_join_that_is_refused_tells_why_without_the_token(site: Site) -> None:
+    site.world.hosts["dr1"].isolated = True
+    refused = play(site, of_module("cluster_join"), "-vvv")
+    (token,) = {call.args["token"] for call in refused.calls if call.module == "cluster_join"}
+    assert refused.code != 0 and "PEER_UNREACHABLE" in refused.output and token not in refused.output, refused.output
+
+
+# -- roles ------------------------------------------------------------------------------------------------------------
+
+
+def with_variables(**variables: object) -> Callable[[Site], None]:
+    return lambda site: site.variables.update(variables)
+
+
+def with_a_delivery(site: Site) -> None:
+    site.deliver_scheduled("today")
+
+
+def with_own_restore_steps(site: Site) -> None:
+    site.lose_production()
+    steps = site._variables()["dsm_restore_steps"]
+    site.variables.update(my_restore_steps=steps, dsm_restore_steps=None, dsm_isolate_argv=None)
+
+
+def with_a_broken_node(site: Site) -> None:
+    site.world.hosts["dc2-n1"].alive = False
+    site.groups["my_dsm_nodes"].append("spare2")
+    site.variables["dsm_version_argv"] = ["dsm-release"]
+
+
+def with_officers(site: Site) -> None:
+    (site.top / "keys").mkdir()
+    for name in ("first", "second"):
+        files = ["-keyout", f"{name}.key", "-out", f"keys/{name}-officer.pem"]
+        request = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", f"/CN={name}", *files]
+        subprocess.run(request, cwd=site.top, check=True, capture_output=True)
+
+
+def with_a_second_store(site: Site) -> None:
+    site.groups["my_second_store"] = ["dr2"]
+    site.file("dr2", STORE).mkdir(parents=True, mode=0o700)
+
+
+def with_a_drill_and_a_key(site: Site) -> None:
+    record = site.file("store1", f"{STORE}/5d41402abc4b2a76/drills/drill-20261124T100912Z.json")
+    record.parent.mkdir(parents=True)
+    shutil.copy(ROOT / "tests/unit/report/drill.json", record)
+    site.file("store1", "/srv/reports").mkdir()
+    subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", site.top / "dsm-evidence"], check=True)
+    site.variables["dsm_evidence_key"] = str(site.top / "dsm-evidence")
+
+
+def with_a_password_for_the_kit(site: Site) -> None:
+    (site.top / "kit-password").write_text("correct horse battery staple\n")
+    site.share_wheels()
+
+
+def with_old_deliveries(site: Site) -> None:
+    for day in ("monday", "tuesday", "wednesday"):
+        site.deliver_scheduled(day)
+    assert play(site, of_role("backup_ship")).code == 0
+    site.wait(8 * 24 * 3600)
+
+
+class Example(NamedTuple):
+    """The fixture that an example begins with, the module that does its work, and what it needs besides."""
+
+    site: str
+    module: str
+    arrange: Callable[[Site], None] = with_variables()
+
+
+EXAMPLES = {
+    "abort_recovery": Example("recovered", "cluster_reset", Site.bring_production_back),
+    "backup_config": Example("site", "backup_config"),
+    "backup_parts": Example("prepared", "backup_part", with_officers),
+    "backup_prune": Example("prepared", "backup_prune"),
+    "backup_replicate": Example("prepared", "backup_replicate", with_a_second_store),
+    "backup_ship": Example("site", "backup_verify", with_a_delivery),
+    "backup_store": Example("site", "lineinfile"),
+    "backup_verify": Example("prepared", "backup_verify"),
+    "cluster_status": Example("site", "health_info"),
+    "discover": Example("site", "copy"),
+    "dr_node": Example("site", "cluster_reset"),
+    "dr_restore": Example("prepared", "restore", with_own_restore_steps),
+    "evidence": Example("prepared", "evidence", with_a_drill_and_a_key),
+    "expand_cluster": Example("recovered", "cluster_join"),
+    "join_node": Example("site", "cluster_join"),
+    "label_datacenters": Example("site", "datacenter_label", with_variables(my_relabel_steps=[RELABEL])),
+    "node_state": Example("prepared", "backup_info"),
+    "open_service": Example("recovered", "backup_run"),
+    "preflight": Example("site", "", with_variables(dsm_confirm="dr1")),
+    "readiness": Example("prepared", "report_readiness"),
+    "recover_nodes": Example("site", "cluster_wait_for"),
+    "recovery_kit": Example("prepared", "copy", with_a_password_for_the_kit),
+    "rehearsal": Example("prepared", "cluster_reset"),
+    "replace_node": Example("site", "cluster_join", with_a_broken_node),
+    "setup_check": Example("site", "cluster_info"),
+    "source_clean": Example("site", "source_clean", with_old_deliveries),
+    "witnesses": Example("prepared", "ledger"),
+}
+
+
+def test_every_role_has_its_example_played() -> None:
+    assert {path.name for path in (ROOT / "roles").iterdir()} == {*EXAMPLES, *NOT_PLAYED}
+
+
+@pytest.mark.parametrize("role", EXAMPLES)
+def test_the_example_of_a_role_does_its_work(role: str, request: pytest.FixtureRequest) -> None:
+    example = EXAMPLES[role]
+    site = request.getfixturevalue(example.site)
+    site.rename_groups(declared=False)
+    example.arrange(site)
+    played = play(site, of_role(role))
+    assert played.code == 0 and "no hosts matched" not in played.output, played.output
+    assert not example.module or played.ran(example.module), played.output
