@@ -26,7 +26,7 @@ FOR_SANITY := git shellcheck
 FOR_INTEGRATION := openssh-server iproute2 procps gcc libc6-dev
 FOR_RULEBOOK := default-jre-headless
 # Two at a time, the longest first
-CHECKS := 'sanity lab-build lint types reuse search contract'
+CHECKS := 'sanity lab-build compat-ends lint types reuse search contract'
 # make nightly runs all tests.
 TESTS ?= -m "not nightly"
 # make search
@@ -42,7 +42,7 @@ export PYTHONDONTWRITEBYTECODE := 1
 # Ansible refuses to run without UTF-8, and tools are read by machine: in this language they always speak the same.
 export LC_ALL := C.UTF-8
 
-.PHONY: help venv machine rehearsal test nightly check lint types units contract reuse sanity integration compat
+.PHONY: help venv machine rehearsal test nightly check lint types units contract reuse sanity integration compat compat-ends
 .PHONY: search explore conform outputs payload variables bench-test short-stories stories lab lab-build lab-down lab-selftest truth bench release awx-test lock clean
 
 help: ## Show this list
@@ -131,6 +131,9 @@ bench-test: venv ## The bench itself
 
 compat: venv ## The same checks without a lab under the other supported releases of ansible-core
 	@tests/compat/run $(RELEASE)
+
+compat-ends: venv ## A whole disaster on a simulated site, under the oldest ansible-core and the newest that this Python takes
+	@tests/compat/run --ends
 
 short-stories: machine venv lab-build ## molecule: a DR node is prepared on the lab
 	@molecule/run prepare
