@@ -3,7 +3,7 @@
 ---
 # The options that the calling role got, by the names of the variables that they stand for. They win over these variables,
 # also in the roles and modules that this role calls, and nowhere else.
-__dsm_options: "{{ __carry_out_options | default({}) if carry_out_entry else {} }}"
+__dsm_options: "{{ __carry_out_options | default({}) if carry_out_entry else {} }}"  # noqa: var-naming[no-role-prefix]
 
 # -- settings: the option, else the variable, else the default. tasks/settings.yml has those that most tasks need.
 __carry_out_api_key: "{{ __dsm_options.dsm_api_key | default(dsm_api_key) | default('', true) }}"
