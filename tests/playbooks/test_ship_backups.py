@@ -41,3 +41,10 @@ def test_a_delivery_host_in_fips_mode_has_no_ed25519_key(site: Site) -> None:
     usual.with_name("ssh_host_ecdsa_key.pub").unlink()
     played = site.play("ship_backups")
     assert "HOST_KEY_MISSING" in played.codes and "host_key_file" in played.output
+
+
+def test_a_new_store_does_not_record_a_production_without_a_majority(site: Site) -> None:
+    for name in ("dc2-n1", "dc3-n1"):
+        site.world.hosts[name].alive = False
+    played = site.play("ship_backups")
+    assert played.code != 0 and "NO_HEALTHY_MEMBER" in played.summary, played.output

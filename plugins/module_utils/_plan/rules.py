@@ -473,6 +473,13 @@ def store_is_current(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         yield Refusal("OTHER_STORE", production.cluster, why, _other_store(site), OLDER)
 
 
+def members_are_listed(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """Only a majority can list the members that the store is to record."""
+    cluster = site.clusters.get(str(step.what))
+    if cluster and not cluster.works:
+        yield from all_members_up(goal, step, site)
+
+
 def delivery_host_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """A silent delivery host may have newer backups."""
     yield from _found("the store", site.undelivered)
@@ -655,7 +662,7 @@ RULES: dict[str, tuple[Rule, ...]] = {
     "remove": (clients_keep_a_way, majority_stays, enough_stay, copies_stay),
     "repair": (all_members_up,),
     "salvage": (store_responds, store_takes, delivery_host_responds),
-    "enrol": (store_responds, store_takes, store_is_current),
+    "enrol": (store_responds, store_takes, store_is_current, members_are_listed),
     "ship": (store_responds, store_takes, delivery_host_responds),
     "back_up": (
         all_members_up,
