@@ -37,6 +37,7 @@
             name: kmsops.fortanix_dsm.open_service
           vars:
             open_service_store: "{{ __dsm_store }}"
+            __open_service_may_restore: true
           when: __dsm_opens | bool
       always:
         - name: Sign the events and the report of this run, also if it failed

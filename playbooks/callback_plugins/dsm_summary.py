@@ -91,6 +91,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         given = play.get_variable_manager().extra_vars
         self._run.check = bool(play.check_mode)
         self._run.template = str(given.get("awx_job_template_name") or "")
+        self._run.backup = re.sub(r"(?<=\d) (?=\d)", "T", str(given.get("dsm_backup_id") or "")).replace(" ", "")
         self._run.goes_on = "awx_workflow_job_id" in given
         self._run.inventory = " -i ".join(map(_word, _given("inventory"))) or "inventory"
         words = [(flag, value) for name, flag in REPEATED.items() for value in _given(name)]

@@ -76,7 +76,9 @@ options:
     type: bool
     default: false
   keep:
-    description: With V(rehearse), whether the restored cluster stays on the host.
+    description:
+      - With V(rehearse), whether the restored cluster stays on the host.
+      - With V(open), whether the recovery on the host is opened as it is, so that nothing is restored.
     type: bool
     default: false
   tries:

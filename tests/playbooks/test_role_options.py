@@ -136,3 +136,27 @@ def test_a_run_tries_no_more_backups_than_it_may(prepared: Site) -> None:
     prepared.lose_production()
     played = prepared.play("fail_over", dsm_confirm="dr1", dsm_accept="NO_BACKUP", dsm_tries=1)
     assert "TOO_MANY_TRIES" in played.codes and len(played.ran("restore")) == 1, played.output
+
+
+def test_open_service_opens_the_recovery_that_there_is_and_makes_none(prepared: Site) -> None:
+    ((_kind, good),) = prepared.events("shipped")
+    prepared.deliver_scheduled("corrupted")
+    assert prepared.play("ship_backups").code == 0
+    prepared.lose_production()
+    opening = role("open_service", {"accepted_by": "Ada"})
+    refused = own(prepared, opening, check=True)
+    assert refused.code != 0 and "NOT_RESTORED" in refused.codes, refused.output
+
+    restored = prepared.play("fail_over", dsm_confirm="dr1", dsm_backup_id=good)
+    assert f"""'YOUR-NAME'" -e dsm_backup_id={good}""" in restored.summary, restored.output
+    planned = own(prepared, opening, check=True)
+    assert planned.code == 0 and "redirect clients" in planned.output and "wipe dr1" not in planned.output, (
+        planned.output
+    )
+
+
+def test_a_drill_keeps_to_the_rules_of_rehearsals_and_a_rehearsal_to_the_options_of_a_restore(prepared: Site) -> None:
+    forbidden = own(prepared, role("dr_restore", {"drill": True}), check=True, dsm_rehearsal_allowed=False)
+    assert "REHEARSAL_NOT_ALLOWED" in forbidden.codes, forbidden.output
+    too_early = own(prepared, role("rehearsal", {}), check=True, dr_restore_backup="before:2020-01-01T00:00:00Z")
+    assert "NO_BACKUP" in too_early.codes, too_early.output

@@ -64,6 +64,8 @@ class Run:
     inventory: str = "inventory"
     options: str = ""
     dr_node: str = HOST
+    #: the backup that this run was asked for, as one word
+    backup: str = ""
     #: whether any task has changed something, also one that ``changes`` omits
     touched: bool = False
     #: host that does not respond -> reason
@@ -175,6 +177,9 @@ def _adapted(run: Run, inventory: str, playbook: str | None, given: str) -> str:
     inventory = run.inventory if inventory == "inventory" else inventory
     if not playbook:
         return f"ansible -i {inventory} {given}{run.options}"
+    if playbook == "fail_over" and run.backup and "dsm_backup_id" not in given:
+        # Without it, the next run would replace the recovery with the newest backup.
+        given += f" -e dsm_backup_id={run.backup}"
     if run.template:
         name = run.template[: -len(_template(run.playbook))] + _template(playbook)
         answers = re.sub("[\"']", "", given.replace(" -e ", " "))

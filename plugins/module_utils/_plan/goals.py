@@ -85,7 +85,8 @@ def fail_over(goal: Goal, site: Site) -> Step | None:
     if here and here.works and here.purpose != REHEARSAL and node.name in here.members - here.guests and not given_up:
         if here.name == site.production().cluster and not corrupted(here, goal.before, site):
             return None
-        if here.purpose and not here.generation and not outdated(here, node, goal.before, site):
+        unwanted = corrupted(here, goal.before, site) if goal.keep else outdated(here, node, goal.before, site)
+        if here.purpose and not here.generation and not (here.restored and unwanted):
             return _filled(goal, here, site)
     if here and here.recovers:
         # Its other nodes would go on with the recovery that is given up.

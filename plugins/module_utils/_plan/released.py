@@ -96,7 +96,7 @@ def recovery_plan(
         accept=_accepted(wish.get("accept"), wish.get("attested_by")),
         before=first_unwanted(str(wish.get("backup") or "latest"), seen["told"]["backup_info"][""]),
         over=bool(wish.get("start_over")),
-        keep=True,
+        keep=bool(wish.get("drill")),
         tries=int(wish.get("tries") or 0),
         replaced=bool(wish.get("outdated")),
     )

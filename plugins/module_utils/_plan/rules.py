@@ -335,6 +335,13 @@ def tries_are_left(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         yield Refusal("TOO_MANY_TRIES", step.on, why, Way("say", what="to try older backups, raise that number"))
 
 
+def restore_is_meant(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """People who only ask to open a recovery get no other one."""
+    if goal.do == "open" and goal.keep:
+        why = f"{step.on} has no recovery that clients could be redirected to"
+        yield Refusal("NOT_RESTORED", step.on, why, Way("fail_over", step.on))
+
+
 def replacement_is_silent(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """A backup lacks what clients wrote to the cluster that has replaced production already."""
     responding = joined(site.heard & site.production().members)
@@ -620,6 +627,7 @@ RULES: dict[str, tuple[Rule, ...]] = {
     "create": (production_works, canary_works),
     "restore": (
         production_works,
+        restore_is_meant,
         replacement_is_silent,
         store_responds,
         store_is_current,

@@ -35,7 +35,7 @@ class Goal(t.NamedTuple):
     accept: frozenset[str] = NONE  # codes of refusals, or their tokens
     before: int = ANY  # backups from this number on have corrupted data
     proved: bool = False  # this run has proved a backup, so that a rehearsal is over
-    keep: bool = False  # the cluster of a rehearsal stays on the host once it is proved
+    keep: bool = False  # the restored cluster stays: a rehearsal does not wipe it, an opening does not replace it
     tries: int = 0  # backups that this run may try to restore, 0 if all
     replaced: bool = False  # people say that production is a recovery already, which their inventory lacks
     broken: str = ""  # the member that the host replaces

@@ -25,5 +25,6 @@
     state: proved
   delegate_to: "{{ __carry_out_api_host }}"
   become: false
+  check_mode: false
   failed_when: false
   when: carry_out_written.writing is defined

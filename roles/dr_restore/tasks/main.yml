@@ -8,7 +8,7 @@
     carry_out_entry: dr_restore
     carry_out_goal:
       goal: "{{ dr_restore_drill | bool | ternary('rehearse', 'fail_over') }}"
-      keep: true
+      keep: "{{ dr_restore_drill }}"
       backup: "{{ dr_restore_backup }}"
       again: "{{ dr_restore_start_over }}"
       replaced: "{{ dr_restore_inventory_outdated }}"
@@ -16,7 +16,14 @@
     carry_out_confirm: "{{ dr_restore_confirm }}"
     carry_out_accept: "{{ dr_restore_accept }}"
     carry_out_run_id: "{{ dr_restore_run_id }}"
-    carry_out_preflight: {confirm: true, hosts: "{{ dr_restore_hosts }}"}
+    carry_out_preflight:
+      confirm: true
+      hosts: "{{ dr_restore_hosts }}"
+      checks:
+        - refuse: "{{ dr_restore_drill | bool and not dsm_rehearsal_allowed | default('') | kmsops.fortanix_dsm.dsm_or(true) | bool }}"
+          code: REHEARSAL_NOT_ALLOWED
+          message: "dsm_rehearsal_allowed forbids a rehearsal on {{ inventory_hostname }}"
+          remedy: set it to true for this host, if rehearsals are approved there
 
 - name: Return the plan and the proof
   ansible.builtin.set_fact:

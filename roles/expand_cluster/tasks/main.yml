@@ -9,7 +9,7 @@
     carry_out_goal: {goal: expand, size: "{{ expand_cluster_target }}"}
     carry_out_hosts: "{{ (expand_cluster_members + expand_cluster_candidates + [inventory_hostname]) | unique }}"
     carry_out_accept: "{{ expand_cluster_accept }}"
-    carry_out_preflight: {hosts: "{{ expand_cluster_candidates }}", standby: "{{ expand_cluster_candidates | length }}"}
+    carry_out_preflight: {hosts: "{{ expand_cluster_candidates }}", standby: "{{ expand_cluster_candidates | length or -1 }}"}
 
 - name: Return the plan
   ansible.builtin.set_fact:

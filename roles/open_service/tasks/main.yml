@@ -8,6 +8,8 @@
     carry_out_entry: open_service
     carry_out_goal:
       goal: open
+      # Playbook fail_over may restore and open in one run.
+      keep: "{{ not __open_service_may_restore | default(false) }}"
       backup: "{{ dsm_backup_id | default('latest', true) | string }}"
       again: "{{ dsm_start_over | default(false, true) }}"
     carry_out_hosts: "{{ (open_service_members + [inventory_hostname]) | unique }}"

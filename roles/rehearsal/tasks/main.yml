@@ -7,11 +7,12 @@
       ansible.builtin.include_role: &rehearse
         name: kmsops.fortanix_dsm.carry_out
       vars: &options
+        __rehearsal_backup: "{{ dr_restore_backup | default(dsm_backup_id, true) | default('latest', true) | string }}"
         __rehearsal_corrupted: "{{ dsm_scenario | default('', true) | kmsops.fortanix_dsm._scenario == 'corrupted' }}"
         carry_out_entry: rehearsal
         carry_out_goal:
           goal: rehearse
-          backup: "{{ dsm_backup_id | default('latest', true) | string }}"
+          backup: "{{ __rehearsal_backup }}"
           ended: "{{ __rehearsal_problem is defined }}"
         carry_out_hosts: "{{ (rehearsal_members + rehearsal_hosts + [inventory_hostname]) | unique }}"
         carry_out_confirm: "{{ rehearsal_confirm }}"
@@ -26,7 +27,7 @@
               code: REHEARSAL_NOT_ALLOWED
               message: "a rehearsal restores a copy of production's keys on {{ inventory_hostname }}, which is not allowed there"
               remedy: set dsm_rehearsal_allowed for this host in the inventory, if rehearsals are approved there
-            - refuse: "{{ __rehearsal_corrupted and dsm_backup_id | default('latest', true) | trim | lower == 'latest' }}"
+            - refuse: "{{ __rehearsal_corrupted and __rehearsal_backup | trim | lower == 'latest' }}"
               code: BACKUP_TIME_MISSING
               message: the scenario is corrupted data, and the newest backup would have the corruption
               remedy: "add the time at which it began, in UTC: -e dsm_backup_id=before:{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:00Z') }}"

@@ -26,7 +26,7 @@ GATES = {
     ),
     "open_service": (
         {"open_service_store_path": "/nonexistent", "open_service_accepted_by": "somebody"},
-        ["CONFIRM_MISSING", "STORE_UNREADABLE", "NO_BACKUP", "TEMPLATE_MISSING"],
+        ["CONFIRM_MISSING", "NOT_RESTORED", "STORE_UNREADABLE", "NO_BACKUP", "TEMPLATE_MISSING"],
     ),
     "expand_cluster": ({"expand_cluster_candidates": ["another"]}, ["HOST_NOT_DECLARED", "NO_HEALTHY_MEMBER"]),
     "rehearsal": (
