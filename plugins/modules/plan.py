@@ -262,7 +262,6 @@ reached:
   type: bool
 """
 
-import functools
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused, refuse_unless_accepted
@@ -273,21 +272,20 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     run_module,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import move_wording, plan_wording, planner
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import move_wording, plan_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.acting import Scene, members_after
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals import GOALS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed import observed
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_backups import Times
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.options import goal_of, newest_number
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import (
     asked_for,
-    first_unwanted,
     request_problems,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.states import state
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal, Plan, Refusal, Step, Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal, Plan, Refusal, Way
 
 _ENDPOINT = {
     "name": {"type": "str"},
@@ -334,7 +332,7 @@ def body(shell: Shell) -> Outcome:
     site = observed(hosts, told, store, seen["unset"], Times(*seen["times"]), params["production"])
     site = site._replace(second_store=seen["second_store"])
     told_before = params["after"].get("told") or []
-    goal = _goal(params, site, shell.check_mode)
+    goal = goal_of(params, site, shell.check_mode)
     planned = plan(goal, site)
     unread = [f"{name}: {one['msg']}" for name, one in told["silent"].items() if one.get("msg")]
     planned = planned._replace(notes=(*planned.notes, *unread, *asked_for(params["backup"])))
@@ -361,7 +359,7 @@ def body(shell: Shell) -> Outcome:
             "done": [list(one) for one in (*goal.done, *planned.steps[:1])],
             # A run that takes a backup wants that one, however long it takes to arrive.
             "told": [*told_before, *planned.notes],
-            "since": goal.since or (_newest(site) if any(one.do == "back_up" for one in planned.steps) else 0),
+            "since": goal.since or (newest_number(site) if any(one.do == "back_up" for one in planned.steps) else 0),
         },
         previous=params["after"],
         done=[one.do for one in goal.done],
@@ -376,34 +374,6 @@ def body(shell: Shell) -> Outcome:
         answer=move_wording.answer(goal, site, planned, params["move"].get("target", "")) if goal.do == "move" else [],
         reached=not planned.steps and not planned.refusals,
     )
-
-
-def _goal(params: t.Mapping[str, t.Any], site: Site, check: bool) -> Goal:
-    seen, after, move = params["seen"], params["after"], params["move"]
-    goal = Goal(
-        params["goal"],
-        params["host"] or (_speaker(params["hosts"], site) if params["goal"] == "declare" else ""),
-        params["peer"] or "",
-        # Production is declared by any host of it that responds.
-        tuple(one for one in params["hosts"] if params["goal"] != "declare" and one not in params["also_dead"]),
-        frozenset(params["accept"]),
-        before=first_unwanted(params["backup"], seen["told"]["backup_info"].get(seen["store"]) or {}),
-        proved=params["ended"],
-        keep=params["keep"],
-        tries=params["tries"],
-        replaced=params["replaced"],
-        broken=params["broken"] or "",
-        since=after["since"] if after else _newest(site) if params["again"] else 0,
-        over=params["again"],
-        named=bool(seen["people"]["accepted"].strip()),
-        size=params["size"],
-        minimum_size=params["minimum_size"],
-        lost=frozenset(params["also_dead"]),
-        opens=move.get("opens", True),
-        # Check mode shows which hosts have to be confirmed.
-        leaving=frozenset(move["leaving"]) if "leaving" in move and (move["leaving"] or not check) else None,
-    )
-    return functools.reduce(planner.after, (Step(*one) for one in after.get("done") or ()), goal)
 
 
 def _refuse_unknown(params: t.Mapping[str, t.Any], known: t.Sequence[str]) -> None:
@@ -428,16 +398,6 @@ def _standstill(planned: Plan, goal: Goal, following: t.Mapping[str, t.Any]) -> 
     why = f"the last step had no effect: {following['told']}"
     way = Way("say", what="read the output of that step, then run this again: it goes on where it stopped")
     return planned._replace(refusals=(Refusal("NO_PROGRESS", following["node"], why, way),))
-
-
-def _speaker(hosts: t.Sequence[str], site: Site) -> str:
-    """Return the first host of a cluster that works, else the first one."""
-    working = (name for name in hosts if name in site.nodes and (here := site.on(name)) and here.works)
-    return next(working, next(iter(hosts), ""))
-
-
-def _newest(site: Site) -> int:
-    return max((one.number for one in site.backups), default=0)
 
 
 def _about(one: Refusal, today: str) -> dict[str, str]:

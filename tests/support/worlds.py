@@ -750,6 +750,7 @@ class Plan(World):
                 "hosts": [{"name": name, "mistaken": [], "misdirected": []} for name in (*MEMBERS, *DR)],
                 "told": {**told, "cluster_info": infos},
                 "store": "store",
+                "second_store": "dsm_second_store",
                 "unset": [],
                 "times": ["", "", 0],
                 "today": "2026-01-01",
