@@ -278,7 +278,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals im
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed import observed
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_backups import Times
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.options import goal_of, newest_number
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_options import goal_of, newest_number
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import (
     asked_for,
