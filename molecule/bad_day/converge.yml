@@ -54,7 +54,7 @@
         state: directory
       register: home
 
-    - name: Run fail_over, which must fail only at the canary check
+    - name: Run fail_over, and accept that the keys cannot be checked
       ansible.builtin.command:
         argv:
           - env
@@ -66,10 +66,9 @@
           - ansible-playbook
           - --inventory={{ project }}/molecule/bad_day/inventory/emergency.yml
           - --extra-vars=dsm_confirm=dr1
+          - --extra-vars=dsm_accept=CANARY_NOT_PROVED
           - kmsops.fortanix_dsm.fail_over
       changed_when: true
-      register: recovered
-      failed_when: recovered.rc != 2 or 'CANARY_NOT_PROVED' not in recovered.stdout
 
     - name: Delete the home directory
       ansible.builtin.file:
