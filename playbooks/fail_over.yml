@@ -73,6 +73,8 @@
         cluster_id: "{{ hostvars[__dsm_store].dsm_cluster_id | default(omit, true) }}"
         events: false
       delegate_to: "{{ __dsm_store }}"
+      ignore_unreachable: true
+      failed_when: false
       when:
         - __dsm_opens | bool
         - not ansible_check_mode
@@ -83,6 +85,6 @@
     - name: Show the result of the redirection
       ansible.builtin.debug:
         msg: "{{ ['Clients reach ' ~ inventory_hostname ~ '.'] + __dsm_now.inventory }}"
-      when: __dsm_event_log.folded is defined
+      when: __dsm_opens | bool and not ansible_check_mode
       vars:
         __dsm_now: "{{ __dsm_event_log | kmsops.fortanix_dsm.dsm_production(groups, hostvars, __dsm_node_groups, 'report') }}"

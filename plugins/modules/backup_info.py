@@ -60,7 +60,7 @@ backups:
   elements: dict
   contains:
     id:
-      description: ID in the store. The backup with the higher number is newer.
+      description: ID in the store. The backup with the higher number arrived later.
       type: str
       sample: 00000007-20261122T005300Z
     cluster_id:
@@ -79,6 +79,11 @@ backups:
     published:
       description: Whether the backup is published and has a valid manifest.
       type: bool
+    first_published:
+      description:
+        - C(sequence) and C(published_at) of the first backup with this content. A backup that was fetched again is as
+          old as that one. Only with O(details).
+      type: dict
     verdict:
       description: Result of the last verification, V(ok) or V(failed). V(unverified) if there was none.
       type: str

@@ -35,9 +35,11 @@ options:
       - V(ring_normal) - every node (or O(node)) is up and normal in the database ring.
       - V(api_up), V(health_quorum), V(health_all) - the API of this node reports that it is healthy, with that
         consistency. The last two also warn if not every node holds all data.
+      - V(started) - like V(health_quorum), but also if the certificate of the API is not trusted, because waiting shows
+        nothing more then. Without a CA, like V(ring_normal). New in version 0.2.0.
     type: str
     required: true
-    choices: [member_ready, ring_normal, health_all, health_quorum, node_absent, node_object, api_up]
+    choices: [member_ready, ring_normal, health_all, health_quorum, node_absent, node_object, api_up, started]
   node:
     description:
       - Name or address of the node that the condition applies to. The domain can be omitted if the name remains
@@ -77,12 +79,13 @@ last_state:
 
 import typing as t
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import model, replication, topology
 
-OF_THE_API = {"api_up": "plain", "health_quorum": "quorum", "health_all": "all"}
-CHOICES = ["member_ready", "ring_normal", "health_all", "health_quorum", "node_absent", "node_object", "api_up"]
+OF_THE_API = {"api_up": "plain", "health_quorum": "quorum", "health_all": "all", "started": "quorum"}
+CHOICES = ["member_ready", "ring_normal", "node_absent", "node_object", *OF_THE_API]
 
 
 def look(shell: module.Shell, former: list[frozenset[str]]) -> tuple[bool, t.Any]:
@@ -91,8 +94,10 @@ def look(shell: module.Shell, former: list[frozenset[str]]) -> tuple[bool, t.Any
     :param former: names and addresses of each possible former node; a node that is found is added
     """
     condition, node = shell.params["condition"], shell.params["node"]
+    api = _cluster.api_of(shell.params, shell.host_identity().addresses) if condition in OF_THE_API else None
+    if condition == "started" and api is None:
+        condition = "ring_normal"
     if condition in OF_THE_API:
-        api = _cluster.api_of(shell.params, shell.host_identity().addresses)
         if api is None:
             raise errors.Refused(
                 "The API cannot be queried without a CA to verify it.",
@@ -100,7 +105,8 @@ def look(shell: module.Shell, former: list[frozenset[str]]) -> tuple[bool, t.Any
                 "Set dsm_api_ca (ca_path or ca_pem of this module).",
             )
         answer = api.ask_health(OF_THE_API[condition])
-        return answer.healthy, answer.as_dict()
+        is_hidden = condition == "started" and answer.failure in health.NOT_VERIFIED
+        return answer.healthy or is_hidden, answer.as_dict()
     reader = _cluster.ClusterReader(shell.runner, shell.params["kubeconfig"])
     if condition == "node_object":
         found = _cluster.named_node(model.Cluster(tuple(reader.nodes()), False), node)

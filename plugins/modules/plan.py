@@ -22,7 +22,8 @@ options:
       - V(rehearse) - the newest backup has opened on the host, which is empty again.
       - V(fail_over) - the host has the newest data that it can open. Clients do not use it yet.
       - V(open) - the same, and clients use it as production.
-      - V(abort) - no host has a recovery or a rehearsal.
+      - V(abort) - no host has a recovery or a rehearsal. If the recovery on O(host) was accepted, the cluster that it
+        replaced is production again.
       - V(expand) - the host is a member of the cluster on O(peer), by default of the recovery.
       - V(move) - production consists of O(hosts), as far as O(move) and C(dsm_accepted_by) allow.
       - V(replace) - the host is a member of production in place of O(broken).
@@ -68,7 +69,8 @@ options:
   again:
     description:
       - With V(prepare), whether a prepared host is prepared once more.
-      - With V(fail_over) and V(open), whether a recovery on the host is given up and started over.
+      - With V(fail_over) and V(open), whether a recovery on the host is given up and started over, even if it was
+        accepted as production.
     type: bool
     default: false
   ended:
@@ -113,7 +115,7 @@ options:
     default: {}
   backup:
     description:
-      - The newest backup to restore. V(latest), the ID of a backup, or V(before:) and a time in UTC, such as
+      - The backup to restore. V(latest), the ID of a backup, or V(before:) and a time in UTC, such as
         V(before:2026-11-22T12:00:00Z), if later backups have corrupted data.
     type: str
     default: latest
@@ -285,7 +287,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests
     request_problems,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.states import state
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal, Plan, Refusal, Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Refusal
 
 _ENDPOINT = {
     "name": {"type": "str"},
@@ -343,7 +345,6 @@ def body(shell: Shell) -> Outcome:
         words = plan_wording.step(planned.steps[0], site)
         following = {"told": words[0].upper() + words[1:], **scene.step(planned.steps[0])}
         following["waived"] = sorted({one.code for one in planned.accepted if one.step == planned.steps[0]})
-    planned = _standstill(planned, goal, following)
     notes = [one for one in (planned.warning, *planned.notes) if one]
     return Outcome(
         False,
@@ -389,15 +390,6 @@ def _refuse_unknown(params: t.Mapping[str, t.Any], known: t.Sequence[str]) -> No
         Reason("HOST_UNKNOWN", f"{name} is no host of the inventory", remedy) for name in named if name not in known
     ]
     refuse_unless_accepted(unknown + request_problems(params["goal"], params["seen"]), (), "Nothing was planned.")
-
-
-def _standstill(planned: Plan, goal: Goal, following: t.Mapping[str, t.Any]) -> Plan:
-    """Refuse to go on if the same step comes again, because it would come for ever."""
-    if not following or planned.steps[:1] != goal.done[-1:]:
-        return planned
-    why = f"the last step had no effect: {following['told']}"
-    way = Way("say", what="read the output of that step, then run this again: it goes on where it stopped")
-    return planned._replace(refusals=(Refusal("NO_PROGRESS", following["node"], why, way),))
 
 
 def _about(one: Refusal, today: str) -> dict[str, str]:

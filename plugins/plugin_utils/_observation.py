@@ -16,7 +16,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import v
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import reported_identity_reasons
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.targets import command_reasons
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import NEEDS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import CANARY
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import CANARY, CONFIG_PATH
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import BY_NAME
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import derived
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _variables
@@ -33,6 +33,7 @@ _READ = (
     "dsm_node_name",
     "dsm_datacenter",
     "dsm_serial",
+    "dsm_config_path",
     _ROTATED,
     _MAX_AGE,
     _HOME,
@@ -77,6 +78,7 @@ def seen(
                 "node": str(one.get("dsm_node_name") or ""),
                 "address": derived.address(host, one),
                 "datacenter": str(one.get("dsm_datacenter") or ""),
+                "config_path": str(one.get("dsm_config_path") or CONFIG_PATH),
                 "mistaken": _mistaken(told["cluster_info"].get(host) or {}, one),
                 "misdirected": [
                     (name, reason.as_dict())

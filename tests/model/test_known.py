@@ -304,12 +304,12 @@ KNOWN = (
     Known(
         "the last living node of production is wiped",
         "prepare d1; replace a3 by d1; write; A burns; fail_over d1",
-        without(rules.is_no_member),
+        without(rules.a_person_allows_it),
     ),
     Known(
         "the hosts of a former production can never be used again",
         f"prepare d1; {LOST}; power back at A; prepare a1 accepting RETIRED_MEMBER:a1",
-        hard(rules.never_was_production),
+        hard(rules.a_person_allows_it),
         "done",
     ),
     Known(
@@ -356,14 +356,14 @@ KNOWN = (
     Known(
         "production is declared home again, and the DR node stays blocked",
         f"prepare d1; {LOST}; power back at A; clients led to a1; declare a1; prepare d1 accepting RETIRED_MEMBER:d1",
-        hard(rules.never_was_production),
+        hard(rules.a_person_allows_it),
         "done",
     ),
     Known(
         "the last node of a recovery is wiped, because the event log does not have it",
         "prepare d1; prepare d2; power lost at A; open d1 accepting IS_IT_OFF:c1; write; expand d2 with d1; d1 burns; "
         "fail_over d2",
-        without(rules.is_no_member),
+        without(rules.a_person_allows_it),
     ),
     Known(
         "a node that became a member by a replacement is wiped",
@@ -455,7 +455,7 @@ KNOWN = (
         "a cancelled recovery has the last copy of what production was restored without",
         f"prepare d1; prepare d2; {SAVED}; power lost at A; open d1 before 2 accepting IS_IT_OFF:c1; fail_over d2; "
         "A burns; newest backup damaged; abort",
-        without(rules.holds_no_recovery),
+        without(rules.a_person_allows_it),
     ),
     Known(
         "production was upgraded, and the DR node is not prepared again",

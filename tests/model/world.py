@@ -211,14 +211,14 @@ def _described(world: World, name: str, nodes: dict[str, seen.Node]) -> seen.Clu
     keyspace = database.Keyspace("keys", dict(one.named), one.members - one.empty)
     return seen.Cluster(
         name,
-        one.members if works else here,
+        one.members if works else here & one.members,
         world.living(name),
-        works,
+        seen.SERVING if works else seen.NO_MAJORITY,
         works,
         one.release,
         one.era,
         one.generation if works else max(world.hosts[host].mark for host in here),
-        one.guests if works else one.guests | (here - one.members),
+        one.guests,
         one.purpose,
         one.restored,
         one.replaces,

@@ -29,6 +29,8 @@ OPENED_MARKER = "/var/lib/kmsops/opened.json"
 ISOLATED_MARKER = "/var/lib/kmsops/isolated"
 #: Journal of the module ``restore`` on this node.
 RESTORE_JOURNAL = "/var/lib/kmsops/restore.json"
+#: What a playbook has noted about that restore, so that a recovery goes on without the store.
+RESTORE_NOTE = "/var/lib/kmsops/restore-note.json"
 #: Data directories of Kubernetes and the database (inferred). Other releases may need other paths.
 STATE_PATHS = ["/etc/kubernetes", "/var/lib/etcd", "/var/lib/cassandra"]
 _KUBERNETES_CA = "/etc/kubernetes/pki/ca.crt"
@@ -100,6 +102,8 @@ def _certificate(kubeconfig: str, of: str, name: str) -> str | None:
 def read_marker(path: str = TRIAL_MARKER) -> dict[str, t.Any] | None:
     """Return the marker of a trial, or None. ``opened`` says whether clients were redirected to it since.
 
+    It has ``redirecting`` while the commands that do so have not all succeeded.
+
     :raises Unreadable: the file is not a marker of this collection, so it proves nothing
     """
     text = _read(path)
@@ -113,17 +117,31 @@ def read_marker(path: str = TRIAL_MARKER) -> dict[str, t.Any] | None:
         raise Unreadable(
             f"{path} is not a marker of a trial.", remedy="Check it manually, and delete it if it is obsolete."
         )
+    # A node that joins gets a copy of the marker, and would never learn that the redirection has ended.
+    value.pop("redirecting", None)
+    if _read_object(OPENED_MARKER).get("redirecting"):
+        value["redirecting"] = True
     return dict(value, opened=bool(value.get("opened")) or bool(present_state([OPENED_MARKER])))
 
 
 def read_restore(path: str = RESTORE_JOURNAL) -> dict[str, t.Any] | None:
     """Return the last restore on this node, or None. ``key_opens`` is False if the backup's master key did not open."""
+    journal, note = _read_object(path), _read_object(RESTORE_NOTE)
+    if not journal:
+        return None
+    found = {name: journal.get(name) for name in ("candidate", "state", "fingerprint", "key_opens")}
+    if note and note.get("fingerprint") == found["fingerprint"]:
+        found.update({name: note.get(name) for name in ("chosen", "proved", "replaces")})
+    return found
+
+
+def _read_object(path: str) -> dict[str, t.Any]:
+    """Return the object in a JSON file. It is empty if the file is missing, or has anything else."""
     try:
         value = json.loads(_read(path) or "null")
     except ValueError:
-        return None
-    names = ("candidate", "state", "fingerprint", "key_opens")
-    return {name: value.get(name) for name in names} if isinstance(value, dict) else None
+        return {}
+    return value if isinstance(value, dict) else {}
 
 
 def write_marker(marker: t.Mapping[str, t.Any], path: str = TRIAL_MARKER) -> None:
@@ -135,6 +153,7 @@ def remove_markers() -> None:
     """Remove the markers that exist."""
     remove(TRIAL_MARKER)
     remove(OPENED_MARKER)
+    remove(RESTORE_NOTE)
 
 
 def try_connection(address: str, port: int, timeout: float = 3.0) -> Probe:

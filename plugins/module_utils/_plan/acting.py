@@ -12,10 +12,11 @@ from .._cluster.event_log import EventLog
 from .._lifecycle.responses import address_of, is_healthy_member
 from . import losses
 from .effects import expected
-from .goals import recovery, sides
+from .goals import is_given_up, recovery, sides
 from .identities import Host, Result
 from .planner import GRAVE
-from .site import LAST, REHEARSAL, Cluster, Node, Site
+from .requests import contents
+from .site import LAST, REHEARSAL, Backup, Cluster, Node, Site
 from .steps import Goal, Plan, Step
 
 Data = t.Dict[str, t.Any]
@@ -90,12 +91,10 @@ class Scene:
         # Production needs no proof, unless clients are led to it.
         other = here if here and (here.name != self._site.production().cluster or self._goal.do == "open") else None
         changes = self._goal.do in ("open", "declare") or not steps.keys().isdisjoint(("redirect", "reset"))
-        if (
-            other
-            and other.purpose
-            and not other.generation
-            and (not other.restored or self._goal.did("restore", "prove"))
-        ):
+        if here and here.generation and is_given_up(self._goal, here, self._site):
+            other, changes = here, True
+        is_proved_next = any(one.do == "prove" for one in planned.steps[:1])
+        if other and other.purpose and not other.generation and (not other.restored or is_proved_next):
             other = None  # No app can log in before the restore, and the proof needs the canary of the backup.
         if self._goal.do == "move":
             # A load balancer may still lead to the former production.
@@ -134,8 +133,7 @@ class Scene:
         named = {self._host(one) for one in about}
         return {
             "hosts": sorted(name for name, one in self._site.nodes.items() if name in named or one.cluster in clusters),
-            # A node that refused connections before it joined would pass for isolated.
-            "api": first.do == "join" or any(one.do in _ABOUT_CLIENTS for one in about),
+            "api": any(one.do in _ABOUT_CLIENTS for one in about),
             "store": first.do in _CHANGE_BACKUPS,
         }
 
@@ -194,6 +192,8 @@ class Scene:
             return {"production": self._endpoints(), **self._restored(step, node, here)}
         if step.do in ("accept", "redirect") and here:
             return self._opened(step, here)
+        if step.do == "deliver":
+            return {"writes_canary": not self._site.unproved}
         return {}
 
     def _wiped(self, step: Step, node: Node, here: Cluster) -> Data:
@@ -219,21 +219,46 @@ class Scene:
     def _restored(self, step: Step, node: Node, here: Cluster | None) -> Data:
         content = here.restored if here else ""
         chosen = next((one for one in self._site.backups if step.what == one.number or one.content == content), None)
+        data = self._restore_event(step, chosen.name if chosen else content, here)
+        found = {
+            "proved": {**data, "platform_id": node.machine, "version": node.release},
+            "note": self._note(step, here) if here else {},
+        }
         if not chosen:
-            return {}
-        catalogue = self._told["backup_info"][self._people["store"]]["backups"]
-        known = next(one for one in catalogue if one["id"] == chosen.name)
-        data = {
-            "backup": chosen.name,
+            return found
+        known = next(one for one in self._catalogue() if one["id"] == self._copy_of(chosen, step))
+        names = ("id", "version", "snapshot_started", "sealed_for", "verified", "cluster_id")
+        return {
+            **found,
+            "backup": {name: known.get(name) for name in names},
+            "restored": {**data, **losses.record(self._site, node, chosen.number, self._goal.wish)},
+        }
+
+    def _catalogue(self) -> list[Result]:
+        return list(self._told["backup_info"][self._people["store"]]["backups"])
+
+    def _copy_of(self, backup: Backup, step: Step) -> str:
+        """Return the ID of a backup. If the store has it twice, an interrupted restore goes on with the same copy."""
+        begun = str((self._infos[self._host(step)].get("restore") or {}).get("candidate") or "")
+        here = self._site.on(self._host(step))
+        goes_on = bool(here and here.begun) and contents(self._catalogue()).get(begun) == backup.content
+        return begun if goes_on else backup.name
+
+    def _restore_event(self, step: Step, backup: str, here: Cluster | None) -> Data:
+        return {
+            "backup": backup,
             "fingerprint": here.name if here else "",
             "drill": here is not None and here.purpose == REHEARSAL,
             "addresses": [self._address(self._host(step))],
         }
-        names = ("id", "version", "snapshot_started", "sealed_for", "verified", "cluster_id")
+
+    def _note(self, step: Step, here: Cluster) -> Data:
+        """Return what the node notes about its restore, so that a recovery goes on without the store."""
         return {
-            "backup": {name: known.get(name) for name in names},
-            "restored": {**data, **losses.record(self._site, node, chosen.number, self._goal.before)},
-            "proved": {**data, "platform_id": node.machine, "version": node.release},
+            "fingerprint": here.name,
+            "chosen": here.chosen or (step.do == "restore" and self._goal.wish.is_given),
+            "proved": step.do == "prove",
+            "replaces": here.replaces or self._site.production().generation,
         }
 
     def _opened(self, step: Step, here: Cluster) -> Data:
@@ -250,10 +275,17 @@ class Scene:
         }
         by = self._people["accepted"] or self._people["attested"]
         told = {"fingerprint": here.name, "by": by, "generation": step.what}
-        if self._goal.do == "declare":
+        declares = self._goal.do in ("declare", "abort")
+        if declares:
             told.update(declared=True, after=str((self._log.get("head") or {}).get("sequence") or 0))
+        backup = self._site.backup(here.restored)
+        restored = self._restore_event(step, backup.name if backup else here.restored, here)
+        # The store may have been silent or read-only during the restore.
+        is_unrecorded = bool(here.restored) and not declares and not self._events.restored(here.name)
         return {
-            "fenced": fenced if old and self._goal.do != "move" else {},
+            "declares": declares,
+            "restored": {"kind": "restored", "data": restored} if is_unrecorded else {},
+            "fenced": fenced if old and self._goal.do not in ("move", "abort") else {},
             "accepted": {"kind": "accepted", "subject": here.name[:16], "data": told},
         }
 
@@ -263,6 +295,9 @@ class Scene:
         living = {one.name: self._address(name) for name, one in self._site.nodes.items()}
         # The host may be the only member that was recorded. It does not count as reachable from itself.
         members = self._site.production().members
+        # After a recovery was started over, its other nodes are empty.
+        emptied = {one.name for one in self._site.nodes.values() if not one.cluster}
+        members = members - emptied or members & {self._site.nodes[self._goal.host].name} or members
         found = (living.get(name) or recorded.get(name, "") for name in sorted(members))
         known = [{"address": one.partition("/")[0], "port": 443} for one in found if one]
         listed = [{"address": one["address"], "port": one["port"]} for one in self._people["production"]]

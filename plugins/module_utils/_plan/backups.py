@@ -13,7 +13,7 @@ from __future__ import annotations
 import typing as t
 
 from .site import NO_SEATS, Backup, Cluster, Node, Seat, Site
-from .steps import ANY
+from .steps import NEWEST, Wish
 
 
 def newest_first(site: Site) -> list[Backup]:
@@ -42,17 +42,33 @@ def surely(backup: Backup, node: Node) -> bool:
     return node.seat.among(backup.sealed) or node.seat.among(backup.opened)
 
 
-def best(site: Site, node: Node, before: int = ANY) -> Backup | None:
+def best(site: Site, node: Node, wish: Wish = NEWEST) -> Backup | None:
     """Return the newest backup that should open on a node.
 
     If one did not open although it should, this DSM may delete the copies of nodes that leave. Then no scheduled backup
     opens, so that those come first that surely do.
     """
-    wanted = [one for one in newest_first(site) if one.number < before]
-    found = [one for one in wanted if untried(one, node) and node.seat.among(one.copies)]
-    if any(node.seat.among(one.failed) for one in wanted):
+    requested = _requested(site, wish)
+    left = [one for one in requested if one.number not in wish.tried and untried(one, node)]
+    found = [one for one in left if node.seat.among(one.copies)]
+    if _failed_since_preparation(requested, node, wish):
         found.sort(key=lambda one: not surely(one, node))
     return next(iter(found), None)
+
+
+def _requested(site: Site, wish: Wish) -> list[Backup]:
+    """Return the backups that people allow, newest first. One that they name counts, whichever cluster made it."""
+    return [one for one in (site.backups if wish.only else newest_first(site)) if wish.allows(one)]
+
+
+def _failed_since_preparation(newest: t.Iterable[Backup], node: Node, wish: Wish) -> bool:
+    """Whether a backup did not open on a node, and the node was not a member at any later one."""
+    for one in newest:
+        if node.seat.among(one.failed) or one.number in wish.tried:
+            return True
+        if node.seat.among(one.sealed):
+            return False
+    return False
 
 
 def may_try(backup: Backup, node: Node, tried: int, limit: int) -> bool:
@@ -63,9 +79,14 @@ def may_try(backup: Backup, node: Node, tried: int, limit: int) -> bool:
     return not limit or tried < limit or (tried == 1 and surely(backup, node))
 
 
-def doubtful(site: Site, node: Node, before: int = ANY) -> Backup | None:
-    """Return the newest backup that could open against all records. They can be wrong, so a person may try."""
-    return next((one for one in newest_first(site) if one.number < before and untried(one, node)), None)
+def doubtful(site: Site, node: Node, wish: Wish = NEWEST) -> Backup | None:
+    """Return the newest backup that could open against all records. They can be wrong, so a person may try.
+
+    Those that did not open in an earlier run come last: the cause may have been an HSM that was not reachable.
+    """
+    left = [one for one in _requested(site, wish) if one.number not in wish.tried]
+    possible = [one for one in left if untried(one._replace(failed=NO_SEATS), node)]
+    return min(possible, key=lambda one: node.seat.among(one.failed), default=None)
 
 
 def kind(backup: Backup, node: Node) -> str:
@@ -85,12 +106,12 @@ class PassedOver(t.NamedTuple):
     why: str
 
 
-def passed_over(site: Site, node: Node, chosen: int, before: int = ANY) -> t.Iterator[PassedOver]:
+def passed_over(site: Site, node: Node, chosen: int, wish: Wish = NEWEST) -> t.Iterator[PassedOver]:
     """Return the newer backups that are not restored, newest first: another release or another host may open them."""
     for one in newest_first(site):
         if one.number == chosen:
             return
-        code, why = ("NOT_ASKED", "an older one was requested") if one.number >= before else against(one, node)
+        code, why = against(one, node) if wish.allows(one) else ("NOT_ASKED", "an older one was requested")
         yield PassedOver(one, code or "KEY_DID_NOT_OPEN", why or "a newer one did not open, so a sure one comes first")
 
 
@@ -117,7 +138,9 @@ def opens_golden_only(site: Site, node: Node) -> Backup | None:
     others = [one for one in site.backups if not node.seat.among(one.sealed)]
     if any(node.seat.among(one.opened) for one in others):
         return None
-    return next((one for one in reversed(others) if node.seat.among(one.failed)), None)
+    # A backup without a copy of the master key for the node, as after a rotation, shows nothing.
+    expected = [one for one in others if node.seat.among(one.copies)]
+    return next((one for one in reversed(expected) if node.seat.among(one.failed)), None)
 
 
 def newer_than(one: str, other: str, site: Site) -> bool:
@@ -128,16 +151,28 @@ def newer_than(one: str, other: str, site: Site) -> bool:
     return one != other and (one not in order or (other in order and order.index(one) < order.index(other)))
 
 
-def corrupted(here: Cluster, before: int, site: Site) -> bool:
-    """Whether a cluster may have been restored from a backup that a person does not want."""
-    return before < ANY and not any(one.content == here.restored and one.number < before for one in site.backups)
+def is_unwanted(here: Cluster, wish: Wish, site: Site) -> bool:
+    """Whether a cluster is known to have other data than people ask for."""
+    if backup := site.backup(here.content):
+        return not wish.allows(backup)
+    if wish.only:
+        return here.content != wish.only
+    return wish.is_given and not here.content
 
 
-def outdated(here: Cluster, node: Node, before: int, site: Site) -> bool:
-    """Whether a recovery has a backup that a person does not want, or the store has a newer one."""
-    newest = best(site, node, before)
-    newer = newest is not None and newer_than(newest.content, here.restored, site)
-    return bool(here.restored) and (newer or corrupted(here, before, site))
+def newer_in_store(backup: Backup, node: Node, wish: Wish, site: Site) -> Backup | None:
+    """Return the backup that a new recovery on a node would get, if it is newer than this one."""
+    newest = best(site, node, wish._replace(tried=wish.tried - {backup.number}))
+    return newest if newest and newer_than(newest.content, backup.content, site) else None
+
+
+def newer_delivery(backup: Backup, wish: Wish, site: Site) -> Backup | None:
+    """Return the last delivery that the store lacks, if it came after a backup and people would want it."""
+    if wish.only:
+        return None
+    later = [one for one in site.waiting or () if one.delivered > backup.delivered]
+    wanted = [one for one in later if not wish.until or one.delivered < wish.until]
+    return max(wanted, key=lambda one: one.delivered, default=None)
 
 
 def as_good(site: Site, node: Node, here: Cluster) -> bool:

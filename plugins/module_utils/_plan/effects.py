@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .backups import numbered
-from .site import CONFIG, Backup, Cluster, Node, Site
+from .site import CONFIG, NONE, SERVING, Accepted, Backup, Cluster, Node, Site
 from .steps import Step
 
 #: Name of a cluster that does not exist yet.
@@ -28,6 +28,8 @@ def without(site: Site, hosts: frozenset[str]) -> Site:
         nodes={name: node for name, node in site.nodes.items() if node.cluster not in lost or not node.cluster},
         clusters={name: one for name, one in site.clusters.items() if name not in lost},
         heard=site.heard - hosts,
+        service_answers=False,
+        served_elsewhere=False,
     )
 
 
@@ -44,11 +46,16 @@ def _created(step: Step, site: Site) -> Site:
     )
 
 
+def _started(step: Step, site: Site) -> Site:
+    return _with(site, None, site.clusters[str(step.what)]._replace(state=SERVING, why="", missing=NONE))
+
+
 def _restored(step: Step, site: Site) -> Site:
     here, backup = site.on(step.on), _backup(step, site)
     if not here or not backup:
         return site
-    return _with(site, None, here._replace(restored=backup.content, begun=0, replaces=site.production().generation))
+    filled = here._replace(state=SERVING, why="", distrusted="", restored=backup.content, begun="")
+    return _with(site, None, filled._replace(replaces=site.production().generation))
 
 
 def _proved(step: Step, site: Site) -> Site:
@@ -109,7 +116,8 @@ def _salvaged(step: Step, site: Site) -> Site:
 def _wiped(step: Step, site: Site) -> Site:
     node, here = site.nodes[step.on], site.on(step.on)
     known = {name: one for name, one in site.clusters.items() if one != here or one.up - {node.name}}
-    return _with(site._replace(clusters=known), node._replace(cluster=""))
+    service = site.service - {node.name} if site.assumed else site.service
+    return _with(site._replace(clusters=known, service=service), node._replace(cluster=""))
 
 
 def _delivered(step: Step, site: Site) -> Site:
@@ -149,7 +157,17 @@ def _pruned(step: Step, site: Site) -> Site:
 
 def _accepted(step: Step, site: Site) -> Site:
     here = site.on(step.on)
-    return _with(site, None, here._replace(generation=int(step.what))) if here else site
+    if not here:
+        return site
+    if site.store and site.can_record:
+        now = Accepted(int(step.what), here.name, here.members - here.guests)
+        others = [one for one in site.store.accepted if one.cluster != here.name]
+        site = site._replace(store=site.store._replace(accepted=(*others, now)))
+    # Recoveries go on referring to this cluster by its number.
+    for one in site.clusters.values():
+        if here.generation and one.replaces == here.generation:
+            site = _with(site, None, one._replace(replaces=int(step.what)))
+    return _with(site, None, here._replace(generation=int(step.what)))
 
 
 def _redirected(step: Step, site: Site) -> Site:
@@ -165,6 +183,7 @@ _EFFECTS: dict[str, t.Callable[[Step, Site], Site]] = {
     "isolate": _isolated,
     "connect": _isolated,
     "create": _created,
+    "await": _started,
     "restore": _restored,
     "prove": _proved,
     "configure": _configured,

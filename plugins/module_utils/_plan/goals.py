@@ -14,17 +14,8 @@ from __future__ import annotations
 import typing as t
 
 from .._base.names import alike
-from .backups import (
-    best,
-    corrupted,
-    doubtful,
-    golden,
-    newest_first,
-    opens_golden_only,
-    outdated,
-    worth_keeping,
-)
-from .site import CANARY, CONFIG, NONE, RECOVERY, REHEARSAL, Backup, Cluster, Node, Site
+from .backups import best, doubtful, golden, is_unwanted, newest_first, opens_golden_only, worth_keeping
+from .site import CANARY, CONFIG, NO_MAJORITY, NONE, RECOVERY, REHEARSAL, Backup, Cluster, Node, Site
 from .steps import SHORT, Goal, Step
 
 
@@ -70,45 +61,54 @@ def unprepared(goal: Goal, site: Site) -> str:
     return "the master key was rotated since the last visit" if cluster and found.era < cluster.era else ""
 
 
-def _configured(host: str, site: Site) -> Step | None:
-    """The host has a config.yaml, which a recovery needs, if production has one."""
-    lacking = {name for name in site.nodes if f"{CONFIG} on {name}" in site.unset}
-    members = (name for name, one in site.nodes.items() if one.cluster == site.production().cluster)
-    source = next((name for name in members if name not in lacking), "")
-    return Step("configure", host, source) if host in lacking and source else None
+def _configured(host: str, site: Site, from_any_host: bool = False) -> Step | None:
+    """The host has a config.yaml, which a recovery needs, if a member of production has one."""
+    having = [name for name in site.nodes if f"{CONFIG} on {name}" not in site.unset]
+    members = [name for name in having if site.nodes[name].cluster == site.production().cluster]
+    source = next(iter(members + having if from_any_host else members), "")
+    return Step("configure", host, source) if host not in having and source else None
 
 
 def fail_over(goal: Goal, site: Site) -> Step | None:
-    """The host has the best backup that it opens, and production's keys decrypt there."""
+    """The host has the backup that people ask for, by default the best that it opens, and its keys decrypt there.
+
+    A recovery that is on the host stays, unless people start over or ask for another backup.
+    """
     node, here = site.nodes[goal.host], site.on(goal.host)
-    given_up = bool(here and here.recovers and goal.over)
-    if here and here.works and here.purpose != REHEARSAL and node.name in here.members - here.guests and not given_up:
-        if here.name == site.production().cluster and not corrupted(here, goal.before, site):
-            return None
-        unwanted = corrupted(here, goal.before, site) if goal.keep else outdated(here, node, goal.before, site)
-        if here.purpose and not here.generation and not (here.restored and unwanted):
-            return _filled(goal, here, site)
-    if here and here.recovers:
-        # Its other nodes would go on with the recovery that is given up.
-        hosts = sorted(site.nodes, key=lambda name: (name == goal.host, name))
-        return next(Step("reset", name, here.name) for name in hosts if site.nodes[name].cluster == here.name)
-    if node.cluster:
-        return Step("reset", goal.host, node.cluster)
-    return _chosen(goal, site, RECOVERY) or _created(goal, site, RECOVERY)
+    if not here:
+        return _chosen(goal, site, RECOVERY) or _configured(goal.host, site, True) or _created(goal, site, RECOVERY)
+    if is_given_up(goal, here, site) or (here.recovers and is_unwanted(here, goal.wish, site)):
+        return _wiped_whole(here, goal.host, site)
+    is_member = node.name in here.members - here.guests
+    if is_member and here.purpose == RECOVERY and not here.generation:
+        return _filled(goal, here, site)
+    is_production = is_member and here.name == site.production().cluster
+    if is_production and not is_unwanted(here, goal.wish, site) and (here.works or is_starting_recovery(here)):
+        return _awaited(goal.host, here)
+    # The host is used for something else. The rules of this step say whose word it takes to wipe that.
+    return Step("reset", goal.host, here.name)
 
 
 def open_service(goal: Goal, site: Site) -> Step | None:
-    """Clients use the cluster on the host. If a person stands for that, it is production, and makes backups."""
+    """Clients use the cluster on the host. If a person stands for that, it is production, and makes backups.
+
+    What needs the store is left to a later run while the store cannot be written.
+    """
     if step := fail_over(goal, site):
         return step
     here = site.clusters[site.nodes[goal.host].cluster]
     if goal.named and here.name != site.production().cluster:
         return Step("accept", goal.host, _next_generation(here, site))
+    if goal.named and _is_unrecorded(here, site):
+        return Step("accept", goal.host, here.generation)
     if step := _connected(here, site):
         return step
     if not serves(here, site):
         return Step("redirect", goal.host, joined(here.up))
-    return Step("deliver", goal.host) if goal.named and not here.delivers else None
+    if not goal.named or not site.can_record:
+        return None
+    recorded = _noted(here, site) if goal.did("accept") else None
+    return recorded or (None if here.delivers else Step("deliver", goal.host))
 
 
 def rehearse(goal: Goal, site: Site) -> Step | None:
@@ -134,6 +134,8 @@ def expand(goal: Goal, site: Site) -> Step | None:
     cluster = site.on(goal.peer) if goal.peer else recovery(site)
     if not cluster:
         return Step("join", goal.host)
+    if is_starting_recovery(cluster):
+        return _awaited(next(name for name in site.nodes if site.on(name) == cluster), cluster)
     enough = not goal.peer and len(cluster.up) >= goal.size and site.nodes[goal.host].name not in cluster.members
     return None if enough else _member(goal.host, cluster, site)
 
@@ -198,11 +200,17 @@ def move(goal: Goal, site: Site) -> Step | None:
 
 
 def abort(goal: Goal, site: Site) -> Step | None:
-    """No host that responds has a recovery or a rehearsal, and none is isolated without a cluster."""
+    """No host that responds has a recovery or a rehearsal, and none is isolated without a cluster.
+
+    If the recovery on the host was accepted, the cluster that it replaced is production again first.
+    """
+    opened = site.on(goal.host) if goal.host else None
+    if opened and is_given_up(goal, opened, site) and (step := _taken_back(opened, site)):
+        return step
     # The host that people confirmed comes last, so that they can name it again if the run is interrupted.
     for name, node in sorted(site.nodes.items(), key=lambda one: (one[0] == goal.host, one[0])):
         here = site.on(name)
-        if here and here.purpose and not here.generation:
+        if here and is_given_up(goal, here, site):
             return Step("reset", name, node.cluster)
         if node.isolated and not (here and (here.purpose or here.generation)):
             return Step("connect", name)
@@ -271,14 +279,14 @@ def _chosen(goal: Goal, site: Site, purpose: str) -> Step | None:
     if not backup:
         return Step("restore", goal.host, 0)
     # If the store cannot note a result, the restore finds out what is damaged.
-    unread = backup.whole is None and site.store and not site.store.problem
+    unread = backup.whole is None and site.can_record
     return Step("verify", what=backup.number) if unread else None
 
 
 def _backup(goal: Goal, site: Site, purpose: str) -> Backup | None:
     node = site.nodes[goal.host]
-    found = best(site, node, goal.before)
-    return found if found or purpose == REHEARSAL else doubtful(site, node, goal.before)
+    found = best(site, node, goal.wish)
+    return found if found or purpose == REHEARSAL else doubtful(site, node, goal.wish)
 
 
 def _created(goal: Goal, site: Site, purpose: str) -> Step:
@@ -287,20 +295,53 @@ def _created(goal: Goal, site: Site, purpose: str) -> Step:
 
 
 def _filled(goal: Goal, here: Cluster, site: Site) -> Step | None:
-    """The cluster has a backup, and it is proved that keys decrypt there."""
+    """The cluster has a backup, and it is proved that keys decrypt there.
+
+    Its API does not matter before the restore: a new cluster has neither the certificate nor the apps of production.
+    """
     if here.restored:
-        # Without an API key, a person stands for the keys of a recovery.
-        accepted = here.purpose == RECOVERY and any(one.startswith("CANARY_NOT_PROVED") for one in goal.accept)
-        vouched = CANARY in site.unset and accepted
-        return None if here.proved or vouched else Step("prove", goal.host)
-    if here.spoiled or here.begun >= goal.before:
+        return _awaited(goal.host, here) or _proved(goal, here, site)
+    if here.spoiled or (here.begun and is_unwanted(here, goal.wish, site)):
         return Step("reset", goal.host, here.name)
-    if here.begun:
-        return Step("restore", goal.host, here.begun)
-    if step := _chosen(goal, site, here.purpose):
+    if not here.begun and (step := _chosen(goal, site, here.purpose)):
         return step
-    backup = _backup(goal, site, here.purpose)
+    backup = site.backup(here.begun) if here.begun else _backup(goal, site, here.purpose)
     return Step("restore", goal.host, backup.number if backup else 0)
+
+
+def _awaited(host: str, here: Cluster) -> Step | None:
+    """DSM has started in a cluster."""
+    return None if here.works else Step("await", host, here.name)
+
+
+def _proved(goal: Goal, here: Cluster, site: Site) -> Step | None:
+    """The canary keys decrypt. If they cannot be checked in a recovery, a person may stand for its keys."""
+    has_failed = CANARY in site.unset or goal.did("prove", "restore")
+    is_accepted = here.purpose == RECOVERY and any(one.startswith("CANARY_NOT_PROVED") for one in goal.accept)
+    return None if here.proved or (has_failed and is_accepted) else Step("prove", goal.host)
+
+
+def _wiped_whole(here: Cluster, host: str, site: Site) -> Step:
+    """No host keeps a recovery, because it would go on there. The host that people confirmed comes last."""
+    hosts = [name for name in sorted(site.nodes) if site.nodes[name].cluster == here.name]
+    return Step("reset", min(hosts, key=lambda name: name == host), here.name)
+
+
+def _taken_back(opened: Cluster, site: Site) -> Step | None:
+    """The cluster that an accepted recovery has replaced is production again, also in the event log."""
+    former = replaced_by(opened, site)
+    if not former or not opened.generation:
+        return None
+    if former.name == site.production().cluster:
+        return _noted(former, site)
+    host = next(name for name, one in site.nodes.items() if site.on(name) == former and one.name in former.up)
+    return Step("accept", host, _next_generation(former, site))
+
+
+def _is_unrecorded(here: Cluster, site: Site) -> bool:
+    """Whether a recovery became production while the store could not record that, and it can now."""
+    recorded = {one.cluster for one in site.store.accepted} if site.store else set()
+    return bool(here.restored and here.generation and recorded) and site.can_record and here.name not in recorded
 
 
 def _next_generation(here: Cluster | None, site: Site) -> int:
@@ -343,7 +384,7 @@ def _emptied(hosts: t.Iterable[str], cluster: Cluster, site: Site) -> Step | Non
 
 def _noted(cluster: Cluster, site: Site) -> Step | None:
     """The store has the present members. On the first day, it does not know production yet."""
-    noted = not site.store or not site.store.accepted or site.store.problem or knows_production(site)
+    noted = not site.store or not site.store.accepted or not site.can_record or knows_production(site)
     return None if noted else Step("enrol", what=cluster.name)
 
 
@@ -434,12 +475,47 @@ def _leaves(goal: Goal, leaving: frozenset[str], cluster: Cluster, site: Site) -
 
 
 def recovery(site: Site) -> Cluster | None:
-    """Return the recovery that clients use, else the one that became production or has the newest data."""
-    found = [one for one in site.clusters.values() if one.purpose == RECOVERY and one.restored and one.works]
+    """Return the cluster that grows after a failover: a recovery that is under way, else one that became production.
+
+    Of several recoveries, it is the one that clients use, else the one with the newest data.
+    """
+    restored = [one for one in site.clusters.values() if one.purpose == RECOVERY and one.restored]
+    found = [one for one in restored if one.state != NO_MAJORITY and not is_abandoned(one, site)]
     order = [one.content for one in newest_first(site)]
     age = {one.name: order.index(one.restored) if one.restored in order else -1 for one in found}
-    found.sort(key=lambda one: (not serves(one, site), -one.generation, age[one.name]))
+    found.sort(key=lambda one: (not one.recovers, not serves(one, site), not one.works, age[one.name]))
     return next(iter(found), None)
+
+
+def is_abandoned(here: Cluster, site: Site) -> bool:
+    """Whether another cluster has become production since a recovery was restored, and clients do not use it."""
+    if here.name == site.production().cluster or serves(here, site):
+        return False
+    # Any recovery replaces the first production at least.
+    return bool(here.restored) and max(here.generation, here.replaces, 1) < site.production().generation
+
+
+def is_starting_recovery(here: Cluster) -> bool:
+    """Whether a restored cluster does not serve, and may do so by itself soon."""
+    return bool(here.purpose == RECOVERY and here.restored) and not here.works and here.state != NO_MAJORITY
+
+
+def is_given_up(goal: Goal, here: Cluster, site: Site) -> bool:
+    """Whether the command says to wipe a cluster that this collection created: by starting over, or by cancelling."""
+    is_on_host = goal.host in site.nodes and site.nodes[goal.host].cluster == here.name
+    is_production = here.name == site.production().cluster
+    if goal.do == "abort":
+        # A cancellation that was interrupted has made the replaced cluster production again.
+        is_taken_back = here.replaces == site.production().generation
+        return bool(here.purpose) and (not here.generation or (is_on_host and (is_production or is_taken_back)))
+    starts_over = goal.over and goal.do in ("fail_over", "open")
+    return starts_over and is_on_host and here.purpose == RECOVERY and (not here.generation or is_production)
+
+
+def replaced_by(opened: Cluster, site: Site) -> Cluster | None:
+    """Return the production that a recovery was restored for, if that works."""
+    others = (one for one in site.clusters.values() if one != opened and one.works and one.generation)
+    return next((one for one in others if one.generation == opened.replaces), None)
 
 
 def sides(goal: Goal, site: Site) -> tuple[frozenset[str], frozenset[str]]:

@@ -14,7 +14,7 @@ import typing as t
 from .._base.names import spelling
 from .._base.reasons import Reason
 from .._cluster.event_log import EventLog
-from .site import Seat
+from .site import CONFIG_PATH, Seat
 
 Result = t.Mapping[str, t.Any]
 
@@ -28,6 +28,7 @@ class Host(t.NamedTuple):
     datacenter: str = ""
     mistaken: tuple[Reason, ...] = ()  # why the host that responds may be another one
     misdirected: tuple[tuple[str, Reason], ...] = ()  # see :class:`site.Node`
+    config_path: str = CONFIG_PATH
 
 
 class Identities:

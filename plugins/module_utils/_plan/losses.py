@@ -6,24 +6,25 @@
 
 from __future__ import annotations
 
-import datetime
 import typing as t
 
 from .._base.playbooks import ATTESTED
 from .backups import PassedOver, opens_golden_only, passed_over
+from .requests import utc
 from .site import Backup, Node, Site
+from .steps import Wish
 
 
-def record(site: Site, node: Node, chosen: int, before: int) -> dict[str, t.Any]:
+def record(site: Site, node: Node, chosen: int, wish: Wish) -> dict[str, t.Any]:
     """Return what the event log keeps about a restore."""
-    newer, taken = _known(site, node, chosen, before)
+    newer, taken = _known(site, node, chosen, wish)
     skipped = [{"id": one.backup.name, "code": one.code, "why": one.why} for one in newer]
     return {"passed_over": skipped, "lost": _between(newer, taken) if newer and taken else ""}
 
 
-def told(site: Site, node: Node, chosen: int, before: int) -> t.Iterator[str]:
+def told(site: Site, node: Node, chosen: int, wish: Wish) -> t.Iterator[str]:
     """Say what a restore loses. Backups with the same reason share a line."""
-    newer, taken = _known(site, node, chosen, before)
+    newer, taken = _known(site, node, chosen, wish)
     if not taken:
         return
     yield f"Restores backup {taken.name or taken.number}{f', taken {taken.taken}' if taken.taken else ''}."
@@ -61,16 +62,22 @@ def advice(site: Site, host: str) -> list[str]:
     return [told]
 
 
-def _known(site: Site, node: Node, chosen: int, before: int) -> tuple[list[PassedOver], Backup | None]:
+def _known(site: Site, node: Node, chosen: int, wish: Wish) -> tuple[list[PassedOver], Backup | None]:
     taken = next((one for one in site.backups if one.number == chosen), None)
-    return list(passed_over(site, node, chosen, before)), taken
+    return list(passed_over(site, node, chosen, wish)), taken
 
 
 def _between(newer: t.Sequence[PassedOver], taken: Backup) -> str:
     """Return the time between a backup and the newest one."""
-    latest = next((one.backup.taken for one in newer if one.backup.taken), "")
-    if not latest or not taken.taken:
+    return time_between(taken.taken, next((one.backup.taken for one in newer if one.backup.taken), ""))
+
+
+def time_between(earlier: str, later: str) -> str:
+    """Return the time between two moments in UTC, in hours and minutes."""
+    first, second = utc(earlier), utc(later)
+    if not first or not second:
         return "an unknown time"
-    later, earlier = (datetime.datetime.fromisoformat(one.replace("Z", "+00:00")) for one in (latest, taken.taken))
-    minutes = max(0, int((later - earlier).total_seconds())) // 60
+    if second < first:
+        return "an unknown time, because a clock was wrong"
+    minutes = int((second - first).total_seconds()) // 60
     return f"{minutes // 60} h {minutes % 60} min"

@@ -5,7 +5,7 @@
 """Turns what modules reported in this run into a :class:`Site`. Pure.
 
 Hosts speak for themselves and for their cluster. The event log of the store tells what they do not know, such as the
-members of a cluster that is silent.
+members of a cluster that is silent. Little is concluded: what no answer shows stays unknown.
 """
 
 from __future__ import annotations
@@ -18,14 +18,28 @@ from .._cluster.event_log import EventLog
 from .._lifecycle.responses import is_healthy_member, moving
 from .copies import Copies, Keyspace
 from .identities import Host, Identities, Result
-from .observed_backups import NO_TIMES, Times, stored, undelivered, waiting
-from .requests import utc
-from .site import NEVER, RECOVERY, REHEARSAL, Accepted, Backup, Cluster, Node, Site, Store
+from .observed_backups import NO_TIMES, Times, era_of, stored, undelivered, waiting
+from .observed_service import READS, ServiceName
+from .requests import contents, utc
+from .site import (
+    NEVER,
+    NO_MAJORITY,
+    NONE,
+    RECOVERY,
+    REHEARSAL,
+    SERVING,
+    STARTING,
+    UNKNOWN,
+    Accepted,
+    Backup,
+    Cluster,
+    Node,
+    Site,
+    Store,
+)
 
 #: Results by module, and by the host that reported them.
 Told = t.Mapping[str, t.Mapping[str, Result]]
-#: States of an endpoint that answers read requests.
-_READS = frozenset(("full", "degraded", "read_only"))
 
 
 def observed(
@@ -74,10 +88,10 @@ class _Observer:
         self.catalogue = told["backup_info"].get(store, {}).get("backups") or ()
         self.unread = bool(self.log.folded.get("backups")) and store not in told["backup_info"]
         self.deliveries = told["backup_ship"].get(store, {})
-        self.endpoints = [(asker, one) for asker, said in told["health_info"].items() for one in said["endpoints"]]
+        self.endpoints = [one for said in told["health_info"].values() for one in said["endpoints"]]
         self.canaries = told.get("canary", {})
         self.copies = told.get("cluster_copies", {}).get("", {}).get("copies") or {}
-        self.by_store = {one["name"]: one for asker, one in self.endpoints if asker == store and not one["service"]}
+        self.contents = contents(self.catalogue)
 
     def site(self, unset: frozenset[str], times: Times) -> Site:
         backups = stored(self.catalogue, self.log, self.known, times)
@@ -88,7 +102,7 @@ class _Observer:
         }
         ledger = self.ledger or {}
         site = Site(
-            {one.name: self._node(one, disks[one.name], clusters) for one in self.hosts if one.name in disks},
+            {one.name: self._node(one, disks[one.name]) for one in self.hosts if one.name in disks},
             clusters,
             Store(backups, self._accepted(clusters), problem=ledger.get("unwritable", ""), unread=self.unread)
             if ledger
@@ -103,7 +117,14 @@ class _Observer:
             unset=unset
             | {f"config.yaml on {name}" for name, info in self.infos.items() if info.get("schedule", 1) is None},
         )
-        return self._reached(site)
+        return ServiceName(self.endpoints, self.canaries, self.known).added_to(site, self._redirected(disks))
+
+    def _redirected(self, disks: t.Mapping[str, str]) -> frozenset[str]:
+        """Return the clusters whose nodes have noted that clients were redirected to them."""
+        markers = {host: info.get("marker") or {} for host, info in self.infos.items()}
+        opened = {disks[host] for host, marker in markers.items() if marker.get("opened")}
+        unfinished = {disks[host] for host, marker in markers.items() if marker.get("redirecting")}
+        return frozenset(opened - unfinished)
 
     # -- nodes --------------------------------------------------------------------------------------------------------
     def _disk(self, host: str, info: Result) -> str:
@@ -111,36 +132,25 @@ class _Observer:
         unknown = "" if info["membership"] == "none" else f"unknown, on {host}"
         return str(info.get("fingerprint") or unknown)
 
-    def _node(self, host: Host, disk: str, clusters: t.Mapping[str, Cluster]) -> Node:
+    def _node(self, host: Host, disk: str) -> Node:
         info, name = self.infos[host.name], self.known.name(host.node, host.name)
         seat = self.known.seat(name)
-        isolated = self._is_isolated(host.name, info, clusters.get(disk))
-        # What the module that joins a node found when it only checked.
-        unready = tuple(Reason(**one) for one in self.joins.get(host.name, {}).get("reasons") or ())
         secrets = [one for one in self.restores.get(host.name, {}).get("reasons") or () if "SECRETS" in one["code"]]
-        found = (host.mistaken, unready, tuple(Reason(**one) for one in secrets), host.misdirected)
-        told = (host.datacenter, info.get("free"), *found)
-        return Node(name, seat.machine, seat.release, disk, isolated, *told)
-
-    def _is_isolated(self, host: str, info: Result, cluster: Cluster | None) -> bool:
-        """Whether a playbook has noted that on the host, or the store cannot connect to a host that is up.
-
-        A cluster that this collection did not create is never isolated, but often behind a load balancer. If the store
-        is silent, the marker tells, because clusters are only created in isolation.
-        """
-        marker = info.get("marker") or {}
-        if info.get("isolated"):
-            return True
-        # Nodes that joined an accepted recovery may be at a site that the store never reaches.
-        if cluster and (not cluster.purpose or (cluster.generation and marker.get("created_on"))):
-            return False
-        if host not in self.by_store:
-            return bool(marker) and not marker["opened"]
-        # Nothing but a firewall rejects connections to a host where DSM runs.
-        serves = info["membership"] == "member" and cluster is not None and cluster.reads
-        return all(
-            not one["connected"] and (serves or one["failure"] != "refused")
-            for one in self.by_store[host]["answers"].values()
+        return Node(
+            name,
+            seat.machine,
+            seat.release,
+            disk,
+            # A port that is closed to the store is no isolation, so only the note on the host counts.
+            isolated=bool(info.get("isolated")),
+            datacenter=host.datacenter,
+            free=info.get("free"),
+            mistaken=host.mistaken,
+            # What the module that joins a node found when it only checked.
+            unready=tuple(Reason(**one) for one in self.joins.get(host.name, {}).get("reasons") or ()),
+            unrestorable=tuple(Reason(**one) for one in secrets),
+            misdirected=host.misdirected,
+            config_path=host.config_path,
         )
 
     # -- clusters -----------------------------------------------------------------------------------------------------
@@ -149,42 +159,73 @@ class _Observer:
         members = {host: info for host, info in infos.items() if info["membership"] == "member"}
         # Only a majority can tell who belongs to the cluster.
         view = next((info["cluster"] for info in members.values() if is_healthy_member(info)), None)
-        # Without one, each host with its data may have the last copy, even if its control plane does not respond.
-        here = frozenset(map(self.known.name, infos))
         nodes = {self.known.name(str(one["name"])): one for one in (view or {}).get("nodes") or ()}
+        responding = frozenset(map(self.known.name, infos))
+        # Without one, each host with its data may have the last copy, even if its control plane does not respond.
+        here = responding - self._removed(name, responding)
+        expected = NONE if view else self._expected(name, members.values())
+        distrusted = next(filter(None, map(_distrusted, members.values())), "")
+        state, why = (SERVING, "") if view else _state(here, expected, distrusted)
         marker: Result = next((info["marker"] for info in infos.values() if _has_marker(info, name)), {})
+        restorer: Result = next((info for info in infos.values() if _has_journal(info, name)), {})
+        journal: Result = restorer.get("restore") or {}
+        restored = self.log.restored(name) or (journal["candidate"] if journal.get("state") == "restored" else "")
+        unfinished = bool(journal) and not restored
+        failed = unfinished and _has_failed(restorer)
+        half_created = bool(marker) and marker.get("fingerprint") is None and not view and not journal and not restored
         guests = self._guests(name)
-        begun, spoiled = _unfinished(name, infos.values(), backups)
         return Cluster(
             name,
             frozenset(nodes) if view else here,
             frozenset(node for node, one in nodes.items() if one["up"]) if view else here,
-            works=view is not None,
-            reads=view is not None
-            or any(one["name"] in members and one["state"] in _READS for _asker, one in self.endpoints),
-            release=next((seat.release for seat in map(self.known.seat, sorted(here)) if seat.release), ""),
-            era=int(name == self.log.production and utc(times.rotated_at) is not None),
+            state,
+            reads=view is not None or any(one["name"] in members and one["state"] in READS for one in self.endpoints),
+            release=next((seat.release for seat in map(self.known.seat, sorted(responding)) if seat.release), ""),
+            era=self._era(name, times),
             generation=self._generation(name, infos.values(), marker),
             # A node without a mark may have joined before there were any.
             guests=frozenset(
                 node for node, one in nodes.items() if (node in guests if one.get("guest") is None else one["guest"])
             )
             if view
-            else frozenset(node for node in here if node in guests or self.log.has_left(spellings([node]))),
+            else here & guests,
             purpose=self._purpose(name, marker),
-            restored=self._restored(name, infos.values(), backups),
-            begun=begun,
-            spoiled=spoiled,
-            replaces=self.order.get(marker.get("production_fingerprint") or "", 0),
-            proved=self.log.is_proved(name),
+            restored=self._content(restored),
+            begun=self._content(journal["candidate"]) if unfinished and not failed else "",
+            spoiled=failed or half_created,
+            replaces=self._replaced(marker) or int(journal.get("replaces") or 0),
+            proved=self.log.is_proved(name) or bool(journal.get("proved")),
             delivers=_delivers(infos.values(), bool(marker), any(one.cluster == name for one in backups)),
             datacenters=frozenset(str(one.get("datacenter") or "") for one in nodes.values()),
-            distrusted=next(filter(None, map(_distrusted, members.values())), ""),
+            distrusted=distrusted,
             unconfigured=_unconfigured(infos.values()),
             moving=frozenset(map(self.known.name, moving(view or {}))),
             unrecorded=frozenset(nodes) - self._recorded(name) if self.log.restored(name) else frozenset(),
             copies=self._copies() if self.copies.get("cluster") == name else None,
+            why=why,
+            missing=expected - responding,
+            chosen=bool(journal.get("chosen")),
         )
+
+    def _removed(self, cluster: str, nodes: frozenset[str]) -> frozenset[str]:
+        """Return the nodes whose removal from production the event log has recorded."""
+        recorded = cluster == self.log.production
+        return frozenset(node for node in nodes if recorded and self.log.has_left(spellings([node])))
+
+    def _expected(self, cluster: str, members: t.Iterable[Result]) -> frozenset[str]:
+        """Return the members of a cluster that does not serve, by its control plane, else by the event log."""
+        listed = self.known.names(node for info in members for node in (info.get("cluster") or {}).get("nodes") or ())
+        recorded = cluster in (self.log.production, self.log.newest)
+        return listed or (self._recorded(cluster) if recorded else NONE)
+
+    def _era(self, cluster: str, times: Times) -> int:
+        """Return 1 if production has the master key of the rotation that people have noted."""
+        rotated = utc(times.rotated_at)
+        return era_of(cluster, rotated, self.log, rotated) if cluster == self.log.production else 0
+
+    def _content(self, backup: str) -> str:
+        """Return the content of a backup. If this store does not have it, its ID stands for it."""
+        return self.contents.get(backup, backup)
 
     def _copies(self) -> Copies | None:
         """Return where the data is, if the database has told all of that."""
@@ -207,8 +248,14 @@ class _Observer:
 
         If nothing has the number, it is at least the second one if clients were redirected to it.
         """
-        marked = max(int(info.get("generation") or 0) for info in infos)
+        marked = max((int(info.get("generation") or 0) for info in infos), default=0)
         return marked or self.order.get(name, 2 if marker.get("opened") and not self.ledger else 0)
+
+    def _replaced(self, marker: Result) -> int:
+        """Return the generation of the production for which a cluster was created, or 0."""
+        name = marker.get("production_fingerprint") or ""
+        infos = [info for info in self.infos.values() if name and info.get("fingerprint") == name]
+        return self._generation(name, infos, {})
 
     def _purpose(self, name: str, marker: Result) -> str:
         # A recovery that was cancelled is worth no more than a rehearsal.
@@ -216,25 +263,21 @@ class _Observer:
         drill = drill if drill is None else drill or self.log.is_called_off(name)
         return "" if drill is None else REHEARSAL if drill else RECOVERY
 
-    def _restored(self, name: str, infos: t.Iterable[Result], backups: t.Iterable[Backup]) -> str:
-        """Return the content of the backup in a cluster. If this store does not have it, its ID stands for it."""
-        journals = [info["restore"] for info in infos if info.get("restore")]
-        done = [one["candidate"] for one in journals if (one["fingerprint"], one["state"]) == (name, "restored")]
-        backup = self.log.restored(name) or str(next(iter(done), None) or "")
-        return next((one.content for one in backups if one.name == backup), backup)
-
     def _canary_since(self) -> str:
         """Return since when backups have the canary. Check mode reports the number that the next value would get."""
         tried = next((one for one in self.canaries.values() if one["checked"]), {})
         return NEVER if tried.get("sequence") == 1 else str(tried.get("created_at") or "")
 
     def _unproved(self) -> tuple[Reason, ...]:
-        """Return why the canary cannot be written."""
+        """Return why the canary could not be written, or proved on a node."""
         remedy = "check dsm_api_key, dsm_api_ca and dsm_api_host"
-        failed = [one for one in self.canaries.values() if (one["checked"] or one["wrote"]) and one.get("failed")]
-        return tuple(
-            reason for one in failed for reason in passed_on(one, "it cannot be written", "CANARY_NOT_WRITTEN", remedy)
-        )
+        found: list[Reason] = []
+        for place, one in self.canaries.items():
+            if one.get("failed") and (one["checked"] or one["wrote"]):
+                found += passed_on(one, "it cannot be written", "CANARY_NOT_WRITTEN", remedy)
+            elif one.get("failed") and self.known.knows(place):
+                found += passed_on(one, "it cannot be checked", "CANARY_NOT_PROVED", remedy)
+        return tuple(found)
 
     # -- production ---------------------------------------------------------------------------------------------------
     def _guests(self, cluster: str) -> frozenset[str]:
@@ -254,70 +297,28 @@ class _Observer:
             found.append(Accepted(marked, name, members - self._guests(name)))
         return tuple(sorted(found))
 
-    def _reached(self, site: Site) -> Site:
-        """Add which nodes respond, and which ones clients use.
 
-        Nobody can tell which cluster is behind a load balancer, so it counts as leading to production.
-        """
-        responding = {
-            (one["service"], str(one["address"] if one["service"] else one["name"]))
-            for _asker, one in self.endpoints
-            if any(answer["connected"] for answer in one["answers"].values())
-        }
-        heard = {self.known.name(text) for service, text in responding if not service or self.known.knows(text)}
-        named = {str(one["address"]) for _asker, one in self.endpoints if one["service"]}
-        production = site.production().members
-        services = named | {str(one["name"]) for _asker, one in self.endpoints if one["service"]}
-        found, elsewhere = self._led(services)
-        led = next((one.up for one in site.clusters.values() if found & one.up), found)
-        if any(service and not self.known.knows(text) for service, text in responding):
-            heard |= production
-        service = frozenset(self.known.name(text) for text in named if self.known.knows(text))
-        if elsewhere:
-            # Behind a load balancer, only the canary shows that another cluster responds.
-            heard |= production
-        # A recovery is used once clients were led there. Its nodes note that.
-        opened = any((info.get("marker") or {}).get("opened") for info in self.infos.values())
-        here = site.clusters.get(site.production().cluster)
-        if self._tried(services) or (here and here.purpose and not opened):
-            production = frozenset()
-        # The address may belong to a node. Otherwise a load balancer chooses one.
-        direct = bool(service) and (not led or service <= led)
-        used = service if direct else led or production
-        return site._replace(heard=frozenset(heard), service=used, balanced=not direct)
-
-    def _tried(self, services: t.Collection[str]) -> bool:
-        """Whether the run has written a value on a host, and looked for it as clients do."""
-        return any(place in services for place in self.canaries) and any(one["wrote"] for one in self.canaries.values())
-
-    def _led(self, services: t.Collection[str]) -> tuple[frozenset[str], bool]:
-        """Return the node whose new canary value clients read, and whether they read another cluster's.
-
-        Production and a cluster that was restored from its backup have the same keys. Only a new value tells which
-        one responds.
-        """
-        read = next((one for place, one in self.canaries.items() if place in services and one.get("writing")), {})
-        written = {place: one["writings"] for place, one in self.canaries.items() if one["writings"]}
-        if not read or not written:
-            return frozenset(), False
-        same = frozenset(self.known.name(place) for place, values in written.items() if read["writing"] in values)
-        return same, not same
+def _state(responding: frozenset[str], expected: frozenset[str], distrusted: str) -> tuple[str, str]:
+    """Return the state of a cluster of which no member reports a quorum, and what was seen."""
+    if distrusted:
+        return UNKNOWN, f"its API certificate is not trusted: {distrusted}"
+    if not expected:
+        return UNKNOWN, "its control plane does not respond"
+    if 2 * len(responding & expected) > len(expected):
+        return STARTING, "its hosts respond, and DSM reports no quorum there"
+    return NO_MAJORITY, f"only {len(responding & expected)} of its {len(expected)} members respond"
 
 
-def _unfinished(name: str, infos: t.Iterable[Result], backups: t.Iterable[Backup]) -> tuple[int, bool]:
-    """Return the backup whose restore into a cluster can go on, or 0, and whether one failed there.
+def _has_journal(info: Result, cluster: str) -> bool:
+    """Whether a restore into a cluster was begun on this node."""
+    return bool((info.get("restore") or {}).get("fingerprint") == cluster)
 
-    A service that came up later has opened the master key after all.
-    """
-    for info in infos:
-        journal, plain = info.get("restore") or {}, ((info.get("cluster") or {}).get("health") or {}).get("plain") or {}
-        if journal.get("fingerprint") != name or journal["state"] == "restored":
-            continue
-        refuses = bool(plain) and plain.get("status") != 204 and plain.get("failure") != "tls"
-        number = next((one.number for one in backups if one.name == journal["candidate"]), 0)
-        spoiled = journal["state"] == "failed" or (journal.get("key_opens") is False and refuses) or not number
-        return (0, True) if spoiled else (number, False)
-    return 0, False
+
+def _has_failed(info: Result) -> bool:
+    """Whether the restore on a node is known to have failed. A service that came up later has opened the master key."""
+    journal, plain = info["restore"], ((info.get("cluster") or {}).get("health") or {}).get("plain") or {}
+    refuses = bool(plain) and plain.get("status") != 204 and plain.get("failure") != "tls"
+    return journal["state"] == "failed" or (journal.get("key_opens") is False and refuses)
 
 
 def _has_marker(info: Result, cluster: str) -> bool:

@@ -6,13 +6,15 @@
 
 from __future__ import annotations
 
+import datetime
 import posixpath
 import typing as t
 
+from .._base.documents import utc_text
 from .._base.reasons import Reason, passed_on
 from .._cluster.event_log import EventLog
 from .identities import Identities, Result
-from .requests import taken_at, utc
+from .requests import taken_at, time_in_id, utc
 from .site import LAST, NO_SEATS, Backup, Seat
 
 Seats = t.FrozenSet[Seat]
@@ -35,7 +37,7 @@ def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, time
 
     :param catalogue: ``backups`` as ``backup_info`` returns them
     """
-    published = sorted((one for one in catalogue if one["published"]), key=lambda one: int(one["sequence"]))
+    published = _distinct(catalogue)
     owners, rotated, now = _owners(published), utc(times.rotated_at), utc(times.now)
     gone = log.left_before(f"{rotated:%Y-%m-%dT%H:%M:%SZ}") if rotated else []
     found: list[Backup] = []
@@ -44,7 +46,7 @@ def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, time
     before = None
     for one in published:
         taken, release = taken_at(one), str(one.get("version") or "")
-        era = int(rotated is not None and taken is not None and taken >= rotated)
+        era = era_of(owners[one["id"]], taken, log, rotated)
         facts = (
             era,
             release,
@@ -74,6 +76,7 @@ def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, time
                 last=(one.get("pin") or {}).get("why") == LAST,
                 taken=f"{taken:%Y-%m-%dT%H:%M:%SZ}" if taken else "",
                 old=bool(taken and now and (now - taken).total_seconds() > times.max_age),
+                delivered=_delivered(one),
             )
         )
     return tuple(found)
@@ -98,6 +101,7 @@ def waiting(result: Result, log: EventLog, known: Identities) -> tuple[Backup, .
             str(one["fingerprint"]),
             sealed=seats if since and since.timestamp() <= min(file["mtime"] for file in one["files"]) else NO_SEATS,
             size=int(one["bytes"]),
+            delivered=_delivered(one),
         )
         for one in found.get("backups") or ()
         if not one["already"]
@@ -108,6 +112,49 @@ def undelivered(result: Result) -> tuple[Reason, ...]:
     """Return why the store cannot read the host that gets the backups. One without a finished backup is no problem."""
     told = passed_on(result, "the store says", "STORE_NOT_READY", "run ship_backups") if result.get("failed") else []
     return tuple(one for one in told if one.code not in ("SOURCE_EMPTY", "GROWING", "SHARED_DIRECTORY"))
+
+
+def era_of(cluster: str, moment: datetime.datetime | None, log: EventLog, rotated: datetime.datetime | None) -> int:
+    """Return 1 if a cluster had the rotated master key at a moment, else 0.
+
+    A cluster that became production after the rotation has the master key of the backup that it was restored from.
+    """
+    if rotated is None or moment is None or moment < rotated:
+        return 0
+    record = log.generation(cluster)
+    accepted, source = utc(str(record.get("accepted_at") or "")), str(record.get("backup") or "")
+    if not source or accepted is None or accepted < rotated:
+        return 1
+    shipped: Result = (log.folded.get("backups") or {}).get(source) or {}
+    made = utc(str(shipped.get("snapshot_started") or "")) or time_in_id(source)
+    return int(made is None or made >= rotated)
+
+
+def _distinct(catalogue: t.Iterable[Result]) -> list[Result]:
+    """Return the published backups in the order of their arrival, each with the ``ids`` of all its copies.
+
+    A backup that was fetched again keeps the place and the facts of its first copy. Its best copy is used.
+    """
+    copies: dict[str, list[Result]] = {}
+    for one in sorted((one for one in catalogue if one["published"]), key=lambda one: int(one["sequence"])):
+        copies.setdefault(str(one["digest"]), []).append(one)
+    found: list[Result] = []
+    for equal in copies.values():
+        used = max(reversed(equal), key=lambda one: (one["verdict"] != "failed", one["verdict"] == "ok"))
+        pin = next((one["pin"] for one in equal if one.get("pin")), None)
+        first = {**equal[0], **(equal[0].get("first_published") or {})}
+        found.append({**first, "id": used["id"], "verdict": used["verdict"], "pin": pin, "ids": _ids(equal)})
+    return sorted(found, key=lambda one: int(one["sequence"]))
+
+
+def _ids(backups: t.Iterable[Result]) -> list[str]:
+    return [str(one["id"]) for one in backups]
+
+
+def _delivered(backup: Result) -> str:
+    """Return when the last file of a backup was written, by the clock of the delivery host."""
+    times = [one["mtime"] for one in backup.get("files") or ()]
+    return utc_text(max(times)) if times else ""
 
 
 def _owners(published: t.Iterable[Result]) -> dict[str, str]:
@@ -153,5 +200,5 @@ def _tried(one: Result, records: t.Iterable[Result], known: Identities) -> Seats
     return frozenset(
         known.seat(str(each["node"]), str(each.get("platform_id") or ""), str(each.get("version") or release))
         for each in records
-        if each["backup"] == one["id"]
+        if each["backup"] in one["ids"]
     )

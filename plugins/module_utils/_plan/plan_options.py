@@ -10,7 +10,7 @@ import functools
 import typing as t
 
 from . import planner
-from .requests import first_unwanted
+from .requests import wish_of
 from .site import Site
 from .steps import Goal, Step
 
@@ -18,6 +18,8 @@ from .steps import Goal, Step
 def goal_of(params: t.Mapping[str, t.Any], site: Site, check: bool) -> Goal:
     """Return the goal that the options ask for, with the steps that the run has carried out."""
     seen, after, move = params["seen"], params["after"], params["move"]
+    catalogue = seen["told"]["backup_info"].get(seen["store"], {}).get("backups") or ()
+    wish = wish_of(params["backup"], catalogue, site)
     goal = Goal(
         params["goal"],
         params["host"] or (_speaker(params["hosts"], site) if params["goal"] == "declare" else ""),
@@ -25,7 +27,9 @@ def goal_of(params: t.Mapping[str, t.Any], site: Site, check: bool) -> Goal:
         # Production is declared by any host of it that responds.
         tuple(one for one in params["hosts"] if params["goal"] != "declare" and one not in params["also_dead"]),
         frozenset(params["accept"]),
-        before=first_unwanted(params["backup"], seen["told"]["backup_info"].get(seen["store"]) or {}),
+        before=wish.before,
+        until=wish.until,
+        only=wish.only,
         proved=params["ended"],
         keep=params["keep"],
         tries=params["tries"],

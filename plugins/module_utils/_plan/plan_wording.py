@@ -17,6 +17,7 @@ _STEPS = {
     "isolate": "isolate {on}",
     "connect": "lift the isolation of {on}",
     "create": "create a cluster on {on} for a {what}",
+    "await": "wait until DSM has started on {on}",
     "restore": "restore backup {what} on {on}",
     "prove": "check that production's keys decrypt on {on}",
     "configure": "copy config.yaml from {what} to {on}",
@@ -41,6 +42,9 @@ _STEPS = {
     "wait": "wait until the cluster has a majority",
 }
 _RUN = "ansible-playbook -i inventory kmsops.fortanix_dsm."
+_START_OVER = "-e dsm_start_over=true " + ATTESTED
+_PODS = "find out why DSM does not start: ssh {on} sudo kubectl --kubeconfig /etc/kubernetes/admin.conf get pods"
+_GIVE_UP = ". Only to wipe the recovery and begin again, add " + _START_OVER
 _WAYS = {
     "prepare": _RUN + "prepare_dr_node -e dsm_confirm={on}",
     "fail_over": _RUN + "fail_over -e dsm_confirm={on}",
@@ -48,10 +52,16 @@ _WAYS = {
     "abort": _RUN + "abort_recovery -e dsm_confirm={on} " + ATTESTED,
     "ask_again": "run this again when nodetool responds in each database pod. Cassandra before 4.0 never tells",
     "attest": "if you know that no client wrote there, add " + ATTESTED,
+    "config": "put the config.yaml of production at {what} on {on}. prepare_dr_node does that while production runs. "
+    "The store has an encrypted copy below config/ if escrow_parts has run (docs/backups.md)",
     "configure": _RUN + "configure_backup",
     "declare": _RUN + "declare_production " + ATTESTED,
+    "earlier": "choose another DR node, or an earlier backup with -e dsm_backup_id=before:{what}",
     "expand": _RUN + "expand_cluster",
     "ship": _RUN + "ship_backups",
+    "ship_first": "copy it to the store, then run this again: " + _RUN + "ship_backups",
+    "ship_and_start_over": "copy it to the store: " + _RUN + "ship_backups. Then, to wipe the recovery and restore "
+    "that backup, add " + _START_OVER,
     "back_up": _RUN + "ship_backups -e dsm_backup_now=true",
     "copies": 'let each keyspace have a copy on each node, as the vendor\'s FAQ "How to perform Cassandra replication" '
     "says. A move does that with dsm_replication_steps",
@@ -59,17 +69,30 @@ _WAYS = {
     "free": "repair the disk of {on}, or free space there",
     "install": "install DSM {what} on {on}",
     "lead": "lead the service name to another member than {on}",
+    "lead_away": "take clients off the cluster on {on} first: point the service name to another address, or take its "
+    "nodes out of the load balancer",
     "look": "find out which cluster clients use",
     "other_host": "choose another host than {on}",
     "other_store": "mount the disk of the store, or use the second store with -e dsm_store_group={what}",
+    "pods": _PODS,
+    "pods_or_give_up": _PODS + ". When it has started, run this again" + _GIVE_UP,
+    "restore_another": "start the replaced production. Or, to restore another backup instead: "
+    + (_RUN + "fail_over -e dsm_confirm={on} " + _START_OVER),
+    "retire": "to wipe {on} and make it a DR node again: " + _RUN + "prepare_dr_node -e dsm_confirm={on} " + ATTESTED,
     "say": "{what}",
     "replace": _RUN + "replace_node -e dsm_broken_node={on} -e dsm_new_node=HOST",
     "set": "set {what} in the inventory",
     "start": "start {on}: nodes that are only down rejoin on reboot",
-    "start_over": "to wipe it and restore that backup, add -e dsm_start_over=true " + ATTESTED,
+    "start_over": "to wipe it and restore that backup, add " + _START_OVER,
+    "start_or_give_up": "start {on}: nodes that are only down rejoin on reboot" + _GIVE_UP,
     "start_or_lose": "start {on}: it rejoins on reboot. If it never comes back, add -e dsm_also_dead={on}",
+    "switch_off_behind": "find the nodes behind the service name, and switch them off",
+    "try_again": "choose another DR node. If the cause is on {on}, such as an HSM that it does not reach, repair that "
+    "and run this again",
     "trust": "set dsm_api_ca to a file on the controller that has the CA of the API, or dsm_node_api_ca to one on the "
     "nodes, and dsm_service_name to a name in the certificate",
+    "vouch": "{what}. A backup only knows the API key of its time. If that is gone, log in at {on} and check a few "
+    "keys before you accept this",
     "wait": "wait until more hosts respond, then run this again",
 }
 

@@ -9,10 +9,20 @@ The planner asks a goal for its next step, applies the expected effect of that s
 
 from __future__ import annotations
 
-from . import losses
+from . import losses, unseen
 from .effects import expected
 from .goals import GOALS, is_tied, joined, serves
-from .rules import RULES, SETUP, correction, is_set_up, move_is_meant, names_are_free
+from .plan_wording import remedy
+from .rules import (
+    RULES,
+    SETUP,
+    can_be_called_off,
+    correction,
+    is_set_up,
+    move_is_meant,
+    names_are_free,
+    recovery_is_current,
+)
 from .site import Site
 from .steps import Goal, Plan, Refusal, Step, Way
 
@@ -27,9 +37,15 @@ RELY_ON_PRODUCTION = frozenset({"prepare", "rehearse", "move", "replace", "prune
 
 def plan(goal: Goal, site: Site) -> Plan:
     """Return all steps that lead to a goal, and all reasons against them that were not accepted."""
+    planned = _plan_of_move(goal, site) if goal.do == "move" else _plan(goal, site)
+    comes_again = bool(planned.steps) and planned.steps[:1] == goal.done[-1:]
+    if comes_again and not planned.refusals:
+        return planned._replace(refusals=(unseen.refusal(planned.steps[0], site),))
+    return planned
+
+
+def _plan_of_move(goal: Goal, site: Site) -> Plan:
     planned = _plan(goal, site)
-    if goal.do != "move":
-        return planned
     if is_tied(goal, site) and planned.steps:
         # While both sites are equal, what speaks against later steps does not hold up those that end this.
         return _plan(goal, site, while_tied=True) if planned.refusals else planned
@@ -42,7 +58,7 @@ def plan(goal: Goal, site: Site) -> Plan:
 
 
 def _plan(goal: Goal, site: Site, while_tied: bool = False) -> Plan:
-    refusals, warning = _before(goal, site), _alive(goal, site)
+    refusals, warning = _before(goal, site), _alive(goal, site) or _without_backups(goal, site)
     steps: list[Step] = []
     notes = [f"No response from {', '.join(sorted(site.silent))}: nothing changes there."] if site.silent else []
     if site.store is None:
@@ -86,7 +102,7 @@ def after(goal: Goal, step: Step) -> Goal:
 def _notes(goal: Goal, step: Step, site: Site) -> list[str]:
     """Return what people should know about a step."""
     if step.do == "restore":
-        return list(losses.told(site, site.nodes[step.on], int(step.what), goal.before))
+        return list(losses.told(site, site.nodes[step.on], int(step.what), goal.wish))
     if step.do in ("visit", "join"):
         return [f"With Secure Node Join, a system administrator has to approve {step.on} while it joins."]
     return []
@@ -95,14 +111,25 @@ def _notes(goal: Goal, step: Step, site: Site) -> list[str]:
 def _alive(goal: Goal, site: Site) -> str:
     """Warn people who begin a recovery while production responds."""
     production = site.production()
-    there = ", ".join(sorted(site.heard & (production.members | site.listed)))
     here = site.on(goal.host) if goal.host in site.nodes else None
-    if goal.do not in ("fail_over", "open") or not there or (here and here.name == production.cluster):
+    if goal.do not in ("fail_over", "open") or (here and here.name == production.cluster):
         return ""
-    return (
-        f"PRODUCTION IS ALIVE: {there} responded. A recovery creates a second cluster with the same keys; "
-        "nodes that are only down rejoin on reboot."
-    )
+    danger = "A recovery creates a second cluster with the same keys; nodes that are only down rejoin on reboot."
+    if there := ", ".join(sorted(site.heard & (production.members | site.listed))):
+        return f"PRODUCTION IS ALIVE: {there} responded. {danger}"
+    return f"PRODUCTION MAY BE ALIVE: the service name responded. {danger}" if site.service_answers and not here else ""
+
+
+def _without_backups(goal: Goal, site: Site) -> str:
+    """Warn people who lead clients to a cluster whose backups the run does not switch on."""
+    here = site.on(goal.host) if goal.host in site.nodes else None
+    if goal.do != "open" or (here and here.delivers) or (goal.named and site.can_record):
+        return ""
+    again = remedy(Way("open", goal.host))
+    if not goal.named:
+        return f"NO BACKUPS ARE MADE: nobody has accepted the cluster on {goal.host} as production. To do that: {again}"
+    why = f"cannot be written ({site.store.problem})" if site.store else "does not respond"
+    return f"NO BACKUPS ARE MADE: the store {why}, and has no record of this failover. When it works again: {again}"
 
 
 def _before(goal: Goal, site: Site) -> list[Refusal]:
@@ -112,14 +139,8 @@ def _before(goal: Goal, site: Site) -> list[Refusal]:
     if silent:
         start = "start_or_lose" if goal.do == "move" else "start"
         return [Refusal(SILENT, name, f"{name} does not respond", Way(start, name)) for name in silent]
-    recoveries = [name for name in site.nodes if (here := site.on(name)) and here.recovers]
-    if goal.do == "abort" and goal.host and recoveries and goal.host not in recoveries:
-        told = f"{goal.host} has no recovery. It is on {', '.join(recoveries)}"
-        return [Refusal("RECOVERY_ELSEWHERE", goal.host, told, Way("abort", recoveries[0]))]
-    here = site.on(goal.host) if goal.host else None
-    if goal.do == "abort" and here and here.purpose and here.generation:
-        told = f"clients were redirected to the cluster on {goal.host}, which is no recovery any more"
-        return [Refusal("NOT_A_RECOVERY", goal.host, told, Way("look"))]
+    if refusals := [*can_be_called_off(goal, site), *recovery_is_current(goal, site)]:
+        return refusals
     way = correction(site) if goal.do in RELY_ON_PRODUCTION or goal.peer else None
     production = site.clusters.get(site.production().cluster)
     if goal.do == "move" and production and production.works and not serves(production, site):

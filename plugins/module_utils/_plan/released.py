@@ -23,7 +23,7 @@ from .backups import best, may_try, untried
 from .identities import Host, Result, reported_release
 from .observed import observed
 from .observed_backups import NO_TIMES, Times, undelivered
-from .requests import first_unwanted, rotation_problems
+from .requests import rotation_problems, wish_of
 from .site import Node, Site
 from .steps import Goal, Plan
 
@@ -90,18 +90,21 @@ def recovery_plan(
         seen = _with(seen, ledger={"": ledger if "known" in ledger else {}}, backup_info={"": {"backups": backups}})
     if own := seen["told"]["cluster_info"].get(host):
         seen = _with(seen, cluster_info={host: _with_release(own, str(wish.get("release") or ""))})
+    site = _site(seen, str(wish.get("rotated_at") or ""))
+    site = site._replace(second_store=second_store or site.second_store)
+    wanted = wish_of(str(wish.get("backup") or "latest"), seen["told"]["backup_info"][""]["backups"], site)
     goal = Goal(
         "rehearse" if wish.get("drill") else "fail_over",
         host,
         accept=_accepted(wish.get("accept"), wish.get("attested_by")),
-        before=first_unwanted(str(wish.get("backup") or "latest"), seen["told"]["backup_info"][""]),
+        before=wanted.before,
+        until=wanted.until,
+        only=wanted.only,
         over=bool(wish.get("start_over")),
         keep=bool(wish.get("drill")),
         tries=int(wish.get("tries") or 0),
         replaced=bool(wish.get("outdated")),
     )
-    site = _site(seen, str(wish.get("rotated_at") or ""))
-    site = site._replace(second_store=second_store or site.second_store)
     found = planner.plan(goal, site)
     steps = [one.do for one in found.steps]
     return {"steps": steps, "candidates": _candidates(goal, site, found), "reasons": _reasons(found)}
@@ -111,12 +114,9 @@ def _candidates(goal: Goal, site: Site, planned: Plan) -> list[str]:
     """Return the ID of the backup that a plan restores. With ``tries``, also those that follow if it does not open."""
     first = next((one.what for one in planned.steps if one.do == "restore"), 0)
     tried = [one for one in site.backups if one.number == first]
-    while tried and goal.tries and site.store:
-        node, last = site.nodes[goal.host], tried[-1]
-        failed = last._replace(failed=last.failed | {node.seat})
-        backups = tuple(failed if one.number == last.number else one for one in site.backups)
-        site = site._replace(store=site.store._replace(backups=backups))
-        following = best(site, node, goal.before)
+    while tried and goal.tries:
+        node = site.nodes[goal.host]
+        following = best(site, node, goal.wish._replace(tried=frozenset(one.number for one in tried)))
         if not following or not may_try(following, node, len(tried), goal.tries):
             break
         tried.append(following)
@@ -272,8 +272,9 @@ def backup_choice(backups: t.Iterable[Result], node: str, wanted: str = "latest"
     machines = (one for backup in reversed(known) for one in backup.get("sealed_for") or () if one["node"] == node)
     sealed = next(machines, {"platform_id": node, "version": ""})
     one = Node(node, str(sealed["platform_id"]), str(sealed["version"]))
-    site, before = _site({"hosts": [], "told": _told({}, None, known, ())}), first_unwanted(wanted, {"backups": known})
-    possible = [backup for backup in reversed(site.backups) if backup.number < before and untried(backup, one)]
+    site = _site({"hosts": [], "told": _told({}, None, known, ())})
+    wish = wish_of(wanted, known, site)
+    possible = [backup for backup in reversed(site.backups) if wish.allows(backup) and untried(backup, one)]
     found = [backup.name for backup in possible if one.seat.among(backup.copies)]
     if "NO_BACKUP" in _accepted(accept):
         found += [backup.name for backup in possible if backup.name not in found]

@@ -14,35 +14,43 @@ from .._base.errors import Refused, refuse_unless_accepted
 from .._base.playbooks import YOUR_NAME, is_placeholder, option
 from .._base.reasons import Reason, Reasons
 from .._store.manifest import BACKUP_ID
-from .steps import ANY
+from .site import Site
+from .steps import ANY, NEWEST, Wish
 
 Result = t.Mapping[str, t.Any]
 _BEFORE = re.compile(r"^before\s*:\s*(.*)$", re.IGNORECASE | re.DOTALL)
 _TIME = re.compile(r"^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d)(:\d\d(?:\.\d+)?)?\s*([Zz]|[+-]\d\d:?\d\d)$")
 
 
-def first_unwanted(wanted: str, result: Result) -> int:
-    """Return the number from which on people do not want backups.
+def wish_of(wanted: str, catalogue: t.Iterable[Result], site: Site) -> Wish:
+    """Return which backups people want.
 
-    :param wanted: ``latest``, the ID of the newest backup to restore, or ``before:`` and a time
-    :param result: of ``backup_info``
-    :raises Refused: the request is not understood, or there is no such backup
+    :param wanted: ``latest``, the ID of a backup, or ``before:`` and a time
+    :param catalogue: ``backups`` as ``backup_info`` returns them
+    :raises Refused: the request is not understood, or neither the store nor a recovery has such a backup
     """
     refuse_unless_accepted(wish_problems(wanted), (), "Nothing was planned.")
-    published = [one for one in result.get("backups") or () if one["published"]]
+    name = wanted.strip()
     if moment := _moment(wanted):
-        taken = [(taken_at(one), int(one["sequence"])) for one in published]
-        return min((number for time, number in taken if time and time >= moment), default=ANY)
-    if wanted.strip().lower() in ("", "latest"):
-        return ANY
-    for one in published:
-        if one["id"] == wanted.strip():
-            return int(one["sequence"]) + 1
+        until = f"{moment:%Y-%m-%dT%H:%M:%SZ}"
+        return Wish(min((one.number for one in site.backups if one.taken >= until), default=ANY), until)
+    if name.lower() in ("", "latest"):
+        return NEWEST
+    if content := contents(catalogue).get(name):
+        return Wish(only=content)
+    # If the store is silent, the plan says that.
+    if site.store is None or any(one.content == name for one in site.clusters.values()):
+        return Wish(only=name)
     raise Refused(
-        f"The store has no backup {wanted.strip()}.",
+        f"The store has no backup {name}.",
         "BACKUP_UNKNOWN",
         "Choose one that module backup_info lists, or write latest.",
     )
+
+
+def contents(catalogue: t.Iterable[Result]) -> dict[str, str]:
+    """Return the content of each published backup by its ID. One that was fetched again has two IDs."""
+    return {str(one["id"]): str(one["digest"]) for one in catalogue if one["published"]}
 
 
 def asked_for(wanted: str) -> list[str]:
@@ -112,6 +120,11 @@ def taken_at(backup: Result) -> datetime.datetime | None:
     if published is None or skew is None or not times:
         return published
     return min(published, datetime.datetime.fromtimestamp(min(times) - skew, datetime.timezone.utc))
+
+
+def time_in_id(backup: str) -> datetime.datetime | None:
+    """Return the time of the delivery, which is a part of the ID of a backup."""
+    return utc(re.sub(r"^\d+-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$", r"\1-\2-\3T\4:\5:\6Z", backup))
 
 
 def utc(text: str) -> datetime.datetime | None:

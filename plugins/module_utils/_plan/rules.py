@@ -16,10 +16,11 @@ from .._base.playbooks import ATTESTED
 from .._base.reasons import Reason
 from .._cluster import topology
 from .._lifecycle.guards import NO_REMOVAL_WITHOUT_QUORUM
-from .backups import as_good, best, corrupted, may_try, newer_than
+from . import losses
+from .backups import against, as_good, best, is_unwanted, may_try, newer_delivery, newer_in_store, newer_than
 from .copies import ENOUGH
-from .goals import is_tied, joined, may_leave, reached, serves, sides, unsaved
-from .site import CANARY, CONFIG, NEVER, REHEARSAL, Cluster, Site
+from .goals import is_given_up, is_tied, joined, may_leave, reached, replaced_by, serves, sides, unsaved
+from .site import CANARY, CONFIG, NEVER, NO_MAJORITY, RECOVERY, REHEARSAL, Backup, Cluster, Node, Site
 from .steps import LOST, OLDER, TIME, Goal, Refusal, Step, Way
 
 Rule = t.Callable[[Goal, Step, Site], t.Iterator[Refusal]]
@@ -31,40 +32,91 @@ Rule = t.Callable[[Goal, Step, Site], t.Iterator[Refusal]]
 def serves_nobody(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """What clients use is never wiped."""
     here, node = site.on(step.on), site.nodes[step.on]
+    if not here or node.name not in here.members:
+        return
+    code = "NODE_SERVES" if here.name == site.production().cluster else "SERVICE_LEADS_HERE"
+    why = f"clients use the cluster on {step.on}"
+    if not is_given_up(goal, here, site):
+        if reached(here, site):
+            yield Refusal(code, step.on, why, Way("other_host", step.on))
     # Isolation can be lifted at any time, so that giving up a recovery depends on the service name alone.
-    gives_up = goal.do == "abort" or goal.over
-    led = here and (site.service & here.members if gives_up else reached(here, site))
-    if here and node.name in here.members and led:
-        why = f"clients use the cluster on {step.on}"
-        code = "NODE_SERVES" if here.name == site.production().cluster else "SERVICE_LEADS_HERE"
-        yield Refusal(code, step.on, why, Way("other_host" if reached(here, site) else "lead", step.on))
+    elif site.service & here.members and site.assumed:
+        why = f"clients were redirected to the cluster on {goal.host}, and nothing shows that they have left it"
+        yield Refusal(code, here.name, why, Way("lead_away", goal.host), LOST)
+    elif site.service & here.members:
+        why = f"the service name leads to the cluster on {goal.host or step.on}"
+        yield Refusal(code, here.name, why, Way("lead_away", goal.host or step.on))
 
 
-def is_no_member(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """A member of production is removed before it is wiped. If production does not work, it may have the only copy."""
+def a_person_allows_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """Only a person's word wipes data. Each cluster that is not disposable has a reason against it here."""
     here, node, production = site.on(step.on), site.nodes[step.on], site.production()
-    if not here or here.name != production.cluster or node.name not in here.members:
+    if not here or _is_disposable(here, node, site):
         return
-    # Without a majority, only the event log tells who has left. A node that it does not know may have the last copy.
-    if not here.works and node.name in here.guests:
-        return
-    if here.works:
-        guest = node.name in here.guests
-        why = f"{step.on} is a member of production{', because its preparation was interrupted' if guest else ''}"
-        way = Way("prepare", step.on) if guest else Way("other_host", step.on)
-        yield Refusal("NODE_IN_PRODUCTION", step.on, why, way)
-    else:
-        why = f"{step.on} may have the last copy of production's data"
-        yield Refusal("STRANDED_MEMBER", step.on, why, Way("start", joined(here.members)), LOST)
-
-
-def never_was_production(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """A former production may have data that its successor lacks."""
-    here = site.on(step.on)
-    if here and 0 < here.generation < site.production().generation:
+    if is_given_up(goal, here, site) or (here.purpose == RECOVERY and not here.generation):
+        yield from _against_wiping_a_recovery(goal, step, here, site)
+    elif here.name == production.cluster:
+        yield _against_wiping_a_member(step, here, site)
+    elif here.generation:
         why = f"{step.on} has the data of a former production, some of which may exist nowhere else"
-        way = Way("say", what=f"to wipe it, add {ATTESTED}")
-        yield Refusal("RETIRED_MEMBER", step.on, why, way, LOST)
+        yield Refusal("RETIRED_MEMBER", step.on, why, Way("say", what=f"to wipe it, add {ATTESTED}"), LOST)
+    else:
+        why = f"{step.on} has a cluster that neither the store nor its own nodes describe"
+        yield Refusal("NODE_UNKNOWN", step.on, why, Way("look", step.on), LOST)
+
+
+def _is_disposable(here: Cluster, node: Node, site: Site) -> bool:
+    """Whether a host has a rehearsal, a new cluster without data, or what is left after its removal from production."""
+    if here.purpose and not here.generation:
+        return here.purpose == REHEARSAL or not here.content
+    return here.name == site.production().cluster and node.name not in here.members
+
+
+def _against_wiping_a_member(step: Step, here: Cluster, site: Site) -> Refusal:
+    """A member of production is removed before it is wiped. If production does not work, it may have the only copy."""
+    if not here.works:
+        why = f"{step.on} is a member of production, and may have the last copy of its data: {here.why}"
+        return Refusal("STRANDED_MEMBER", step.on, why, _revival(here), LOST)
+    if site.nodes[step.on].name in here.guests:
+        why = f"{step.on} is a member of production, because its preparation was interrupted"
+        return Refusal("NODE_IN_PRODUCTION", step.on, why, Way("prepare", step.on))
+    return Refusal("NODE_IN_PRODUCTION", step.on, f"{step.on} is a member of production", Way("other_host", step.on))
+
+
+def _revival(here: Cluster) -> Way:
+    """Return what brings a cluster back that does not serve."""
+    if here.distrusted:
+        return Way("trust")
+    return Way("start", joined(here.missing)) if here.missing else Way("pods", min(here.members, default=""))
+
+
+def _against_wiping_a_recovery(goal: Goal, step: Step, here: Cluster, site: Site) -> t.Iterator[Refusal]:
+    """A recovery is wiped by starting over or by cancelling it, and with a name: clients may have used it."""
+    if goal.do not in ("fail_over", "open", "abort"):
+        yield Refusal("NODE_HOLDS_RECOVERY", step.on, f"{step.on} has a recovery", Way("abort", step.on))
+        return
+    production = site.clusters.get(site.production().cluster)
+    works = production is not None and production.works and production != here
+    # Production has what its own backups have. It may have been restored from an older one of its predecessor.
+    own = {one.content for one in site.backups if production and one.cluster == production.name}
+    superseded = works and site.production().generation == here.replaces and here.restored in own
+    can_be_repeated = any(as_good(site, one, here) for one in site.nodes.values() if one.cluster == here.name)
+    if goal.do == "abort" and here.restored and here.state != NO_MAJORITY and not works:
+        why = f"production does not respond, and {step.on} has its data"
+        yield Refusal("PRODUCTION_SILENT", step.on, why, Way("fail_over", step.on))
+    elif here.restored and not superseded and not can_be_repeated:
+        why = f"the recovery on {step.on} may have data that exists nowhere else"
+        yield Refusal("ONLY_COPY", step.on, why, Way("ship"), LOST)
+    if not is_given_up(goal, here, site) and is_unwanted(here, goal.wish, site):
+        backup = site.backup(here.content)
+        why = f"{goal.host} has backup {backup.name if backup else here.content}, and another one was requested"
+        # Redirecting clients never restores over a recovery by the way.
+        harm = LOST if goal.do == "fail_over" else ""
+        yield Refusal("OTHER_BACKUP_RESTORED", goal.host, why, Way("start_over", step.on), harm)
+        if site.nodes[step.on].isolated or not harm:
+            return
+    why = f"clients may have written to the recovery on {step.on}, and nobody has confirmed that they did not"
+    yield Refusal("NOT_ATTESTED", step.on, why, Way("attest", step.on), LOST)
 
 
 def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -77,46 +129,11 @@ def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
         yield Refusal("WRITES_MISSING", here.name, why, way, LOST)
 
 
-def is_known(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """A cluster that this collection neither created nor saw as production may belong to somebody else."""
-    here = site.on(step.on)
-    if here and not here.generation and not here.purpose and here.name != site.production().cluster:
-        why = f"{step.on} has a cluster that neither the store nor its own nodes describe"
-        yield Refusal("NODE_UNKNOWN", step.on, why, Way("look", step.on), LOST)
-
-
-def holds_no_recovery(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """Only a failover or its cancellation wipes a recovery. Clients may have found it if it is not isolated."""
-    here = site.on(step.on)
-    if not here or not here.recovers:
-        return
-    if goal.do not in ("fail_over", "open", "abort"):
-        yield Refusal("NODE_HOLDS_RECOVERY", step.on, f"{step.on} has a recovery", Way("abort", step.on))
-    production = site.clusters.get(site.production().cluster)
-    works = production is not None and production.works
-    # Production has what its own backups have. It may have been restored from an older one of its predecessor.
-    own = {one.content for one in site.backups if production and one.cluster == production.name}
-    superseded = works and site.production().generation == here.replaces and here.restored in own
-    if goal.do == "abort" and here.works and not works:
-        why = f"production does not respond, and {step.on} has its data"
-        yield Refusal("PRODUCTION_SILENT", step.on, why, Way("fail_over", step.on))
-    elif not superseded and not as_good(site, site.nodes[step.on], here):
-        why = f"the recovery on {step.on} may have data that exists nowhere else"
-        yield Refusal("ONLY_COPY", step.on, why, Way("ship"), LOST)
-    if corrupted(here, goal.before, site) and not goal.over:
-        name = next((one.name for one in site.backups if one.content == here.restored), here.restored)
-        why = f"{step.on} has backup {name}, and another one was requested"
-        yield Refusal("OTHER_BACKUP_RESTORED", step.on, why, Way("start_over", step.on), LOST)
-    if goal.do == "abort" or goal.over or not site.nodes[step.on].isolated:
-        why = f"clients may have written to the recovery on {step.on}, and nobody has confirmed that they did not"
-        yield Refusal("NOT_ATTESTED", step.on, why, Way("attest", step.on), LOST)
-
-
 def leaves_nothing_behind(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """A host that is down keeps its copy of the recovery, and starts it again when it returns."""
     here = site.on(step.on)
-    silent = here.members - {node.name for node in site.nodes.values()} if here and here.recovers else None
-    if goal.do == "abort" and here and silent:
+    silent = here.members - {node.name for node in site.nodes.values()} if here else None
+    if goal.do == "abort" and here and here.purpose == RECOVERY and silent:
         why = f"{joined(silent)} does not respond, and would keep the restored data"
         yield Refusal("MEMBER_SILENT", here.name, why, Way("start", joined(silent)), TIME)
 
@@ -146,7 +163,7 @@ def all_members_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         who = joined(production.members if ours else cluster.members if cluster else ())
         read = " and can only read" if cluster and cluster.reads else ""
         why = f"{'production' if ours else 'the cluster'} ({who or 'unknown'}) has no majority{read}"
-        way = Way("start" if ours else "abort", who)
+        way = _revival(cluster) if cluster else Way("start" if ours else "abort", who)
         if ours and (heard := joined(site.heard & production.members)):
             why, way = f"{heard}: its API responds, and nothing tells which cluster that is", Way("look", heard)
         yield Refusal("NO_HEALTHY_MEMBER", str(step.what), why, way)
@@ -162,6 +179,16 @@ def all_members_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 def _distrusted(cluster: Cluster) -> Refusal:
     why = f"its members respond, but their API certificate is not trusted: {cluster.distrusted}"
     return Refusal("API_CERTIFICATE", cluster.name, why, Way("trust"))
+
+
+def can_start(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """A run only waits for a cluster if it could see it start, and enough of its hosts are up for that."""
+    cluster = site.clusters[str(step.what)]
+    if cluster.distrusted:
+        yield _distrusted(cluster)
+    elif cluster.state == NO_MAJORITY:
+        why = f"the recovery on {step.on} has no majority: {cluster.why}"
+        yield Refusal("NO_HEALTHY_MEMBER", cluster.name, why, Way("start_or_give_up", joined(cluster.missing)))
 
 
 def one_change_at_a_time(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -295,8 +322,16 @@ def production_works(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 def canary_works(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """A backup without a canary proves nothing, so it is tried first whether one can be written."""
-    if goal.do in ("prepare", "rehearse", "open", "move"):
+    if goal.do in ("prepare", "rehearse", "move"):
         yield from _found("the canary", site.unproved)
+
+
+def config_is_of_production(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """A host outside of production may have any config.yaml, so a person decides whether it is the right one."""
+    source, path = str(step.what), site.nodes[step.on].config_path
+    if site.nodes[source].cluster != site.production().cluster:
+        why = f"{step.on} has no {path}. The run can copy that of {source}, which may differ from production's"
+        yield Refusal("CONFIG_MISSING", step.on, why, Way("config", step.on, path), TIME)
 
 
 def backup_has_canary(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -314,7 +349,17 @@ def something_opens(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if not step.what and site.store and site.store.unread:
         yield from store_responds(goal, step, site)
         return
-    if step.what and best(site, node, goal.before):
+    here = site.on(step.on)
+    if step.what and (best(site, node, goal.wish) or (here and here.begun)):
+        return
+    harm = TIME if step.what else ""
+    if here and here.begun:
+        why = f"the restore of backup {here.begun} was begun on {step.on}, and this store does not have it"
+        yield Refusal("NO_BACKUP", step.on, why, Way("start_over", step.on))
+        return
+    if named := site.backup(goal.only):
+        why = f"backup {named.name} should not open on {step.on}: {against(named, node)[1] or 'it was tried'}"
+        yield Refusal("NO_BACKUP", step.on, why, Way("earlier", step.on, named.taken), harm)
         return
     why, way = f"no backup should open on {step.on}", Way("other_host", step.on)
     seats = [seat for one in site.backups for seat in sorted(one.sealed) if seat.machine == node.machine]
@@ -323,12 +368,29 @@ def something_opens(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         why += f" (VERSION): the key is sealed for DSM {seats[-1].release}, and {step.on} now runs {node.release}"
     if production and production.works and (not node.release or production.release in ("", node.release)):
         way = Way("prepare", step.on)
-    yield Refusal("NO_BACKUP", step.on, why, way, TIME if step.what else "")
+    if goal.wish.tried and not step.what:
+        why, way = f"the master key of no backup that was tried opened on {step.on}", Way("try_again", step.on)
+    yield Refusal("NO_BACKUP", step.on, why, way, harm)
+
+
+def nothing_newer_waits(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """A restore takes long, and has to be repeated for a newer backup that the store gets afterwards."""
+    here, backup = site.on(step.on), next((one for one in site.backups if one.number == step.what), None)
+    is_first_attempt = not goal.wish.tried and not (here and here.begun)
+    if goal.do != "rehearse" and backup and is_first_attempt:
+        yield from _waiting(goal, backup, site, Way("ship_first"))
+
+
+def _waiting(goal: Goal, backup: Backup, site: Site, way: Way) -> t.Iterator[Refusal]:
+    if newer := newer_delivery(backup, goal.wish, site):
+        later = losses.time_between(backup.delivered, newer.delivered)
+        why = f"a backup waits at the delivery host that is {later} newer than {backup.name}"
+        yield Refusal("NEWER_BACKUP", newer.delivered.replace(":", ""), why, way, OLDER)
 
 
 def tries_are_left(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """People may limit how many backups a run tries, because each one takes a whole restore."""
-    tried = {one.what for one in goal.done if one.do == "restore"} - {step.what}
+    tried = goal.wish.tried - {step.what}
     backup = next((one for one in site.backups if one.number == step.what), None)
     if backup and not may_try(backup, site.nodes[step.on], len(tried), goal.tries):
         why = f"no backup that was tried opens on {step.on}, and dsm_tries or dr_restore_tries allows no more"
@@ -366,7 +428,7 @@ def has_room(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 def nobody_else_serves(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """Two clusters with the same keys must not both serve clients: their data can never be merged."""
     here = site.on(step.on)
-    if not here or serves(here, site):
+    if not here or serves(here, site) or goal.do == "abort":
         return
     others = [one for one in site.accepted() if one.cluster != here.name]
     used = [one.up for one in site.clusters.values() if one != here and serves(one, site)]
@@ -378,6 +440,12 @@ def nobody_else_serves(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
         code = "PRODUCTION_ELSEWHERE" if unknown else "PRODUCTION_RESTORED" if later else "NOT_FENCED"
         why = f"{answering}: a node of another production responds to the controller or to the store"
         yield Refusal(code, step.on, why, Way("switch_off", answering))
+    elif site.served_elsewhere:
+        why = "another cluster with production's keys serves clients through the service name"
+        yield Refusal("NOT_FENCED", "service", why, Way("switch_off_behind"))
+    elif site.service_answers and not site.service & here.members and goal.do == "open":
+        why = "something serves clients through the service name, and nothing tells which cluster that is"
+        yield Refusal("SERVICE_ANSWERS", "service", why, Way("switch_off_behind"), OLDER)
     if goal.do == "declare":
         return  # The person who declares production says which cluster clients use.
     about = others[0].cluster if others else "unknown"
@@ -400,6 +468,11 @@ def declared_is_used(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 def has_present_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The data of a production that was replaced lacks everything since, and may be what people gave up then."""
     here, production = site.on(step.on), site.production().cluster
+    is_meant = goal.wish.is_given and not any(
+        goal.wish.allows(one) for one in site.backups if one.cluster == production
+    )
+    if is_meant or goal.do == "abort":
+        return
     for one in site.backups if here and here.name != production else ():
         if here and one.content == here.restored and one.cluster != production and not serves(here, site):
             why = f"{step.on} has the data of a production that was replaced, because no later backup opens there"
@@ -407,11 +480,22 @@ def has_present_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """A store that is silent may have got a newer backup since the restore."""
+    """What only a newer backup has is lost once clients write to a recovery. What a person has chosen stays chosen."""
     here = site.on(step.on)
-    if goal.do == "open" and site.store is None and here and here.recovers and not serves(here, site):
+    if goal.do not in ("fail_over", "open") or not here or not here.recovers or serves(here, site):
+        return
+    if here.chosen and not goal.wish.is_given:
+        return
+    backup = site.backup(here.restored)
+    if site.store is None and goal.do == "open" and not goal.only:
         why = f"the store does not respond, and may have a newer backup than {step.on} has"
         yield Refusal("STORE_UNREADABLE", step.on, why, _other_store(site), OLDER)
+    elif backup and (newer := newer_in_store(backup, site.nodes[step.on], goal.wish, site)):
+        later = losses.time_between(backup.taken, newer.taken)
+        why = f"{step.on} has backup {backup.name}, and the store has {newer.name}, which is {later} newer"
+        yield Refusal("NEWER_BACKUP", newer.name, why, Way("start_over", step.on), OLDER)
+    elif backup:
+        yield from _waiting(goal, backup, site, Way("ship_and_start_over"))
 
 
 def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -441,6 +525,9 @@ def arrival_is_checked(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
         # A rehearsal that proves nothing is none.
         harm = "" if goal.do == "rehearse" else OLDER
         yield Refusal("CANARY_NOT_PROVED", CANARY, why, Way("set", step.on, CANARY), harm)
+    elif site.unproved and goal.do in ("fail_over", "open"):
+        why = "the canary: " + "; ".join(f"{one.code}: {one.message}" for one in site.unproved)
+        yield Refusal("CANARY_NOT_PROVED", CANARY, why, Way("vouch", step.on, site.unproved[0].remedy), OLDER)
 
 
 # -- the store ---------------------------------------------------------------------------------------------------------
@@ -553,6 +640,9 @@ def is_set_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
             yield Refusal("ISOLATION_STAYS", step.on, why, Way("set", step.on, name), TIME)
             continue
         why, way = f"{name} is missing, and the run needs it", Way("set", step.on, name)
+        if name == CONFIG:
+            path = site.nodes[step.on].config_path
+            why, way = f"{step.on} has no {path}, and the run needs it", Way("config", step.on, path)
         if name == "dsm_replication_steps":
             why = f"the keyspaces must have {step.copies} copies in data centre {step.what}, and {name} is missing"
             way = Way("copies")
@@ -588,6 +678,36 @@ def move_is_meant(goal: Goal, site: Site) -> t.Iterator[Refusal]:
         yield Refusal("BELOW_MINIMUM", site.production().cluster, why, way, TIME)
 
 
+def recovery_is_current(goal: Goal, site: Site) -> t.Iterator[Refusal]:
+    """People who run a failover again learn that its recovery lacks a newer backup. It is never replaced for that."""
+    if goal.do == "fail_over" and not goal.done and not goal.over:
+        yield from no_backup_is_newer(goal, Step("prove", goal.host), site)
+
+
+def can_be_called_off(goal: Goal, site: Site) -> t.Iterator[Refusal]:
+    """A cancellation names a host of the recovery. One that was accepted can only give way to what it replaced."""
+    if goal.do != "abort" or not goal.host:
+        return
+    here = site.on(goal.host)
+    was_accepted = bool(here and here.purpose and here.generation)
+    is_used = bool(here and site.service & here.members and not site.assumed)
+    if here and was_accepted and not is_used and is_given_up(goal, here, site) and replaced_by(here, site):
+        return
+    recoveries = [name for name in site.nodes if (there := site.on(name)) and there.recovers]
+    if recoveries and goal.host not in recoveries:
+        why = f"{goal.host} has no recovery. It is on {', '.join(recoveries)}"
+        yield Refusal("RECOVERY_ELSEWHERE", goal.host, why, Way("abort", recoveries[0]))
+    elif here and was_accepted and here.name != site.production().cluster:
+        why = f"the cluster on {goal.host} is a former production, and no recovery any more"
+        yield Refusal("NOT_A_RECOVERY", goal.host, why, Way("retire", goal.host))
+    elif here and was_accepted and replaced_by(here, site):
+        why = f"the cluster on {goal.host} is production, and the service name leads there"
+        yield Refusal("NOT_A_RECOVERY", goal.host, why, Way("lead_away", goal.host))
+    elif was_accepted:
+        why = f"the cluster on {goal.host} is production, and the one that it replaced does not work"
+        yield Refusal("NOT_A_RECOVERY", goal.host, why, Way("restore_another", goal.host))
+
+
 def correction(site: Site) -> Way | None:
     """Return how to go on if clients do not use the cluster that became production last."""
     production = site.production()
@@ -614,17 +734,16 @@ RULES: dict[str, tuple[Rule, ...]] = {
     "reset": (
         is_the_right_host,
         serves_nobody,
-        is_no_member,
-        never_was_production,
+        a_person_allows_it,
         last_writes_are_saved,
-        is_known,
-        holds_no_recovery,
         production_works,
         leaves_nothing_behind,
     ),
     "isolate": (is_the_right_host, commands_are_for_the_host, production_works),
     "connect": (commands_are_for_the_host,),
+    "configure": (config_is_of_production,),
     "create": (production_works, canary_works),
+    "await": (can_start,),
     "restore": (
         production_works,
         restore_is_meant,
@@ -632,17 +751,19 @@ RULES: dict[str, tuple[Rule, ...]] = {
         store_responds,
         store_is_current,
         something_opens,
+        nothing_newer_waits,
         tries_are_left,
         has_room,
         backup_has_canary,
     ),
     "prove": (arrival_is_checked,),
     "probe": (arrival_is_checked,),
-    "accept": (canary_works, nobody_else_serves, declared_is_used, has_present_data, no_backup_is_newer),
+    "accept": (nobody_else_serves, declared_is_used, has_present_data, no_backup_is_newer),
     "redirect": (
         commands_are_for_the_host,
         nobody_else_serves,
         has_present_data,
+        no_backup_is_newer,
         no_recovery_is_newer,
         new_site_has_the_data,
         arrival_is_checked,

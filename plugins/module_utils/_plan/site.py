@@ -17,8 +17,10 @@ from .copies import Copies
 
 NONE: frozenset[str] = frozenset()
 RECOVERY, REHEARSAL = "recovery", "rehearsal"
+#: States of a cluster. One that starts has a majority of its hosts up, and DSM has no quorum on them.
+SERVING, STARTING, NO_MAJORITY, UNKNOWN = "serving", "starting", "no majority", "unknown"
 #: The file that a cluster is created with
-CONFIG = "config.yaml"
+CONFIG, CONFIG_PATH = "config.yaml", "/etc/dsm/config.yaml"
 #: The API key that reads and writes the canary
 CANARY = "dsm_api_key"
 #: Later than any time
@@ -50,13 +52,14 @@ class Node(t.NamedTuple):
     machine: str  # its serial number, because hardware is exchanged and names stay
     release: str = ""  # of DSM
     cluster: str = ""  # whose state is on its disk
-    isolated: bool = False  # clients and other clusters cannot reach it
+    isolated: bool = False  # a playbook has cut it off from clients and other clusters
     datacenter: str = ""
     free: int | None = None  # bytes for a backup
     mistaken: tuple[Reason, ...] = ()  # why it may be another machine than the inventory says
     unready: tuple[Reason, ...] = ()  # what it found against a join, such as a closed port
     unrestorable: tuple[Reason, ...] = ()  # what it found against a restore, such as missing secrets
     misdirected: tuple[tuple[str, Reason], ...] = ()  # variables with a command that names another host, and the reason
+    config_path: str = CONFIG_PATH
 
     @property
     def seat(self) -> Seat:
@@ -67,15 +70,14 @@ class Cluster(t.NamedTuple):
     """A cluster, as its living nodes describe it."""
 
     name: str  # its fingerprint
-    members: frozenset[str]  # as a majority lists them; without a majority, those that respond
+    members: frozenset[str]  # as a majority lists them; without a majority, those that respond and were not removed
     up: frozenset[str]
-    works: bool = True  # it has a majority, so it can write
+    state: str = SERVING
     reads: bool = True  # some of its nodes serve read requests
     release: str = ""
     era: int = 0  # how many rotations of its master key people have noted
     generation: int = 0  # the number that it got when it became production; the highest one is production
-    # members that only joined to be prepared as DR nodes; without a majority, also nodes that have left
-    guests: frozenset[str] = NONE
+    guests: frozenset[str] = NONE  # members that only joined to be prepared as DR nodes
     purpose: str = ""  # RECOVERY or REHEARSAL if this collection created it
     restored: str = ""  # the content of the backup in it
     replaces: int = 0  # the generation of production when it was restored
@@ -84,11 +86,24 @@ class Cluster(t.NamedTuple):
     datacenters: frozenset[str] = NONE  # labels of its nodes, "" if one has none
     distrusted: str = ""  # why its API certificate cannot be verified, so that nobody knows whether it works
     unconfigured: str = ""  # why its config.yaml delivers no backup
-    begun: int = 0  # the backup whose restore was interrupted and can go on
-    spoiled: bool = False  # a restore failed here, so that no other one can begin
+    begun: str = ""  # the content of the backup whose restore was interrupted and can go on
+    spoiled: bool = False  # its creation or its restore has failed, so that no restore can begin here
     moving: frozenset[str] = NONE  # members that are joining or leaving
     unrecorded: frozenset[str] = NONE  # members that the event log lacks
     copies: Copies | None = None  # None if the database was not asked, or does not tell
+    why: str = ""  # what was seen, unless it serves
+    missing: frozenset[str] = NONE  # members that do not respond, if it has no majority to tell
+    chosen: bool = False  # a person asked for its backup, and not for the newest one
+
+    @property
+    def works(self) -> bool:
+        """Whether it is known to have a majority, so that it can write."""
+        return self.state == SERVING
+
+    @property
+    def content(self) -> str:
+        """The content of the backup that it has, or is getting."""
+        return self.restored or self.begun
 
     @property
     def recovers(self) -> bool:
@@ -115,6 +130,7 @@ class Backup(t.NamedTuple):
     expired: bool = False  # the retention policy does not need it
     name: str = ""  # its ID in the store
     last: bool = False  # taken after its cluster was replaced, so that it has all that clients wrote there
+    delivered: str = ""  # the time in UTC by the clock of the delivery host
 
 
 class Accepted(t.NamedTuple):
@@ -148,15 +164,27 @@ class Site(t.NamedTuple):
     silent: frozenset[str] = NONE  # names in the inventory that do not respond
     unset: frozenset[str] = NONE  # variables that are not set, and files that a host lacks ("config.yaml on dr1")
     undelivered: tuple[Reason, ...] = ()  # why the host that gets the backups cannot be read
-    unproved: tuple[Reason, ...] = ()  # why the canary cannot be written in production
+    unproved: tuple[Reason, ...] = ()  # why the canary could not be written or proved
     days: int = 3  # after which a node that opens no scheduled backup is prepared again
     canary_since: str = ""  # when production got the canary keys (UTC), or NEVER
     listed: frozenset[str] = NONE  # nodes that people list as production, which nothing else may know
     second_store: str = "dsm_second_store"  # its group in the inventory
+    assumed: bool = False  # nothing shows where the service name leads, so that ``service`` follows the records
+    service_answers: bool = False  # something that is no known node serves under the service name
+    served_elsewhere: bool = False  # clients read the canary of another cluster than that on which the run wrote it
+
+    @property
+    def can_record(self) -> bool:
+        """Whether the store responds and can be written."""
+        return self.store is not None and not self.store.problem
 
     @property
     def backups(self) -> tuple[Backup, ...]:
         return self.store.backups if self.store else ()
+
+    def backup(self, content: str) -> Backup | None:
+        """Return the backup with a content, if the store has it."""
+        return next((one for one in self.backups if content and one.content == content), None)
 
     def on(self, host: str) -> Cluster | None:
         """Return the cluster whose state is on a host."""

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .site import NONE
+from .site import NONE, Backup
 
 #: Higher than any number of a backup.
 ANY = 1 << 30
@@ -25,6 +25,27 @@ BY_NAME = {
 }
 
 
+class Wish(t.NamedTuple):
+    """Which backups may be restored. By default, any."""
+
+    before: int = ANY  # backups from this number on have corrupted data
+    until: str = ""  # the time in UTC that people gave for that
+    only: str = ""  # the content of the backup that people named, or its ID if the store lacks it
+    tried: frozenset[int] = frozenset()  # backups that this run has begun to restore
+
+    @property
+    def is_given(self) -> bool:
+        """Whether people asked for anything but the newest backup."""
+        return self.before < ANY or bool(self.until or self.only)
+
+    def allows(self, backup: Backup) -> bool:
+        """Whether a backup is what people asked for."""
+        return backup.content == self.only if self.only else backup.number < self.before
+
+
+NEWEST = Wish()
+
+
 class Goal(t.NamedTuple):
     """A state that a person wants. :data:`goals.GOALS` has one function for each."""
 
@@ -33,9 +54,11 @@ class Goal(t.NamedTuple):
     peer: str = ""  # a host of the cluster that the host shall join
     hosts: tuple[str, ...] = ()  # the wanted members of production
     accept: frozenset[str] = NONE  # codes of refusals, or their tokens
-    before: int = ANY  # backups from this number on have corrupted data
+    before: int = ANY  # this and the next two: see :class:`Wish`
+    until: str = ""
+    only: str = ""
     proved: bool = False  # this run has proved a backup, so that a rehearsal is over
-    keep: bool = False  # the restored cluster stays: a rehearsal does not wipe it, an opening does not replace it
+    keep: bool = False  # a rehearsal does not wipe its cluster, and an opening restores none
     tries: int = 0  # backups that this run may try to restore, 0 if all
     replaced: bool = False  # people say that production is a recovery already, which their inventory lacks
     broken: str = ""  # the member that the host replaces
@@ -48,6 +71,12 @@ class Goal(t.NamedTuple):
     opens: bool = True  # clients follow a production that moves
     leaving: frozenset[str] | None = None  # hosts that a person allows to leave production, None if all may
     done: tuple[Step, ...] = ()  # by this run; some steps leave no trace that a run could observe
+
+    @property
+    def wish(self) -> Wish:
+        """The backups that this run may restore."""
+        tried = frozenset(int(one.what) for one in self.done if one.do == "restore")
+        return Wish(self.before, self.until, self.only, tried)
 
     def did(self, do: str, *since: str) -> bool:
         """Whether this run has carried out a kind of step, and none of the other kinds after it."""

@@ -41,6 +41,11 @@ class Entry:
     first: tuple[int, str] = (0, "")  # number and time of the first publication of its content
 
     @property
+    def arrival(self) -> dict[str, t.Any]:
+        """The first publication of its content, with the keys of a manifest."""
+        return {"sequence": self.first[0], "published_at": self.first[1]}
+
+    @property
     def usable(self) -> bool:
         return self.verdict != "failed"
 

@@ -68,6 +68,7 @@ def _described(
     if details:
         data, archive = store.data_path(entry.id), manifest.archive
         item.update(describe(manifest, pairs), path=os.path.join(data, archive.path) if archive else data)
+        item["first_published"] = entry.arrival
     else:
         item.update({name: getattr(manifest, name) for name in _LISTED})
         item["pairs"] = [{"node": one.node, "kind": one.kind} for one in pairs]

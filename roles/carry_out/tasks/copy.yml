@@ -56,7 +56,7 @@
       kmsops.fortanix_dsm.backup_ship:
         state: staged
         store: "{{ __carry_out_store_path }}"
-        cluster_id: "{{ carry_out_plan.log.cluster_id }}"
+        cluster_id: "{{ __carry_out_restoring.backup.cluster_id }}"
         id: "{{ __carry_out_restoring.backup.id }}"
         push:
           host: "{{ carry_out_push_address | default(__carry_out_restoring.address, true) }}"

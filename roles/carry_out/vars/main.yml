@@ -8,7 +8,9 @@ __dsm_options: "{{ __carry_out_options | default({}) if carry_out_entry else {} 
 # -- settings: the option, else the variable, else the default. tasks/settings.yml has those that most tasks need.
 __carry_out_api_key: "{{ __dsm_options.dsm_api_key | default(dsm_api_key) | default('', true) }}"
 __carry_out_canary_name: "{{ __dsm_options.dsm_canary_name | default(dsm_canary_name) | default('kmsops-canary', true) }}"
-__carry_out_client_host: "{{ __dsm_options.dsm_client_host | default(dsm_client_host) | default(__carry_out_store_host, true) }}"
+__carry_out_client_host: >-
+  {{ __dsm_options.dsm_client_host | default(dsm_client_host)
+     | default((__carry_out_ledger.no_response is defined) | ternary(__carry_out_api_host, __carry_out_store_host), true) }}
 __carry_out_control_host: "{{ dsm_control_host | default('localhost', true) }}"
 __carry_out_isolate_host: "{{ __dsm_options.dsm_isolate_host | default(dsm_isolate_host) | default(__carry_out_control_host, true) }}"
 __carry_out_prefix: "{{ __dsm_options.dsm_prefix | default(dsm_prefix) | default(0, true) }}"
@@ -16,6 +18,7 @@ __carry_out_recovery_backup: "{{ __dsm_options.dsm_recovery_backup | default(dsm
 __carry_out_recovery_sources: "{{ __dsm_options.dsm_recovery_sources | default(dsm_recovery_sources) | default([], true) }}"
 __carry_out_report_directory: "{{ __dsm_options.dsm_report_directory | default(dsm_report_directory) | default('', true) }}"
 __carry_out_secrets_path: "{{ __dsm_options.dsm_secrets_path | default(dsm_secrets_path) | default('/etc/dsm/secrets.yaml', true) }}"
+__carry_out_start_timeout: "{{ __dsm_options.dsm_start_timeout | default(dsm_start_timeout) | default('') | kmsops.fortanix_dsm.dsm_or(1800) }}"
 
 # -- settings of the host of a step, or of __carry_out_node. Variables of the play count for its own host only.
 __carry_out_isolate_argv: >-

@@ -15,9 +15,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors i
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed import observed
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_backups import Times
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import first_unwanted
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import wish_of
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Accepted, Seat, Site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import ANY
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import ANY, Wish
 
 OLD, NEW = "a" * 64, "b" * 64
 ADDRESSES = {"n1": "192.0.2.1", "n2": "192.0.2.2", "n3": "192.0.2.3", "dr1": "203.0.113.1"}
@@ -104,14 +104,15 @@ def observe(*infos: dict[str, Any], store: dict[str, Any] | None = None, **more:
 
 
 def test_without_the_store_hosts_tell_what_they_know() -> None:
-    """An isolated recovery is told from the one that clients were redirected to."""
-    recovery = info("dr1", NEW, marker=MARKER, restore={"candidate": "7", "state": "restored", "fingerprint": NEW})
+    """A recovery is told from the one that clients were redirected to."""
+    journal = {"candidate": "7", "state": "restored", "fingerprint": NEW, "proved": True}
+    recovery = info("dr1", NEW, marker=MARKER, restore=journal)
     site = observe(info("n1", OLD, "n1", "n2"), recovery)
     assert site.store is None and site.silent == {"n2", "n3"}
     assert site.production() == Accepted(1, OLD, frozenset({"n1", "n2"}))
-    assert site.nodes["dr1"].isolated and site.clusters[NEW].recovers and site.clusters[NEW].restored == "7"
+    assert site.clusters[NEW].proved and site.clusters[NEW].recovers and site.clusters[NEW].restored == "7"
     opened = observe(info("n1"), {**recovery, "marker": {**MARKER, "opened": True}})
-    assert opened.production().cluster == NEW and not opened.nodes["dr1"].isolated
+    assert opened.production().cluster == NEW
 
 
 def test_marks_on_nodes_count_more_than_the_event_log() -> None:
@@ -130,29 +131,60 @@ def test_a_guest_of_the_former_production_is_a_member_of_its_own_recovery() -> N
     assert site.store and site.production() == site.store.accepted[-1] == Accepted(2, NEW, frozenset({"dr1"}))
 
 
-@pytest.mark.parametrize("marker, isolated", [(None, False), (MARKER, True)])
-def test_only_a_cluster_of_this_collection_is_isolated_if_the_store_cannot_reach_it(
-    marker: dict[str, Any] | None, isolated: bool
-) -> None:
-    """Production is often behind a load balancer. Where DSM runs, a rejected connection comes from a firewall."""
-    controller = health(endpoint("dr1"))
-    for failure in ("timeout", "refused"):
-        store = {"ledger": ledger(OLD), "health_info": health(endpoint("dr1", failure, "unreachable"))}
-        site = observe(info("dr1", NEW, marker=marker), store=store, controller=controller)
-        assert site.nodes["dr1"].isolated is isolated
-    empty = [
-        observe(info("dr1", ""), store={"health_info": health(endpoint("dr1", one))}) for one in ("refused", "no_route")
-    ]
-    assert [site.nodes["dr1"].isolated for site in empty] == [False, True]
+@pytest.mark.parametrize("failure", ["timeout", "refused"])
+def test_a_port_that_is_closed_to_the_store_is_no_isolation(failure: str) -> None:
+    store = {"ledger": ledger(OLD), "health_info": health(endpoint("dr1", failure, "unreachable"))}
+    for noted in (False, True):
+        site = observe(info("dr1", NEW, marker=MARKER, isolated=noted), store=store)
+        assert site.nodes["dr1"].isolated is noted
 
 
-def test_a_load_balancer_that_responds_leads_to_production() -> None:
-    balancer = health(endpoint("n1", "timeout", "unreachable"), endpoint(SERVICE, service=True))
+@pytest.mark.parametrize("state, serves", [("down", False), ("full", True), ("read_only", True)])
+def test_a_load_balancer_is_no_node(state: str, serves: bool) -> None:
+    balancer = health(endpoint("n1", "timeout", "unreachable"), endpoint(SERVICE, state=state, service=True))
     site = observe(info("dr1", ""), store={"ledger": ledger(OLD)}, controller=balancer)
-    assert site.service == site.heard == {"n1"}
-    dead = health(endpoint(SERVICE, "timeout", "unreachable", service=True))
-    site = observe(info("dr1", ""), store={"ledger": ledger(OLD)}, controller=dead)
-    assert site.service == {"n1"} and not site.heard
+    assert not site.heard and site.service_answers is serves
+    assert site.service == {"n1"} and site.assumed
+
+
+def test_clients_are_not_assumed_to_use_a_cluster_whose_redirection_has_failed() -> None:
+    store = {"ledger": ledger(OLD, NEW, accepted_members=[{"name": "dr1"}])}
+    balancer = health(endpoint(SERVICE, state="down", service=True))
+    for marker, used in (({"opened": True}, {"dr1"}), ({"opened": True, "redirecting": True}, set())):
+        assert observe(info("dr1", NEW, marker={**MARKER, **marker}), store=store, controller=balancer).service == used
+    # The recovery was started over, and its successor has not been opened.
+    assert not observe(info("dr1", "c" * 64), store=store, controller=balancer).service
+
+
+def unhealthy(*members: str, **quorum: Any) -> dict[str, Any]:
+    """Return what dr1 reports of a recovery whose API has no quorum."""
+    found = info("dr1", NEW, *members, marker=MARKER)
+    found["cluster"]["health"] = {"quorum": {"status": 503, **quorum}}
+    return found
+
+
+@pytest.mark.parametrize(
+    ("reported", "state", "missing"),
+    [
+        (info("dr1", NEW, marker=MARKER), "serving", set()),
+        (unhealthy(), "starting", set()),
+        (unhealthy("dr1", "n2", "n3"), "no majority", {"n2", "n3"}),
+        (unhealthy(status=None, failure="tls", why="self-signed"), "unknown", set()),
+        ({**unhealthy(), "membership": "unknown", "cluster": None}, "unknown", set()),
+    ],
+)
+def test_a_cluster_serves_starts_has_no_majority_or_cannot_be_judged(
+    reported: dict[str, Any], state: str, missing: set[str]
+) -> None:
+    cluster = observe(reported).clusters[NEW]
+    assert (cluster.state, cluster.missing, bool(cluster.why)) == (state, missing, state != "serving")
+    assert not cluster.spoiled
+
+
+def test_an_interrupted_restore_has_not_failed_because_the_store_is_silent() -> None:
+    journal = {"candidate": "7", "state": "steps_done", "fingerprint": NEW, "chosen": True, "replaces": 2}
+    cluster = observe({**unhealthy(), "restore": journal}).clusters[NEW]
+    assert (cluster.begun, cluster.spoiled, cluster.chosen, cluster.replaces) == ("7", False, True, 2)
 
 
 def test_a_node_has_the_name_that_kubernetes_uses() -> None:
@@ -220,11 +252,40 @@ def test_a_delivery_is_sealed_for_the_members_when_a_run_started_it() -> None:
     assert observe(store={"ledger": ledger()}).waiting == ()
 
 
-def test_a_person_names_the_newest_backup_to_restore() -> None:
-    result = {"backups": [backup(1), backup(2), backup(3)]}
-    asked = {"latest": ANY, backup(2)["id"]: 3, "before:2026-11-02T00:00:00Z": 2, "before: 2026-12-01T00:00:00Z": ANY}
-    assert {wanted: first_unwanted(wanted, result) for wanted in asked} == asked
+def test_a_person_names_the_backup_to_restore() -> None:
+    catalogue = [backup(1), backup(2), backup(3)]
+    site = observe(store={"ledger": ledger(OLD), "backup_info": {"backups": catalogue}})
+    asked = {
+        "latest": Wish(),
+        backup(2)["id"]: Wish(only="d2"),
+        "before:2026-11-02T00:00:00Z": Wish(2, "2026-11-02T00:00:00Z"),
+        "before: 2026-12-01T01:00:00+01:00": Wish(ANY, "2026-12-01T00:00:00Z"),
+    }
+    assert {wanted: wish_of(wanted, catalogue, site) for wanted in asked} == asked
     for wanted, code in (("yesterday", "BACKUP_ID_INVALID"), (backup(9)["id"], "BACKUP_UNKNOWN")):
         with pytest.raises(Refused) as refused:
-            first_unwanted(wanted, result)
+            wish_of(wanted, catalogue, site)
         assert refused.value.code == code
+    assert wish_of(backup(9)["id"], (), observe()) == Wish(only=backup(9)["id"])
+
+
+def test_a_backup_that_was_fetched_again_keeps_its_place() -> None:
+    """That also holds after the damaged copy was deleted."""
+    first = {"sequence": 1, "published_at": backup(1)["published_at"]}
+    again = backup(3, digest="d1", first_published=first)
+    for catalogue in ([backup(1, verdict="failed"), backup(2), again], [backup(2), again]):
+        site = observe(store={"ledger": ledger(OLD), "backup_info": {"backups": catalogue}})
+        assert [(one.number, one.name, one.whole) for one in site.backups] == [
+            (1, again["id"], True),
+            (2, backup(2)["id"], True),
+        ]
+        assert wish_of("before:2026-11-02T00:00:00Z", catalogue, site).allows(site.backups[0])
+
+
+@pytest.mark.parametrize(("accepted_at", "era"), [("2026-11-04T00:00:00Z", 0), ("2026-11-01T12:00:00Z", 1)])
+def test_a_cluster_that_was_restored_after_a_rotation_has_the_key_of_its_backup(accepted_at: str, era: int) -> None:
+    log = ledger(OLD, NEW)
+    log["folded"]["generations"][1].update(backup="00000001-20261101T000000Z", accepted_at=accepted_at)
+    store = {"ledger": log, "backup_info": {"backups": [backup(1), backup(3), backup(5, NEW, "/new")]}}
+    site = observe(info("dr1", NEW, marker=MARKER), store=store, times=Times("2026-11-02T00:00:00Z"))
+    assert [one.era for one in site.backups] == [0, 1, era] and site.clusters[NEW].era == era

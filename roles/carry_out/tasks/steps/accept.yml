@@ -1,6 +1,12 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Record the restore, if the store has missed it
+  ansible.builtin.include_tasks: ../record.yml
+  vars:
+    __carry_out_event: "{{ __carry_out_step.restored }}"
+  when: __carry_out_step.restored | length > 0
+
 - name: Record the evidence that the old production is stopped
   ansible.builtin.import_tasks: ../record.yml
   vars:
@@ -13,7 +19,7 @@
     backup: {state: absent}
     audit_backup: {state: absent}
     apply: false
-  when: carry_out_goal.goal != 'declare'
+  when: not __carry_out_step.declares
 
 - name: Record who accepted the cluster
   ansible.builtin.import_tasks: ../record.yml

@@ -30,7 +30,7 @@
 # The release decides which backups fit. Without a cluster, the host may not know its own.
 - name: Wait until the new cluster tells its release
   kmsops.fortanix_dsm.cluster_wait_for:
-    condition: api_up
+    condition: started
     timeout: "{{ carry_out_prove_timeout }}"
   failed_when: false
   when: __carry_out_step.release | length == 0

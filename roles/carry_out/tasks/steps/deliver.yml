@@ -34,4 +34,6 @@
     backup_ship_sources: "{{ __carry_out_recovery_sources }}"
     backup_ship_cluster_id: "{{ carry_out_plan.log.cluster_id }}"
     backup_ship_now: true
+    # A backup without a new canary value is better than none.
+    backup_ship_api_key: "{{ __carry_out_step.writes_canary | ternary(__carry_out_api_key, '') }}"
     backup_ship_run_id: "{{ carry_out_run_id }}"

@@ -27,16 +27,24 @@
   delegate_to: "{{ __carry_out_api_host }}"
   become: false
   register: carry_out_proof
+  # In a recovery, the next plan says how to go on without the proof.
+  failed_when: carry_out_proof is failed and __carry_out_rehearses
 
-- name: Record the result of the canary check
-  ansible.builtin.import_tasks: ../record.yml
-  vars:
-    __carry_out_event:
-      kind: proved
-      data: "{{ __carry_out_step.proved | combine({'canary': carry_out_proof.sequence}) }}"
+- name: Keep the proof
+  when: carry_out_proof.sequence is defined
+  block:
+    - name: Note the proof on the node
+      ansible.builtin.import_tasks: ../note.yml
+
+    - name: Record the result of the canary check
+      ansible.builtin.import_tasks: ../record.yml
+      vars:
+        __carry_out_event:
+          kind: proved
+          data: "{{ __carry_out_step.proved | combine({'canary': carry_out_proof.sequence}) }}"
 
 - name: Record the result of the recovery
   ansible.builtin.include_tasks: report.yml
   when: __carry_out_report | length > 0 and not __carry_out_cleans_up
   vars:
-    __carry_out_problem: ''
+    __carry_out_problem: "{{ '' if carry_out_proof.sequence is defined else carry_out_proof.msg }}"

@@ -16,7 +16,7 @@
   ansible.builtin.copy:
     dest: /var/lib/kmsops/opened.json
     content: |
-      {"schema": 1, "service_name": "{{ __carry_out_service_name }}"}
+      {"schema": 1, "service_name": "{{ __carry_out_service_name }}", "redirecting": true}
     owner: root
     group: root
     mode: "0600"
@@ -54,16 +54,18 @@
   ansible.builtin.import_tasks: ../read_service.yml
 
 # A separate check from a client host, because the isolation may have exceptions for the hosts above.
+# A load balancer that has no node is down.
 - name: Connect to the service as clients do
   kmsops.fortanix_dsm.health_info:
     endpoints: ["{{ __carry_out_service | combine({'name': __carry_out_service_name | default('the service', true)}) }}"]
+    ca_path: "{{ __carry_out_api_ca | default(omit, true) }}"
     timeout: 3
   delegate_to: "{{ __carry_out_client_host }}"
   become: false
   failed_when: false
   ignore_unreachable: true
   register: __carry_out_outside
-  until: __carry_out_outside.endpoints | default([]) | rejectattr('state', 'equalto', 'unreachable') | list | length > 0
+  until: __carry_out_outside.endpoints | default([]) | rejectattr('state', 'in', ['unreachable', 'down']) | list | length > 0
   retries: "{{ carry_out_timeout | int // 10 }}"
   delay: 5
 
@@ -71,8 +73,17 @@
   ansible.builtin.fail:
     msg: >-
       SERVICE_UNREACHABLE: clients are redirected to {{ __carry_out_step.node }}, but {{ __carry_out_client_host }}
-      cannot reach the service. What to do: lift the isolation and check the firewall, then run this again. If a client can log in, add
-      -e dsm_accept=SERVICE_UNREACHABLE.
+      cannot reach the service. What to do: lift the isolation and check the firewall, then run this again. If clients are in
+      another network, set dsm_client_host to a host there. If a client can log in, add -e dsm_accept=SERVICE_UNREACHABLE.
   when:
     - "'SERVICE_UNREACHABLE' not in carry_out_accept"
-    - __carry_out_outside.endpoints | default([]) | rejectattr('state', 'equalto', 'unreachable') | list | length == 0
+    - __carry_out_outside.endpoints | default([]) | rejectattr('state', 'in', ['unreachable', 'down']) | list | length == 0
+
+- name: Note on the host that clients are redirected
+  ansible.builtin.copy:
+    dest: /var/lib/kmsops/opened.json
+    content: |
+      {"schema": 1, "service_name": "{{ __carry_out_service_name }}"}
+    owner: root
+    group: root
+    mode: "0600"

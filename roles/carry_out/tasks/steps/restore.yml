@@ -12,6 +12,9 @@
   vars:
     __carry_out_phase: restore
 
+- name: Note on the node whether a person chose the backup
+  ansible.builtin.import_tasks: ../note.yml
+
 - name: Restore backup {{ __carry_out_step.backup.id }}
   kmsops.fortanix_dsm.restore:
     candidates: ["{{ __carry_out_copy }}"]
@@ -22,7 +25,7 @@
     isolation: "{{ __carry_out_isolation }}"
     config: "{{ __carry_out_config_path }}"
     secrets_path: "{{ __carry_out_secrets_path }}"
-    health_timeout: "{{ __dsm_options.dsm_start_timeout | default(dsm_start_timeout) | default('') | kmsops.fortanix_dsm.dsm_or(1800) }}"
+    health_timeout: "{{ __carry_out_start_timeout }}"
     run_id: "{{ __carry_out_run }}"
     # The planner has chosen the backup, going by all records.
     accept: "{{ carry_out_accept + ['JOIN_UNKNOWN', 'LEDGER_MISSING', 'OLDER_THAN_JOIN', 'PLATFORM', 'UNVERIFIED', 'VERSION'] }}"
