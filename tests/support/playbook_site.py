@@ -5,6 +5,18 @@
 ``ansible-playbook``, playbooks, roles, plugins and modules are the real ones. Only the hosts are simulated
 (:mod:`site_modules`): their files, commands, network and DSM API. A join, a restore or a reset changes the site, and
 the next playbook finds it changed.
+
+The traits that sites of customers have are switches:
+
+========================================  =====================================================
+a load balancer before the service name   ``world.balancer``, :meth:`Site.point_balancer_to`
+a self-signed certificate until restored  ``world.self_signed``
+a DSM that needs minutes to start         ``world.start_seconds``, :meth:`Site.restart`
+a store that cannot reach port 443        ``world.store_reaches_api``
+a store that is read-only                 ``world.store_read_only``
+an API key that backups do not know       :meth:`Site.rotate_api_key`
+own group names                           :meth:`Site.rename_groups`
+========================================  =====================================================
 """
 
 from __future__ import annotations
@@ -46,7 +58,10 @@ OUT_OF_REGION = {
     "store1": "203.0.113.50",
 }
 SERVICE, SERVICE_ADDRESS = "dsm.example.test", "192.0.2.60"
+#: The address of the load balancer, which is in neither of the two regions.
+BALANCER_ADDRESS = "198.51.100.60"
 API_KEY, API_CA = "YXBwOnNlY3JldA==", "/etc/dsm/ca.pem"
+ROTATED_API_KEY = "YXBwOnJvdGF0ZWQ="
 #: Output of ``openssl s_client`` for the API of each node. The last certificate is that of the CA.
 TLS = ROOT / "tests/unit/fixtures/recorded/openssl/3.0.19_2026-12-21_s_client.txt"
 STORE, DROP = "/srv/dsm-store", "/srv/dsm-drop"
@@ -110,6 +125,10 @@ class Cluster:
     #: copies of the data by data centre, None if DSM keeps one on each node
     copies: dict[str, int] | None = None
     tokens: Tokens = field(default_factory=Tokens)
+    #: the API key of the canary's app
+    api_key: str = API_KEY
+    #: whether the API shows a certificate that no CA has signed
+    self_signed: bool = False
 
     def label(self, argv: list[str]) -> str:
         """``kubectl label node NAME KEY=VALUE``, or ``KEY-`` to remove a label."""
@@ -142,6 +161,8 @@ class Host:
     operations: dict[str, Any] = field(default_factory=dict)
     #: how often the hardware was replaced
     exchanged: int = 0
+    #: seconds that somebody still has to wait until DSM has started here; until then its API answers 503
+    starts_in: float = 0.0
 
     @property
     def machine(self) -> str:
@@ -190,6 +211,31 @@ class World:
     permissions: list[str] = field(default_factory=list)
     #: seconds that the clock of the site is ahead of this machine's
     ahead: float = 0.0
+    #: whether the service name belongs to a load balancer that outlives production; without a node it answers 503
+    balancer: bool = False
+    #: the only host that the load balancer forwards to; if empty, it forwards to the nodes of ``service``
+    balancer_target: str = ""
+    #: whether a new cluster has a self-signed certificate until a backup is restored
+    self_signed: bool = False
+    #: seconds that DSM needs to start after a restore, and after a restart of its node
+    start_seconds: float = 0.0
+    #: whether the firewall of the store lets it connect to port 443 of nodes; see also ``rejecting``
+    store_reaches_api: bool = True
+    #: whether the file system of the store is mounted read-only
+    store_read_only: bool = False
+
+    def let_pass(self, seconds: float) -> None:
+        """Let DSM go on starting. Only waiting counts, so that no story depends on the speed of this machine."""
+        for host in self.hosts.values():
+            if host.starts_in:
+                host.starts_in = max(0.0, host.starts_in - seconds)
+                host.database = host.database or not host.starts_in
+
+    def node_for_clients(self) -> Host | None:
+        """A working node that clients of the service name reach. Neither they nor the balancer pass the isolation."""
+        targets = [self.hosts[self.balancer_target]] if self.balancer_target else self.members(self.service)
+        running = [host for host in targets if self.cluster_of(host) and host.database and not host.starts_in]
+        return next((host for host in running if not host.isolated and self.works(host.cluster)), None)
 
     def now(self) -> float:
         """Return the time of the site's clock."""
@@ -239,6 +285,8 @@ class World:
 def deliver(cluster: Cluster, release: str, path: Path, now: float | None = None) -> None:
     """Write a backup as DSM delivers it. ``now``: its modification time."""
     made = {"by": release, "under": cluster.sealed_under, "of": ca_fingerprint.fingerprint(cluster.ca)}
+    if cluster.api_key != API_KEY:
+        made["api_key"] = cluster.api_key
     path.write_text(json.dumps([cluster.keys, cluster.sealed_for, made]))
     if now is not None:
         os.utime(path, (now, now))
@@ -421,10 +469,30 @@ class Site:
 
     def write(self, value: str) -> bool:
         """Write a value as a client of the service name, and return whether that worked."""
-        works = self.world.works(self.world.service)
+        cluster = self.served_by() if self.world.balancer else self.world.service
+        works = self.world.works(cluster)
         if works:
-            self.world.clusters[self.world.service].keys[value] = {"kid": value}
+            self.world.clusters[cluster].keys[value] = {"kid": value}
         return works
+
+    def served_by(self) -> str:
+        """The fingerprint of the cluster that serves clients of the service name now, empty if none does."""
+        node = self.world.node_for_clients()
+        return node.cluster if node else ""
+
+    def point_balancer_to(self, name: str) -> None:
+        """Let a load balancer forward to this host alone, whatever is on it, until a run redirects the clients."""
+        self.world.balancer, self.world.balancer_target = True, name
+
+    def rotate_api_key(self) -> None:
+        """Give production and the inventory a new API key. The backups that were made so far know the old one."""
+        self.world.clusters[self.production].api_key = self.variables["dsm_api_key"] = ROTATED_API_KEY
+
+    def restart(self, name: str) -> None:
+        """Restart a node. Its database and its API are down until somebody has waited ``world.start_seconds``."""
+        host = self.world.hosts[name]
+        host.alive, host.starts_in = True, self.world.start_seconds
+        host.database = not host.starts_in
 
     def back_up(self, name: str, delivery: str) -> bool:
         """Deliver a scheduled backup of this host's cluster, and return whether that worked."""
@@ -441,6 +509,7 @@ class Site:
     def wait(self, seconds: float) -> None:
         """Move the clock of the site forward."""
         self.world.ahead += seconds
+        self.world.let_pass(seconds)
 
     def exchange(self, name: str) -> None:
         """Replace the hardware of a host by a machine with an empty disk, for which no master key is sealed.

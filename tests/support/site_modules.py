@@ -9,6 +9,7 @@ simulated hosts. The site answers its commands, and waiting takes no time.
 from __future__ import annotations
 
 import builtins
+import errno
 import importlib
 import io
 import json
@@ -25,6 +26,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, redirect_stdout
 from dataclasses import replace
+from itertools import chain
 from pathlib import Path
 from signal import SIGKILL
 from types import SimpleNamespace
@@ -41,10 +43,12 @@ from playbook_site import (
     API_CA,
     API_KEY,
     BACKUP,
+    BALANCER_ADDRESS,
     DROP,
     ROOT,
     SERVICE,
     SERVICE_ADDRESS,
+    STORE,
     TLS,
     Cluster,
     Host,
@@ -103,6 +107,56 @@ def disk(root: Path) -> Iterator[Any]:
     yield mock.patch.object(os, "chown", lambda *_unused, **_more: None)
 
 
+def read_only(top: str) -> Iterator[Any]:
+    """Yield patches that let everything below ``top`` behave as a file system that is mounted read-only."""
+
+    def inside(path: Any, directory: int | None = None) -> bool:
+        if isinstance(path, int):
+            return False
+        start = os.getcwd() if directory is None else os.readlink(f"/proc/self/fd/{directory}")
+        return Path(start, os.fsdecode(path)).is_relative_to(top)
+
+    def guarded(owner: Any, name: str, writes: Callable[..., Any], position: int = 0) -> Any:
+        function = getattr(owner, name)
+
+        def call(*given: Any, **more: Any) -> Any:
+            if inside(given[position], more.get("dir_fd", more.get("dst_dir_fd"))) and writes(*given, **more):
+                raise OSError(errno.EROFS, os.strerror(errno.EROFS), os.fspath(given[position]))
+            return function(*given, **more)
+
+        return mock.patch.object(owner, name, call)
+
+    def always(*_given: Any, **_more: Any) -> bool:
+        return True
+
+    def access(path: Any, mode: int, **more: Any) -> bool:
+        return not (mode & os.W_OK and inside(path)) and allowed(path, mode, **more)
+
+    def statvfs(path: Any) -> os.statvfs_result:
+        found = measured(path)
+        return os.statvfs_result((*found[:8], found.f_flag | os.ST_RDONLY, found.f_namemax)) if inside(path) else found
+
+    allowed, measured = os.access, os.statvfs
+    for owner in (builtins, io):
+        yield guarded(owner, "open", lambda _path, mode="r", *_rest, **_more: set(mode) & set("wax+"))
+    yield guarded(os, "open", lambda _path, flags, *_rest, **_more: flags & (os.O_WRONLY | os.O_RDWR | os.O_TRUNC))
+    yield guarded(os, "mkdir", lambda path, *_rest, **_more: not os.path.lexists(path))
+    for name in ("chmod", "remove", "rmdir", "setxattr", "unlink", "utime"):
+        yield guarded(os, name, always)
+    for name in ("link", "rename", "replace", "symlink"):
+        yield guarded(os, name, always, position=1)
+    yield mock.patch.object(os, "access", access)
+    yield mock.patch.object(os, "statvfs", statvfs)
+
+
+def files_of(world: World, name: str) -> Iterator[Any]:
+    """Yield all patches for the files of a host. Each has to be entered before the next one is asked for."""
+    root = TOP / "hosts" / name
+    if name == "store1" and world.store_read_only:
+        yield from read_only(f"{root}{STORE}")
+    yield from disk(root)
+
+
 # -- network ----------------------------------------------------------------------------------------------------------
 
 
@@ -136,6 +190,8 @@ class Network:
         there, controller = self._at(address), self._here.name in self._world.controllers
         if there is None:
             raise TimeoutError("timed out")
+        if port == 443 and self._here.name == "store1" and not self._world.store_reaches_api:
+            raise ConnectionRefusedError("refused") if self._world.rejecting else TimeoutError("timed out")
         isolated = there.production != self._here.production and (there.isolated or self._here.isolated)
         # Only controllers reach port 443 of an isolated node. Hosts of its region reach its other ports.
         isolated = isolated or (there.isolated and port == 443 and there is not self._here)
@@ -149,16 +205,27 @@ class Network:
             raise ConnectionRefusedError("refused")
         return there
 
-    def cluster_at(self, endpoint: client.Endpoint) -> Cluster:
-        """The cluster whose API answers there."""
-        there = self.reach(endpoint.address, endpoint.port)
+    def is_balancer(self, address: str) -> bool:
+        """Whether this name or address belongs to the load balancer."""
+        return self._world.balancer and address in (SERVICE, BALANCER_ADDRESS)
+
+    def node_at(self, endpoint: client.Endpoint) -> Host | None:
+        """The node that gets the requests for an endpoint; None if that is a load balancer without a working node."""
+        if self.is_balancer(endpoint.address):
+            return self._world.node_for_clients()
+        return self.reach(endpoint.address, endpoint.port)
+
+    def cluster_at(self, endpoint: client.Endpoint) -> Cluster | None:
+        """The cluster whose API answers there; None if that is a load balancer without a working node."""
+        there = self.node_at(endpoint)
+        if there is None:
+            return None
         cluster = self._world.clusters[there.cluster]
         cluster.release = there.release
         return cluster
 
-    def responds(self, cluster: Cluster, endpoint: client.Endpoint, path: str) -> bool:
-        """Whether enough databases of a cluster are running to answer a request."""
-        here = self.reach(endpoint.address, endpoint.port)
+    def responds(self, cluster: Cluster, here: Host, path: str) -> bool:
+        """Whether enough databases of a cluster are running for this node to answer a request."""
         places = {name: cluster.datacenters.get(name, "dc1") for name in cluster.nodes}
         running = [name for name in places if self._world.runs(name, cluster)]
         near = [place for place in places.values() if place == places.get(here.name)]
@@ -180,10 +247,15 @@ class Network:
         )
 
     def _open(self, address: str, port: int) -> Any:
-        self.reach(address, port)
+        if not self.is_balancer(address):
+            self.reach(address, port)
+        elif port != 443:
+            raise ConnectionRefusedError("refused")
         return mock.MagicMock()
 
     def resolve(self, name: str, *_unused: Any, **_more: Any) -> list[Any]:
+        if self.is_balancer(name):
+            return [(socket.AF_INET, socket.SOCK_STREAM, 6, "", (BALANCER_ADDRESS, 0))]
         there = (
             None if name == SERVICE and (self._world.behind_balancer or self._world.virtual_address) else self._at(name)
         )
@@ -229,13 +301,17 @@ class Connection:
         self.status, self._body = 0, b""
 
     def request(self, method: str, path: str, body: bytes | None, headers: Mapping[str, str]) -> None:
-        cluster = self._network.cluster_at(self._endpoint)
+        node, cluster = self._network.node_at(self._endpoint), self._network.cluster_at(self._endpoint)
+        # The load balancer has a certificate of its own.
+        if cluster and cluster.self_signed and not self._network.is_balancer(self._endpoint.address):
+            raise unverified(18, "self-signed certificate")
         if not trusted(self._authority):
-            error = ssl.SSLCertVerificationError("certificate verify failed")
-            error.verify_code, error.verify_message = 20, "unable to get local issuer certificate"
-            raise error
+            raise unverified(20, "unable to get local issuer certificate")
+        if node is None or cluster is None or node.starts_in:
+            self.status, self._body = 503, b"<html><body><h1>503 Service Unavailable</h1></body></html>"
+            return
         self.status, answer = api(cluster, method, path, json.loads(body or b"{}"), headers)
-        if not self._network.responds(cluster, self._endpoint, path):
+        if not self._network.responds(cluster, node, path):
             self.status = 503
         if path.startswith("/sys/v1/apps/"):
             answer = {"default_group": "g1", "groups": {"g1": self._network.permissions}}
@@ -252,6 +328,13 @@ class Connection:
 
     def close(self) -> None:
         """Nothing to close."""
+
+
+def unverified(code: int, message: str) -> ssl.SSLCertVerificationError:
+    """Return the error of a TLS handshake with this code and message of OpenSSL."""
+    error = ssl.SSLCertVerificationError("certificate verify failed")
+    error.verify_code, error.verify_message = code, message
+    return error
 
 
 def trusted(authority: str | None) -> bool:
@@ -273,7 +356,7 @@ def api(cluster: Cluster, method: str, path: str, body: dict[str, Any], headers:
     if what == "version":
         return 200, {"version": cluster.release, "server_mode": cluster.server_mode}
     if what == "auth":
-        known = cluster.has_apps and headers["Authorization"] == f"Basic {API_KEY}"
+        known = cluster.has_apps and headers["Authorization"] == f"Basic {cluster.api_key}"
         return (200, {"access_token": "t"}) if known else (401, {})
     if what.startswith("app?"):
         return 200, {}
@@ -374,6 +457,7 @@ def operate(world: World, here: Host, name: str, argv: Sequence[str]) -> None:
     if name == "create":
         world.join(here, world.found(), root)
         world.clusters[here.cluster].has_apps = False
+        world.clusters[here.cluster].self_signed = world.self_signed
     elif name == "join":
         peer = Network(world, here).reach(argv[2].partition("=")[2], 6443)
         world.join(here, peer.cluster, root)
@@ -392,6 +476,8 @@ def operate(world: World, here: Host, name: str, argv: Sequence[str]) -> None:
         world.clusters[here.cluster].copies[argv[1]] = int(argv[2])
     elif name == "reset":
         here.cluster = ""
+        if here.starts_in:
+            here.starts_in, here.database = 0.0, True
         os.unlink(KUBECONFIG)
     elif name.startswith("restore"):
         cluster, usual = world.clusters[here.cluster], {"by": here.release, "under": {}}
@@ -399,6 +485,8 @@ def operate(world: World, here: Host, name: str, argv: Sequence[str]) -> None:
         releases = {made["by"], made["under"].get(here.name, here.release)}
         cluster.opens = here.machine in cluster.sealed_for and releases == {here.release}
         cluster.starting, cluster.has_apps = world.slow_start, True
+        cluster.api_key, cluster.self_signed = made.get("api_key", API_KEY), False
+        here.starts_in = world.start_seconds
     elif name.startswith("backup-now"):
         cluster = world.clusters[here.cluster]
         drop = TOP / "hosts" / "store1" / DROP.strip("/")
@@ -435,7 +523,7 @@ def command(world: World, argv: Sequence[str]) -> str:
         next(one for one in world.clusters.values() if node in one.nodes).datacenters[node] = datacenter
         world.hosts[node].database = True
     elif program == "lead":
-        world.service = world.hosts[words[0]].cluster
+        world.service, world.balancer_target = world.hosts[words[0]].cluster, ""
         nodes = world.clusters[world.service].nodes
         # The first one is where the service name leads.
         world.clusters[world.service].nodes = {words[0]: nodes[words[0]], **nodes}
@@ -452,7 +540,7 @@ def built(args: Mapping[str, Any]) -> str:
 def looked(world: World, args: Mapping[str, Any]) -> str:
     """Run the program that inspects a store, and return its output. All commands that it calls succeed."""
     with ExitStack() as patches:
-        for patch in disk(TOP / "hosts" / world.here):
+        for patch in files_of(world, world.here):
             patches.enter_context(patch)
         patches.enter_context(mock.patch.object(sys, "argv", args["argv"][1:]))
         there = subprocess.CompletedProcess(args["argv"], 0, "ssh-ed25519 AAAA", "")
@@ -483,11 +571,16 @@ def push(network: Network) -> Callable[..., Any]:
     return stage
 
 
-def waiting() -> Iterator[Any]:
+def waiting(world: World) -> Iterator[Any]:
     """Yield patches that skip waiting: ``sleep`` returns at once, and the monotonic clock moves forward."""
     ahead, monotonic = [0.0], time.monotonic
+
+    def sleep(seconds: float) -> None:
+        ahead.append(seconds)
+        world.let_pass(seconds)
+
     yield mock.patch.object(time, "monotonic", lambda: monotonic() + sum(ahead))
-    yield mock.patch.object(time, "sleep", ahead.append)
+    yield mock.patch.object(time, "sleep", sleep)
 
 
 def run(world: World, here: Host, name: str, args: dict[str, Any], check: bool) -> dict[str, Any]:
@@ -495,7 +588,7 @@ def run(world: World, here: Host, name: str, args: dict[str, Any], check: bool) 
     network, began = Network(world, here), site_clock.machine_time()
     with ExitStack() as patches:
         patches.callback(site_clock.stamp, TOP / "hosts", began)
-        for patch in (*disk(TOP / "hosts" / here.name), *network.patches(), *waiting()):
+        for patch in chain(files_of(world, here.name), network.patches(), waiting(world)):
             patches.enter_context(patch)
         patches.enter_context(mock.patch.object(MODULES["backup_ship"], "stage", push(network)))
         if name in OURS:
@@ -586,6 +679,12 @@ def remembered(plan: Callable[..., Any]) -> Callable[..., Any]:
     return planned
 
 
+def between_retries(seconds: float) -> None:
+    """Replaces the pause between two attempts of a task."""
+    with opened(TOP) as world:
+        world.let_pass(seconds)
+
+
 def take_over() -> None:
     """Run all modules of this process on the simulated site, and do not wait between retries."""
     MODULES["plan"].plan = remembered(MODULES["plan"].plan)
@@ -593,4 +692,4 @@ def take_over() -> None:
         site_clock.put_ahead(world.ahead)
     socket.getaddrinfo = resolve
     ActionBase._execute_module = execute
-    task_executor.time = SimpleNamespace(sleep=lambda _seconds: None)
+    task_executor.time = SimpleNamespace(sleep=between_retries)
