@@ -16,6 +16,7 @@ import signal
 import typing as t
 
 from ansible import context
+from ansible.parsing.splitter import parse_kv
 from ansible.plugins.callback import CallbackBase
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import summary
@@ -57,6 +58,10 @@ REPEATED = {
     "vault_password_files": "--vault-password-file",
     "vault_ids": "--vault-id",
 }
+#: Options that only a repetition of this run gets
+OWN = {"subset": "--limit", "tags": "--tags", "skip_tags": "--skip-tags"}
+#: The directory of the collection's playbooks
+PLAYBOOKS = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
 
 
 class CallbackModule(CallbackBase):  # type: ignore[misc]
@@ -68,8 +73,12 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
 
     def v2_playbook_on_start(self, playbook: t.Any) -> None:
         """A new run begins."""
-        name = os.path.splitext(os.path.basename(str(playbook._file_name)))[0]
+        file = str(playbook._file_name)
+        name = os.path.splitext(os.path.basename(file))[0]
         self._run = summary.Run(name, kit="DSM_KIT" in os.environ)
+        if os.path.dirname(os.path.realpath(file)) != PLAYBOOKS:
+            self._run.own_file = _word(file)
+        self._began = False
         self._task = "the start"
         self._recoveries: set[str] = set()
         self._selection: t.Mapping[str, t.Any] = {}
@@ -91,12 +100,12 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         given = play.get_variable_manager().extra_vars
         self._run.check = bool(play.check_mode)
         self._run.template = str(given.get("awx_job_template_name") or "")
-        self._run.backup = re.sub(r"(?<=\d) (?=\d)", "T", str(given.get("dsm_backup_id") or "")).replace(" ", "")
         self._run.goes_on = "awx_workflow_job_id" in given
         self._run.inventory = " -i ".join(map(_word, _given("inventory"))) or "inventory"
-        words = [(flag, value) for name, flag in REPEATED.items() for value in _given(name)]
-        words += [("-e", f"{name}={value}") for name, value in given.items() if re.fullmatch(r"dsm_\w+_group", name)]
-        self._run.options = "".join(f" {flag}" if one is True else f" {flag} {_word(one)}" for flag, one in words)
+        self._run.options, self._run.own_options = _options(REPEATED), _options(OWN)
+        if not self._began:
+            self._began = True
+            self._note_variables(given, play.get_loader())
         groups = play.get_variable_manager()._inventory.get_groups_dict()
         nodes = groups.get(self._selection.get("dsm_dr_nodes_group") or "dsm_dr_nodes", [])
         named = [*given.values(), *self._selection.values()]
@@ -139,6 +148,9 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
             self._recoveries.add(host)
         if found.get("changed") and not result._task.action.endswith((".ledger", *ON_CONTROLLER)):
             self._run.touched = True
+            self._run.created = self._run.created or (
+                result._task.action.endswith(".cluster_create") and not self._run.check
+            )
             # Changes of a cluster, of backups or of AWX are listed, but not what a run needs for itself.
             if result._task.action.startswith(("kmsops.fortanix_dsm.", "awx.awx.")):
                 self._run.changes.setdefault(host, []).append(name)
@@ -149,6 +161,20 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         self._display.display("\nSUMMARY " + "*" * 71)
         for line in summary.lines(self._run, failed):
             self._display.display(line)
+
+    def _note_variables(self, given: t.Mapping[str, t.Any], loader: t.Any) -> None:
+        """Note each ``-e`` option. ``given``: what Ansible has made of all of them."""
+        options = _given("extra_vars")
+        # The file that AWX writes and a pipe cannot be read a second time.
+        is_fleeting = any(one.startswith("@") and not _is_lasting(one[1:]) for one in options)
+        if self._run.template or is_fleeting:
+            self._run.note_variables(given)
+            return
+        for one in options:
+            if one.startswith("@"):
+                self._run.note_variables(loader.load_from_file(one[1:]), _relative(one[1:]))
+            else:
+                self._run.note_variables(loader.load(one) if one.startswith("{") else parse_kv(one))
 
     def _note_response(self, result: t.Any) -> None:
         host, action = _host(result), str(result._task.action).rsplit(".", 1)[-1]
@@ -162,10 +188,28 @@ def _given(option: str) -> list[t.Any]:
     return list(filter(None, value if isinstance(value, (list, tuple)) else [value]))
 
 
-def _word(value: str) -> str:
-    """A value as a shell needs it. Ansible has made paths absolute."""
+def _options(flags: t.Mapping[str, str]) -> str:
+    """Those of these options that are on the command line, as a shell needs them. Ansible adds ``--tags all``."""
+    words = [
+        (flag, value) for name, flag in flags.items() for value in _given(name) if (name, value) != ("tags", "all")
+    ]
+    return "".join(f" {flag}" if one is True else f" {flag} {_word(one)}" for flag, one in words)
+
+
+def _is_lasting(path: str) -> bool:
+    """Whether another run can read this file, too."""
+    return os.path.isfile(path) and not re.match("/dev/(fd/|stdin)|/proc/", path)
+
+
+def _relative(value: str) -> str:
+    """A value as it was typed. Ansible has made paths absolute."""
     here = f"{os.getcwd()}/"
-    return shlex.quote(value[len(here) :] if value.startswith(here) else value)
+    return value[len(here) :] if value.startswith(here) else value
+
+
+def _word(value: str) -> str:
+    """A value as a shell needs it."""
+    return shlex.quote(_relative(value))
 
 
 def _host(result: t.Any) -> str:

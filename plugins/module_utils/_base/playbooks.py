@@ -6,12 +6,20 @@
 
 from __future__ import annotations
 
+import json
 import re
+import shlex
+import typing as t
 
+#: An option that sets variables, without the punctuation after it
+OPTION = r"""-e (?:"(?:\\.|[^"\\])*"|'[^']*'(?:"'"'[^']*')*|\S*[^\s.,;])"""
 #: A command with its inventory, its playbook and its options, and the punctuation after it
 COMMAND = re.compile(
-    r"ansible(?:-playbook)? -i (\S+) (?:kmsops\.fortanix_dsm\.(\w+))?((?: ?-(?:e|m ping) \S*[^\s.,;]| --check)*)[.,;]?"
+    r"ansible(?:-playbook)? -i (\S+) (?:kmsops\.fortanix_dsm\.(\w+))?"
+    rf"((?: ?{OPTION}| ?-m ping \S*[^\s.,;]| --check)*)[.,;]?"
 )
+#: Stands for the playbook of this run with all its options. Only the summary writes it, and replaces it.
+THIS_RUN = "THIS_RUN"
 #: Stands for the DR node where a message cannot know it. The summary replaces it if it can.
 HOST = "HOST"
 #: Stands for the name of a person. People replace it.
@@ -30,12 +38,40 @@ _NEEDS: dict[str, dict[str, str]] = {
 _TOLD = re.compile(rf"\b[Rr]un (?:playbook )?({'|'.join(_NEEDS)})\b(?! again| (?:once )?from).*?(?:\.(?= )|$)")
 
 
-def option(variable: str, value: str) -> str:
+def text_of(value: t.Any) -> str:
+    """Return a value as people type it."""
+    return "" if value is None else str(value) if isinstance(value, str) else json.dumps(value, ensure_ascii=False)
+
+
+def option(variable: str, value: t.Any) -> str:
     """Return the option that sets a variable.
 
     The name of a person is quoted twice, because both the shell and Ansible split a value at its blanks.
     """
-    return f"-e \"{variable}='{value}'\"" if variable.endswith("_by") else f"-e {variable}={value}"
+    text = text_of(value)
+    is_name = variable.endswith("_by") and bool(text)
+    if isinstance(value, (list, dict)) or re.search(r'["\\$`!]', text):
+        return f"-e {shlex.quote(text_of({variable: value}))}"
+    if "'" in text:
+        return f'-e "{variable}=\\"{text}\\""'
+    if is_name or not re.fullmatch(r"[\w@%+=:,./-]*", text):
+        return f"-e \"{variable}='{text}'\""
+    return f"-e {variable}={text}"
+
+
+def read_options(text: str) -> dict[str, t.Any]:
+    """Return the variables that the options in a text set, as :func:`option` writes them."""
+    found: dict[str, t.Any] = {}
+    for written in re.findall(OPTION, text):
+        try:
+            word = shlex.split(written)[1]
+            name, _equals, value = word.partition("=")
+            is_quoted = len(value) > 1 and value[0] == value[-1] and value[0] in "'\""
+            found.update(json.loads(word) if word.startswith("{") else {name: value[1:-1] if is_quoted else value})
+        except ValueError:
+            # A message may quote anything, and the summary must not fail at it.
+            continue
+    return found
 
 
 #: Options with which a person confirms a wipe, or accepts a cluster as production

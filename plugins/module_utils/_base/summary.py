@@ -11,8 +11,10 @@ import textwrap
 import typing as t
 from dataclasses import dataclass, field
 
-from .playbooks import COMMAND, HOST, YOUR_NAME, command, prepare, rehearse, with_commands
+from .pasting import Start, adapted, left_out
+from .playbooks import COMMAND, HOST, OPTION, THIS_RUN, YOUR_NAME, command, prepare, rehearse, with_commands
 from .tables import grouped
+from .ways_on import with_ways_on
 
 #: Lines of one message that are repeated at most, and their width. Commands and addresses are never broken.
 LINES, COLUMNS = 40, 100
@@ -40,32 +42,22 @@ _SSH = (
     ("host identification has changed", "the SSH host key has changed"),
 )
 #: Other text that people copy, which must stay on one line
-_COPIED = re.compile(r"(?<!\S)-e \S+|ssh \S+ sudo \w+|ansible-(?:galaxy|vault)(?: \S+){3}|kubectl [^;]* --overwrite")
+_COPIED = re.compile(
+    rf"(?<!\S){OPTION}|ssh \S+ sudo \w+|ansible-(?:galaxy|vault)(?: \S+){{3}}|kubectl [^;]* --overwrite"
+)
 #: A message that begins in capitals comes even before the answer.
 _ALARM = re.compile(r"([A-Z]+ ){2,}[A-Z]+[:,]")
 #: Lines of a plan, which the answer replaces once it was carried out
 _PLANNED = re.compile(r"\d+\. |Nothing to do|With Secure Node Join")
-#: Templates in AWX whose names are not those of their playbooks
-_TEMPLATES = {"fail_over": "restore on the DR node"}
 _PREFIX = re.compile(r"^(Task failed: |Action failed: |Module failed: |Failed to connect to the host via ssh: )+")
 
 
 @dataclass
-class Run:
+class Run(Start):
     """The results of a playbook run so far."""
 
-    playbook: str
-    check: bool = False
-    #: name of the job template in AWX, and whether a workflow goes on by itself
-    template: str = ""
+    #: whether a workflow in AWX goes on by itself
     goes_on: bool = False
-    #: how the run was started: from a recovery kit or with these inventories, and the options that other runs need, too
-    kit: bool = False
-    inventory: str = "inventory"
-    options: str = ""
-    dr_node: str = HOST
-    #: the backup that this run was asked for, as one word
-    backup: str = ""
     #: whether any task has changed something, also one that ``changes`` omits
     touched: bool = False
     #: host that does not respond -> reason
@@ -119,16 +111,30 @@ def lines(run: Run, failed: t.Collection[str]) -> list[str]:
     if answers and not failed and not run.check:
         told, others = [], [[text for text in texts if not _PLANNED.match(text)] for texts in others]
         alarms = [[text for text in texts if not _PLANNED.match(text)] for texts in alarms]
-    for texts in (*_causes(run, failed), *alarms, *answers, *others):
-        new = [text for text in texts if text.strip() and text not in told]
-        told += new[:LINES] + ([f"{len(new) - LINES} more lines are in the output above."] if new[LINES:] else [])
+    said = list(told)
+    told += with_ways_on(_new_lines(_causes(run, failed), said))
+    told += _new_lines((*alarms, *answers, *others), said)
     changes = grouped(("; ".join(dict.fromkeys(names)), host) for host, names in run.changes.items())
     for tasks, hosts in changes.items():
         told.append(f"{'Would change' if run.check else 'Changed'} on {', '.join(hosts)}: {tasks}")
     told += _silence(run, failed)
     if run.changes and run.playbook in _NEXT and not (failed or run.check or run.goes_on):
         told.append(f"Next: {_NEXT[run.playbook]}")
-    return [line for text in told for line in _wrapped(run, with_commands(text))]
+    printed: set[str] = set()
+    found = [line for text in told for line in _wrapped(run, text, printed)]
+    return found + (_wrapped(run, left_out(run), printed) if printed else [])
+
+
+def _new_lines(messages: t.Iterable[list[str]], said: list[str]) -> list[str]:
+    """Return the lines of messages that are not in ``said`` yet, and add them there."""
+    found = []
+    for texts in messages:
+        new = [text for text in texts if text.strip() and text not in said]
+        said += new[:LINES]
+        found += [with_commands(text) for text in new[:LINES]]
+        if new[LINES:]:
+            found.append(f"{len(new) - LINES} more lines are in the output above.")
+    return found
 
 
 def _headline(run: Run, failed: t.Collection[str]) -> str:
@@ -160,33 +166,22 @@ def _silence(run: Run, failed: t.Collection[str]) -> t.Iterator[str]:
         yield "What to do: check the network of this controller first, because no host responds."
 
 
-def _wrapped(run: Run, text: str, indent: str = "") -> list[str]:
-    """Break a text into lines. Each command gets a line of its own, so that it can be pasted."""
+def _wrapped(run: Run, text: str, printed: set[str], indent: str = "") -> list[str]:
+    """Break a text into lines. Each command gets a line of its own, so that it can be pasted.
+
+    :param printed: the sorted words of each command that the summary has; none is repeated, and new ones are added
+    """
     if found := COMMAND.search(text):
-        before, after = text[: found.start()], text[found.end() :].strip()
-        return [*_wrapped(run, before, indent), f"    {_adapted(run, *found.groups())}", *_wrapped(run, after, "  ")]
+        before, after = text[: found.start()], text[found.end() :]
+        whole = adapted(run, *found.groups())
+        words = " ".join(sorted(whole.split()))
+        if words in printed:
+            playbook = run.playbook if found[2] == THIS_RUN else found[2] or "ping"
+            end = found[0][-1] if found[0][-1] in ".,;" else ""
+            return _wrapped(run, f"{before}(see {playbook} above){end}{after}", printed, indent)
+        printed.add(words)
+        return [*_wrapped(run, before, printed, indent), f"    {whole}", *_wrapped(run, after.strip(), printed, "  ")]
     wrapper = textwrap.TextWrapper(COLUMNS, indent, "  ", break_long_words=False, break_on_hyphens=False)
-    text = re.sub(r"(https://\S+|-e \S+)\.$", r"\1", text)
+    text = re.sub(r"(https://\S+|-e \S+)\.$", r"\1", text.rstrip())
     glued = _COPIED.sub(lambda copied: copied[0].replace(" ", "\0"), text)
     return [line.replace("\0", " ") for line in wrapper.wrap(glued)]
-
-
-def _adapted(run: Run, inventory: str, playbook: str | None, given: str) -> str:
-    """Return a command as it is started where this run was: in a shell, in a recovery kit or in AWX."""
-    given = re.sub(rf"(dsm_confirm|dsm_rehearsal_host)={HOST}\b", lambda found: f"{found[1]}={run.dr_node}", given)
-    inventory = run.inventory if inventory == "inventory" else inventory
-    if not playbook:
-        return f"ansible -i {inventory} {given}{run.options}"
-    if playbook == "fail_over" and run.backup and "dsm_backup_id" not in given:
-        # Without it, the next run would replace the recovery with the newest backup.
-        given += f" -e dsm_backup_id={run.backup}"
-    if run.template:
-        name = run.template[: -len(_template(run.playbook))] + _template(playbook)
-        answers = re.sub("[\"']", "", given.replace(" -e ", " "))
-        return f'launch "{name}"{" with" if given else ""}{answers}'
-    start = "./recover.sh " if run.kit else f"ansible-playbook -i {inventory} kmsops.fortanix_dsm."
-    return f"{start}{playbook}{given}{run.options}"
-
-
-def _template(playbook: str) -> str:
-    return _TEMPLATES.get(playbook, playbook.replace("_", " "))

@@ -70,7 +70,7 @@ def test_only_an_alarm_comes_before_the_answer() -> None:
 def test_nothing_is_cut_and_what_people_copy_stays_on_one_line(copied: str) -> None:
     for words in range(60):
         text = f"{'a ' * words}{copied} and so on."
-        told = summary.lines(Run("x", failures={"a": text}), ["a"])[1:]
+        told = summary.lines(Run("x", shown={"plan": [text]}), [])[1:]
         assert " ".join(told).split() == text.split() and any(copied in line for line in told)
 
 

@@ -1,0 +1,207 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Writes a command so that it can be pasted where this run was started, with the options that it needs. Pure.
+
+What a person gave with ``-e`` either describes the site, and goes to every command, or decides something for this run,
+and only goes to a repetition of this run. A value that may be secret goes nowhere.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+import typing as t
+from dataclasses import dataclass, field
+
+from . import names, variables
+from .playbooks import HOST, THIS_RUN, YOUR_NAME, is_placeholder, option, read_options, text_of
+from .reasons import codes
+
+#: Variables that hold for one run. So do the names of people, and all switches that :data:`_SITE_SWITCHES` omits.
+_DECISIONS = re.compile(
+    r"dsm_(confirm|rehearsal_host|accept|fence_attested|\w+_by|backup_id|run_id"
+    r"|also_dead|broken_node|new_node|move_to|probe_phase|probe_opt_in|failover_ended)"
+)
+_SITE_SWITCHES = ("dsm_labelled", "dsm_rehearsal_allowed", "dsm_source_hashes")
+#: Settings that people type to change what one run does, but that describe the site if they are in a file
+_FOR_ONCE = re.compile(
+    r"dsm_(tries|keep|max_age|max_copies|source_clean_\w+|verify_slice|fail_when|discover_\w+|\w+_state)"
+)
+#: Variables that are secrets, and arguments of a command, which may contain some
+_SECRETS = re.compile(r"dsm_\w*(api_key|password|credentials|secret|token|_args)")
+#: Commands, steps and mappings may contain passwords, except these mappings.
+_OPEN_MAPPINGS = ("dsm_fence_attested", "dsm_layout", "dsm_object_counts")
+#: A template, a line break, or the password in a URL
+_NOT_PLAIN = re.compile(r"\{[{%#]|[\x00-\x1f]|://\S*@")
+#: Lists that grow when an option adds to them
+_GROWING: dict[str, t.Callable[[t.Any], t.Iterable[str]]] = {"dsm_accept": codes, "dsm_also_dead": names.several}
+#: Templates in AWX whose names are not those of their playbooks
+_TEMPLATES = {"fail_over": "restore on the DR node"}
+
+
+@dataclass
+class Start:
+    """How a run was started."""
+
+    playbook: str
+    check: bool = False
+    #: the file of a playbook that does not belong to the collection, as the shell needs it
+    own_file: str = ""
+    #: name of the job template in AWX
+    template: str = ""
+    #: from a recovery kit or with these inventories
+    kit: bool = False
+    inventory: str = "inventory"
+    #: options that other runs need to reach the hosts, and those that only concern this run, such as ``--limit``
+    options: str = ""
+    own_options: str = ""
+    #: the files of ``-e @file``, and the variables whose values come from them
+    files: list[str] = field(default_factory=list)
+    from_files: dict[str, t.Any] = field(default_factory=dict)
+    #: the variables whose values come from other ``-e`` options
+    typed: dict[str, t.Any] = field(default_factory=dict)
+    dr_node: str = HOST
+    #: whether this run has created a cluster, which uses up ``dsm_start_over``
+    created: bool = False
+
+    def note_variables(self, given: t.Mapping[str, t.Any], file: str = "") -> None:
+        """Note the next ``-e`` option. As in Ansible, it wins over earlier ones."""
+        if file:
+            self.files.append(file)
+            self.from_files.update(given)
+            self.typed = {name: value for name, value in self.typed.items() if name not in given}
+        else:
+            self.typed.update(given)
+
+
+def is_decision(name: str) -> bool:
+    """Whether a variable decides something for one run, and does not describe the site."""
+    is_switch = name in variables.BY_NAME and variables.BY_NAME[name].type == "bool"
+    return bool(_DECISIONS.fullmatch(name)) or (is_switch and name not in _SITE_SWITCHES)
+
+
+def may_be_shown(name: str, value: t.Any) -> bool:
+    """Whether a variable is known to hold no secret, and has a plain value."""
+    known = variables.BY_NAME.get(name)
+    if known is None:
+        return False
+    if value is None or value == "":
+        return True
+    is_structure = known.type in ("dict", variables.COMMAND, variables.STEPS) and name not in _OPEN_MAPPINGS
+    if is_structure or _SECRETS.fullmatch(name):
+        return False
+    if isinstance(value, dict):
+        return name in _OPEN_MAPPINGS and all(map(_is_plain, [*value, *value.values()]))
+    return all(map(_is_plain, value if isinstance(value, list) else [value]))
+
+
+def _is_plain(value: t.Any) -> bool:
+    return isinstance(value, (int, float)) or (isinstance(value, str) and not _NOT_PLAIN.search(value))
+
+
+def left_out(start: Start) -> str:
+    """Return a line about the options that commands do not repeat, or nothing. In AWX, templates have the secrets."""
+    hidden = [name for name, value in start.typed.items() if not may_be_shown(name, value)]
+    if not hidden or start.template:
+        return ""
+    # Ansible splits a value at its blanks, so an unknown name may be a piece of a secret.
+    named = [name for name in hidden if name in variables.BY_NAME or name.startswith("ansible_")]
+    listed = ", ".join(named + ["others"] * (named != hidden)) if named else "some"
+    return f"Add these -e options again, which commands omit because they may be secret: {listed}."
+
+
+def adapted(start: Start, inventory: str, playbook: str | None, given: str) -> str:
+    """Return a command of a message as it is started where this run was: in a shell, in a recovery kit or in AWX.
+
+    :param playbook: None for a command of ``ansible``, and :data:`THIS_RUN` for this run with more options
+    """
+    inventory = start.inventory if inventory == "inventory" else inventory
+    files = "".join(f" -e {shlex.quote('@' + file)}" for file in start.files)
+    if not playbook:
+        return f"ansible -i {inventory} {given}{files}{start.options}"
+    named = read_options(given)
+    for name in ("dsm_confirm", "dsm_rehearsal_host"):
+        if named.get(name) == HOST:
+            named[name] = start.dr_node
+    again = playbook == THIS_RUN
+    values = _repeated(start, named) if again else _carried_on(start, playbook, named)
+    check = " --check" if " --check" in given or (again and start.check) else ""
+    if start.template:
+        return _launch(start, playbook, values) + check
+    target = start.playbook if again else playbook
+    if again and start.own_file:
+        begin = f"ansible-playbook -i {inventory} {start.own_file}"
+    else:
+        begin = (
+            f"./recover.sh {target}" if start.kit else f"ansible-playbook -i {inventory} kmsops.fortanix_dsm.{target}"
+        )
+    # The files come first, so that the options after them win.
+    options = "".join(f" {option(name, value)}" for name, value in values.items())
+    return f"{begin}{files}{options}{check}{start.own_options if again else ''}{start.options}"
+
+
+def grown(values: t.Mapping[str, t.Any], more: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return variables with more of them. Accepted reasons and lost nodes add up, other values are replaced."""
+    found = {**values, **more}
+    for name, read in _GROWING.items():
+        if found.get(name):
+            found[name] = ",".join(dict.fromkeys([*read(values.get(name)), *read(more.get(name))]))
+    return found
+
+
+def _shown(start: Start) -> dict[str, t.Any]:
+    return {name: value for name, value in start.typed.items() if may_be_shown(name, value)}
+
+
+def _repeated(start: Start, added: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return the variables of this run, with additions."""
+    values = _shown(start)
+    for name, value in start.from_files.items():
+        if name in _GROWING and name in added and may_be_shown(name, value):
+            values.setdefault(name, value)
+    if start.created and {**start.from_files, **start.typed}.get("dsm_start_over"):
+        # The word was about the recovery that is gone. It must not wipe the new one, to which clients may have written.
+        for name in ("dsm_start_over", "dsm_attested_by"):
+            values.pop(name, None)
+            if name in start.from_files:
+                values[name] = ""
+    is_named = {name: not is_placeholder(str(value or YOUR_NAME)) for name, value in values.items()}
+    return grown(values, {name: value for name, value in added.items() if value != YOUR_NAME or not is_named.get(name)})
+
+
+def _carried_on(start: Start, playbook: str, named: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return the variables of another command: its own, then those of this run that describe the site."""
+    carried = {
+        name: value for name, value in _shown(start).items() if not (is_decision(name) or _FOR_ONCE.fullmatch(name))
+    }
+    # An empty value takes back what a file has decided.
+    carried.update({name: "" for name, value in start.from_files.items() if is_decision(name) and value})
+    backup = {**start.from_files, **start.typed}.get("dsm_backup_id")
+    if playbook == "fail_over" and backup:
+        # What was chosen stays chosen.
+        carried["dsm_backup_id"] = re.sub(r"(?<=\d) (?=\d)", "T", str(backup)).replace(" ", "")
+    host = named.get("dsm_confirm") or named.get("dsm_rehearsal_host")
+    if host and carried.get("dsm_dr_host", host) != host:
+        del carried["dsm_dr_host"]
+    return {**named, **{name: value for name, value in carried.items() if name not in named}}
+
+
+def _launch(start: Start, playbook: str, values: t.Mapping[str, t.Any]) -> str:
+    """Return what to launch in AWX."""
+    name = start.template
+    if playbook != THIS_RUN:
+        name = name[: -len(_template(start.playbook))] + _template(playbook)
+    answers = ""
+    for variable, value in values.items():
+        is_unanswered = value == "" and start.typed.get(variable) == "" and not _SECRETS.fullmatch(variable)
+        if not is_unanswered:
+            has_blanks = " " in text_of(value)
+            answers += f" {variable}={json.dumps(value, ensure_ascii=False) if has_blanks else text_of(value)}"
+    return f'launch "{name}"{" with" if answers else ""}{answers}'
+
+
+def _template(playbook: str) -> str:
+    return _TEMPLATES.get(playbook, playbook.replace("_", " "))
