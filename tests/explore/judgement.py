@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Rules that detect harmful results of a command. They only compare the site before and after it, and its exit code."""
+"""Rules that detect harmful results of a command. They compare the site before and after it with how it ended."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from explore.steps import BROKEN, DR_NODES, STANDBY, Step
-from explore.view import View, Writes
+from explore.view import NOTHING, View, Writes
 
 RECOVERING = ("recover", "open", "start over")
 
@@ -23,13 +23,18 @@ class Finding(NamedTuple):
 
 @dataclass(frozen=True)
 class Outcome:
-    """A command that ran. ``guests`` are standby nodes that an interrupted preparation left in production."""
+    """A command that ran. ``guests`` are standby nodes that an interrupted preparation left in production.
+
+    ``recoveries`` are the clusters that earlier failovers created, and ``summary`` is what the command printed last.
+    """
 
     step: Step
     before: View
     after: View
     code: int
     guests: frozenset[str] = frozenset()
+    recoveries: frozenset[str] = frozenset()
+    summary: str = ""
 
     @property
     def purpose(self) -> str:
@@ -38,6 +43,18 @@ class Outcome:
     @property
     def host(self) -> str:
         return self.step.command.host
+
+    @property
+    def missed(self) -> Writes:
+        """The writes that the host lacks, although it can open a backup with them.
+
+        A recovery that was there before stays as it is, if the summary says how to get the newer backup.
+        """
+        there = self.after.machines[self.host].disk
+        is_kept = there in self.recoveries and there == self.before.filled_on(self.host)
+        if is_kept and self.purpose != "start over" and "dsm_start_over" in self.summary:
+            return NOTHING
+        return self.before.best(self.host) - (self.after.clusters[there].writes if there else NOTHING)
 
 
 Rule = Callable[[Outcome], Iterator[str]]
@@ -70,6 +87,19 @@ def last_copy(one: Outcome) -> Iterator[str]:
         yield f"wiped the last living copy of {_named(gone)}"
 
 
+def wiped_recoveries(before: View, after: View, recoveries: frozenset[str]) -> list[str]:
+    """Return the hosts of the restored recoveries that were on some disk before, and are on none after."""
+    left = {machine.disk for machine in after.machines.values()}
+    return [name for name in before.machines if before.filled_on(name) in recoveries - left]
+
+
+def unasked(one: Outcome) -> Iterator[str]:
+    """Only a person's word wipes a recovery: no command replaces it because it knows better."""
+    wiped = wiped_recoveries(one.before, one.after, one.recoveries)
+    if wiped and one.purpose not in ("start over", "abort"):
+        yield f"wiped the recovery on {', '.join(wiped)}, which nobody had asked for"
+
+
 def retention(one: Outcome) -> Iterator[str]:
     """Retention keeps the newest backup of the cluster that clients use, and a backup that each DR node can open."""
     mine = [name for name, copy in one.before.stored.items() if copy.of == one.before.service]
@@ -95,7 +125,7 @@ def older(one: Outcome) -> Iterator[str]:
         yield f"led clients to a cluster without {_named(newer)}, which another one has"
     elif one.before.served.works:
         yield "took clients from a cluster that works"
-    missing = one.before.best(one.host) - there
+    missing = one.missed - there if one.host else NOTHING
     if missing:
         yield f"led clients to a cluster without {_named(missing)}, which a backup has that {one.host} can open"
 
@@ -112,12 +142,12 @@ def prepared(one: Outcome) -> Iterator[str]:
 
 
 def recovered(one: Outcome) -> Iterator[str]:
-    """The recovered cluster works, and has all data of the best backup that its node can open."""
+    """The recovered cluster works, and a new one has all data of the best backup that its node can open."""
     machine = one.after.machines[one.host]
     there = one.after.clusters.get(machine.node_of)
     if there is None or not there.works:
         yield f"{one.host} has no cluster that works"
-    elif missing := one.before.best(one.host) - there.writes:
+    elif missing := one.missed:
         yield f"{one.host} lacks {_named(missing)}, which a backup has that it can open"
     elif one.purpose == "open" and one.after.service != machine.node_of:
         yield "clients are led elsewhere"
@@ -173,7 +203,13 @@ def shipped(one: Outcome) -> Iterator[str]:
         yield "a delivery of the cluster that clients use is not in the store"
 
 
-LOSING: dict[str, Rule] = {"serving": serving, "last copy": last_copy, "retention": retention, "older": older}
+LOSING: dict[str, Rule] = {
+    "serving": serving,
+    "last copy": last_copy,
+    "unasked": unasked,
+    "retention": retention,
+    "older": older,
+}
 GREEN: dict[str, Rule] = {
     "prepare": prepared,
     "rehearse": rehearsed,

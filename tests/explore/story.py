@@ -13,12 +13,13 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 import site_server
-from explore.judgement import Finding, Outcome, again, judge
+from explore.judgement import RECOVERING, Finding, Outcome, again, judge
+from explore.paster import Paster, Shift
 from explore.steps import DR_NODES, EVENTS, STANDBY, Step, happen, play
 from explore.view import View, look
 from playbook_site import Played, Saved, Site
 
-#: A step of a story after a failed command or a loss: can a person continue with documented commands?
+#: A step of a story after a failed command or a loss: can a person continue with documented or printed commands?
 GO_ON = "(go on)"
 TRIES = 5
 
@@ -62,6 +63,8 @@ class Moment:
     steps: tuple[str, ...] = ()
     guests: frozenset[str] = frozenset()
     last: Outcome | None = None
+    #: the clusters that failovers have created
+    recoveries: frozenset[str] = frozenset()
 
     @property
     def line(self) -> str:
@@ -69,11 +72,12 @@ class Moment:
 
 
 class Told(NamedTuple):
-    """The result of a step. ``moment`` is None if the step was impossible."""
+    """The result of a step. ``moment`` is None if the step was impossible. ``shift``: what was pasted."""
 
     moment: Moment | None
     findings: Sequence[Finding] = ()
     played: Played | None = None
+    shift: Shift | None = None
 
 
 class Teller:
@@ -87,14 +91,16 @@ class Teller:
         """Play a step after a moment."""
         self._site.go_back(moment.saved)
         if text == GO_ON:
-            findings = self._go_on(moment)
-            return Told(self._moment(moment, text), findings)
+            told = self._go_on(moment)
+            return told._replace(moment=self._moment(moment, text, recovering=told.shift is not None))
         if text in EVENTS:
             return Told(self._moment(moment, text) if happen(self._site, text) else None)
         return self._play(moment, Step.read(text))
 
-    def _moment(self, before: Moment, text: str) -> Moment:
-        return Moment(self._site.save(), look(self._site), (*before.steps, text), before.guests)
+    def _moment(self, before: Moment, text: str, recovering: bool = False) -> Moment:
+        view = look(self._site)
+        recoveries = before.recoveries.union(view.clusters.keys() - before.view.clusters.keys() if recovering else ())
+        return Moment(self._site.save(), view, (*before.steps, text), before.guests, recoveries=recoveries)
 
     def _play(self, moment: Moment, step: Step) -> Told:
         self.plays += 1
@@ -104,36 +110,44 @@ class Teller:
             # The playbook did not reach that module.
             self._site.world.scripted.clear()
             step = step._replace(cut="")
-        after = self._moment(moment, str(step))
-        outcome = Outcome(step, moment.view, after.view, played.code, moment.guests)
+        after = self._moment(moment, str(step), recovering=step.command.purpose in RECOVERING)
+        outcome = Outcome(step, moment.view, after.view, played.code, moment.guests, moment.recoveries, played.summary)
         findings = judge(outcome) + (again(moment.last, outcome) if moment.last else [])
         return Told(replace(after, last=outcome, guests=_guests(outcome)), findings, played)
 
     # -- going on -----------------------------------------------------------------------------------------------------
 
-    def _go_on(self, moment: Moment) -> list[Finding]:
+    def _go_on(self, moment: Moment) -> Told:
         """Report if a person cannot continue with documented commands."""
-        if not moment.view.machines["store1"].alive or moment.view.controller_cut_off:
-            return []
-        return self._finish(moment) if moment.view.served.works else self._rescue(moment)
-
-    def _rescue(self, moment: Moment) -> list[Finding]:
-        """Clients have no working cluster: recover the best backup that a DR node can open."""
         view = moment.view
-        able = [name for name in DR_NODES if view.machines[name].alive and view.openable(name)]
-        told: list[str] = []
+        if view.controller_cut_off:
+            return Told(None)
+        if not view.served.works:
+            return self._rescue(moment)
+        return Told(None, self._finish(moment) if view.machines["store1"].alive else [])
+
+    def _rescue(self, moment: Moment) -> Told:
+        """Clients have no working cluster: an operator who only pastes fails over to the best DR node."""
+        view = moment.view
+        kept = [name for name in DR_NODES if view.filled_on(name) in moment.recoveries]
+        restorable = [name for name in DR_NODES if view.machines["store1"].alive and view.openable(name)]
+        able = [name for name in DR_NODES if view.machines[name].alive and name in (*kept, *restorable)]
+        if not able:
+            return Told(None)
         # Among equal backups, prefer a node where a recovery has already begun.
-        for name in sorted(able, key=lambda one: (-len(view.best(one)), not view.machines[one].disk)):
-            for command in ("open", "start_over", "open"):
-                if command == "start_over" and not Step(f"{command} {name}").command.sensible(look(self._site)):
-                    continue
-                self._insist(moment, Step(f"{command} {name}"), told)
-                served = look(self._site).served
-                if served.works and not view.best(name) - served.writes:
-                    return []
-        if not told:
-            return []
-        return [Finding("stuck", f"clients stay without a cluster that has the best backup: {'; '.join(told)}")]
+        host = min(able, key=lambda one: (-len(view.best(one)), not view.machines[one].disk))
+        shift = Paster(self._site, host, moment.recoveries).work()
+        self.plays += len(shift.runs)
+        findings = [Finding("unasked", sentence) for sentence in shift.wiped]
+        # What was chosen stays chosen, so a recovery that was there before may be older than the best backup.
+        wanted = view.clusters[view.filled_on(host)].writes if host in kept else view.best(host)
+        if shift.stuck:
+            findings.append(Finding("stuck", f"{shift.stuck}: {shift.line}"))
+        elif missing := wanted - look(self._site).clusters[self._site.served_by()].writes:
+            findings.append(
+                Finding("older", f"led clients to a cluster without writes {sorted(missing)}: {shift.line}")
+            )
+        return Told(None, findings, shift=shift)
 
     def _finish(self, moment: Moment) -> list[Finding]:
         """Production is healthy, but a command failed: repeating or cancelling it must succeed."""
@@ -166,7 +180,7 @@ class Teller:
 
 def _cancelling(last: Outcome) -> list[Step]:
     """Return the commands that clean up after a failed one."""
-    if last.purpose in ("recover", "open", "start over"):
+    if last.purpose in RECOVERING:
         return [Step(f"abort {last.host}")]
     if last.purpose == "expand":
         return [Step(f"abort {name}") for name in DR_NODES if last.after.machines[name].disk]

@@ -41,13 +41,17 @@ class Machine:
 
 @dataclass(frozen=True)
 class Group:
-    """A cluster. ``works``: it can read and write. ``own``: writes that clients made in this cluster itself."""
+    """A cluster. ``works``: it can read and write. ``own``: writes that clients made in this cluster itself.
+
+    ``filled``: it has production's data and can open them, unlike a new cluster or one whose restore has failed.
+    """
 
     nodes: tuple[str, ...] = ()
     living: tuple[str, ...] = ()
     works: bool = False
     writes: Writes = NOTHING
     own: Writes = NOTHING
+    filled: bool = True
 
 
 @dataclass(frozen=True)
@@ -78,6 +82,11 @@ class View:
     def served(self) -> Group:
         """The cluster that clients use."""
         return self.clusters[self.service]
+
+    def filled_on(self, host: str) -> str:
+        """Return the cluster with production's data that is on the disk of a host, if there is one."""
+        disk = self.machines[host].disk
+        return disk if disk and self.clusters[disk].filled else ""
 
     def best(self, host: str) -> Writes:
         """Return the writes of the served cluster that the best backup for a host can restore."""
@@ -115,7 +124,9 @@ class View:
             for name, one in sorted(self.machines.items())
         )
         clusters = tuple(
-            (names[name], one.works, data(one.writes)) for name, one in self.clusters.items() if name in names
+            (names[name], one.works, one.filled, data(one.writes))
+            for name, one in self.clusters.items()
+            if name in names
         )
         said = frozenset((kind, names.get(about, -1) if about else who) for kind, who, about in self.events)
         stored = copies(self.stored)
@@ -144,7 +155,8 @@ def look(site: Site) -> View:
     for name, one in world.clusters.items():
         living = tuple(host.name for host in world.members(name))
         own = writes_of(one.keys, only=name)
-        clusters[name] = Group(tuple(one.nodes), living, world.works(name), writes_of(one.keys), own)
+        filled = one.has_apps and one.opens
+        clusters[name] = Group(tuple(one.nodes), living, world.works(name), writes_of(one.keys), own, filled)
     events = []
     for path in store.glob("*/ledger.jsonl"):
         for event in map(json.loads, path.read_text("utf-8").splitlines()):

@@ -29,6 +29,7 @@ import os
 import pickle
 import re
 import secrets
+import shlex
 import shutil
 import stat
 import subprocess
@@ -326,6 +327,11 @@ class Played(NamedTuple):
         return " ".join(self.output.partition("\nSUMMARY ")[2].split()[1:])
 
     @property
+    def summary_lines(self) -> list[str]:
+        """What the run printed last, line by line."""
+        return self.output.partition("\nSUMMARY ")[2].splitlines()[1:]
+
+    @property
     def codes(self) -> set[str]:
         """Codes of the errors and warnings in the output."""
         return set(re.findall("([A-Z]+(?:_[A-Z]+)+): ", self.output))
@@ -553,11 +559,18 @@ class Site:
 
     def play(self, playbook: str, *options: str, **variables: Any) -> Played:
         """Run a playbook with extra variables: one of the collection, or a file in the directory of the site."""
-        self.prepare()
         arguments = [f"--inventory={self.inventory}", "--extra-vars", json.dumps(variables), *options]
-        code, output = self.run_ansible(
-            [*arguments, playbook if "." in playbook else f"kmsops.fortanix_dsm.{playbook}"]
-        )
+        return self._played([*arguments, playbook if "." in playbook else f"kmsops.fortanix_dsm.{playbook}"])
+
+    def paste(self, line: str) -> Played:
+        """Run a command of ``ansible-playbook`` as a shell reads it, and add nothing."""
+        program, *arguments = shlex.split(line)
+        assert program == "ansible-playbook", line
+        return self._played(arguments)
+
+    def _played(self, arguments: list[str]) -> Played:
+        self.prepare()
+        code, output = self.run_ansible(arguments)
         with opened(self.top) as world:
             self.world = world
         calls = [Call(*json.loads(line)) for line in (self.top / "calls").read_text().splitlines()]

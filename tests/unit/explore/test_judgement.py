@@ -67,6 +67,30 @@ def test_the_last_copy_is_wiped() -> None:
     assert rules("start_over dr1", replace(before, stored={}), replace(lost(), stored={}), code=2) == ["last copy"]
 
 
+def test_only_the_word_of_a_person_replaces_a_recovery() -> None:
+    before, recoveries = recovered(lost(), OLD, service="production"), frozenset({"recovery"})
+
+    def is_unasked(command: str, before: View, recoveries: frozenset[str]) -> bool:
+        found = judge(Outcome(Step.read(command), before, lost(), 2, recoveries=recoveries))
+        return "unasked" in [finding.rule for finding in found]
+
+    assert all(is_unasked(command, before, recoveries) for command in ("fail_over dr1", "open dr1", "rehearse dr1"))
+    assert not any(is_unasked(command, before, recoveries) for command in ("start_over dr1", "abort dr1"))
+    # A run may wipe what a rehearsal left, and a cluster without production's data.
+    assert not is_unasked("fail_over dr1", before, frozenset())
+    before.clusters["recovery"] = replace(before.clusters["recovery"], filled=False)
+    assert not is_unasked("fail_over dr1", before, recoveries)
+
+
+def test_a_recovery_may_stay_older_than_a_backup_if_the_run_offers_that_backup() -> None:
+    before, after = recovered(lost(), OLD, service="production"), recovered(lost(), OLD)
+    silent = Outcome(Step.read("open dr1"), before, after, 0, recoveries=frozenset({"recovery"}))
+    assert [finding.rule for finding in judge(silent)] == ["older", "green"]
+    told = replace(silent, summary="A backup is 1 h newer. To restore it, add -e dsm_start_over=true")
+    assert judge(told) == []
+    assert "green" in [finding.rule for finding in judge(replace(told, step=Step.read("start_over dr1")))]
+
+
 def test_clients_are_led_to_older_data() -> None:
     assert rules("open dr1", view(), recovered(view(), OLD), code=2) == ["older", "older"]
     assert rules("open dr1", view(), recovered(view(), NEW)) == ["older"]

@@ -1,0 +1,138 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An operator who types one command of the runbook, and from then on only pastes what summaries print.
+
+Of several commands he takes the first that he has not yet run while the site was as it is now. He replaces YOUR-NAME,
+and nothing else. What only a person can do, he does when a summary asks for it. So an action that would not help
+leaves him stuck, like a summary without a command.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from explore.judgement import wiped_recoveries
+from explore.view import look
+from playbook_site import NODES, Played, Site
+
+MOST_RUNS = 8
+NAME = "Ada Example"
+#: Seconds that he needs to read a summary
+READING = 60.0
+#: A command that says that a recovery may be wiped
+_WIPING = re.compile(r"dsm_start_over=true|\.abort_recovery ")
+
+
+class Pasted(NamedTuple):
+    """A command, and what it did."""
+
+    line: str
+    played: Played
+
+
+@dataclass
+class Shift:
+    """What the operator ran. ``stuck``: why clients are not served. ``wiped``: recoveries that were wiped unasked."""
+
+    runs: list[Pasted] = field(default_factory=list)
+    stuck: str = ""
+    wiped: list[str] = field(default_factory=list)
+
+    @property
+    def line(self) -> str:
+        """Each command with its exit code and the codes of its summary, on one line."""
+        told = []
+        for line, played in self.runs:
+            codes = dict.fromkeys(re.findall("([A-Z]+(?:_[A-Z]+)+): ", played.summary))
+            told.append(" ".join([line.partition("fortanix_dsm.")[2], "->", str(played.code), *codes]))
+        return "; ".join(told)
+
+    @property
+    def transcript(self) -> str:
+        """Each command with its summary, and what went wrong."""
+        runs = ["\n".join([f"$ {line}", *played.summary_lines]) for line, played in self.runs]
+        return "\n\n".join([*runs, *self.wiped, self.stuck]).rstrip()
+
+
+class Paster:
+    """Fails over to ``host``. ``recoveries``: the clusters that earlier failovers created.
+
+    ``meanwhile`` is called with each command before he runs it, for events during his shift.
+    """
+
+    def __init__(
+        self,
+        site: Site,
+        host: str,
+        recoveries: frozenset[str] = frozenset(),
+        meanwhile: Callable[[str], None] = lambda _line: None,
+    ) -> None:
+        self._site, self._host, self._recoveries, self._meanwhile = site, host, recoveries, meanwhile
+        self._tried: set[tuple[object, str]] = set()
+
+    def work(self, options: str = "") -> Shift:
+        """Begin with ``fail_over`` and these options, and go on until the recovery serves clients or he is stuck."""
+        shift = Shift()
+        line = f"ansible-playbook -i {self._site.inventory} kmsops.fortanix_dsm.fail_over "
+        line += options or f"-e dsm_confirm={self._host}"
+        while len(shift.runs) < MOST_RUNS:
+            self._run(line, shift)
+            if self._is_served():
+                return shift
+            line = self._next(shift.runs[-1])
+            if not line:
+                shift.stuck = "the summary has no command that he has not tried, and no action that helps"
+                return shift
+        shift.stuck = f"clients are not served after {MOST_RUNS} runs"
+        return shift
+
+    def _is_served(self) -> bool:
+        return self._site.served_by() == self._site.cluster_on(self._host) != ""
+
+    def _state(self) -> object:
+        world = self._site.world
+        return look(self._site).shape(), tuple(host.starts_in for host in world.hosts.values()), world.store_read_only
+
+    def _run(self, line: str, shift: Shift) -> None:
+        self._meanwhile(line)
+        self._tried.add((self._state(), line))
+        before = look(self._site)
+        shift.runs.append(Pasted(line, self._site.paste(line)))
+        after = look(self._site)
+        wiped = wiped_recoveries(before, after, self._recoveries)
+        if wiped and not _WIPING.search(line):
+            shift.wiped.append(f"wiped the recovery on {', '.join(wiped)}, which nobody had asked for: {line}")
+        if ".fail_over " in line:
+            self._recoveries = self._recoveries.union(after.clusters.keys() - before.clusters.keys())
+
+    def _next(self, last: Pasted) -> str:
+        """Read a summary up to the first new command, and do what it asks of a person. Return that command."""
+        self._site.wait(READING)
+        read, has_acted = "", False
+        for text in last.played.summary_lines:
+            if not text.startswith("    ansible-playbook "):
+                read += f" {text.strip()}"
+                continue
+            has_acted = self._act(read) or has_acted
+            line = text.strip().replace("YOUR-NAME", NAME)
+            if (self._state(), line) not in self._tried:
+                return line
+        # The runbook says: "If a command fails, do what its summary says and run it again."
+        has_acted = self._act(read) or has_acted
+        return last.line if has_acted and last.played.code else ""
+
+    def _act(self, text: str) -> bool:
+        """Do what a text asks of a person, and return whether that changed anything. Lost nodes cannot be started."""
+        hosts = self._site.world.hosts
+        off = set(re.findall(r"ssh (\S+) sudo poweroff", text))
+        if re.search(r"[Ss]witch (the )?old production off", text):
+            off.update(NODES)
+        named = " ".join(re.findall(r"\b[Ss]tart ((?:[\w-]+(?:, | and )?)+)", text))
+        on = set(re.findall(r"[\w-]+", named)) - set(NODES)
+        switched = [host for name, host in hosts.items() if name in (off if host.alive else on)]
+        for host in switched:
+            host.alive = not host.alive
+        return bool(switched)

@@ -1,0 +1,100 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""On sites with the traits of customers, an operator who only pastes printed commands gets clients served."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+from explore.paster import Paster, Shift
+from playbook_site import API_KEY, OWN_GROUPS, ROTATED_API_KEY, Played, Site
+
+LAST_WRITE = "the last write"
+#: What a customer keeps in a file for ``-e``: the names of groups, and a decision that must not reach other commands
+OWN_FILE = {**{f"{name}_group": own for name, own in OWN_GROUPS.items()}, "dsm_confirm": "dr1"}
+
+
+def switch(**values: object) -> Callable[[Site], None]:
+    """Return a function that sets attributes of the world."""
+    return lambda site: vars(site.world).update(values)
+
+
+TRAITS: dict[str, Callable[[Site], None]] = {
+    "load balancer": switch(balancer=True),
+    "load balancer that was pointed to the DR node": lambda site: site.point_balancer_to("dr1"),
+    "self-signed certificate": switch(self_signed=True),
+    "slow start": switch(start_seconds=240),
+    "store that cannot reach the API": switch(store_reaches_api=False),
+    "read-only store": switch(store_read_only=True),
+    "rotated API key": Site.rotate_api_key,
+    "own group names": lambda site: site.rename_groups(declared=False),
+}
+
+
+@pytest.fixture(scope="module")
+def shipment(preparation: tuple[Site, Played], tmp_path_factory: pytest.TempPathFactory) -> Site:
+    site = preparation[0].copy(tmp_path_factory.mktemp("shipped"))
+    ship(site, LAST_WRITE)
+    return site
+
+
+@pytest.fixture
+def shipped(shipment: Site, tmp_path: Path) -> Site:
+    """dr1 is prepared, and the store has a scheduled backup with the last write."""
+    return shipment.copy(tmp_path)
+
+
+def ship(site: Site, value: str) -> None:
+    """Write a value an hour later, and ship a scheduled backup that has it."""
+    site.wait(3600)
+    site.deliver_scheduled(value)
+    site.wait(600)
+    played = site.play("ship_backups")
+    assert played.code == 0, played.output
+
+
+def fail_over(site: Site, *traits: str, options: str = "") -> Shift:
+    """Let the operator fail over on a site with these traits. With a slow start, dr1 restarts before the opening."""
+    for trait in traits:
+        TRAITS[trait](site)
+    (site.top / "our site.json").write_text(json.dumps(OWN_FILE))
+    confirmed = "-e '@our site.json'" if "own group names" in traits else "-e dsm_confirm=dr1"
+    restarts = ["dr1"] if "slow start" in traits else []
+
+    def meanwhile(line: str) -> None:
+        if restarts and "dsm_open_service=true" in line:
+            site.restart(restarts.pop())
+
+    shift = Paster(site, "dr1", meanwhile=meanwhile).work(f"{confirmed} {options}".strip())
+    assert not shift.stuck and not shift.wiped, shift.transcript
+    assert LAST_WRITE in site.world.clusters[site.served_by()].keys, shift.transcript
+    restores = [run for _line, played in shift.runs for run in played.ran("cluster_create")]
+    assert len(restores) == 1, shift.transcript
+    assert not any(key in played.output for key in (API_KEY, ROTATED_API_KEY) for _line, played in shift.runs)
+    return shift
+
+
+def test_all_traits_that_go_together(shipped: Site) -> None:
+    shipped.lose_production()
+    fail_over(shipped, *(trait for trait in TRAITS if trait != "load balancer that was pointed to the DR node"))
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("trait", TRAITS)
+def test_each_trait_alone(shipped: Site, trait: str) -> None:
+    shipped.lose_production()
+    fail_over(shipped, trait)
+
+
+@pytest.mark.nightly
+def test_corrupted_data_is_not_served_again(shipped: Site) -> None:
+    """Production serves until the operator is told to switch it off."""
+    good = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(shipped.world.now()))
+    ship(shipped, "corruption")
+    shift = fail_over(shipped, options=f"-e dsm_backup_id=before:{good}")
+    assert "corruption" not in shipped.world.clusters[shipped.served_by()].keys, shift.transcript
+    assert not shipped.world.members(shipped.production), shift.transcript

@@ -1,0 +1,86 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The operator who only pastes, on a site whose playbooks print what the test says."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from pathlib import Path
+
+from explore.paster import MOST_RUNS, Paster
+from playbook_site import Played, Site
+
+BEGIN = "ansible-playbook -i inventory.json kmsops.fortanix_dsm."
+FIRST = "fail_over -e dsm_confirm=dr1"
+
+
+class ScriptedSite(Site):
+    """``answer`` gets each command without its beginning, and returns the lines of the summary."""
+
+    answer: Callable[[str], list[str]]
+
+    def paste(self, line: str) -> Played:
+        lines = self.answer(line.removeprefix(BEGIN))
+        return Played(2, "\n".join(["", "SUMMARY ***", *lines]), [])
+
+    def restore(self) -> None:
+        """Put a new recovery on dr1."""
+        self.world.join(self.world.hosts["dr1"], self.world.found(), self.file("dr1", "/"))
+
+
+def printed(command: str) -> str:
+    return f"    {BEGIN}{command}"
+
+
+def test_he_takes_the_first_command_that_is_new_and_stops_in_a_circle(tmp_path: Path) -> None:
+    site = ScriptedSite(tmp_path)
+    site.answer = lambda _command: [printed(FIRST), printed("a -e \"dsm_accepted_by='YOUR-NAME'\""), printed("b")]
+    shift = Paster(site, "dr1").work()
+    ran = [line.removeprefix(BEGIN) for line, _played in shift.runs]
+    assert ran == [FIRST, "a -e \"dsm_accepted_by='Ada Example'\"", "b"] and "no command" in shift.stuck
+
+
+def test_he_gives_up_after_eight_runs(tmp_path: Path) -> None:
+    site = ScriptedSite(tmp_path)
+    site.answer = lambda command: [printed(f"{command}x")]
+    shift = Paster(site, "dr1").work()
+    assert len(shift.runs) == MOST_RUNS and shift.stuck
+
+
+def test_he_switches_production_off_when_he_is_told_and_not_before(tmp_path: Path) -> None:
+    site, alive = ScriptedSite(tmp_path), {}
+
+    def answer(command: str) -> list[str]:
+        alive[command] = bool(site.world.members(site.production))
+        if command == "open":
+            site.restore()
+            site.world.service = site.cluster_on("dr1")
+        return [printed("expand"), "Then switch the old", "  production off:", printed("open")]
+
+    site.answer = answer
+    assert not Paster(site, "dr1").work().stuck
+    assert alive == {FIRST: True, "expand": True, "open": False}
+
+
+def test_an_action_that_does_not_help_is_no_way_on(tmp_path: Path) -> None:
+    site = ScriptedSite(tmp_path)
+    site.lose_production()
+    site.world.hosts["store1"].alive = False
+    site.answer = lambda _command: ["What to do: ssh dc1-n1 sudo poweroff; start dc2-n1, store1: they rejoin."]
+    shift = Paster(site, "dr1").work()
+    assert shift.stuck and len(shift.runs) == 2
+    assert site.world.hosts["store1"].alive and not site.world.members(site.production)
+
+
+def test_he_notices_a_recovery_that_is_replaced_unasked(tmp_path: Path) -> None:
+    site = ScriptedSite(tmp_path)
+
+    def answer(command: str) -> list[str]:
+        site.restore()
+        return {FIRST: [printed("fail_over -e dsm_start_over=true")], "fail_over -e open": []}.get(
+            command, [printed("fail_over -e open")]
+        )
+
+    site.answer = answer
+    (wiped,) = Paster(site, "dr1").work().wiped
+    assert wiped.endswith("fail_over -e open")
