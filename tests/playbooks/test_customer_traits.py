@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import shlex
 import time
 from collections.abc import Callable
 from pathlib import Path
@@ -98,3 +99,18 @@ def test_corrupted_data_is_not_served_again(shipped: Site) -> None:
     shift = fail_over(shipped, options=f"-e dsm_backup_id=before:{good}")
     assert "corruption" not in shipped.world.clusters[shipped.served_by()].keys, shift.transcript
     assert not shipped.world.members(shipped.production), shift.transcript
+
+
+def test_a_refusal_repeats_the_command_line_without_its_secrets(site: Site) -> None:
+    """The operator has a playbook of his own, a file with a secret, and an apostrophe in his name."""
+    (site.top / "our.yml").write_text("- import_playbook: kmsops.fortanix_dsm.read_only_probe\n")
+    (site.top / "site.yml").write_text("dsm_probe_password: canary-1\ndsm_probe_port: 1\n")
+    name = shlex.quote(json.dumps({"dsm_attested_by": "Ada O'Neil"}))
+    typed = f"-e 'dsm_probe_port=2 dsm_api_key=canary-2' -e @site.yml -e {name} -u ada --limit localhost,dr1"
+    played = site.paste(f"ansible-playbook -i {site.inventory} our.yml {typed}")
+    again = (
+        f'    ansible-playbook -i {site.inventory} our.yml -e @site.yml -e "dsm_attested_by=\\"Ada O\'Neil\\"" '
+        "-e dsm_probe_phase=prepare --limit localhost,dr1 -u ada"
+    )
+    assert again in played.summary_lines, played.output
+    assert "canary" not in played.summary and played.summary.endswith("may be secret: dsm_api_key.")

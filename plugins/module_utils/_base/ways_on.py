@@ -23,7 +23,8 @@ _AGAIN = re.compile(r"\b[Rr]un (?:this|the (?:same command|task|playbook)) again
 #: An action after which the run has to be repeated, even if the line does not say so
 _SWITCH_OFF = re.compile(r"ssh \S+ sudo poweroff")
 #: A line that tells what another playbook would do
-_ABOUT_ANOTHER = re.compile(r"\b[a-z]+_[a-z_]+ (?:refuses|would refuse)")
+_ABOUT_ANOTHER = re.compile(r"\b[a-z_]+ (?:refuses|would refuse): [A-Z_]+: ")
+_CODE = re.compile(r"\b([A-Z][A-Z_]*): ")
 _CLAUSE_END = re.compile(r"[.;](?= |$)|,(?= or )|$")
 #: Variables with which a person confirms what the run was going to do anyway
 _CONFIRMING = re.compile(r"dsm_(accept|also_dead|confirm|\w+_by)")
@@ -59,7 +60,7 @@ def with_ways_on(refusal: t.Sequence[str]) -> list[str]:
         added = {}
         for offer in together:
             added = grown(added, offer.added)
-        told.append(f"To confirm all of that: {command(THIS_RUN, **added)}")
+        told.append(f"With all these options: {command(THIS_RUN, **added)}")
     return told
 
 
@@ -90,7 +91,8 @@ def _needed_together(offers: t.Sequence[_Offer], refusal: t.Sequence[str]) -> li
     for offer in offers:
         only_confirms = all(_CONFIRMING.fullmatch(name) for name in offer.added)
         # The acceptance of a reason may be in another line than its remedy.
-        is_instead = "dsm_accept" not in offer.added and refusal[offer.line].partition(":")[0] in accepted
+        is_accepted = not accepted.isdisjoint(_CODE.findall(refusal[offer.line]))
+        is_instead = is_accepted and "dsm_accept" not in offer.added
         contradicts = any(
             name not in _ADDING_UP and other.added.get(name, value) != value
             for other in chosen.values()

@@ -174,7 +174,7 @@ def test_a_name_that_was_given_is_not_asked_for_again() -> None:
             id="two confirmations as alternatives",
         ),
         pytest.param(
-            [f"A: a. To wipe it, add {ATTESTED}.", "B: b.", "To accept A and B: -e dsm_accept=A,B."],
+            [f"dr1: A: a. To wipe it, add {ATTESTED}.", "B: b.", "To accept A and B: -e dsm_accept=A,B."],
             [ATTESTED, "-e dsm_accept=A,B"],
             id="a remedy is an alternative to accepting its reason",
         ),
@@ -193,7 +193,7 @@ def test_a_name_that_was_given_is_not_asked_for_again() -> None:
         pytest.param(
             ["A: a. Name hosts, as in -e dsm_move_to=a:b.", "B: add -e dsm_broken_node=NAME."], [], id="examples"
         ),
-        pytest.param(["fail_back refuses: A: a. To accept it: -e dsm_accept=A."], [], id="about another playbook"),
+        pytest.param(["rehearse refuses: A: a. To accept it: -e dsm_accept=A."], [], id="about another playbook"),
         pytest.param(["A: it said: add -e 'dsm_x=1 and more"], [], id="a quote that does not end"),
     ],
 )
