@@ -339,7 +339,8 @@ VARIABLES = (
         "dsm_client_host",
         "str",
         "the store",
-        "Host that reaches DSM as clients do. After a recovery it checks that clients reach the service.",
+        "Host that reaches DSM as clients do. After a recovery it checks that clients reach the service. While the "
+        "store does not respond, the default is `dsm_api_host`.",
     ),
     Variable("dsm_open_service_host", "str", "`dsm_control_host`", "Host on which `dsm_open_service_steps` run."),
     Variable("dsm_open_service", "bool", "`false`", "Whether `fail_over` or a move redirects clients."),
@@ -471,7 +472,10 @@ VARIABLES = (
     ),
     Variable("dsm_accept", "list", "", "Codes of soft refusal reasons to accept."),
     Variable(
-        "dsm_backup_id", "str", "`latest`", "Backup to restore: `latest`, a backup ID, or `before:` followed by a time."
+        "dsm_backup_id",
+        "str",
+        "`latest`",
+        "Backup to restore: `latest`, exactly one by its ID, or `before:` and a time.",
     ),
     Variable(
         "dsm_tries",
@@ -483,10 +487,15 @@ VARIABLES = (
         "dsm_start_timeout",
         "int",
         "`1800`",
-        "Time that DSM may take to start after a restore, in seconds. If it refuses requests for half of this time, "
+        "Time that DSM may take to start, in seconds. If it refuses requests for half of this time after a restore, "
         "although its database is up, it cannot open the master key.",
     ),
-    Variable("dsm_start_over", "bool", "`false`", "Whether to first wipe an earlier, unfinished recovery."),
+    Variable(
+        "dsm_start_over",
+        "bool",
+        "`false`",
+        "Whether to first wipe the recovery on the DR node, even one that was accepted. Needs `dsm_attested_by`.",
+    ),
     Variable(
         "dsm_attested_by",
         "str",

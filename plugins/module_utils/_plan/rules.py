@@ -468,15 +468,16 @@ def declared_is_used(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 def has_present_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The data of a production that was replaced lacks everything since, and may be what people gave up then."""
     here, production = site.on(step.on), site.production().cluster
-    is_meant = goal.wish.is_given and not any(
-        goal.wish.allows(one) for one in site.backups if one.cluster == production
-    )
-    if is_meant or goal.do == "abort":
+    backup = site.backup(here.restored) if here else None
+    if not here or not backup or production in (here.name, backup.cluster) or serves(here, site) or goal.do == "abort":
         return
-    for one in site.backups if here and here.name != production else ():
-        if here and one.content == here.restored and one.cluster != production and not serves(here, site):
-            why = f"{step.on} has the data of a production that was replaced, because no later backup opens there"
-            yield Refusal("REPLACED_DATA", one.cluster, why, Way("other_host", step.on), OLDER)
+    # A person who asks for an earlier backup knows that, unless the later ones do not open anyway.
+    newest = best(site, site.nodes[step.on])
+    has_later = any(one.cluster == production for one in site.backups)
+    was_chosen = here.chosen or goal.wish.is_given
+    if not was_chosen or (has_later and not (newest and newest.cluster == production)):
+        why = f"{step.on} has the data of a production that was replaced, because no later backup opens there"
+        yield Refusal("REPLACED_DATA", backup.cluster, why, Way("other_host", step.on), OLDER)
 
 
 def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:

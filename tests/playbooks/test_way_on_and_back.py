@@ -1,0 +1,75 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A failover goes on without the store, and can be undone after it was accepted."""
+
+from __future__ import annotations
+
+import pytest
+from playbook_site import NODES, STORE, Site
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import fold
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
+
+OPENING = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada"}
+NAMED = {"dsm_confirm": "dr1", "dsm_attested_by": "Ada"}
+
+
+def production(site: Site) -> tuple[str, set[str]]:
+    """Return the cluster that the event log has as production, and its members."""
+    state = fold(ClusterStore.require(str(site.file("store1", STORE))).ledger.chain().events)
+    return state.accepted_fingerprint, {one["name"] for one in state.accepted_members}
+
+
+@pytest.mark.nightly
+def test_what_a_read_only_store_has_missed_is_recorded_later(prepared: Site) -> None:
+    prepared.lose_production()
+    prepared.world.store_read_only = True
+    for playbook, variables in (("fail_over", {"dsm_confirm": "dr1"}), ("expand_cluster", {}), ("fail_over", OPENING)):
+        played = prepared.play(playbook, **variables)
+        assert played.code == 0, played.output
+    assert prepared.served_by() == prepared.cluster_on("dr1") and "NO BACKUPS ARE MADE" in played.summary
+
+    prepared.world.store_read_only = False
+    played = prepared.play("fail_over", **OPENING)
+    assert (played.code, played.ran("lead", "restore", "backup_run")) == (0, [("backup_run", "dr1")]), played.output
+    assert production(prepared) == (prepared.cluster_on("dr1"), {"dr1", "spare1", "spare2"})
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("balancer", [False, True])
+def test_a_failed_redirection_is_called_off(recovered: Site, balancer: bool) -> None:
+    recovered.world.balancer = balancer
+    recovered.fail("lead", "localhost", "DNS_API_DOWN")
+    assert recovered.play("fail_over", **OPENING).code != 0
+    recovered.bring_production_back()
+    played = recovered.play("abort_recovery", **NAMED)
+    assert played.code == 0 and not recovered.world.hosts["dr1"].cluster, played.output
+    assert production(recovered) == (recovered.production, set(NODES))
+    assert "server_ip" in recovered.file("dc1-n1", "/etc/dsm/config.yaml").read_text()
+    prepared = recovered.play("prepare_dr_node", dsm_confirm="dr1")
+    assert prepared.code == 0, prepared.output
+
+
+@pytest.mark.nightly
+def test_an_opened_recovery_is_started_over_behind_a_load_balancer(replaced: Site) -> None:
+    first, golden = replaced.cluster_on("dr1"), replaced.events("shipped")[0][1]
+    replaced.world.balancer = True
+    over = {**NAMED, "dsm_start_over": True, "dsm_backup_id": golden}
+    refused = replaced.play("fail_over", **over)
+    assert refused.code != 0 and "NODE_SERVES" in refused.codes and "dsm_accept" not in refused.summary, refused.output
+
+    replaced.world.service = replaced.production
+    played = replaced.play("fail_over", **over)
+    assert played.code == 0 and replaced.cluster_on("dr1") not in ("", first), played.output
+    played = replaced.play("fail_over", **OPENING)
+    assert played.code == 0 and replaced.served_by() == replaced.cluster_on("dr1"), played.output
+    assert production(replaced) == (replaced.cluster_on("dr1"), {"dr1"})
+
+
+def test_a_recovery_stays_when_the_store_gets_a_newer_backup(recovered: Site) -> None:
+    recovered.wait(7200)
+    recovered.deliver_scheduled("last hour")
+    refused = recovered.play("fail_over", **OPENING)
+    assert refused.code != 0 and "NEWER_BACKUP" in refused.codes, refused.output
+    assert "ship_backups" in refused.summary and "dsm_start_over=true" in refused.summary
+    assert refused.ran("cluster_reset", "lead") == []

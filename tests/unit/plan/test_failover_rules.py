@@ -1,0 +1,250 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A failover does what it is told, and always has a way on."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import plan_wording, unseen
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.backups import best
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import after, plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+    NO_MAJORITY,
+    RECOVERY,
+    STARTING,
+    UNKNOWN,
+    Accepted,
+    Backup,
+    Cluster,
+    Node,
+    Seat,
+    Site,
+    Store,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal, Step
+
+HOME, DR = frozenset({"a1", "a2", "a3"}), frozenset({"dr"})
+SEAT = frozenset({Seat("dr")})
+OPEN = Goal("open", "dr", accept=frozenset({"IS_IT_OFF"}))
+FAIL_OVER = Goal("fail_over", "dr")
+NAMED = frozenset({"NOT_ATTESTED", "RETIRED_MEMBER"})
+RECOVERED = Cluster("new", DR, DR, purpose=RECOVERY, restored="b1", replaces=1, proved=True)
+
+
+def backup(number: int, cluster: str = "old", **more: Any) -> Backup:
+    """Return a backup that should open on the DR node. The first one is its golden backup."""
+    at = f"2026-01-01T{number:02}:00:00Z"
+    known = Backup(number, cluster, sealed=SEAT if number == 1 else frozenset(), copies=SEAT, whole=True)
+    return known._replace(content=f"b{number}", name=f"id{number}", taken=at, delivered=at)._replace(**more)
+
+
+def lost(*backups: Backup, on_dr: Cluster | None = None, **more: Any) -> Site:
+    """Return a site whose production is silent."""
+    nodes = {"dr": Node("dr", "dr", cluster=on_dr.name if on_dr else "", isolated=bool(on_dr)), "s": Node("s", "s")}
+    store = Store(backups or (backup(1),), (Accepted(1, "old", HOME),))
+    return Site(nodes, {on_dr.name: on_dr} if on_dr else {}, store, HOME)._replace(**more)
+
+
+def with_production(site: Site, **more: Any) -> Site:
+    nodes = {name: Node(name, name, cluster="old") for name in HOME}
+    clusters = {**site.clusters, "old": Cluster("old", HOME, HOME, generation=1)._replace(**more)}
+    return site._replace(nodes={**site.nodes, **nodes}, clusters=clusters, heard=HOME)
+
+
+def accepted(*backups: Backup, **more: Any) -> Site:
+    """Return a site where the recovery was recorded as production."""
+    site = lost(*backups, on_dr=RECOVERED._replace(generation=2), **more)
+    return site._replace(store=site.store._replace(accepted=(*site.store.accepted, Accepted(2, "new", DR))))
+
+
+def steps(goal: Goal, site: Site) -> list[str]:
+    """Return the steps of a plan that nothing speaks against."""
+    planned = plan(goal, site)
+    assert planned.refusals == ()
+    return [one.do for one in planned.steps]
+
+
+def refused(goal: Goal, site: Site) -> dict[str, bool]:
+    """Return the codes of the refusals, and whether each can be accepted."""
+    return {one.code: bool(one.harm) for one in plan(goal, site).refusals}
+
+
+def told(goal: Goal, site: Site) -> str:
+    return " ".join(plan_wording.lines(plan(goal, site), site))
+
+
+def accepting(goal: Goal, *codes: str) -> Goal:
+    return goal._replace(accept=goal.accept | {*codes})
+
+
+# -- only a person's word wipes data -----------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("state", [STARTING, UNKNOWN])
+@pytest.mark.parametrize("goal", [FAIL_OVER, OPEN, Goal("expand", "s")])
+def test_a_run_waits_for_a_recovery_that_starts_and_then_says_what_it_saw(goal: Goal, state: str) -> None:
+    site = lost(on_dr=RECOVERED._replace(state=state, why="no quorum"))
+    found = steps(goal, site)
+    assert found[0] == "await" and "reset" not in found
+    waited = after(goal, Step("await", "dr", "new"))
+    assert refused(waited, site) == {"NOT_SERVING": False} and "no quorum" in told(waited, site)
+
+
+def test_a_recovery_without_a_majority_is_not_wiped_and_its_silent_nodes_are_named() -> None:
+    site = lost(on_dr=RECOVERED._replace(state=NO_MAJORITY, missing=frozenset({"s2", "s3"})))
+    assert refused(OPEN, site) == {"NO_HEALTHY_MEMBER": False} and "start s2, s3" in told(OPEN, site)
+    assert steps(accepting(FAIL_OVER, *NAMED)._replace(over=True), site) == ["reset", "create", "restore", "prove"]
+
+
+def test_a_certificate_only_matters_after_the_restore() -> None:
+    distrusted = RECOVERED._replace(state=UNKNOWN, distrusted="self-signed", proved=False)
+    assert steps(FAIL_OVER, lost(on_dr=distrusted._replace(restored=""))) == ["restore", "prove"]
+    assert refused(FAIL_OVER, lost(on_dr=distrusted)) == {"API_CERTIFICATE": False}
+
+
+@pytest.mark.parametrize("do", ["prepare", "rehearse"])
+def test_a_restore_that_is_under_way_is_not_wiped_by_a_schedule(do: str) -> None:
+    site = with_production(lost(on_dr=RECOVERED._replace(restored="", begun="b1", proved=False)))
+    assert refused(Goal(do, "dr"), site) == {"NODE_HOLDS_RECOVERY": False}
+
+
+def test_a_visiting_node_may_have_the_last_copy() -> None:
+    stranded = Cluster("old", DR, DR, NO_MAJORITY, generation=1, guests=DR, missing=HOME)
+    site = lost(on_dr=stranded)
+    assert refused(FAIL_OVER, site) == {"STRANDED_MEMBER": True} and "start a1, a2, a3:" in told(FAIL_OVER, site)
+    removed = lost(on_dr=stranded._replace(members=frozenset(), up=frozenset(), guests=frozenset()))
+    assert steps(FAIL_OVER, removed)[0] == "reset"
+
+
+# -- what was chosen stays chosen --------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("goal", [FAIL_OVER, OPEN])
+def test_a_newer_backup_is_offered_and_never_restored_unasked(goal: Goal) -> None:
+    site = lost(backup(1), backup(3), on_dr=RECOVERED)
+    assert refused(goal, site) == {"NEWER_BACKUP": True}
+    assert "2 h 0 min newer" in told(goal, site) and "dsm_start_over=true" in told(goal, site)
+    assert "reset" not in steps(accepting(goal, "NEWER_BACKUP"), site)
+    assert "reset" not in steps(goal, lost(backup(1), backup(3), on_dr=RECOVERED._replace(chosen=True)))
+
+
+@pytest.mark.parametrize("on_dr", [None, RECOVERED])
+def test_a_newer_delivery_is_named_unless_people_do_not_want_it(on_dr: Cluster | None) -> None:
+    site = lost(on_dr=on_dr, waiting=(backup(5)._replace(number=0),))
+    assert refused(OPEN, site) == {"NEWER_BACKUP": True} and "4 h 0 min newer" in told(OPEN, site)
+    assert refused(OPEN._replace(until="2026-01-01T02:00:00Z"), site) == {} == refused(OPEN._replace(only="b1"), site)
+
+
+def test_redirecting_never_restores_over_a_recovery() -> None:
+    site = lost(backup(1), backup(2), on_dr=RECOVERED)
+    assert refused(accepting(OPEN, *NAMED)._replace(only="b2"), site) == {"OTHER_BACKUP_RESTORED": False}
+
+
+def test_an_id_means_that_backup() -> None:
+    """The last backup of a former production is older than all of its successor, although it arrived later."""
+    site = accepted(backup(1), backup(2, "new"), backup(3))._replace(clusters={}, nodes={"dr": Node("dr", "dr")})
+    assert Step("restore", "dr", 3) in plan(FAIL_OVER._replace(only="b3"), site).steps
+    damaged = lost(backup(1), backup(2, whole=False))
+    assert refused(FAIL_OVER._replace(only="b2"), damaged) == {"NO_BACKUP": False}
+    assert "it is damaged" in told(FAIL_OVER._replace(only="b2"), damaged)
+
+
+# -- unknown is neither yes nor no -------------------------------------------------------------------------------------
+
+
+def test_only_what_serves_behind_a_load_balancer_speaks_against_a_redirection() -> None:
+    site = lost(on_dr=RECOVERED, balanced=True, assumed=True)
+    assert steps(OPEN, site) == ["accept", "connect", "redirect", "deliver"]
+    assert refused(OPEN, site._replace(service_answers=True)) == {"SERVICE_ANSWERS": True}
+    assert refused(OPEN, site._replace(service_answers=True, served_elsewhere=True)) == {"NOT_FENCED": False}
+
+
+# -- there is always a way on ------------------------------------------------------------------------------------------
+
+
+def test_a_person_can_stand_for_keys_that_the_canary_does_not_prove() -> None:
+    wrong_key = (Reason("AUTH_FAILED", "401", "check dsm_api_key"),)
+    site, tried = lost(on_dr=RECOVERED._replace(proved=False), unproved=wrong_key), after(OPEN, Step("prove", "dr"))
+    assert refused(tried, site) == {"CANARY_NOT_PROVED": True}
+    assert steps(accepting(tried, "CANARY_NOT_PROVED"), site) == ["accept", "connect", "redirect", "deliver"]
+
+
+def test_clients_are_served_without_the_store_and_a_later_run_records_that() -> None:
+    site = lost(on_dr=RECOVERED)
+    for store in (None, site.store._replace(problem="read-only")):
+        goal = accepting(OPEN, "STORE_UNREADABLE")
+        assert steps(goal, site._replace(store=store)) == ["accept", "connect", "redirect"]
+        assert plan(goal, site._replace(store=store)).warning.startswith("NO BACKUPS ARE MADE")
+    serving = lost(on_dr=RECOVERED._replace(generation=2), service=DR)
+    serving.nodes["dr"] = serving.nodes["dr"]._replace(isolated=False)
+    assert steps(OPEN, serving) == ["accept", "deliver"]
+
+
+def test_opening_without_a_name_says_that_no_backups_are_made() -> None:
+    assert "dsm_accepted_by" in plan(OPEN._replace(named=False), lost(on_dr=RECOVERED)).warning
+
+
+def test_a_missing_config_is_copied_if_a_person_trusts_it() -> None:
+    site = lost(unset=frozenset({"config.yaml on dr"}))
+    assert refused(FAIL_OVER, site) == {"CONFIG_MISSING": True}
+    assert steps(accepting(FAIL_OVER, "CONFIG_MISSING"), site)[:2] == ["configure", "isolate"]
+    nowhere = lost(unset=frozenset({"config.yaml on dr", "config.yaml on s"}))
+    assert "/etc/dsm/config.yaml on dr" in told(FAIL_OVER, nowhere)
+
+
+def test_a_failed_attempt_does_not_count_after_a_new_preparation() -> None:
+    failed = (backup(1), backup(2, failed=SEAT), backup(3))
+    assert best(lost(*failed), Node("dr", "dr")).number == 1
+    assert best(lost(*failed, backup(4, sealed=SEAT), backup(5)), Node("dr", "dr")).number == 5
+
+
+def test_a_run_tries_each_backup_once_even_if_the_store_cannot_record_that() -> None:
+    site, goal = lost(backup(1), backup(2)), accepting(FAIL_OVER, "NO_BACKUP")
+    for number in (2, 1):
+        assert Step("restore", "dr", number) in plan(goal, site).steps
+        goal = after(goal, Step("restore", "dr", number))
+    assert refused(goal, site) == {"NO_BACKUP": False}
+
+
+def test_a_person_may_try_a_backup_again_that_did_not_open() -> None:
+    assert refused(FAIL_OVER, lost(backup(1, failed=SEAT))) == {"NO_BACKUP": True}
+
+
+def test_a_step_without_a_visible_effect_says_what_was_expected_and_seen() -> None:
+    site = accepted()
+    site.nodes["dr"] = site.nodes["dr"]._replace(isolated=False)
+    text = told(after(OPEN, Step("redirect", "dr", "dr")), site)
+    assert "should lead to dr only, but it leads to a1,a2,a3" in text and "run this again" not in text
+    # Only this run remembers a repair and a probe, and nothing is done for the step that waits for a majority.
+    for do in plan_wording._STEPS.keys() - {"repair", "probe", "wait"}:
+        assert "{" not in plan_wording.reason(unseen.refusal(Step(do, "dr", "new"), site)).remedy
+
+
+# -- there is a way back -----------------------------------------------------------------------------------------------
+
+
+def test_an_accepted_recovery_is_started_over_with_a_name_once_clients_are_off() -> None:
+    over = FAIL_OVER._replace(over=True)
+    assert refused(over, accepted()) == {"NOT_ATTESTED": True}
+    assert steps(accepting(over, *NAMED), accepted()) == ["reset", "create", "restore", "prove"]
+    assert refused(accepting(over, *NAMED), accepted(service=DR)) == {"NODE_SERVES": False}
+    assert refused(accepting(over, *NAMED), accepted(service=DR, assumed=True)) == {"NODE_SERVES": True}
+
+
+def test_a_failed_redirection_is_called_off_only_if_the_old_production_works() -> None:
+    abort = Goal("abort", "dr", accept=NAMED)
+    assert steps(abort, with_production(accepted())) == ["accept", "reset", "connect"]
+    assert refused(Goal("abort", "dr"), with_production(accepted())) == {"NOT_ATTESTED": True}
+    assert not refused(abort, accepted())["NOT_A_RECOVERY"]
+    assert not refused(abort, with_production(accepted(service=DR)))["NOT_A_RECOVERY"]
+
+
+def test_a_production_that_once_was_restored_is_no_recovery() -> None:
+    site = with_production(lost(on_dr=RECOVERED), purpose=RECOVERY, restored="b0")
+    assert Step("join", "s", "new") in plan(Goal("expand", "s"), site).steps
+    abandoned = with_production(lost(on_dr=RECOVERED), purpose=RECOVERY, restored="b0", generation=2)
+    assert steps(Goal("expand", "s"), abandoned) == []
