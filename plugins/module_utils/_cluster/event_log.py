@@ -50,10 +50,8 @@ class EventLog:
         )
 
     def left_before(self, time: str) -> list[str]:
-        """Return the nodes that had left production at a time (UTC)."""
-        return [
-            name for name, one in self._table("removed").items() if one.get("out") and str(one["recorded_at"]) < time
-        ]
+        """Return the nodes that had left production at a time (UTC), even if they have joined a recovery since."""
+        return [name for name, one in self._table("removed").items() if str(one["recorded_at"]) < time]
 
     def left(self, name: str) -> Entry:
         """Return the record of the last time that a node left production. ``out``: it has not come back."""

@@ -22,6 +22,8 @@ from .steps import Goal, Plan, Step
 Data = t.Dict[str, t.Any]
 #: Steps after which the store has other backups, or another view of them
 _CHANGE_BACKUPS = frozenset({"enrol", "back_up", "ship", "verify", "prune", "restore", "prove", "deliver", "salvage"})
+#: Steps that name a backup by its number
+_ABOUT_A_BACKUP = frozenset({"restore", "verify", "prune"})
 #: Steps before which a run has to know whom clients reach now
 _ABOUT_CLIENTS = frozenset({"reset", "remove", "accept", "connect", "redirect"})
 
@@ -96,6 +98,8 @@ class Scene:
         is_proved_next = any(one.do == "prove" for one in planned.steps[:1])
         if other and other.purpose and not other.generation and (not other.restored or is_proved_next):
             other = None  # No app can log in before the restore, and the proof needs the canary of the backup.
+        if "await" in steps:
+            other = None
         if self._goal.do == "move":
             # A load balancer may still lead to the former production.
             other = self._site.clusters.get(self._site.production().cluster) if self._site.balanced else None
@@ -152,10 +156,11 @@ class Scene:
         member = next((name for name in others if is_healthy_member(infos[name])), "")
         told = infos.get(member or host, {}).get("cluster") or {}
         nodes = told.get("nodes") or ()
+        backup = site.numbered(step.what) if step.do in _ABOUT_A_BACKUP else None
         labelled = all(one.get("datacenter") for one in nodes if node and one["name"] != node.name)
         return {
             **step._asdict(),
-            "what": next((one.name for one in site.backups if one.name and one.number == step.what), step.what),
+            "what": backup.name if backup and backup.name else step.what,
             "host": host,
             "node": node.name if node else step.on,
             "address": self._address(host),
@@ -218,7 +223,7 @@ class Scene:
 
     def _restored(self, step: Step, node: Node, here: Cluster | None) -> Data:
         content = here.restored if here else ""
-        chosen = next((one for one in self._site.backups if step.what == one.number or one.content == content), None)
+        chosen = self._site.numbered(step.what) or self._site.backup(content)
         data = self._restore_event(step, chosen.name if chosen else content, here)
         found = {
             "proved": {**data, "platform_id": node.machine, "version": node.release},

@@ -47,11 +47,13 @@ def _created(step: Step, site: Site) -> Site:
 
 
 def _started(step: Step, site: Site) -> Site:
-    return _with(site, None, site.clusters[str(step.what)]._replace(state=SERVING, why="", missing=NONE))
+    cluster = site.clusters[str(step.what)]
+    up = cluster.up | {site.nodes[step.on].name}
+    return _with(site, None, cluster._replace(state=SERVING, why="", missing=NONE, up=up))
 
 
 def _restored(step: Step, site: Site) -> Site:
-    here, backup = site.on(step.on), _backup(step, site)
+    here, backup = site.on(step.on), site.numbered(step.what)
     if not here or not backup:
         return site
     filled = here._replace(state=SERVING, why="", distrusted="", restored=backup.content, begun="")
@@ -204,10 +206,6 @@ _EFFECTS: dict[str, t.Callable[[Step, Site], Site]] = {
     "redirect": _redirected,
     "deliver": _backed_up,
 }
-
-
-def _backup(step: Step, site: Site) -> Backup | None:
-    return next((one for one in site.backups if one.number == step.what), None)
 
 
 def _with(site: Site, node: Node | None, cluster: Cluster | None = None) -> Site:

@@ -84,7 +84,7 @@ def fail_over(goal: Goal, site: Site) -> Step | None:
         return _filled(goal, here, site)
     is_production = is_member and here.name == site.production().cluster
     if is_production and not is_unwanted(here, goal.wish, site) and (here.works or is_starting_recovery(here)):
-        return _awaited(goal.host, here)
+        return _awaited(goal, site)
     # The host is used for something else. The rules of this step say whose word it takes to wipe that.
     return Step("reset", goal.host, here.name)
 
@@ -135,7 +135,7 @@ def expand(goal: Goal, site: Site) -> Step | None:
     if not cluster:
         return Step("join", goal.host)
     if is_starting_recovery(cluster):
-        return _awaited(next(name for name in site.nodes if site.on(name) == cluster), cluster)
+        return Step("await", next(name for name in site.nodes if site.on(name) == cluster), cluster.name)
     enough = not goal.peer and len(cluster.up) >= goal.size and site.nodes[goal.host].name not in cluster.members
     return None if enough else _member(goal.host, cluster, site)
 
@@ -300,7 +300,7 @@ def _filled(goal: Goal, here: Cluster, site: Site) -> Step | None:
     Its API does not matter before the restore: a new cluster has neither the certificate nor the apps of production.
     """
     if here.restored:
-        return _awaited(goal.host, here) or _proved(goal, here, site)
+        return _awaited(goal, site) or _proved(goal, here, site)
     if here.spoiled or (here.begun and is_unwanted(here, goal.wish, site)):
         return Step("reset", goal.host, here.name)
     if not here.begun and (step := _chosen(goal, site, here.purpose)):
@@ -309,9 +309,12 @@ def _filled(goal: Goal, here: Cluster, site: Site) -> Step | None:
     return Step("restore", goal.host, backup.number if backup else 0)
 
 
-def _awaited(host: str, here: Cluster) -> Step | None:
-    """DSM has started in a cluster."""
-    return None if here.works else Step("await", host, here.name)
+def _awaited(goal: Goal, site: Site) -> Step | None:
+    """DSM has started in the restored cluster on the host. If only the host is behind, it is waited for once."""
+    node = site.nodes[goal.host]
+    here = site.clusters[node.cluster]
+    is_behind = bool(here.purpose) and node.name not in here.up and not goal.did("await")
+    return Step("await", goal.host, here.name) if is_behind or not here.works else None
 
 
 def _proved(goal: Goal, here: Cluster, site: Site) -> Step | None:

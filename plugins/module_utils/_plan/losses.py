@@ -12,7 +12,7 @@ from .._base.playbooks import ATTESTED
 from .backups import PassedOver, opens_golden_only, passed_over
 from .requests import utc
 from .site import Backup, Node, Site
-from .steps import Wish
+from .steps import Goal, Wish
 
 
 def record(site: Site, node: Node, chosen: int, wish: Wish) -> dict[str, t.Any]:
@@ -46,6 +46,14 @@ def unknown(site: Site, host: str) -> list[str]:
         f"add -e dsm_start_over=true {ATTESTED}."
     )
     return [told]
+
+
+def unproved(goal: Goal, site: Site) -> list[str]:
+    """Say that a run goes on with a recovery although the check of its keys has failed."""
+    here = site.on(goal.host) if goal.host in site.nodes else None
+    if not here or not here.recovers or here.proved or not goal.did("prove", "restore"):
+        return []
+    return [f"The keys on {goal.host} are not proved: the check of the canary has failed."]
 
 
 def advice(site: Site, host: str) -> list[str]:

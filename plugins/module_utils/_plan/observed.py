@@ -111,12 +111,12 @@ class _Observer:
             waiting=waiting(self.deliveries, self.log, self.known) if self.log.production else (),
             silent=frozenset(one.name for one in self.hosts if one.name not in disks),
             undelivered=undelivered(self.deliveries),
-            unproved=self._unproved(),
             canary_since=self._canary_since(),
             days=max(1, round(times.max_age / 86400)),
             unset=unset
             | {f"config.yaml on {name}" for name, info in self.infos.items() if info.get("schedule", 1) is None},
         )
+        site = site._replace(unproved=self._unproved(site))
         return ServiceName(self.endpoints, self.canaries, self.known).added_to(site, self._redirected(disks))
 
     def _redirected(self, disks: t.Mapping[str, str]) -> frozenset[str]:
@@ -173,7 +173,9 @@ class _Observer:
         unfinished = bool(journal) and not restored
         failed = unfinished and _has_failed(restorer)
         half_created = bool(marker) and marker.get("fingerprint") is None and not view and not journal and not restored
-        guests = self._guests(name)
+        # A node that was a guest of production is a member of the cluster that was created on it.
+        guests = NONE if marker and name not in self.order else self._guests(name)
+        can_be_recorded = bool(self.log.restored(name)) and not (self.ledger or {}).get("unwritable")
         return Cluster(
             name,
             frozenset(nodes) if view else here,
@@ -200,7 +202,7 @@ class _Observer:
             distrusted=distrusted,
             unconfigured=_unconfigured(infos.values()),
             moving=frozenset(map(self.known.name, moving(view or {}))),
-            unrecorded=frozenset(nodes) - self._recorded(name) if self.log.restored(name) else frozenset(),
+            unrecorded=frozenset(nodes) - self._recorded(name) if can_be_recorded else NONE,
             copies=self._copies() if self.copies.get("cluster") == name else None,
             why=why,
             missing=expected - responding,
@@ -268,11 +270,15 @@ class _Observer:
         tried = next((one for one in self.canaries.values() if one["checked"]), {})
         return NEVER if tried.get("sequence") == 1 else str(tried.get("created_at") or "")
 
-    def _unproved(self) -> tuple[Reason, ...]:
-        """Return why the canary could not be written, or proved on a node."""
+    def _unproved(self, site: Site) -> tuple[Reason, ...]:
+        """Return why the canary could not be written or proved, in production or in a recovery."""
         remedy = "check dsm_api_key, dsm_api_ca and dsm_api_host"
+        # A former production, or the cluster of somebody else, has other API keys.
+        others = [one for one in site.clusters.values() if one.name != site.production().cluster and not one.recovers]
         found: list[Reason] = []
         for place, one in self.canaries.items():
+            if any(self.known.name(place) in other.members for other in others):
+                continue
             if one.get("failed") and (one["checked"] or one["wrote"]):
                 found += passed_on(one, "it cannot be written", "CANARY_NOT_WRITTEN", remedy)
             elif one.get("failed") and self.known.knows(place):
@@ -294,7 +300,8 @@ class _Observer:
             last = self.log.generation(name).get("members") or ()
             members = self.known.names(self.log.members() if name == self.log.production else last)
             marked = clusters[name].generation if name in clusters else number
-            found.append(Accepted(marked, name, members - self._guests(name)))
+            labelled = clusters[name].guests if name in clusters else NONE
+            found.append(Accepted(marked, name, members - self._guests(name) - labelled))
         return tuple(sorted(found))
 
 

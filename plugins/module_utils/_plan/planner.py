@@ -38,10 +38,19 @@ RELY_ON_PRODUCTION = frozenset({"prepare", "rehearse", "move", "replace", "prune
 def plan(goal: Goal, site: Site) -> Plan:
     """Return all steps that lead to a goal, and all reasons against them that were not accepted."""
     planned = _plan_of_move(goal, site) if goal.do == "move" else _plan(goal, site)
-    comes_again = bool(planned.steps) and planned.steps[:1] == goal.done[-1:]
-    if comes_again and not planned.refusals:
-        return planned._replace(refusals=(unseen.refusal(planned.steps[0], site),))
-    return planned
+    if planned.refusals:
+        return planned
+    if _goes_in_a_circle(goal, planned):
+        return planned._replace(refusals=(unseen.refusal(goal.done[-1], site),))
+    return planned._replace(warning=planned.warning or _without_backups(goal, site))
+
+
+def _goes_in_a_circle(goal: Goal, planned: Plan) -> bool:
+    """Whether a plan begins with the step that was just carried out, or wipes the cluster that was just created."""
+    if not goal.done or not planned.steps:
+        return False
+    last, following = goal.done[-1], planned.steps[0]
+    return last == following or (last.do, following.do) == ("create", "reset")
 
 
 def _plan_of_move(goal: Goal, site: Site) -> Plan:
@@ -58,13 +67,14 @@ def _plan_of_move(goal: Goal, site: Site) -> Plan:
 
 
 def _plan(goal: Goal, site: Site, while_tied: bool = False) -> Plan:
-    refusals, warning = _before(goal, site), _alive(goal, site) or _without_backups(goal, site)
+    refusals, warning = _before(goal, site), _alive(goal, site)
     steps: list[Step] = []
     notes = [f"No response from {', '.join(sorted(site.silent))}: nothing changes there."] if site.silent else []
     if site.store is None:
         notes.append("The store does not respond. It may have newer backups.")
     notes += losses.advice(site, goal.host) if goal.do in ("prepare", "rehearse") else []
     notes += losses.unknown(site, goal.host) if goal.do in ("fail_over", "open") else []
+    notes += losses.unproved(goal, site)
     # It is not known which hosts or which cluster the steps would be about.
     blind = (SILENT, "NAME_TAKEN", "CLIENTS_ELSEWHERE" if goal.do == "move" else "")
     step = GOALS[goal.do](goal, site) if all(one.code not in blind for one in refusals) else None

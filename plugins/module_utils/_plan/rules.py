@@ -375,7 +375,7 @@ def something_opens(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 def nothing_newer_waits(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """A restore takes long, and has to be repeated for a newer backup that the store gets afterwards."""
-    here, backup = site.on(step.on), next((one for one in site.backups if one.number == step.what), None)
+    here, backup = site.on(step.on), site.numbered(step.what)
     is_first_attempt = not goal.wish.tried and not (here and here.begun)
     if goal.do != "rehearse" and backup and is_first_attempt:
         yield from _waiting(goal, backup, site, Way("ship_first"))
@@ -391,7 +391,7 @@ def _waiting(goal: Goal, backup: Backup, site: Site, way: Way) -> t.Iterator[Ref
 def tries_are_left(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """People may limit how many backups a run tries, because each one takes a whole restore."""
     tried = goal.wish.tried - {step.what}
-    backup = next((one for one in site.backups if one.number == step.what), None)
+    backup = site.numbered(step.what)
     if backup and not may_try(backup, site.nodes[step.on], len(tried), goal.tries):
         why = f"no backup that was tried opens on {step.on}, and dsm_tries or dr_restore_tries allows no more"
         yield Refusal("TOO_MANY_TRIES", step.on, why, Way("say", what="to try older backups, raise that number"))
@@ -527,7 +527,8 @@ def arrival_is_checked(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
         harm = "" if goal.do == "rehearse" else OLDER
         yield Refusal("CANARY_NOT_PROVED", CANARY, why, Way("set", step.on, CANARY), harm)
     elif site.unproved and goal.do in ("fail_over", "open"):
-        why = "the canary: " + "; ".join(f"{one.code}: {one.message}" for one in site.unproved)
+        seen = "; ".join(f"{one.code}: {one.message.partition(': ')[2] or one.message}" for one in site.unproved)
+        why = f"the canary does not show that keys decrypt on {step.on}. {seen}"
         yield Refusal("CANARY_NOT_PROVED", CANARY, why, Way("vouch", step.on, site.unproved[0].remedy), OLDER)
 
 

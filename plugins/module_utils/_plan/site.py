@@ -186,6 +186,10 @@ class Site(t.NamedTuple):
         """Return the backup with a content, if the store has it."""
         return next((one for one in self.backups if content and one.content == content), None)
 
+    def numbered(self, number: str | int) -> Backup | None:
+        """Return the backup that a step names by its number."""
+        return next((one for one in self.backups if one.number == number), None)
+
     def on(self, host: str) -> Cluster | None:
         """Return the cluster whose state is on a host."""
         return self.clusters.get(self.nodes[host].cluster)

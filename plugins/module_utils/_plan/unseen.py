@@ -22,7 +22,7 @@ _OUTCOMES = {
     "isolate": ("{on} should have a note that it is isolated", "it has none", _DISK),
     "connect": ("{on} should no longer have a note that it is isolated", "it has one", _DISK),
     "configure": ("{on} should have a config.yaml", "it has none", "check dsm_config_path for {on}"),
-    "create": ("{on} should have a new cluster", "it shows none", "check dsm_kubeconfig for {on}"),
+    "create": ("{on} should have a cluster that can be filled", "it shows none", "check dsm_kubeconfig for {on}"),
     "restore": ("the journal on {on} should show the restore as complete", "it does not", _DISK),
     "prove": ("{on} should have a note that the canary was checked", "it has none", _DISK),
     "reset": ("{on} should be empty", "it still has a cluster", "check which files are left in /etc/kubernetes there"),

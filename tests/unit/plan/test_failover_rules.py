@@ -94,6 +94,18 @@ def test_a_run_waits_for_a_recovery_that_starts_and_then_says_what_it_saw(goal: 
     assert refused(waited, site) == {"NOT_SERVING": False} and "no quorum" in told(waited, site)
 
 
+def test_the_dr_node_is_waited_for_once_while_the_others_serve() -> None:
+    site = lost(on_dr=RECOVERED._replace(members=DR | {"s2", "s3"}, up=frozenset({"s2", "s3"})))
+    assert Step("redirect", "dr", "dr,s2,s3") in plan(OPEN, site).steps
+    assert Step("redirect", "dr", "s2,s3") in plan(after(OPEN, Step("await", "dr", "new")), site).steps
+
+
+def test_a_run_does_not_wipe_the_cluster_that_it_has_just_created() -> None:
+    site = lost(on_dr=RECOVERED._replace(restored="", proved=False, spoiled=True))
+    assert steps(FAIL_OVER, site)[0] == "reset"
+    assert refused(after(FAIL_OVER, Step("create", "dr", RECOVERY)), site) == {"NO_PROGRESS": False}
+
+
 def test_a_recovery_without_a_majority_is_not_wiped_and_its_silent_nodes_are_named() -> None:
     site = lost(on_dr=RECOVERED._replace(state=NO_MAJORITY, missing=frozenset({"s2", "s3"})))
     assert refused(OPEN, site) == {"NO_HEALTHY_MEMBER": False} and "start s2, s3" in told(OPEN, site)

@@ -131,6 +131,11 @@ def test_a_guest_of_the_former_production_is_a_member_of_its_own_recovery() -> N
     assert site.store and site.production() == site.store.accepted[-1] == Accepted(2, NEW, frozenset({"dr1"}))
 
 
+def test_a_guest_of_the_lost_production_is_a_member_of_the_new_cluster_on_it() -> None:
+    log = ledger(OLD, guests=["dr1"], joins={"dr1": {"sequence": 5}})
+    assert not observe(info("dr1", NEW, marker=MARKER), store={"ledger": log}).clusters[NEW].guests
+
+
 @pytest.mark.parametrize("failure", ["timeout", "refused"])
 def test_a_port_that_is_closed_to_the_store_is_no_isolation(failure: str) -> None:
     store = {"ledger": ledger(OLD), "health_info": health(endpoint("dr1", failure, "unreachable"))}
