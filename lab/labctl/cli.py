@@ -12,6 +12,7 @@ import sys
 from collections.abc import Callable, Sequence
 
 from labctl import (
+    balancer,
     clock,
     disks,
     faults,
@@ -130,6 +131,8 @@ def parser() -> argparse.ArgumentParser:
     service = add("service-address", _service_address, text)
     service.add_argument("host")
     service.add_argument("--site", metavar="SITE", help="the address of this site instead")
+    text = "let the load balancer use these DSM hosts and no others (profile balanced)"
+    add("balancer", _balancer, text).add_argument("hosts", nargs="+", metavar="HOST")
 
     fault = add("fault", _fault, "make the stand-in misbehave, or let it behave again")
     fault.add_argument("what", choices=["set", "clear", "list"])
@@ -329,12 +332,24 @@ def _unisolate_host(arguments: argparse.Namespace) -> int:
 
 def _service_address(arguments: argparse.Namespace) -> int:
     topology = _topology()
+    if topology.balancer and not arguments.site:
+        raise UsageError("the load balancer has the service address", "lab/lab balancer HOST...")
     target = None if arguments.host == "none" else topology.host(arguments.host)
     if target is not None and not target.is_dsm:
         names = ", ".join(host.name for host in topology.dsm_hosts)
         raise UsageError(f"{target.name} is no DSM host", f"take one of {names}, or none")
     address = topology.site(arguments.site).service_address if arguments.site else SERVICE_ADDRESS
     network.lead_service_to(topology, target, address)
+    return 0
+
+
+def _balancer(arguments: argparse.Namespace) -> int:
+    topology = _topology()
+    if not topology.balancer:
+        raise UsageError(
+            f"profile {topology.profile} has no load balancer", "lab/lab service-address HOST, or take profile balanced"
+        )
+    balancer.use(topology, [_dsm_host(name) for name in arguments.hosts])
     return 0
 
 

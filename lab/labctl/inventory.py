@@ -57,7 +57,8 @@ def render(
     """Return the inventory as text. ``host_keys`` and ``serials`` are by host name, ``command`` is that of the lab."""
     dr = topology.by_role("dr")
     rehearsal_host = dr[0].name if dr else ""
-    first_member = topology.by_role("member")[0].name
+    recovered_nodes = [rehearsal_host, *(host.name for host in topology.by_role("spare"))]
+    home_nodes = [host.name for host in topology.members]
     everywhere: dict[str, Any] = {
         "ansible_connection": "ssh",
         "ansible_user": "administrator",
@@ -78,10 +79,10 @@ def render(
         "dsm_isolate_argv": [str(command), "isolate-host", rehearsal_host],
         "dsm_unisolate_argv": [str(command), "unisolate-host", rehearsal_host],
         "dsm_open_service_steps": [
-            {"name": "lead the service address", "argv": [str(command), "service-address", rehearsal_host]}
+            {"name": "lead the service address", "argv": _lead(topology, command, recovered_nodes)}
         ],
         "dsm_home_service_steps": [
-            {"name": "lead the service address home", "argv": [str(command), "service-address", first_member]}
+            {"name": "lead the service address home", "argv": _lead(topology, command, home_nodes)}
         ],
         "dsm_replication_steps": [{"name": "set the copies", "argv": SET_COPIES}],
         "dsm_backup_quiet": 1,
@@ -151,6 +152,13 @@ def quiet_schedule(began: str) -> str:
     ``began`` is when the lab was started, in UTC: 2026-11-22T12:00:00Z.
     """
     return f"17 {(int(began[11:13]) + 12) % 24} * * *"
+
+
+def _lead(topology: Topology, command: Path, nodes: list[str]) -> list[str]:
+    """The command that leads clients to a cluster: to all its nodes with a load balancer, else to the first one."""
+    if topology.balancer:
+        return [str(command), "balancer", *nodes]
+    return [str(command), "service-address", nodes[0]]
 
 
 def _source_path(topology: Topology) -> dict[str, str]:

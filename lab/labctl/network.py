@@ -18,6 +18,7 @@ from labctl import namespaces, paths
 from labctl.errors import LabError
 from labctl.process import each, run
 from labctl.topology import (
+    BALANCER_NAMESPACE,
     CONTROLLER_ADDRESS,
     CONTROLLER_NAMESPACE,
     CONTROLLER_SITE,
@@ -85,7 +86,11 @@ def blackhole(present: bool) -> None:
 
 def create(topology: Topology) -> None:
     """Create the namespaces, bridges, cables and rules. None of them may exist yet."""
-    names = [WAN_NAMESPACE, CONTROLLER_NAMESPACE, *(host.namespace for host in topology.hosts)]
+    cables = [(host.link, host.namespace, host.site, host.address) for host in topology.hosts]
+    cables.append(("v-ctl", CONTROLLER_NAMESPACE, topology.site(CONTROLLER_SITE), CONTROLLER_ADDRESS))
+    if topology.balancer:
+        cables.append(("v-balancer", BALANCER_NAMESPACE, topology.balancer.site, topology.balancer.address))
+    names = [WAN_NAMESPACE, *(cable[1] for cable in cables)]
     namespaces.remember_outside()
     run(["ip", "-batch", "-"], stdin="".join(f"netns add {name}\n" for name in names))
     routes = ["net/ipv4/ip_forward=1", "net/ipv4/conf/all/rp_filter=0"]
@@ -99,8 +104,6 @@ def create(topology: Topology) -> None:
             f"addr add {site.gateway}/{PREFIX} dev {site.bridge}",
             f"link set {site.bridge} up",
         ]
-    cables = [(host.link, host.namespace, host.site, host.address) for host in topology.hosts]
-    cables.append(("v-ctl", CONTROLLER_NAMESPACE, topology.site(CONTROLLER_SITE), CONTROLLER_ADDRESS))
     for link, name, site, address in cables:
         lines += [
             f"link add {link} type veth peer name eth0 address {mac_of(address)} netns {name}",
@@ -110,6 +113,9 @@ def create(topology: Topology) -> None:
     in_wan("ip", "-batch", "-", stdin="\n".join(lines) + "\n")
     each(cables, lambda cable: _plug_end(cable[1], cable[2], cable[3]))
     in_wan("nft", "-f", "-", stdin=_RULES)
+    if topology.balancer:
+        run(namespaces.command(BALANCER_NAMESPACE, "ip", "addr", "add", f"{SERVICE_ADDRESS}/32", "dev", "lo"))
+        in_wan("ip", "route", "add", SERVICE_ADDRESS, "via", topology.balancer.address)
 
 
 def _bridged_is_not_routed() -> list[str]:

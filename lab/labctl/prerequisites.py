@@ -24,6 +24,7 @@ RUN = {
     "openssl": "openssl",
     "ssh": "openssh-client",
     "zstd": "zstd",
+    "haproxy": "haproxy",
 }
 BUILD_IMAGE = {"mmdebstrap": "mmdebstrap"}
 BUILD_CASSANDRA = {"mvn": "maven", "java": "default-jre-headless"}

@@ -11,7 +11,7 @@ from __future__ import annotations
 import http.client
 import ssl
 
-from labctl import faults, inventory, namespaces, network, paths
+from labctl import balancer, faults, inventory, namespaces, network, paths
 from labctl.errors import LabError
 from labctl.podman import in_container
 from labctl.process import await_condition, each
@@ -52,13 +52,17 @@ def _form(topology: Topology, openers: list[Host], progress: Progress) -> None:
 
 
 def serve(topology: Topology, progress: Progress) -> None:
-    """Route the service address to the first member, and that of each site to its first member. Wait until all members
-    are healthy."""
-    network.lead_service_to(topology, topology.members[0])
+    """Route the service address to the first member, unless a load balancer has it, and that of each site to its first
+    member. Wait until all members are healthy."""
+    if not topology.balancer:
+        network.lead_service_to(topology, topology.members[0])
     for site, host in {host.site: host for host in reversed(topology.members)}.items():
         network.lead_service_to(topology, host, site.service_address)
     await_health(topology.members, "all", timeout=120)
     progress.say("every member answers healthy for all")
+    if topology.balancer:
+        await_condition("every member in the load balancer", lambda: all(balancer.nodes().values()), timeout=30)
+        progress.say("the load balancer uses every member")
 
 
 def join(first: Host, host: Host, *, alone: bool = True) -> None:
@@ -98,11 +102,16 @@ def healthy_member(topology: Topology) -> Host:
 
 def health(host: Host, question: str, *, timeout: float = 3.0) -> int | None:
     """The status code of a health check (plain, quorum or all) from the controller, or None without a response."""
+    return health_at(host.address, question, timeout=timeout)
+
+
+def health_at(address: str, question: str, *, timeout: float = 3.0) -> int | None:
+    """The same for any address of the lab."""
     query = "" if question == "plain" else f"?consistency={question}"
 
     def ask() -> int | None:
         context = ssl.create_default_context(cafile=str(paths.STATE / "tls" / "ca.crt"))
-        connection = http.client.HTTPSConnection(host.address, 443, timeout=timeout, context=context)
+        connection = http.client.HTTPSConnection(address, 443, timeout=timeout, context=context)
         try:
             connection.request("GET", f"/sys/v1/health{query}")
             return connection.getresponse().status

@@ -18,11 +18,12 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from labctl import clock, disks, hosts, namespaces, network, paths, production, site, state
+from labctl import balancer, clock, disks, hosts, namespaces, network, paths, production, site, state
 from labctl.errors import LabError
 from labctl.podman import containers, podman
 from labctl.process import await_condition, run
 from labctl.topology import (
+    BALANCER_NAMESPACE,
     CONTROLLER_NAMESPACE,
     NETWORK,
     OUTSIDE_NAMESPACE,
@@ -192,6 +193,43 @@ def saved_site_comes_back() -> str:
         call("down")
         call("forget", "selftest")
     return "save left nothing of the lab; afterwards disks, log-in and host keys were as before"
+
+
+def balancer_follows_its_nodes() -> str:
+    before = traces()
+    done = call("up", "--profile", "balanced", "--purpose", "selftest", timeout=600)
+    networks = network.inodes()
+    try:
+        demand(done.returncode == 0, f"up failed: {done.stderr}")
+        here = topology()
+        first, second, dr = here.members[0], here.members[1], here.by_role("dr")[0]
+        _await_balancer(204, {host.name: True for host in here.members})
+        demand(call("balancer", dr.name).returncode == 0, f"it could not be switched to {dr.name}")
+        _await_balancer(503, {dr.name: False})
+        demand(_reaches(BALANCER_NAMESPACE, dr.address), f"it does not reach {dr.name}")
+        network.isolate(dr, True)
+        demand(not _reaches(BALANCER_NAMESPACE, dr.address), f"it passes the isolation of {dr.name}")
+        demand(call("balancer", first.name, second.name).returncode == 0, "it could not be switched back")
+        hosts.power(first, "cut")
+        _await_balancer(204, {first.name: False, second.name: True})
+        network.isolate(second, True)
+        _await_balancer(503, {first.name: False, second.name: False})
+    finally:
+        call("down")
+    rest = left_over(before, networks)
+    demand(not rest, f"left behind: {'; '.join(rest)}")
+    return "204 while one of its nodes is healthy, else 503; it reaches no isolated host; down left nothing"
+
+
+def _await_balancer(status: int, nodes: dict[str, bool]) -> None:
+    """Wait until the load balancer has this view of its nodes, and answers a health check with this status."""
+
+    def as_expected() -> bool:
+        found = (production.health_at(SERVICE_ADDRESS, "plain"), balancer.nodes())
+        demand(found == (status, nodes), f"{found[0]} with {found[1]}")
+        return True
+
+    await_condition(f"status {status} from the load balancer with {nodes}", as_expected, timeout=60, interval=0.5)
 
 
 # ---- proofs about hosts and network
@@ -455,6 +493,7 @@ WITHOUT_LAB = (
     Proof("second-up", "a second lab is refused", second_up_is_refused),
     Proof("killed-up", "killed in up, the next up repairs", killed_up_is_repaired),
     Proof("saved", "a saved site comes back as it was", saved_site_comes_back),
+    Proof("balancer", "the load balancer uses the healthy ones of its nodes", balancer_follows_its_nodes),
 )
 WITH_HOSTS = (
     Proof("containment", "nothing of the lab is reachable from outside and nothing leaves", nothing_leaves),

@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from labctl import disks, faults, namespaces, network, production, site
+from labctl import balancer, disks, faults, namespaces, network, production, site
 from labctl.podman import containers
 from labctl.process import each
 from labctl.state import State
@@ -45,6 +45,7 @@ def gather(current: State, topology: Topology) -> dict[str, Any]:
         "checkout": current.checkout,
         "began": current.began,
         "hosts": each(topology.hosts, look),
+        "balancer": balancer.nodes() if topology.balancer else None,
         "cuts": [list(pair) for pair in cuts],
         "packets_dropped": network.dropped(),
     }
@@ -93,4 +94,7 @@ def as_table(current: State, topology: Topology) -> str:
         f"from {found['checkout']}"
     )
     foot = f"Cuts: {cuts}. Service {SERVICE_NAME} {SERVICE_ADDRESS}. Packets dropped: {found['packets_dropped']}."
+    if topology.balancer:
+        nodes = ", ".join(f"{name} ({'up' if up else 'down'})" for name, up in found["balancer"].items())
+        foot += f"\nThe load balancer uses {nodes}."
     return "\n".join([head, "", *lines, "", foot])

@@ -14,7 +14,7 @@ import shutil
 from dataclasses import asdict
 from pathlib import Path
 
-from labctl import cassandra, disks, image, kube, paths
+from labctl import balancer, cassandra, disks, image, kube, paths
 from labctl.errors import LabError, UsageError
 from labctl.podman import IMAGE, podman
 from labctl.process import each, run
@@ -22,7 +22,7 @@ from labctl.state import State
 from labctl.topology import Host, Topology
 
 _NAME = re.compile(r"[a-z][a-z0-9_]{0,30}")
-_NOT_KEPT = ("state.json", "disks")
+_NOT_KEPT = ("state.json", "disks", balancer.SOCKET)
 
 
 def names() -> list[str]:

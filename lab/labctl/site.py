@@ -13,6 +13,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from labctl import (
+    balancer,
     cache,
     cassandra,
     disks,
@@ -98,6 +99,8 @@ def up(profile: str, *, bare: bool, purpose: str, progress: Progress, saved_site
         else:
             saved.lay_out(saved_site, topology)
         _introduce(topology, current, (before or current).began)
+        if topology.balancer:
+            balancer.start(topology)
         progress.say("booting the hosts")
         each(topology.hosts, lambda host: hosts.start(host, caches, saved.image_of(saved_site, host) if before else ""))
         hosts.await_ssh(topology.hosts)
@@ -164,6 +167,7 @@ def _take_down(progress: Progress) -> None:
 
 def _remove() -> None:
     networks = network.inodes()
+    balancer.stop()
     hosts.remove_all()
     await_condition("the end of every process on the hosts", lambda: _all_ended(networks), timeout=30)
     network.remove()
@@ -185,6 +189,8 @@ def _prepare(topology: Topology) -> None:
     authority = tls.Authority("Lab of kmsops.fortanix_dsm (stand-in)")
     (place / "tls").mkdir()
     authority.write(place / "tls" / "ca.crt")
+    if topology.balancer:
+        balancer.prepare(authority)
     password = secrets.token_urlsafe(18)
     hosts.write(place / "secrets.yml", json.dumps({"dsm_scp_password": password}, indent=2) + "\n", 0o600)
     delivery = hosts.new_key(place / "delivery_ed25519", "dsm delivers")

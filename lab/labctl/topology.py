@@ -23,6 +23,7 @@ SERVICE_ADDRESS = "10.66.100.1"
 SERVICE_NAME = "dsm.lab.test"
 WAN_NAMESPACE = "lab-wan"
 CONTROLLER_NAMESPACE = "lab-ctl"
+BALANCER_NAMESPACE = "lab-balancer"
 OUTSIDE_NAMESPACE = "lab-outside"  # the network that the lab was started from
 
 GROUPS = {
@@ -110,6 +111,18 @@ class Host:
 
 
 @dataclass(frozen=True)
+class Balancer:
+    """A load balancer that has the service address. It is alone at its site, so cuts and isolation apply to it."""
+
+    site: Site
+
+    @property
+    def address(self) -> str:
+        """The address from which it connects to its nodes."""
+        return f"10.66.{self.site.number}.10"
+
+
+@dataclass(frozen=True)
 class Topology:
     profile: str
     description: str
@@ -118,6 +131,7 @@ class Topology:
     version: str = VERSIONS[0]
     restore: str = RESTORES[0]
     delivery: str = DELIVERIES[0]
+    balancer: Balancer | None = None
 
     @property
     def layout(self) -> str:
@@ -204,9 +218,16 @@ def parse(profile: str, data: Mapping[str, Any]) -> Topology:
     ]
     if "member" not in roles:
         wrong.append("there is no member")
+    balancer = None
+    if "balancer" in data:
+        site = by_name.get(str(data["balancer"]))
+        if site is None or site.name == CONTROLLER_SITE or any(host.site == site for host in hosts):
+            wrong.append(f"balancer: {data['balancer']} is not a site that it has for itself")
+        else:
+            balancer = Balancer(site)
     ways = {"version": VERSIONS, "restore": RESTORES, "delivery": DELIVERIES}
     chosen = {name: str(data.get(name, known[0])) for name, known in ways.items()}
     wrong += [f"{n}: {chosen[n]} is none of {', '.join(known)}" for n, known in ways.items() if chosen[n] not in known]
     if wrong:
         raise UsageError(f"profile {profile} is wrong: {'; '.join(wrong)}", f"correct lab/topology/{profile}.yml")
-    return Topology(profile, str(data.get("description", "")), sites, tuple(hosts), **chosen)
+    return Topology(profile, str(data.get("description", "")), sites, tuple(hosts), balancer=balancer, **chosen)

@@ -98,3 +98,12 @@ def test_after_a_recovery_the_store_itself_takes_the_deliveries() -> None:
 def test_no_scheduled_backup_comes_while_the_lab_is_up() -> None:
     assert inventory.quiet_schedule("2026-12-21T02:59:28Z") == "17 14 * * *"
     assert inventory.quiet_schedule("2026-12-21T12:00:00Z") == "17 0 * * *"
+
+
+def test_clients_are_led_by_the_load_balancer_where_there_is_one() -> None:
+    def commands(profile: str) -> list[list[str]]:
+        variables = rendered(profile)["vars"]
+        return [step["argv"][1:] for step in variables["dsm_open_service_steps"] + variables["dsm_home_service_steps"]]
+
+    assert commands("small") == [["service-address", "dr1"], ["service-address", "dc1-n1"]]
+    assert commands("balanced") == [["balancer", "dr1", "spare1", "spare2"], ["balancer", "dc1-n1", "dc2-n1", "dc3-n1"]]

@@ -4,11 +4,12 @@
 
 from __future__ import annotations
 
+import os
 import stat
 from pathlib import Path
 
 import pytest
-from labctl import cli, disks, paths, saved, state
+from labctl import balancer, cli, disks, paths, saved, state
 from labctl.errors import LabError, UsageError
 from labctl.topology import load
 
@@ -87,3 +88,11 @@ def test_a_saved_site_has_its_own_profile_and_is_as_bare_as_it_was(capsys: pytes
     assert "not allowed with" in capsys.readouterr().err
     assert cli.main(["up", "--from", "prepared", "--bare"]) == UsageError.code
     assert "leave --bare out" in capsys.readouterr().err
+
+
+def test_the_socket_of_the_load_balancer_is_not_kept(asked: list[list[str]], tmp_path: Path) -> None:
+    balancer.directory().mkdir()
+    (balancer.directory() / "service.crt").touch()
+    os.mknod(balancer.directory() / balancer.SOCKET, stat.S_IFSOCK)
+    saved.keep("prepared", SITE, state.new("balanced", "a test").at(state.READY))
+    assert [path.name for path in (tmp_path / "cache").rglob("balancer/*")] == ["service.crt"]

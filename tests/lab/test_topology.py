@@ -110,3 +110,17 @@ def test_unknown_names_are_answered_with_the_known_ones() -> None:
     with pytest.raises(UsageError) as caught:
         topology.load(paths.LAB / "topology", "../topology/small")
     assert "small" in caught.value.remedy
+
+
+def test_balanced_is_small_with_a_load_balancer() -> None:
+    small, balanced = (topology.load(paths.LAB / "topology", name) for name in ("small", "balanced"))
+    assert balanced.hosts == small.hosts
+    assert small.balancer is None
+    assert balanced.balancer is not None and balanced.balancer.address == "10.66.8.10"
+
+
+@pytest.mark.parametrize("site", ["dc1", "oor", "nowhere"])
+def test_a_load_balancer_needs_a_site_for_itself(site: str) -> None:
+    """Within a site, it would reach an isolated host."""
+    with pytest.raises(UsageError, match=f"balancer: {site} is not a site that it has for itself"):
+        topology.parse("wrong", {**good(), "balancer": site})

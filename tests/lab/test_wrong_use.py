@@ -36,6 +36,7 @@ NEEDS_A_LAB = {
     "unplug": ["unplug", "dr1"],
     "plug": ["plug", "dr1"],
     "service-address": ["service-address", "none"],
+    "balancer": ["balancer", "dr1"],
     "fault": ["fault", "list"],
     "approve": ["approve", "dr1"],
     "secure-join": ["secure-join", "list"],

@@ -1,0 +1,124 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The load balancer of a profile that has one: this machine's HAProxy, in a network namespace of the lab.
+
+It has the service address, terminates TLS, and answers 503 if none of its nodes is healthy. It knows all DSM hosts,
+and its runtime socket enables those that it is to use.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import csv
+import os
+import signal
+import socket
+from collections.abc import Collection
+from pathlib import Path
+
+from labctl import namespaces, paths, tls
+from labctl.errors import LabError
+from labctl.process import await_condition, patience, run
+from labctl.topology import BALANCER_NAMESPACE, SERVICE_ADDRESS, SERVICE_NAME, Host, Topology
+
+SOCKET = "haproxy.sock"
+_BACKEND = "dsm"
+_DISABLED = "MAINT"
+
+
+def directory() -> Path:
+    return paths.STATE / "balancer"
+
+
+def prepare(authority: tls.Authority) -> None:
+    """Issue its certificate. HAProxy looks for the key under the name of the certificate, with .key appended."""
+    place = directory()
+    place.mkdir()
+    authority.issue(SERVICE_NAME, [SERVICE_NAME], [SERVICE_ADDRESS], place / "service.crt", place / "service.crt.key")
+
+
+def configuration(topology: Topology) -> str:
+    """The configuration of HAProxy, in which only the members of production are enabled."""
+    servers = "\n".join(
+        f"    server {host.name} {host.address}:443 {'enabled' if host in topology.members else 'disabled'}"
+        for host in topology.dsm_hosts
+    )
+    return f"""\
+global
+    maxconn 256
+    nbthread 1
+    stats socket unix@{directory() / SOCKET} mode 600 level admin
+
+defaults
+    mode http
+    option redispatch
+    timeout connect 5s
+    timeout check 10s
+    timeout client 60s
+    timeout server 60s
+
+frontend service
+    bind {SERVICE_ADDRESS}:443 ssl crt {directory() / "service.crt"}
+    default_backend {_BACKEND}
+
+backend {_BACKEND}
+    balance roundrobin
+    option httpchk GET /sys/v1/health
+    http-check expect status 204
+    default-server ssl verify required ca-file {paths.STATE / "tls" / "ca.crt"} verifyhost {SERVICE_NAME}
+    default-server check inter 2s fall 3 rise 1
+{servers}
+"""
+
+
+def start(topology: Topology) -> None:
+    """Start HAProxy as a daemon. It listens when this returns."""
+    file = directory() / "haproxy.cfg"
+    file.write_text(configuration(topology), encoding="utf-8")
+    run(namespaces.command(BALANCER_NAMESPACE, "haproxy", "-D", "-f", str(file)))
+
+
+def stop() -> None:
+    """End HAProxy, if it runs. It is found by its namespace, because an interrupted `up` could not note its ID."""
+    if not namespaces.exists(BALANCER_NAMESPACE):
+        return
+    network = paths.namespace(BALANCER_NAMESPACE).stat().st_ino
+
+    def ended() -> bool:
+        running = namespaces.processes({network})
+        for process in running:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(process, signal.SIGKILL)
+        return not running
+
+    await_condition("the end of the load balancer", ended, timeout=10)
+
+
+def use(topology: Topology, chosen: Collection[Host]) -> None:
+    """Send clients to the healthy ones of these hosts, and to no others."""
+    # The others go first, so that clients are never spread over two clusters.
+    commands = [f"disable server {_BACKEND}/{host.name}" for host in topology.dsm_hosts if host not in chosen]
+    commands += [f"enable server {_BACKEND}/{host.name}" for host in chosen]
+    refusal = _ask("; ".join(commands))
+    if refusal:
+        raise LabError(f"the load balancer did not change its nodes: {refusal}", "lab/lab down, then lab/lab up")
+
+
+def nodes() -> dict[str, bool]:
+    """The names of the hosts that it uses, and whether it takes each for healthy."""
+    rows = csv.DictReader(_ask("show stat").splitlines())
+    servers = [row for row in rows if row["svname"] not in ("FRONTEND", "BACKEND")]
+    return {row["svname"]: row["status"].startswith("UP") for row in servers if row["status"] != _DISABLED}
+
+
+def _ask(command: str) -> str:
+    """Send a line to the runtime socket, and return the answer."""
+    try:
+        with socket.socket(socket.AF_UNIX) as connection:
+            connection.settimeout(patience(10))
+            connection.connect(str(directory() / SOCKET))
+            connection.sendall(f"{command}\n".encode())
+            with connection.makefile(encoding="utf-8") as answer:
+                return answer.read().strip()
+    except OSError as error:
+        raise LabError(f"the load balancer does not answer: {error}", "lab/lab down, then lab/lab up") from error
