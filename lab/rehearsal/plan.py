@@ -27,6 +27,11 @@ HEALTHY_NODES = 3
 PURPOSE = "make rehearsal"
 LAB_ALREADY_RUNNING = 3  # exit code of lab/lab up
 HOSTS_ANSWER = ("forming", "ready")  # phases of the lab in which all hosts respond
+#: Prints the status of a health check through the service name. It fails without a certificate of the lab for the name.
+ASK_THE_SERVICE = (
+    "sudo curl --silent --show-error --max-time 60 --cacert /etc/standin/tls/ca.crt "
+    "--output /dev/null --write-out '%{http_code}' https://dsm.lab.test/sys/v1/health"
+)
 
 
 class NotProven(Exception):
@@ -44,6 +49,9 @@ class Step:
 
 class Plan:
     """The steps, and the results that they share."""
+
+    #: the profile of the lab
+    profile = "balanced"
 
     def __init__(self, commands: Commands, owner: pathlib.Path) -> None:
         self.commands = commands
@@ -73,9 +81,10 @@ class Plan:
             Step("ship_backups", "Ship the scheduled backup to the store", self.ship),
             Step("verify_backups", "Verify the stored backups", self.verify),
             Step("disaster", "Cut the power of all production hosts", self.kill_production),
+            Step("no_service", "Check that the load balancer answers 503", self.no_service),
             Step("fail_over", "Create a new cluster on the DR node and restore the scheduled backup", self.fail_over),
             Step("expand_cluster", "Join two spare nodes to the restored cluster", self.expand),
-            Step("open_service", "Redirect clients to the restored cluster", self.open_service),
+            Step("open_service", "Switch the load balancer to the restored cluster", self.open_service),
             Step("prove", "Decrypt the ciphertexts of production through every node", self.prove),
             Step("secrets", "Search logs, reports and hosts for leaked secrets", self.look_for_secrets),
         ]
@@ -95,7 +104,7 @@ class Plan:
         self._store = meanwhile.submit(self._prepare_store, self._lab_state(), up_is_over)
         meanwhile.shutdown(wait=False)
         try:
-            self.commands.lab("up", "--purpose", PURPOSE, log="lab-up")
+            self.commands.lab("up", "--profile", self.profile, "--purpose", PURPOSE, log="lab-up")
         except CommandFailed as failure:
             if failure.rc == LAB_ALREADY_RUNNING:
                 self.forget_lab()
@@ -185,6 +194,13 @@ class Plan:
         for host in hosts:
             self.commands.lab("power", "cut", host, log=f"power-cut-{host}")
         return {"power_cut": hosts, "at": self.disaster_at}
+
+    def no_service(self) -> t.Any:
+        """Check that the service name still accepts connections, although no node is left behind it."""
+        status = self.commands.lab("ssh", DR_NODE, ASK_THE_SERVICE, log="ask-the-service").split()[-1:]
+        if status != ["503"]:
+            raise NotProven(f"without production, the load balancer answers {''.join(status) or 'nothing'}, not 503")
+        return {"asked_from": DR_NODE, "status": 503}
 
     def fail_over(self) -> t.Any:
         """Restore the scheduled backup, and check that it has the last values before the disaster."""

@@ -17,6 +17,8 @@ LEFT, LOST = "dc1-n1", ("dc2-n1", "dc3-n1")
 class ReadOnlyPlan(Plan):
     """Checks that reads work and writes are refused, and that returning nodes rejoin by themselves."""
 
+    profile = "small"
+
     def steps(self) -> list[Step]:
         """The steps in the order of the vendor's article."""
         return [

@@ -18,6 +18,7 @@ UNTIL_HEALTHY = "curl -fk --retry 90 --retry-delay 3 --retry-all-errors https://
 class WayHomePlan(Plan):
     """Starts with one recovered node, so that four members are the most. The stand-in adapts no replication."""
 
+    profile = "small"
     began = 0.0
 
     def steps(self) -> list[Step]:

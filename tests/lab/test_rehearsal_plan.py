@@ -77,3 +77,23 @@ def test_only_the_scheduled_backup_is_shipped(tmp_path: Path, backups: list[dict
 def test_the_shipped_backup_is_remembered(tmp_path: Path) -> None:
     one = plan(tmp_path, backup_ship={"backups": [shipped(GOLDEN, DUE - 60, already=True), shipped("new", DUE + 9)]})
     assert one.ship()["backup"] == one.scheduled_backup == "new"
+
+
+class Service:
+    """Fakes a lab in which a request through the service name ends with this status."""
+
+    def __init__(self, status: str) -> None:
+        self.status = status
+
+    def lab(self, *_: str, log: str) -> str:
+        return self.status
+
+
+def test_the_load_balancer_answers_503_without_production(tmp_path: Path) -> None:
+    assert Plan(Service("503"), tmp_path / "owner").no_service()["status"] == 503
+
+
+@pytest.mark.parametrize("status", ["204", "500", ""])
+def test_no_other_answer_of_the_load_balancer_is_enough(tmp_path: Path, status: str) -> None:
+    with pytest.raises(NotProven, match=f"answers {status or 'nothing'}, not 503"):
+        Plan(Service(status), tmp_path / "owner").no_service()
