@@ -164,7 +164,7 @@ class Scene:
             "host": host,
             "node": node.name if node else step.on,
             "address": self._address(host),
-            "machine": node.machine if node else "",
+            "machine": _machine(step, node) if node else "",
             "release": node.release if node else "",
             # A mixture of nodes with and without labels breaks local quorums.
             "datacenter": node.datacenter if node and labelled else "",
@@ -334,6 +334,11 @@ def members_after(planned: Plan, goal: Goal, site: Site) -> frozenset[str]:
         site = expected(one, site)
     found = site.clusters.get(cluster) or (site.on(goal.host) if goal.host in site.nodes else None) or recovery(site)
     return found.up if found else frozenset()
+
+
+def _machine(step: Step, node: Node) -> str:
+    """Return the machine that a step is about. A member whose host has lost its state may have been another one."""
+    return f"former {node.name}" if step.do == "remove" and node.cluster != step.what else node.machine
 
 
 def _any(results: t.Mapping[str, Result], key: str) -> bool:

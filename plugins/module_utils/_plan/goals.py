@@ -107,8 +107,7 @@ def open_service(goal: Goal, site: Site) -> Step | None:
         return Step("redirect", goal.host, joined(here.up))
     if not goal.named or not site.can_record:
         return None
-    recorded = _noted(here, site) if goal.did("accept") else None
-    return recorded or (None if here.delivers else Step("deliver", goal.host))
+    return _noted(here, site) or (None if here.delivers else Step("deliver", goal.host))
 
 
 def rehearse(goal: Goal, site: Site) -> Step | None:

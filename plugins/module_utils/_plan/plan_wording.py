@@ -72,6 +72,7 @@ _WAYS = {
     "lead_away": "take clients off the cluster on {on} first: point the service name to another address, or take its "
     "nodes out of the load balancer",
     "look": "find out which cluster clients use",
+    "look_behind": "find out which nodes are behind the service name. Switch off those of the old production",
     "other_host": "choose another host than {on}",
     "other_store": "mount the disk of the store, or use the second store with -e dsm_store_group={what}",
     "pods": _PODS,

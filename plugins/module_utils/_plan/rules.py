@@ -443,9 +443,6 @@ def nobody_else_serves(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     elif site.served_elsewhere:
         why = "another cluster with production's keys serves clients through the service name"
         yield Refusal("NOT_FENCED", "service", why, Way("switch_off_behind"))
-    elif site.service_answers and not site.service & here.members and goal.do == "open":
-        why = "something serves clients through the service name, and nothing tells which cluster that is"
-        yield Refusal("SERVICE_ANSWERS", "service", why, Way("switch_off_behind"), OLDER)
     if goal.do == "declare":
         return  # The person who declares production says which cluster clients use.
     about = others[0].cluster if others else "unknown"
@@ -453,6 +450,18 @@ def nobody_else_serves(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     if strangers := joined(site.service - members - here.members):
         about, why = "unknown", f"the service name leads to {strangers}, and nothing tells which cluster that is"
     yield Refusal("IS_IT_OFF", about, why, Way("look"), OLDER)
+
+
+def service_name_is_free(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """What serves behind a load balancer before a recovery is opened may be the old production."""
+    here = site.on(step.on)
+    if goal.do != "open" or not here or site.served_elsewhere or site.service & here.members:
+        return
+    # Once its isolation is lifted, the recovery itself may answer there.
+    is_hidden = all(one.isolated for one in site.nodes.values() if one.cluster == here.name)
+    if site.service_answers and (is_hidden or step.do == "accept"):
+        why = "something serves clients through the service name, and nothing tells which cluster that is"
+        yield Refusal("SERVICE_ANSWERS", "service", why, Way("look_behind"), OLDER)
 
 
 def declared_is_used(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -657,7 +666,7 @@ def is_set_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 def names_are_free(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """A new host with the name of a living member would be taken for that member, which would be removed."""
     cluster = site.clusters.get(site.production().cluster)
-    for name in goal.hosts if goal.do == "move" else (goal.host,) if goal.do == "replace" else ():
+    for name in goal.hosts if goal.do == "move" else (goal.host,) if goal.do in ("replace", "prepare") else ():
         node = site.nodes[name]
         if cluster and cluster.works and node.name in cluster.up and node.cluster != cluster.name:
             why = f"{name} has the name {node.name}, like a member of production that is up"
@@ -742,7 +751,7 @@ RULES: dict[str, tuple[Rule, ...]] = {
         leaves_nothing_behind,
     ),
     "isolate": (is_the_right_host, commands_are_for_the_host, production_works),
-    "connect": (commands_are_for_the_host,),
+    "connect": (commands_are_for_the_host, service_name_is_free),
     "configure": (config_is_of_production,),
     "create": (production_works, canary_works),
     "await": (can_start,),
@@ -760,7 +769,7 @@ RULES: dict[str, tuple[Rule, ...]] = {
     ),
     "prove": (arrival_is_checked,),
     "probe": (arrival_is_checked,),
-    "accept": (nobody_else_serves, declared_is_used, has_present_data, no_backup_is_newer),
+    "accept": (nobody_else_serves, service_name_is_free, declared_is_used, has_present_data, no_backup_is_newer),
     "redirect": (
         commands_are_for_the_host,
         nobody_else_serves,

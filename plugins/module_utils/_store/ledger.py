@@ -59,6 +59,7 @@ class Folded:
         self._serving: str | None = None  # fingerprint of the newest generation
         self._members: Table = {}  # of production_fingerprint
         self._home: Table = {}  # members of accepted_fingerprint
+        self._restored_on: Table = {}  # fingerprint of a recovery -> its first node
         self._guests: set[str] = set()
         self._out_here: set[str] = set()  # nodes whose removal this store recorded itself
         self._slices: dict[str, list[Any] | None] = {}
@@ -176,6 +177,7 @@ class Folded:
             return
         self._add_generation(event, event.data["backup"])
         self._serving = self.production_fingerprint = fingerprint
+        self._restored_on[fingerprint] = _member(event)
         self._members = {name: _member(event)}
         for node, one in self.removed.items():
             one["out"] = one["out"] and event.replicated and node in self._out_here
@@ -191,6 +193,12 @@ class Folded:
         item, former = self._generations.get(fingerprint), self._generations.get(self.accepted_fingerprint or "", {})
         if item is None:
             return
+        is_earlier_recovery = not item["accepted"] and fingerprint != self._serving
+        if is_earlier_recovery and not event.replicated and not adds_generation(event):
+            # Of several recoveries, a person has chosen an earlier one. Its other nodes are recorded later.
+            first = self._restored_on[fingerprint]
+            self._serving = self.production_fingerprint = fingerprint
+            self._members = {first["name"]: dict(first)}
         item.update(accepted=True, accepted_at=event.time, accepted_by=str(event.data.get("by") or ""))
         if item is not former:
             following = 1 + max(one["generation"] for one in self._generations.values())

@@ -173,6 +173,9 @@ def test_only_what_serves_behind_a_load_balancer_speaks_against_a_redirection() 
     assert steps(OPEN, site) == ["accept", "connect", "redirect", "deliver"]
     assert refused(OPEN, site._replace(service_answers=True)) == {"SERVICE_ANSWERS": True}
     assert refused(OPEN, site._replace(service_answers=True, served_elsewhere=True)) == {"NOT_FENCED": False}
+    opened = accepted(balanced=True, assumed=True, service_answers=True)
+    opened.nodes["dr"] = opened.nodes["dr"]._replace(isolated=False)
+    assert steps(OPEN, opened) == ["redirect", "deliver"]
 
 
 # -- there is always a way on ------------------------------------------------------------------------------------------

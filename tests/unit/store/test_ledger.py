@@ -502,3 +502,12 @@ def test_no_event_that_was_ever_recorded_makes_the_ledger_useless(history: list[
     taken = replica_rules.taken_over([], events)
     assert not [event for event in taken if kind_problems(*event)]
     assert ledger.fold(chain(*taken)).members == ledger.fold(as_read(*taken)).members
+
+
+def test_the_earlier_of_two_recoveries_can_become_production():
+    observed = ("observed_members", "c", {"fingerprint": PRODUCTION, "members": MEMBERS})
+    later = ("restored", "dr2", {"backup": "b", "fingerprint": "cc" * 32, "drill": False})
+    state = ledger.fold(chain(observed, RECOVERY, later, ("accepted", "c", {"fingerprint": RECOVERED, "by": "Ada"})))
+    assert state.accepted_fingerprint == state.production_fingerprint == RECOVERED
+    assert [one["name"] for one in state.accepted_members] == ["dr1"]
+    assert state.generations[0]["members"] == MEMBERS
