@@ -70,6 +70,7 @@ def seen(
         one[_REDIRECT] = one.get(_HOME) or one.get(_REDIRECT)
     # A move takes the commands for all hosts from the one that it runs on.
     places = [known.get(task_vars["inventory_hostname"], {})] if move else list(known.values())
+    second_store = _group("dsm_second_store", task_vars, settings)
     age = _LOSS if move else _MAX_AGE
     return {
         "hosts": [
@@ -93,7 +94,7 @@ def seen(
         ],
         "told": told,
         "store": store,
-        "second_store": _group("dsm_second_store", task_vars, settings),
+        "second_store": second_store if task_vars["groups"].get(second_store) else "",
         "unset": [name for name in _NEEDED if not _is_set(name, places)],
         "today": str(today()),
         "people": _people(settings),

@@ -56,7 +56,8 @@ def unprepared(goal: Goal, site: Site) -> str:
         return "it was requested"
     if found.old and not goal.since and opens_golden_only(site, node):
         return f"{goal.host} opens no backup from after its last visit, which is too long ago"
-    if cluster and cluster.works and cluster.release and found.release not in ("", cluster.release):
+    sealed_under = found.release or node.release
+    if cluster and cluster.works and cluster.release and sealed_under not in ("", cluster.release):
         return f"production was upgraded to DSM {cluster.release} since the last visit"
     return "the master key was rotated since the last visit" if cluster and found.era < cluster.era else ""
 

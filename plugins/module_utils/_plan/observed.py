@@ -175,7 +175,7 @@ class _Observer:
         half_created = bool(marker) and marker.get("fingerprint") is None and not view and not journal and not restored
         # A node that was a guest of production is a member of the cluster that was created on it.
         guests = NONE if marker and name not in self.order else self._guests(name)
-        has_record = bool(self.log.restored(name)) and name in (self.log.production, self.log.newest)
+        has_record = bool(self.log.restored(name)) and name == self.log.newest
         can_be_recorded = has_record and not (self.ledger or {}).get("unwritable")
         return Cluster(
             name,

@@ -74,7 +74,7 @@ _WAYS = {
     "look": "find out which cluster clients use",
     "look_behind": "find out which nodes are behind the service name. Switch off those of the old production",
     "other_host": "choose another host than {on}",
-    "other_store": "mount the disk of the store, or use the second store with -e dsm_store_group={what}",
+    "other_store": "start the store or mount its disk, or use the second store with -e dsm_store_group={what}",
     "pods": _PODS,
     "pods_or_give_up": _PODS + ". When it has started, run this again" + _GIVE_UP,
     "restore_another": "start the replaced production. Or, to restore another backup instead: "
@@ -87,6 +87,7 @@ _WAYS = {
     "start_over": "to wipe it and restore that backup, add " + _START_OVER,
     "start_or_give_up": "start {on}: nodes that are only down rejoin on reboot" + _GIVE_UP,
     "start_or_lose": "start {on}: it rejoins on reboot. If it never comes back, add -e dsm_also_dead={on}",
+    "store": "start the store, or mount its disk",
     "switch_off_behind": "find the nodes behind the service name, and switch them off",
     "try_again": "choose another DR node. If the cause is on {on}, such as an HSM that it does not reach, repair that "
     "and run this again",

@@ -554,7 +554,7 @@ def store_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def _other_store(site: Site) -> Way:
-    return Way("other_store", what=site.second_store)
+    return Way("other_store", what=site.second_store) if site.second_store else Way("store")
 
 
 def store_takes(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
