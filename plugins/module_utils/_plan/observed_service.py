@@ -42,12 +42,19 @@ class ServiceName:
         assumed = not direct and not proved and not self._was_looked_for()
         return site._replace(
             heard=self._heard(),
-            service=resolved if direct else _by_the_records(site, redirected) if assumed else proved,
+            service=resolved if direct else self._assumed(site, redirected) if assumed else proved,
             balanced=not direct,
             assumed=assumed,
             service_answers=any(_may_serve(one) for one in self._of_service if not self._is_node(one)),
             served_elsewhere=elsewhere,
         )
+
+    def _assumed(self, site: Site, redirected: frozenset[str]) -> frozenset[str]:
+        """Return the nodes that the records name, unless they work and the load balancer says that it has none."""
+        recorded = _by_the_records(site, redirected)
+        has_no_node = bool(self._of_service) and all(one["state"] == "down" for one in self._of_service)
+        would_serve = any(one.works and recorded & one.up for one in site.clusters.values())
+        return NONE if has_no_node and would_serve else recorded
 
     def _is_node(self, endpoint: Result) -> bool:
         return self._known.knows(str(endpoint["address"]))

@@ -154,7 +154,9 @@ def test_a_load_balancer_is_no_node(state: str, serves: bool) -> None:
 
 def test_clients_are_not_assumed_to_use_a_cluster_whose_redirection_has_failed() -> None:
     store = {"ledger": ledger(OLD, NEW, accepted_members=[{"name": "dr1"}])}
-    balancer = health(endpoint(SERVICE, state="down", service=True))
+    empty = health(endpoint(SERVICE, state="down", service=True))
+    assert not observe(info("dr1", NEW, marker={**MARKER, "opened": True}), store=store, controller=empty).service
+    balancer = health(endpoint(SERVICE, service=True))
     for marker, used in (({"opened": True}, {"dr1"}), ({"opened": True, "redirecting": True}, set())):
         assert observe(info("dr1", NEW, marker={**MARKER, **marker}), store=store, controller=balancer).service == used
     # The recovery was started over, and its successor has not been opened.
