@@ -88,8 +88,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
             # Ansible calls no callback after Ctrl-C, and its workers inherit this handler. A second one ends the run.
             signal.signal(signal.SIGINT, signal.SIG_DFL)
             if os.getpid() == process:
-                told = f"\n{name} was interrupted at: {self._task}\nRun the same command again: it continues.\n"
-                os.write(2, told.encode())
+                os.write(2, "\n".join(["", *summary.interruption(self._run, self._task), ""]).encode())
             t.cast(t.Any, usual)(number, frame)
 
         if callable(usual):

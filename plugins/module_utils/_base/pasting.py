@@ -64,8 +64,14 @@ class Start:
     #: the variables whose values come from other ``-e`` options
     typed: dict[str, t.Any] = field(default_factory=dict)
     dr_node: str = HOST
-    #: whether this run has created a cluster, which uses up ``dsm_start_over``
+    #: whether this run has created a cluster
     created: bool = False
+
+    @property
+    def has_started_over(self) -> bool:
+        """Whether ``dsm_start_over`` is used up. It was about the former recovery, and must not wipe the new one."""
+        asked = text_of({**self.from_files, **self.typed}.get("dsm_start_over"))
+        return self.created and asked.lower() not in ("", "0", "false", "no", "off")
 
     def note_variables(self, given: t.Mapping[str, t.Any], file: str = "") -> None:
         """Note the next ``-e`` option. As in Ansible, it wins over earlier ones."""
@@ -162,8 +168,7 @@ def _repeated(start: Start, added: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     for name, value in start.from_files.items():
         if name in _GROWING and name in added and may_be_shown(name, value):
             values.setdefault(name, value)
-    if start.created and {**start.from_files, **start.typed}.get("dsm_start_over"):
-        # The word was about the recovery that is gone. It must not wipe the new one, to which clients may have written.
+    if start.has_started_over:
         for name in ("dsm_start_over", "dsm_attested_by"):
             values.pop(name, None)
             if name in start.from_files:

@@ -137,6 +137,15 @@ def _new_lines(messages: t.Iterable[list[str]], said: list[str]) -> list[str]:
     return found
 
 
+def interruption(run: Run, task: str) -> list[str]:
+    """Return what to say after Ctrl-C."""
+    told = [f"{run.playbook} was interrupted at: {task}"]
+    if not run.has_started_over:
+        return [*told, "Run the same command again: it continues."]
+    again = f"It has started over. Go on without dsm_start_over, which would wipe the new recovery: {command(THIS_RUN)}"
+    return [*told, *_wrapped(run, again, set()), *_wrapped(run, left_out(run), set())]
+
+
 def _headline(run: Run, failed: t.Collection[str]) -> str:
     end, name = "failed" if failed else "succeeded", run.template or run.playbook
     if run.check:

@@ -141,6 +141,13 @@ def test_a_run_that_has_started_over_is_not_told_to_do_so_again() -> None:
     assert commands(run) == ["fail_over -e '@my site.yml' -e dsm_confirm=dr1 -e dsm_start_over="]
 
 
+def test_ctrl_c_after_starting_over_does_not_ask_for_the_same_command() -> None:
+    run = failed(dsm_confirm="dr1", dsm_start_over="true", dsm_attested_by="Ada")
+    assert summary.interruption(run, "Wipe")[1:] == ["Run the same command again: it continues."]
+    run.created = True
+    assert summary.interruption(run, "Restore")[-1] == f"    {BEGIN}fail_over -e dsm_confirm=dr1"
+
+
 def test_a_name_that_was_given_is_not_asked_for_again() -> None:
     run = failed(f"A: a. What to do: add -e dsm_start_over=true {ATTESTED}.", dsm_attested_by="Ada")
     assert commands(run) == ["fail_over -e \"dsm_attested_by='Ada'\" -e dsm_start_over=true"]
