@@ -35,7 +35,7 @@ class Pasted(NamedTuple):
 
 @dataclass
 class Shift:
-    """What the operator ran. ``stuck``: why clients are not served. ``wiped``: recoveries that were wiped unasked."""
+    """What the operator ran. ``stuck``: why he gave up. ``wiped``: recoveries that were wiped unasked."""
 
     runs: list[Pasted] = field(default_factory=list)
     stuck: str = ""
@@ -74,19 +74,19 @@ class Paster:
         self._tried: set[tuple[object, str]] = set()
 
     def work(self, options: str = "") -> Shift:
-        """Begin with ``fail_over`` and these options, and go on until the recovery serves clients or he is stuck."""
+        """Begin with ``fail_over`` and these options, and go on until a run succeeds and clients are served."""
         shift = Shift()
         line = f"ansible-playbook -i {self._site.inventory} kmsops.fortanix_dsm.fail_over "
         line += options or f"-e dsm_confirm={self._host}"
         while len(shift.runs) < MOST_RUNS:
             self._run(line, shift)
-            if self._is_served():
+            if self._is_served() and not shift.runs[-1].played.code:
                 return shift
             line = self._next(shift.runs[-1])
             if not line:
                 shift.stuck = "the summary has no command that he has not tried, and no action that helps"
                 return shift
-        shift.stuck = f"clients are not served after {MOST_RUNS} runs"
+        shift.stuck = f"he is not done after {MOST_RUNS} runs"
         return shift
 
     def _is_served(self) -> bool:

@@ -73,8 +73,8 @@ def fail_over(site: Site, *traits: str, options: str = "") -> Shift:
     shift = Paster(site, "dr1", meanwhile=meanwhile).work(f"{confirmed} {options}".strip())
     assert not shift.stuck and not shift.wiped, shift.transcript
     assert LAST_WRITE in site.world.clusters[site.served_by()].keys, shift.transcript
-    restores = [run for _line, played in shift.runs for run in played.ran("cluster_create")]
-    assert len(restores) == 1, shift.transcript
+    creations = [run for _line, played in shift.runs for run in played.ran("cluster_create")]
+    assert len(creations) == 1, shift.transcript
     assert not any(key in played.output for key in (API_KEY, ROTATED_API_KEY) for _line, played in shift.runs)
     return shift
 
@@ -82,6 +82,14 @@ def fail_over(site: Site, *traits: str, options: str = "") -> Shift:
 def test_all_traits_that_go_together(shipped: Site) -> None:
     shipped.lose_production()
     fail_over(shipped, *(trait for trait in TRAITS if trait != "load balancer that was pointed to the DR node"))
+
+
+@pytest.mark.nightly
+def test_a_load_balancer_that_leads_to_a_recovery_which_cannot_be_identified(shipped: Site) -> None:
+    """Nobody is told to switch off the nodes behind the service name, which are those of the recovery."""
+    shipped.lose_production()
+    shift = fail_over(shipped, "load balancer that was pointed to the DR node", "rotated API key")
+    assert "switch them off" not in shift.transcript
 
 
 @pytest.mark.nightly

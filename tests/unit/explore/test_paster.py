@@ -21,7 +21,7 @@ class ScriptedSite(Site):
 
     def paste(self, line: str) -> Played:
         lines = self.answer(line.removeprefix(BEGIN))
-        return Played(2, "\n".join(["", "SUMMARY ***", *lines]), [])
+        return Played(0 if self.cluster_on("dr1") else 2, "\n".join(["", "SUMMARY ***", *lines]), [])
 
     def restore(self) -> None:
         """Put a new recovery on dr1."""
