@@ -25,7 +25,8 @@ _SWITCH_OFF = re.compile(r"ssh \S+ sudo poweroff")
 #: A line that tells what another playbook would do
 _ABOUT_ANOTHER = re.compile(r"\b[a-z_]+ (?:refuses|would refuse): [A-Z_]+: ")
 _CODE = re.compile(r"\b([A-Z][A-Z_]*): ")
-_CLAUSE_END = re.compile(r"[.;](?= |$)|,(?= or )|$")
+#: The end of a clause, or of a whole command in it
+_CLAUSE_END = re.compile(r"[.;](?= |$)|,(?= or )|\x00+")
 #: Variables with which a person confirms what the run was going to do anyway
 _CONFIRMING = re.compile(r"dsm_(accept|also_dead|confirm|\w+_by)")
 _ADDING_UP = ("dsm_accept", "dsm_also_dead")
@@ -53,7 +54,8 @@ def with_ways_on(refusal: t.Sequence[str]) -> list[str]:
     ]
     told = list(refusal)
     for line, end, added in sorted([*offers, *repetitions[-1:]], key=lambda offer: offer.end, reverse=True):
-        told[line] = f"{told[line][:end]} {command(THIS_RUN, **added)}{told[line][end:]}"
+        then = "Then: " if own[line][:end].endswith("\0") else ""
+        told[line] = f"{told[line][:end]} {then}{command(THIS_RUN, **added)}{told[line][end:]}"
     if not repetitions and any(_SWITCH_OFF.search(text) for text in own.values()):
         told.append(f"After switching off, run this again: {command(THIS_RUN)}")
     if len(together) > 1:
@@ -78,10 +80,9 @@ def _offers(number: int, text: str) -> t.Iterator[_Offer]:
 
 
 def _clause_end(text: str, place: int) -> int:
-    """Return the place after the clause that goes on at ``place``, or that of the next whole command."""
+    """Return the place after the clause that goes on at ``place``."""
     found = _CLAUSE_END.search(text, place)
-    end = found.end() if found else len(text)
-    return text.index("\0", place) if "\0" in text[place:end] else end
+    return found.end() if found else len(text)
 
 
 def _needed_together(offers: t.Sequence[_Offer], refusal: t.Sequence[str]) -> list[_Offer]:

@@ -219,6 +219,11 @@ def test_each_command_follows_its_alternative() -> None:
     ]
 
 
+def test_the_run_is_repeated_after_the_command_that_it_waits_for() -> None:
+    run = failed(f"A: a. Copy it, then run this again: {command('ship_backups')}. To accept it: -e dsm_accept=A.")
+    assert commands(run) == ["ship_backups", "fail_over", "fail_over -e dsm_accept=A"]
+
+
 def test_no_command_is_printed_twice() -> None:
     run = failed(*(f"{code}: a. What to do: {command('ship_backups')}. Then wait." for code in "AB"))
     assert commands(run) == ["ship_backups"]
