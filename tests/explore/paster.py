@@ -3,8 +3,8 @@
 """An operator who types one command of the runbook, and from then on only pastes what summaries print.
 
 Of several commands he takes the first that he has not yet run while the site was as it is now. He replaces YOUR-NAME,
-and nothing else. What only a person can do, he does when a summary asks for it. So an action that would not help
-leaves him stuck, like a summary without a command.
+and nothing else. After a success that prints no command, he goes on with the summary before it. What only a person can
+do, he does when a summary asks for it. So an action that would not help leaves him stuck.
 """
 
 from __future__ import annotations
@@ -83,6 +83,8 @@ class Paster:
             if self._is_served() and not shift.runs[-1].played.code:
                 return shift
             line = self._next(shift.runs[-1])
+            if not line and not shift.runs[-1].played.code and len(shift.runs) > 1:
+                line = self._next(shift.runs[-2], done=shift.runs[-1].line)
             if not line:
                 shift.stuck = "the summary has no command that he has not tried, and no action that helps"
                 return shift
@@ -108,8 +110,8 @@ class Paster:
         if ".fail_over " in line:
             self._recoveries = self._recoveries.union(after.clusters.keys() - before.clusters.keys())
 
-    def _next(self, last: Pasted) -> str:
-        """Read a summary up to the first new command, and do what it asks of a person. Return that command."""
+    def _next(self, last: Pasted, done: str = "") -> str:
+        """Return the first new command of a summary other than ``done``, and do what it asks of a person before."""
         self._site.wait(READING)
         read, has_acted = "", False
         for text in last.played.summary_lines:
@@ -118,7 +120,7 @@ class Paster:
                 continue
             has_acted = self._act(read) or has_acted
             line = text.strip().replace("YOUR-NAME", NAME)
-            if (self._state(), line) not in self._tried:
+            if line != done and (self._state(), line) not in self._tried:
                 return line
         # The runbook says: "If a command fails, do what its summary says and run it again."
         has_acted = self._act(read) or has_acted

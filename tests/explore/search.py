@@ -22,9 +22,9 @@ MANUAL = (
     "prepare dr1; prepare dr2; write; production lost; fail_over dr1; expand; production back; abort dr1",
     "prepare dr1; dc2-n1 dies; replace dc2-n1 spare1",
     # An operator who only pastes
-    f"prepare dr1; write; ship now; production lost; {GO_ON}",
-    f"prepare dr1; write; backup of dc1-n1; production lost; fail_over dr1; ship; {GO_ON}",
-    f"prepare dr1; production lost; fail_over dr1; store1 dies; {GO_ON}",
+    f"prepare dr1; write; backup of dc1-n1; production lost; {GO_ON}",
+    f"prepare dr1; write; fail_over dr1; backup of dc1-n1; production lost; {GO_ON}",
+    f"prepare dr1; write; fail_over dr1; production lost; store1 dies; {GO_ON}",
     f"prepare dr1; production lost; spare1 dies; {GO_ON}",
     # Regression tests for lost data
     "prepare dr1; controller cut off; open dr1",

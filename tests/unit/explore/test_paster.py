@@ -40,6 +40,13 @@ def test_he_takes_the_first_command_that_is_new_and_stops_in_a_circle(tmp_path: 
     assert ran == [FIRST, "a -e \"dsm_accepted_by='Ada Example'\"", "b"] and "no command" in shift.stuck
 
 
+def test_after_a_success_without_a_command_he_goes_on_with_the_summary_before(tmp_path: Path) -> None:
+    site = ScriptedSite(tmp_path)
+    site.restore()
+    site.answer = lambda command: [printed("ship"), printed("restore")] if command == FIRST else []
+    assert [line.removeprefix(BEGIN) for line, _played in Paster(site, "dr1").work().runs] == [FIRST, "ship", "restore"]
+
+
 def test_he_gives_up_after_eight_runs(tmp_path: Path) -> None:
     site = ScriptedSite(tmp_path)
     site.answer = lambda command: [printed(f"{command}x")]
