@@ -108,6 +108,11 @@ options:
         it.
       - If omitted, kits may be 31 days old, and a cluster that never had one is not at risk for that.
     type: int
+  controller_time:
+    description:
+      - Time of the controller, in seconds since the epoch. If the clock of the store is behind it, that is reported,
+        and ages are counted by this time.
+    type: float
   fail_when:
     description: Verdict from which on RV(fails) is true.
     type: str
@@ -247,6 +252,7 @@ def argument_spec() -> dict[str, t.Any]:
         "target_data_loss": {"type": "int"},
         "target_recovery_time": {"type": "int"},
         "recovery_kit_days": {"type": "int"},
+        "controller_time": {"type": "float"},
         "fail_when": {"type": "str", "choices": ["not_ready", "at_risk", "never"], "default": "not_ready"},
         "output": {"type": "path"},
     }
@@ -259,6 +265,7 @@ def body(shell: Shell) -> Outcome:
     same = ("name", "production", "silence", "missing", "attested", "rotated_at", "grace", "recovery_kit_days")
     seen = situation.Situation(
         **{name: params[name] for name in same},
+        now=params["controller_time"] or 0.0,
         standby=[situation.StandBy(**one) for one in params["standby"]],
         schedule=params["cron_schedule"] if _schedule(params["cron_schedule"]) else "",
         data_loss_target=params["target_data_loss"],

@@ -13,6 +13,7 @@ import typing as t
 
 from .._base.documents import utc_seconds, utc_text
 from .._report.formatting import duration, when
+from .._store.freshness import age, is_in_the_future
 from .duration import against_target
 
 Drill = t.Mapping[str, t.Any]
@@ -36,6 +37,7 @@ LAST = "prove"
 #: Name of the step for the time between two runs of one recovery, which people spend on decisions.
 PAUSE = "pause"
 _RUNNING = "the run ended here, or has not ended yet"
+_CLOCK_WENT_BACK = "the clock of the store went back during this step"
 _CHANGES = {"datacenter": "data centre", "version": "release"}
 
 
@@ -94,7 +96,7 @@ def step(drill: Drill, name: str, now: float, backup: Drill | None = None, messa
     if backup is not None:
         found["backup"] = dict(backup)
         if backup["taken_at"]:
-            lost = max(0, int(utc_seconds(found["began"]) - utc_seconds(backup["taken_at"])))
+            lost = age(utc_seconds(backup["taken_at"]), utc_seconds(found["began"]))
             found["data_loss"] = against_target(lost, found["data_loss"]["target"])
     found["steps"].append(_step(name, now, STEPS[name][0], 0.0, "failed", _RUNNING))
     return _told(found)
@@ -135,6 +137,11 @@ def end(
         unproved.insert(0, f"nothing was proved: {refused or 'no canary keys were checked'}")
     if not nodes and found["nodes_before"]:
         unproved.append("that production is unchanged")
+    if found["backup"]["taken_at"] and found["data_loss"]["seconds"] is None:
+        unproved.append("the data loss: the clock of the store is behind the time of the backup")
+    is_timed = all(one["message"] != _CLOCK_WENT_BACK for one in found["steps"])
+    if not is_timed:
+        unproved.append("the recovery time: the clock of the store went back")
     found.update(
         result=PASSED if passed else FAILED,
         ended=utc_text(now),
@@ -145,7 +152,7 @@ def end(
         nodes_after=list(nodes),
     )
     ends = [number for number, one in enumerate(found["steps"]) if one["name"] == LAST and one["result"] == "ok"]
-    if ends:
+    if ends and is_timed:
         counted = [one["seconds"] for one in found["steps"][: ends[-1] + 1] if one["spent_on"] != "people"]
         found["recovery_time"] = against_target(round(sum(counted)), found["recovery_time"]["target"])
     return _told(found)
@@ -205,7 +212,9 @@ def _closed(drill: Drill, now: float, result: str, message: str) -> dict[str, t.
     found = {**drill, "steps": [dict(one) for one in drill["steps"]]}
     last = found["steps"][-1] if found["steps"] else None
     if last is not None and last["message"] == _RUNNING:
-        last.update(seconds=round(max(0.0, now - utc_seconds(last["began"])), 1), result=result, message=message)
+        began = utc_seconds(last["began"])
+        message = message or (_CLOCK_WENT_BACK if is_in_the_future(began, now) else "")
+        last.update(seconds=round(max(0.0, now - began), 1), result=result, message=message)
     return found
 
 
@@ -229,7 +238,8 @@ def _told(drill: dict[str, t.Any]) -> dict[str, t.Any]:
     failed = _failed(drill)
     where, taken = drill["node"], when(drill["backup"]["taken_at"])
     if drill["result"] == PASSED:
-        took = duration(drill["recovery_time"]["seconds"])
+        seconds = drill["recovery_time"]["seconds"]
+        took = "an unknown time" if seconds is None else duration(seconds)
         told = f"Passed on {where}: the backup of {taken} was restored in {took}, and its keys work."
     elif drill["result"] == FAILED:
         why = "; ".join(drill["differences"]) or ("nothing was proved" if drill["steps"] else "it could not begin")

@@ -26,7 +26,7 @@ def reports(
 ) -> list[dict[str, t.Any]]:
     """A report for each requested cluster, worst verdict first. Raises ``Refused`` or ``Unreadable``.
 
-    :param seen: what this run and the operator know; the rest comes from the store
+    :param seen: what this run and the operator know, with the time of the controller; the rest comes from the store
     """
     if cluster_id or fingerprint:
         stores = [ClusterStore.require(root, cluster_id=cluster_id, fingerprint=fingerprint)]
@@ -34,7 +34,9 @@ def reports(
         stores = [ClusterStore(root, identity) for identity in identities(root).values()]
     if not stores:
         raise Refused(f"The store {root} is still empty.", "STORE_EMPTY", f"Ship the first backup with {prepare()}")
-    found = []
+    found, now = [], time.time()
+    # Of two clocks the later one counts, so that no backup looks younger than it is.
+    behind = seen.now - now if freshness.is_in_the_future(seen.now, now) else 0.0
     for store in stores:
         chain = store.ledger.chain()
         folded = ledger.fold(chain.events).as_dict()
@@ -42,7 +44,8 @@ def reports(
         own = looked and (len(stores) == 1 or _is_about(store, folded, seen))
         known = replace(
             seen if own else _not_queried(folded, seen),
-            now=time.time(),
+            now=now + behind,
+            behind=behind,
             cluster_id=store.identity.cluster_id,
             folded=folded,
             log={
@@ -56,7 +59,8 @@ def reports(
         )
         if known.schedule and (published := freshness.latest(store.entries())):
             late = freshness.problems(published, now=known.now, schedule=cron.parse(known.schedule), grace=known.grace)
-            known = replace(known, late=late)
+            # The clock is judged with and without a schedule.
+            known = replace(known, late=[one for one in late if one.code != "CLOCK_SKEW"])
         found.append(judge(known))
     return sorted(found, key=lambda one: (-list(VERDICTS.values()).index(one["verdict"]), one["cluster"]["id"]))
 

@@ -20,6 +20,7 @@ from .._plan.observed_backups import Times
 from .._plan.requests import rotation_problems
 from .._plan.site import Backup
 from .._report.formatting import between, count, duration, when
+from .._store.freshness import age, is_in_the_future
 from . import dr_nodes
 from .duration import against_target, estimate
 from .situation import AT_RISK, BAD, GOOD, OBSERVED, ORDER, PROVED, UNKNOWN, VERDICTS, Fact, Result, Situation
@@ -42,12 +43,13 @@ def judge(known: Situation) -> dict[str, t.Any]:
         best = None
     backup = best.backup if best else None
     taken = dr_nodes.taken(backup) if backup else None
-    lost = max(0, int(known.now - taken)) if taken is not None else None
+    lost = age(taken, known.now) if taken is not None and not _from_the_future(known) else None
     recovery = _recovery_time(known, backup)
     # While one node can open the newest backup, a problem of another node is only a risk.
     worst = AT_RISK if any(one.usable and one.backup and not one.unfit for one in candidates) else BAD
     facts = [
-        *_backup_facts(known, best, taken),
+        *_clock_facts(known),
+        *_backup_facts(known, best, lost),
         *(fact for one in candidates for fact in dr_nodes.facts(known, one, worst)),
         *_recovery_facts(known, recovery, best),
         *_drill_facts(known),
@@ -82,7 +84,28 @@ def judge(known: Situation) -> dict[str, t.Any]:
 # -- backups ----------------------------------------------------------------------------------------------------------
 
 
-def _backup_facts(known: Situation, best: dr_nodes.Candidate | None, taken: float | None) -> list[Fact]:
+def _from_the_future(known: Situation) -> str:
+    """Time at which the last backup was published, if the clock has not reached it. Then no age can be told."""
+    last = max((str(one.get("published_at") or "") for one in known.backups), default="")
+    return last if last and is_in_the_future(utc_seconds(last), known.now) else ""
+
+
+def _clock_facts(known: Situation) -> list[Fact]:
+    """Fact that the clock of the store is behind, which makes old backups look new."""
+    if published := _from_the_future(known):
+        message = (
+            "the clock of the store is behind, or was ahead, so that the data loss is unknown: it is "
+            f"{when(utc_text(known.now))}, and a backup was published on {when(published)}"
+        )
+    elif known.behind:
+        message = f"the clock of the store is {duration(known.behind)} behind that of the controller"
+    else:
+        return []
+    remedy = f"Correct the clock (timedatectl set-ntp true), then: {command('ship_backups')}"
+    return [Fact("CLOCK_SKEW", known.cluster_id, AT_RISK, OBSERVED, message, remedy)]
+
+
+def _backup_facts(known: Situation, best: dr_nodes.Candidate | None, lost: int | None) -> list[Fact]:
     """Facts about how much data a recovery would lose now, and about problems of the newest backup."""
     found = [
         Fact(one.code, known.cluster_id, AT_RISK, OBSERVED, f"backups are late: {one.message}", command("ship_backups"))
@@ -100,11 +123,13 @@ def _backup_facts(known: Situation, best: dr_nodes.Candidate | None, taken: floa
         found.append(
             Fact("INCOMPLETE", name, AT_RISK, OBSERVED, f"a part is missing: {lacks}", command("escrow_parts"))
         )
-    if taken is None:
+    taken = dr_nodes.taken(best.backup)
+    if _from_the_future(known):
+        return found
+    if taken is None or lost is None:
         message = f"the age of the backup is unknown: {name}"
         return [*found, Fact("DATA_LOSS", name, AT_RISK, UNKNOWN, message, command("ship_backups"))]
-    lost, allowed = known.now - taken, f"the target is {duration(limit)}"
-    state = known.state_of_loss(lost)
+    state, allowed = known.state_of_loss(lost), f"the target is {duration(limit)}"
     message = f"a recovery loses {duration(lost)} of data: {name} is the newest backup that {best.host.name} opens"
     # A new backup only helps if the node can open it.
     again = prepare(best.host.name) if best.unfit else command("ship_backups")

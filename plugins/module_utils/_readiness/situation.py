@@ -46,6 +46,7 @@ class Situation:
     :param rotated_at: when the master key was last rotated, if the operator told it
     :param recovery_kit: when the newest recovery kit was built (s); 0 if no kit is left, None if there never was one
     :param recovery_kit_days: its maximum age; 0 if no kit is needed, None if that depends on whether there ever was one
+    :param behind: how far the clock of the store is behind that of the controller (s), which ``now`` is from then
     :param inventory: whether the inventory has this cluster, so that ``standby`` is complete
     """
 
@@ -69,6 +70,7 @@ class Situation:
     recovery_time_target: int | None = None
     recovery_kit: float | None = None
     recovery_kit_days: int | None = None
+    behind: float = 0.0
     inventory: bool = True
 
     @property

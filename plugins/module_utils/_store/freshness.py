@@ -19,6 +19,16 @@ from .manifest import Manifest
 MAX_SKEW = 300
 
 
+def is_in_the_future(moment: float, now: float) -> bool:
+    """Whether a clock is behind something that has happened, so that it tells no ages."""
+    return moment > now + MAX_SKEW
+
+
+def age(moment: float, now: float) -> int | None:
+    """Seconds since something has happened; None if the clock is behind it by more than clocks usually differ."""
+    return None if is_in_the_future(moment, now) else max(0, int(now - moment))
+
+
 def last_due(schedule: Schedule, now: float, grace: float) -> float | None:
     """The last scheduled time whose ``grace`` (s) ended before ``now``; None if there is none."""
     due = schedule.last_until(datetime.fromtimestamp(now - grace, tz=timezone.utc))
@@ -71,15 +81,15 @@ def problems(
         return [Problem("NO_BACKUP", "there is no published backup")]
     last = published[-1]
     found = []
-    age = now - taken(last)
-    if max_age is not None and age > max_age:
+    seconds = now - taken(last)
+    if max_age is not None and seconds > max_age:
         came = f" and published {last.published_at}" if utc_seconds(last.published_at) - taken(last) > MAX_SKEW else ""
         message = (
-            f"the newest backup {last.id} was taken {utc_text(taken(last))}{came}, so it is {spoken(age)} old; "
+            f"the newest backup {last.id} was taken {utc_text(taken(last))}{came}, so it is {spoken(seconds)} old; "
             f"{max_age:.0f} s are allowed"
         )
         found.append(Problem("STALE", message))
-    if utc_seconds(last.published_at) > now + MAX_SKEW:
+    if is_in_the_future(utc_seconds(last.published_at), now):
         message = (
             f"the newest backup {last.id} was published in the future: {last.published_at}, the time is now "
             f"{utc_text(now)}"
@@ -102,7 +112,9 @@ def problems(
 
 
 def spoken(seconds: float) -> str:
-    """A duration in days, hours, minutes or seconds."""
+    """An age in days, hours, minutes or seconds. Only a clock that is behind makes it negative."""
+    if seconds < -MAX_SKEW:
+        return f"an unknown time (the clock is at least {spoken(-seconds)} behind)"
     for unit, length in (("days", 86400), ("hours", 3600)):
         if seconds >= 2 * length:
             return f"{seconds / length:.1f}".replace(".0", "") + f" {unit}"

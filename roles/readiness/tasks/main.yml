@@ -35,6 +35,7 @@
     target_data_loss: "{{ readiness_target_data_loss | int | default(omit, true) }}"
     target_recovery_time: "{{ readiness_target_recovery_time | int | default(omit, true) }}"
     recovery_kit_days: "{{ (readiness_recovery_kit_days | string | length > 0) | ternary(readiness_recovery_kit_days, omit) }}"
+    controller_time: "{{ now().timestamp() }}"
     fail_when: "{{ readiness_fail_when }}"
     metrics: "{{ readiness_metrics | default(omit, true) }}"
     output: "{{ readiness_output | default(omit, true) }}"

@@ -63,6 +63,21 @@ def test_one_that_passes() -> None:
     assert found["sentence"].endswith(" UTC was restored in 6 min 40 s, and its keys work.")
 
 
+def test_a_clock_that_is_behind_the_backup_measures_no_data_loss() -> None:
+    found = drill.step(begun(), "prove", BEGAN, {**BACKUP, "taken_at": "2026-12-16T09:00:00Z"})
+    found = drill.end(found, BEGAN + 10, proved=["canary"], nodes=NODES)
+    assert found["data_loss"] == {"seconds": None, "target": 7200, "met": None}
+    assert found["not_proved"] == ["the data loss: the clock of the store is behind the time of the backup"]
+
+
+def test_a_clock_that_goes_back_measures_no_recovery_time() -> None:
+    found, now = played("restore")
+    found = drill.end(drill.step(found, "prove", now - 86400), now - 86390, proved=["canary"], nodes=NODES)
+    assert found["result"] == "passed" and "in an unknown time" in found["sentence"]
+    assert found["not_proved"] == ["the recovery time: the clock of the store went back"]
+    assert duration.estimate([found], 1000)[0] is None
+
+
 @pytest.mark.parametrize("step", ["", *(name for name, _seconds in STEPS)])
 def test_a_run_that_dies_says_where(step: str) -> None:
     found = played(step)[0] if step else begun()

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import hashlib
 import tarfile
+import time
 from pathlib import Path
 
 import pytest
@@ -48,6 +49,20 @@ def test_the_schedule_only_applies_to_the_cluster_that_was_queried_and_has_a_bac
         seen = gather.Situation(production=production, schedule="* * * * *", grace=0)
         facts = [fact for report in gather.reports(str(tmp_path), "", "", [], seen) for fact in report["facts"]]
         assert [fact["subject"] for fact in facts if fact["message"].startswith("backups are late")] == late
+
+
+@pytest.mark.parametrize("schedule", ["", "0 0 1 1 *"])
+def test_a_slow_clock_of_the_store_is_told_once_and_makes_no_backup_younger(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, schedule: str
+) -> None:
+    filled(tmp_path, "one", True)
+    now, seen = time.time(), gather.Situation(production={"version": "5.4.2031"}, standby=[gather.StandBy("dr1", "dr")])
+    (right,) = gather.reports(str(tmp_path), "", "", [], seen)
+    monkeypatch.setattr(time, "time", lambda: now - 86400)
+    for controller, loss in ((0.0, None), (now, pytest.approx(right["data_loss"]["seconds"], abs=60))):
+        (found,) = gather.reports(str(tmp_path), "", "", [], gather.replace(seen, now=controller, schedule=schedule))
+        assert [one["code"] for one in found["facts"]].count("CLOCK_SKEW") == 1
+        assert found["data_loss"]["seconds"] == loss
 
 
 def test_an_empty_store_is_told_from_one_with_other_clusters(tmp_path: Path) -> None:

@@ -191,6 +191,9 @@ CASES: dict[str, tuple[dict[str, Any], str, set[str]]] = {
         "at_risk",
         {"LATE", "DATA_LOSS"},
     ),
+    "the clock is a day behind": ({"now": utc_seconds("2026-12-21T02:05:00Z")}, "at_risk", {"CLOCK_SKEW"}),
+    "it is a minute behind the backup": ({"now": utc_seconds("2026-12-22T01:12:00Z")}, "ready", set()),
+    "it is behind that of the controller": ({"behind": 3600.0}, "at_risk", {"CLOCK_SKEW"}),
     "backups stopped": ({"now": utc_seconds("2026-12-22T06:13:00Z")}, "not_ready", {"DATA_LOSS"}),
     "the newest was never verified": (
         {"backups": (GOLDEN, backup(2, "2026-12-22T01:13:00Z", verdict="unverified", verified=False))},
@@ -264,6 +267,12 @@ def test_the_report_says_what_is_lost_how_long_it_takes_and_what_comes_next() ->
     assert found["sentence"] == "Ready: dr1 can take over, in 20 min to 25 min, with 52 min of data lost."
     assert [one["at"] for one in found["next"]] == ["2026-12-22T03:13:00Z", "2027-02-22T10:31:09Z"]
     assert found["backups"][-1]["pairs"] == {"dr1": "presumed"}
+
+
+def test_a_clock_that_is_behind_tells_no_data_loss() -> None:
+    found = judgement.judge(replace(READY, now=READY.now - 86400))
+    assert found["data_loss"] == {"seconds": None, "target": 7200, "met": None}
+    assert "Data loss" not in "".join(readiness_wording.lines([found])) and "clock" in found["sentence"]
 
 
 def test_the_node_that_opens_the_newest_backup_is_chosen() -> None:

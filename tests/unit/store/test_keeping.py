@@ -88,6 +88,12 @@ def test_notes_that_are_not_understood_are_an_error(data: bytes, code: str) -> N
 # -- freshness ---------------------------------------------------------------------------------------------------------
 
 
+def test_a_clock_that_is_behind_tells_no_age() -> None:
+    assert [freshness.age(1000, now) for now in (1060, 990, 0)] == [60, 0, None]
+    assert freshness.spoken(-10) == "0 s"
+    assert freshness.spoken(-86400) == "an unknown time (the clock is at least 24 hours behind)"
+
+
 def published(when: str, size: int = 100, started: str | None = None, mtime: str | None = None) -> manifest.Manifest:
     return manifest.Manifest(
         CLUSTER, "aa" * 32, 1, BACKUP, 1, when, "r", "5.4", (), started, "observed" if started else "unknown", (),
