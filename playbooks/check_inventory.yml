@@ -134,5 +134,7 @@
     - name: Show which hosts are production
       ansible.builtin.debug:
         msg: "{{ hostvars.localhost.__dsm_production.told }}"
-      when: hostvars.localhost.__dsm_production.told | length > 0
+      when:
+        - hostvars.localhost.__dsm_production.told | length > 0
+        - not (__dsm_tells_production | default(false))
       run_once: true

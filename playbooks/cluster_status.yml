@@ -7,10 +7,88 @@
     dsm_if_outdated: report
     dsm_needed_groups: "{{ (__dsm_nodes | length > 0) | ternary([], [__dsm_dr_nodes_group]) }}"
     dsm_runs_on: "{{ [__dsm_nodes_group, __dsm_dr_nodes_group, __dsm_spare_nodes_group] }}"
+    __dsm_tells_production: true
 
+- name: Ask all hosts what they are
+  ansible.builtin.import_playbook: private/observe.yml
+
+# Runs on all hosts, so that --limit cannot skip it, but connects to none.
+- name: Ask the planner which cluster is production, and which one clients use
+  hosts: localhost:all
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  vars_files: [vars/hosts.yml]
+  run_once: true
+  tasks:
+    - name: Plan what clients need to use production
+      kmsops.fortanix_dsm.plan:
+        goal: status
+      failed_when: false
+      register: __dsm_planned
+
+    - name: Compare that with the event log and the inventory
+      ansible.builtin.set_fact:
+        __dsm_advice: >-
+          {{ hostvars.localhost.__dsm_production | kmsops.fortanix_dsm._advice(__dsm_planned.state | default({}), __dsm_dr_nodes) }}
+      # An inventory may have the controller as 127.0.0.1.
+      delegate_to: "{{ hostvars.localhost.inventory_hostname }}"
+      delegate_facts: true
+
+    - name: Show which hosts are production
+      ansible.builtin.debug:
+        msg: "{{ hostvars.localhost.__dsm_advice.told }}"
+      when: hostvars.localhost.__dsm_advice.told | length > 0
+
+# With localhost, the run goes on to the status even if all other hosts fail here.
+- name: Show the state of the DR nodes and spare nodes, and whether production could be recovered now
+  hosts: "{{ __dsm_dr_nodes_group }}:{{ __dsm_spare_nodes_group }}:{{ __dsm_store_group }}:localhost"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  vars_files: [vars/hosts.yml]
+  ignore_unreachable: true
+  tasks:
+    - name: Show the state of the node
+      when: inventory_hostname in __dsm_standby
+      block:
+        - name: Plan what each playbook would do with the node
+          kmsops.fortanix_dsm.plan:
+            goal: status
+            host: "{{ inventory_hostname }}"
+            backup: "{{ dsm_backup_id | default('latest', true) | string }}"
+            accept: "{{ dsm_accept | default([], true) | kmsops.fortanix_dsm.dsm_codes }}"
+          register: node_state_planned
+
+        - name: Show what the node is used for
+          ansible.builtin.debug:
+            msg: "{{ node_state_planned.state.lines | first }}"
+
+        - name: Show details of what each playbook would do with a DR node
+          ansible.builtin.debug:
+            msg: "{{ node_state_planned.state.lines }}"
+          when: __dsm_dr_nodes_group in group_names
+
+    - name: Show whether production could be recovered now
+      when: __dsm_store_group in group_names
+      block:
+        - name: Compare what is needed with what there is
+          ansible.builtin.include_role:
+            name: kmsops.fortanix_dsm.readiness
+          vars:
+            # Without a DR node the state is clear, so do not wait for nodes that are down.
+            readiness_members: "{{ hostvars.localhost.__dsm_advice.hosts if readiness_dr_nodes | length > 0 else [] }}"
+            readiness_dr_nodes: "{{ __dsm_dr_nodes }}"
+            readiness_spare_nodes: "{{ __dsm_spare_nodes }}"
+            readiness_metrics: ''
+            readiness_output: ''
+
+        - name: Show the verdict
+          ansible.builtin.debug:
+            msg: "{{ readiness_found.line }} Details: ansible-playbook -i inventory kmsops.fortanix_dsm.report_readiness"
+
+# This comes last, because its queries of single nodes replace those of all endpoints, which plans need.
 - name: Show the status of production
   hosts: >-
-    {{ (hostvars | default({})).localhost.__dsm_production.hosts | default([]) + [__dsm_store_group] }}
+    {{ (hostvars | default({})).localhost.__dsm_advice.hosts | default([]) + [__dsm_store_group] }}
   strategy: ansible.builtin.linear
   gather_facts: false
   vars_files: [vars/hosts.yml]
@@ -21,55 +99,8 @@
         name: kmsops.fortanix_dsm.cluster_status
         rolespec_validate: false
       vars:
-        cluster_status_nodes: "{{ hostvars.localhost.__dsm_production.hosts }}"
+        cluster_status_nodes: "{{ hostvars.localhost.__dsm_advice.hosts }}"
         cluster_status_store: "{{ __dsm_store }}"
-        cluster_status_urgent: "{{ hostvars.localhost.__dsm_production.urgent }}"
-      when: hostvars.localhost.__dsm_production.hosts | length > 0
-
-- name: Ask all hosts what they are
-  ansible.builtin.import_playbook: private/observe.yml
-
-- name: Show the state of the DR nodes and spare nodes
-  hosts: "{{ __dsm_dr_nodes_group }}:{{ __dsm_spare_nodes_group }}"
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  vars_files: [vars/hosts.yml]
-  tasks:
-    - name: Plan what each playbook would do with the node
-      kmsops.fortanix_dsm.plan:
-        goal: status
-        host: "{{ inventory_hostname }}"
-        backup: "{{ dsm_backup_id | default('latest', true) | string }}"
-        accept: "{{ dsm_accept | default([], true) | kmsops.fortanix_dsm.dsm_codes }}"
-      register: node_state_planned
-
-    - name: Show what the node is used for
-      ansible.builtin.debug:
-        msg: "{{ node_state_planned.state.lines | first }}"
-
-    - name: Show details of what each playbook would do with a DR node
-      ansible.builtin.debug:
-        msg: "{{ node_state_planned.state.lines }}"
-      when: __dsm_dr_nodes_group in group_names
-
-- name: Show whether production could be recovered now
-  hosts: "{{ __dsm_store_group }}"
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  vars_files: [vars/hosts.yml]
-  ignore_unreachable: true
-  tasks:
-    - name: Compare what is needed with what there is
-      ansible.builtin.include_role:
-        name: kmsops.fortanix_dsm.readiness
-      vars:
-        # Without a DR node the state is clear, so do not wait for nodes that are down.
-        readiness_members: "{{ hostvars.localhost.__dsm_production.hosts if readiness_dr_nodes | length > 0 else [] }}"
-        readiness_dr_nodes: "{{ __dsm_dr_nodes }}"
-        readiness_spare_nodes: "{{ __dsm_spare_nodes }}"
-        readiness_metrics: ''
-        readiness_output: ''
-
-    - name: Show the verdict
-      ansible.builtin.debug:
-        msg: "{{ readiness_found.line }} Details: ansible-playbook -i inventory kmsops.fortanix_dsm.report_readiness"
+        cluster_status_urgent: "{{ hostvars.localhost.__dsm_advice.urgent }}"
+        __cluster_status_alone: "{{ hostvars.localhost.__dsm_advice.alone }}"
+      when: hostvars.localhost.__dsm_advice.hosts | length > 0

@@ -26,7 +26,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle imp
     responses,
     wording,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import preflight, released
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import advice, preflight, released
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import scenarios
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import (
     awx,
@@ -197,6 +197,7 @@ def witnesses(
 
 #: Those that begin with an underscore are private, and can change at any time.
 FILTERS: dict[str, t.Callable[..., t.Any]] = {
+    "_advice": advice.advise,
     "_by_variable": _role_options.by_variable,
     "_named_endpoints": _inventory.named_endpoints,
     "_scenario": scenarios.understood,

@@ -251,7 +251,8 @@ state:
     - What O(host) is used for (C(kind), C(why)), and with V(prepare), V(rehearse), V(fail_over) and V(expand) in
       C(actions) what a playbook would do with it, and in C(reasons) what speaks against that.
     - C(lines) have this for people.
-  returned: if O(goal=status) and O(host) is set
+    - Without O(host), it has private data for the playbook C(cluster_status).
+  returned: if O(goal=status)
   type: dict
 answer:
   description: With V(move), where production is now, and the next command.
@@ -280,6 +281,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals im
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed import observed
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_backups import Times
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.overview import overview
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_options import goal_of, newest_number
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import (
@@ -368,7 +370,7 @@ def body(shell: Shell) -> Outcome:
         joins=scene.untried_join(planned),
         restores=next((scene.step(one) for one in planned.steps if one.do == "restore"), {}),
         host=scene.host(),
-        state=state(goal, site, told) if goal.do == "status" and goal.host else {},
+        state={} if goal.do != "status" else state(goal, site, told) if goal.host else overview(site, hosts, told),
         production=scene.production(),
         log=scene.log(),
         members=sorted(members_after(planned, goal, site)),

@@ -35,8 +35,12 @@ def cluster_status(
     hostvars: t.Mapping[str, t.Mapping[str, t.Any]],
     asked: t.Mapping[str, t.Any],
     urgent: str = "",
+    alone: bool = False,
 ) -> dict[str, t.Any]:
-    """Return the state of the cluster as plain objects. ``urgent``: what to do before the next step that it needs."""
+    """Return the state of the cluster as plain objects.
+
+    :param urgent: what to do before the next step that it needs, or in its place if that comes ``alone``
+    """
     # Look up each host only once, because Ansible combines all of its variables each time.
     known = {str(host): hostvars[host] for host in hosts}
     declared = [
@@ -49,7 +53,7 @@ def cluster_status(
         for host, variables in known.items()
     ]
     found = status.status(declared, asked)
-    cause, following = status_report.advice(found, urgent)
+    cause, following = status_report.advice(found, urgent, alone)
     return {
         "state": found.state,
         "writable": found.state in (status.FULL, status.DEGRADED),
@@ -67,7 +71,7 @@ def cluster_status(
         "next": following,
         "ask_again": status.unproved(found),
         "ask_from": status.places(found, {one.name for one in declared}),
-        "report": status_report.report(found, urgent),
+        "report": status_report.report(found, urgent, alone),
     }
 
 
@@ -380,5 +384,7 @@ def production(
         **second,
         "endpoints": found["endpoints"] or endpoints(found["hosts"], hostvars),
         "told": [*second["told"], *found["told"]],
+        "compared": found["told"],
+        "generation": int(events.generation(events.production).get("generation") or 0),
         "replaced": watched,
     }

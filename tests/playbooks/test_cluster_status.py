@@ -56,3 +56,35 @@ def test_the_status_is_shown_when_nothing_responds_but_the_dr_node(prepared: Sit
     played = prepared.play("cluster_status")
     assert "The store does not respond" in played.output, played.output
     assert "3 of 3 nodes are down" in played.output and "dr1: unknown" not in played.output, played.output
+
+
+def test_without_the_store_the_nodes_tell_that_the_inventory_is_outdated(replaced: Site) -> None:
+    replaced.world.hosts["store1"].alive = False
+    told = replaced.play("cluster_status").summary
+    assert told.startswith("Reads and writes work") and "Production is dr1" in told, told
+    assert "Start these nodes" not in told and "Do not start its nodes" in told
+
+
+def test_what_the_service_name_leads_to_is_not_switched_off(replaced: Site) -> None:
+    replaced.bring_production_back()
+    replaced.world.service = replaced.production
+    told = replaced.play("cluster_status").summary
+    assert told.startswith("TWO CLUSTERS RUN") and "poweroff" not in told and "serves clients" not in told, told
+    assert "abort_recovery -e dsm_confirm=dr1" in told and "dsm_confirm=dr1 -e dsm_open_service=true" in told
+
+
+@pytest.mark.nightly
+def test_a_spare_that_missed_the_opening_is_connected_by_the_printed_command(expanded: Site) -> None:
+    opening = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada"}
+    expanded.world.hosts["spare2"].alive = False
+    assert expanded.play("fail_over", **opening).code == 0
+    expanded.world.hosts["spare2"].alive = True
+    told = expanded.play("cluster_status").summary
+    assert "lift the isolation of spare2" in told and "fail_over -e dsm_confirm=dr1 -e dsm_open_service=true" in told
+    assert expanded.play("fail_over", **opening).code == 0 and not expanded.world.hosts["spare2"].isolated
+
+
+@pytest.mark.nightly
+def test_the_status_is_shown_even_if_no_plan_can_be_made(prepared: Site) -> None:
+    played = prepared.play("cluster_status", dsm_backup_id="00000099-20260101T000000Z")
+    assert played.code != 0 and "Reads and writes work" in played.summary, played.output

@@ -28,9 +28,9 @@ _NOTHING = "nothing to do."
 _LAST_RESORT = f"call the vendor or plan a failover: {command('fail_over', '--check', dsm_confirm=HOST)}."
 
 
-def report(found: Status, urgent: str = "") -> list[str]:
+def report(found: Status, urgent: str = "", alone: bool = False) -> list[str]:
     """Return the whole report as lines of text."""
-    cause, following = advice(found, urgent)
+    cause, following = advice(found, urgent, alone)
     return [headline(found), "", *_table(found.nodes), "", f"Cause: {cause}", f"Next: {following}"]
 
 
@@ -56,9 +56,11 @@ def headline(found: Status) -> str:
     return "The state of the cluster is unknown."
 
 
-def advice(found: Status, urgent: str = "") -> tuple[str, str]:
-    """Return the cause and the next step. ``urgent``: what to do before it."""
+def advice(found: Status, urgent: str = "", alone: bool = False) -> tuple[str, str]:
+    """Return the cause and the next step. ``urgent``: what to do before it, or in its place if that comes ``alone``."""
     cause, following = _advice(found)
+    if urgent and alone:
+        return cause, urgent
     if urgent:
         following = urgent if following == _NOTHING else f"{urgent} {following}"
     stopped = [node for node in found.nodes if node.mislabelled and node.code.startswith("D")]

@@ -13,7 +13,7 @@ import typing as t
 from collections import Counter
 
 from .._base.names import spelling, spellings
-from .._base.playbooks import ATTESTED, YOUR_NAME, command
+from .._base.playbooks import YOUR_NAME, command
 from .._base.reasons import Reason
 from .._cluster.event_log import EventLog, names_of
 from .identities import Result
@@ -30,6 +30,7 @@ _GOING_ON = {
     "report": "This report is about the current production.",
 }
 _DISCOVER = f"To change an inventory that discover wrote: {command('discover')}"
+_WHICH = f"Switch nothing off before you know which cluster clients use: {command('cluster_status')}"
 
 
 def who(log: Result, groups: Groups, names: Names, then: str) -> Answer:
@@ -137,10 +138,13 @@ def _unread(log: t.Mapping[str, t.Any]) -> list[str]:
 def beside(events: EventLog, names: Names, asked: t.Sequence[Result], read: t.Iterable[Result]) -> Answer:
     """Tell whether a second cluster runs. Its hosts may hold another one by now, so the fingerprint decides.
 
+    Which one is to go depends on the service name, so that is left to :mod:`advice`.
+
     :param asked: the ``clusters`` of an earlier call, as ``health_info`` returns them
     :param read: results of ``cluster_info`` from a loop over the ``unidentified`` of an earlier call
     :returns: ``clusters``, the endpoints of production and of clusters that may run beside it, if there are such;
-        ``unidentified``, those of the latter that respond; ``told`` (sentences); the ``urgent`` next step
+        ``unidentified``, those of the latter that respond, and ``beside``, unless they hold another cluster now;
+        whether production ``works``; ``told`` (sentences); the ``urgent`` next step
     """
     found: dict[str, Answer] = {}
     # An address that production has now no longer belongs to the other cluster.
@@ -153,9 +157,23 @@ def beside(events: EventLog, names: Names, asked: t.Sequence[Result], read: t.It
     there = [one for one in unidentified if one["address"] not in reused]
     works = _writes(one for one in asked if one["cluster"] == events.production)
     replaced = [one for one in there if events.is_retired(one["cluster"])]
-    told = _replaced(replaced, works) if replaced else _recovery(there) if works and _writes(there) else []
+    told = []
+    if replaced:
+        told = [alarm(_writes(replaced), works), f"Look at {_named(replaced)}. {_WHICH}"]
+    elif works and _writes(there):
+        told = [
+            f"TWO CLUSTERS RUN: production is back, and {_named(there)} has a recovery that was not accepted.",
+            _WHICH,
+        ]
     clusters = list(found.values()) if any(one["cluster"] != events.production for one in found.values()) else []
-    return {"clusters": clusters, "unidentified": unidentified, "told": told, "urgent": told[1] if told else ""}
+    return {
+        "clusters": clusters,
+        "unidentified": unidentified,
+        "beside": [{**one, "replaced": one in replaced, "writes": _writes([one])} for one in there],
+        "works": works,
+        "told": told,
+        "urgent": told[1] if told else "",
+    }
 
 
 def _holds_another(result: Result) -> bool:
@@ -168,35 +186,13 @@ def _writes(hosts: t.Iterable[Result]) -> bool:
     return any(one["state"] in ("full", "degraded") for one in hosts)
 
 
-def _replaced(hosts: t.Sequence[Result], works: bool) -> list[str]:
-    """Say that hosts of a replaced production respond. ``works``: whether production accepts writes."""
-    runs = _writes(hosts)
-    if works and runs:
-        told = "TWO CLUSTERS RUN: production and the one that it replaced, where some clients may still write"
-    elif runs:
-        told = "THE REPLACED PRODUCTION RUNS, where some clients may still write, and production does not"
-    else:
-        told = "Hosts of the replaced production have power. Its cluster may run again soon"
-    following = f"Switch off {_named(hosts)}. Do not wipe them yet: they may hold data that exists nowhere else."
-    if runs and not works:
-        following = f"Repair production. {following} To go back to them for good, run declare_production instead."
-    commands = [f"ssh {one['address']} sudo poweroff  # {one['name']}" for one in hosts]
-    return [f"{told}.", following, *commands]
-
-
-def _recovery(hosts: t.Sequence[Result]) -> list[str]:
-    """Say that production is back while a recovery waits to be accepted, so that a person has to choose."""
-    return [
-        f"TWO CLUSTERS RUN: production is back, and {_named(hosts)} has a recovery that was not accepted.",
-        (
-            "Choose one of them. If no client has used the recovery, wipe it with abort_recovery. Otherwise switch off "
-            "production, and go on with fail_over."
-        ),
-        (
-            "ansible-playbook -i inventory kmsops.fortanix_dsm.abort_recovery "
-            f"-e dsm_confirm={hosts[0]['name']} {ATTESTED}"
-        ),
-    ]
+def alarm(replaced_works: bool, production_works: bool) -> str:
+    """Say that hosts of a replaced production respond."""
+    if replaced_works and production_works:
+        return "TWO CLUSTERS RUN: production and the one that it replaced, where some clients may still write."
+    if replaced_works:
+        return "THE REPLACED PRODUCTION RUNS, where some clients may still write, and production does not."
+    return "Hosts of the replaced production have power. Its cluster may run again soon."
 
 
 def _named(hosts: t.Iterable[Result]) -> str:

@@ -14,7 +14,7 @@ __cluster_status_before: >-
 __cluster_status_now: >-
   {{ __cluster_status_nodes | kmsops.fortanix_dsm.dsm_cluster_status(
        hostvars, __cluster_status_own | combine(__cluster_status_others, __cluster_status_own),
-       cluster_status_urgent) }}
+       cluster_status_urgent, __cluster_status_alone | default(false)) }}
 __cluster_status_own: "{{ {cluster_status_api_host: __cluster_status_first} }}"
 __cluster_status_others: >-
   {{ dict(ansible_play_hosts_all | zip(ansible_play_hosts_all | map('extract', hostvars, '__cluster_status_again'))) }}
