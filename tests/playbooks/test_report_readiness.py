@@ -50,6 +50,21 @@ def test_without_production_and_without_the_node_the_event_log_tells(prepared: S
     assert report(prepared, dsm_fail_when="at_risk")[0].code != 0
 
 
+def test_what_would_refuse_a_failover_is_reported(prepared: Site) -> None:
+    prepared.hostvars["dr1"] = {"dsm_serial": "SN-other"}
+    prepared.world.hosts["spare1"].alive = prepared.world.hosts["spare2"].alive = False
+    played, found = report(prepared)
+    assert played.code != 0 and found["recovery"]["node"] is None, played.output
+    assert states(found)["SERIAL_MISMATCH"] == "bad" and states(found)["TOO_FEW_SPARES"] == "at_risk"
+
+
+def test_an_api_key_that_production_rejects_is_reported(prepared: Site) -> None:
+    prepared.variables["dsm_api_key"] = "YXBwOndyb25n"
+    played, found = report(prepared)
+    assert any("status 401" in one["message"] for one in found["facts"] if one["state"] != "good"), played.output
+    assert played.ran("canary") == []
+
+
 def test_a_store_that_does_not_respond_is_never_a_green_job(prepared: Site) -> None:
     prepared.world.hosts["store1"].alive = False
     played, _found = report(prepared)

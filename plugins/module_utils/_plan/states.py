@@ -8,14 +8,16 @@ from __future__ import annotations
 
 import typing as t
 
+from .._base.playbooks import YOUR_NAME, command
 from . import plan_wording
 from .backups import best
-from .effects import without
-from .goals import recovery, unprepared
+from .effects import expected, without
+from .goals import recovery, serves, unprepared
 from .identities import reported_release
+from .overview import is_abandoned, is_led_to
 from .planner import plan
 from .site import REHEARSAL, Site
-from .steps import Goal, Plan
+from .steps import Goal, Plan, Refusal, Way
 
 PREPARING, RECOVERY, DRILL, REMOVED = "preparing", "recovery", "drill", "removed"
 REFUSE = "refuse"
@@ -23,7 +25,7 @@ _KINDS = {
     "production": "a member of production",
     PREPARING: "a member of production while it is being prepared",
     "retired": "a host of the former production",
-    "serving": "the recovered production, which serves clients",
+    "serving": "the recovered production",
     RECOVERY: "a recovery that is not open to clients yet",
     DRILL: "the remains of a rehearsal",
     REMOVED: "removed from production, not wiped yet",
@@ -32,6 +34,9 @@ _KINDS = {
     "empty": "empty, and no backup is known that it can open",
     "unknown": "it does not respond",
 }
+#: Reasons that say nothing against a failover before the disaster: a person says then that production is off, and a
+#: backup waits at the delivery host between any two shipments.
+_USUAL = frozenset({"IS_IT_OFF", "NEWER_BACKUP"})
 _PLAYBOOKS = {
     "prepare": "prepare_dr_node",
     "rehearse": "rehearse",
@@ -47,7 +52,7 @@ def state(goal: Goal, site: Site, told: t.Mapping[str, t.Any]) -> dict[str, t.An
     """
     node, here, kind = site.nodes.get(goal.host), None, _kind(goal.host, site)
     plans = {do: plan(goal._replace(do=do), site) for do in _PLAYBOOKS}
-    found: dict[str, t.Any] = {"node": node.name if node else goal.host, "kind": kind, "why": _KINDS[kind]}
+    found: dict[str, t.Any] = {"node": node.name if node else goal.host, "kind": kind, "why": _why(kind, goal, site)}
     if node:
         here = site.on(goal.host)
         found.update(
@@ -63,24 +68,79 @@ def state(goal: Goal, site: Site, told: t.Mapping[str, t.Any]) -> dict[str, t.An
         found["silence"] = (
             str(told["silent"].get(goal.host, {}).get("msg") or "it was not queried").strip().split("\n", 1)[0]
         )
-    taken_over = plan(
-        goal._replace(do="open", named=True, accept=goal.accept | {"IS_IT_OFF"}),
-        without(site, site.production().members),
-    )
+    outcomes = [
+        plan_wording.outcome(_PLAYBOOKS[do], one) for do, one in plans.items() if do != "expand" or recovery(site)
+    ]
+    if here and is_abandoned(here, site):
+        found["wipe"] = command("abort_recovery", dsm_confirm=goal.host, dsm_attested_by=YOUR_NAME)
+        outcomes = [f"To wipe it: {found['wipe']}"]
     return {
         **found,
-        "lost": {
-            "reasons": [plan_wording.reason(why).as_dict() for why in taken_over.refusals],
-            "lines": [
-                f"If production were lost now, {found['node']} would take over like this:",
-                *plan_wording.lines(taken_over, site),
-            ],
-        },
+        "lost": _takeover(goal, site, found["node"]),
         "actions": {do: _action(kind, bool(node and node.cluster), one) for do, one in plans.items()},
         "reasons": {do: [plan_wording.reason(why).as_dict() for why in _in_use(one)] for do, one in plans.items()},
-        "lines": [f"{found['node']}: {_KINDS[kind]}"]
-        + [plan_wording.outcome(_PLAYBOOKS[do], one) for do, one in plans.items() if do != "expand" or recovery(site)],
+        "lines": [f"{found['node']}: {found['why']}", *outcomes],
     }
+
+
+def _takeover(goal: Goal, site: Site, name: str) -> dict[str, t.Any]:
+    """Plan the way from the restore to served clients, as if production were lost now.
+
+    :returns: the ``reasons`` against it, those against the ``joins`` of other nodes afterwards, and ``lines``
+    """
+    lost, here = without(site, site.production().members), site.on(goal.host) if goal.host in site.nodes else None
+    goal, wiped = goal._replace(do="open", named=True, accept=goal.accept | _USUAL), ""
+    if here and name in site.production().members:
+        why = f"{name} is a member of production, and would be lost with it"
+        planned = Plan((), (Refusal("NODE_IN_USE", name, why, Way("other_host", goal.host)),))
+    else:
+        if here and (here.name == site.production().cluster or is_abandoned(here, site)):
+            # What is left on the host is told with its kind, and is no step on this way.
+            lost = lost._replace(nodes={**lost.nodes, goal.host: site.nodes[goal.host]._replace(cluster="")})
+            wiped = ", once it is wiped"
+        planned = plan(goal, lost)
+    return {
+        "reasons": [_reason(one) for one in planned.refusals],
+        "joins": _joins(goal.host, planned, lost) if all(one.harm for one in planned.refusals) else {},
+        "lines": [
+            f"If production were lost now, {name} would take over like this{wiped}:",
+            *plan_wording.lines(planned, site),
+        ],
+    }
+
+
+def _joins(host: str, takeover: Plan, site: Site) -> dict[str, list[dict[str, t.Any]]]:
+    """Return why nodes could not join the cluster on a host after it has taken over."""
+    for step in takeover.steps:
+        site = expected(step, site)
+    plans = {one.name: plan(Goal("expand", name, host), site) for name, one in site.nodes.items() if name != host}
+    return {name: [_reason(one) for one in planned.refusals] for name, planned in plans.items() if planned.refusals}
+
+
+def _reason(refusal: Refusal) -> dict[str, t.Any]:
+    """Return a refusal as data. With a ``harm``, a person can take it on, if only by name."""
+    return {**plan_wording.reason(refusal).as_dict(), "harm": refusal.harm}
+
+
+def _why(kind: str, goal: Goal, site: Site) -> str:
+    """Say what a host is used for. Only the service name tells that clients use it."""
+    here = site.on(goal.host) if goal.host in site.nodes else None
+    if not here:
+        return _KINDS[kind]
+    is_led = is_led_to(here.members, site)
+    if is_abandoned(here, site):
+        return "an abandoned recovery, made for a production that was replaced since"
+    if kind == RECOVERY and is_led:
+        return "a recovery that the service name leads to, and that nobody has accepted"
+    if kind == "retired" and is_led:
+        return f"{_KINDS[kind]}, which the service name leads to"
+    if kind == "serving" and site.nodes[goal.host].isolated:
+        return f"{_KINDS[kind]}, but still isolated from clients"
+    if kind == "serving" and is_led and serves(here, site):
+        return f"{_KINDS[kind]}, which serves clients"
+    if kind == "serving" and not is_led and not site.balanced:
+        return "recorded as production, but the service name does not lead there"
+    return _KINDS[kind]
 
 
 def _kind(host: str, site: Site) -> str:

@@ -33,23 +33,33 @@ class Candidate(t.NamedTuple):
     skipped: tuple[PassedOver, ...]
 
     @property
+    def refusals(self) -> list[Result]:
+        """What the planner has against the way from a restore on this node to served clients."""
+        found: list[Result] = list((self.host.state.get("lost") or {}).get("reasons") or ())
+        if any(one["code"] == "STORE_UNREADABLE" for one in found):
+            # This report comes from the second store, which has the backups that the plan has missed.
+            return [{**one, "hard": False} for one in found if one["code"] != "NO_BACKUP"]
+        # The facts about its backups say why none opens.
+        return [one for one in found if self.backup or one["code"] != "NO_BACKUP"]
+
+    @property
     def usable(self) -> bool:
-        """Whether ``fail_over`` takes this node, as far as that is known."""
-        actions = self.host.state.get("actions") or {}
-        return actions.get("fail_over") != states.REFUSE or self.host.state["kind"] == states.PREPARING
+        """Whether no refusal rules this node out, as far as that is known."""
+        return not any(map(_is_hard, self.refusals))
 
     @property
     def unfit(self) -> list[PassedOver]:
         """Newer intact backups that the node does not open."""
         return [one for one in self.skipped if one.code != "DAMAGED"]
 
-    def rank(self, known: Situation) -> tuple[bool, int, bool, float, bool]:
-        """Sort key, highest for the best node: state of the data loss, whether the node responds, age of the backup."""
+    def rank(self, known: Situation) -> tuple[bool, int, bool, bool, float, bool]:
+        """Sort key, highest for the best node: by data loss, whether it responds and is free, age of the backup."""
         if self.backup is None or not self.usable:
-            return False, 0, False, 0.0, False
+            return False, 0, False, False, 0.0, False
         at = taken(self.backup) or 0.0
         state = -ORDER.index(known.state_of_loss(known.now - at))
-        return True, state, bool(self.host.state), at, surely(self.backup, self.node)
+        is_free = not self.refusals and not self.host.state.get("wipe")
+        return True, state, bool(self.host.state), is_free, at, surely(self.backup, self.node)
 
 
 def candidate(known: Situation, host: StandBy, site: Site) -> Candidate:
@@ -76,6 +86,28 @@ _OCCUPIED = {
 }
 
 
+def refusal_facts(candidates: t.Sequence[Candidate]) -> list[Fact]:
+    """A fact for each refusal of a failover. One that rules a node out is only a risk while another one takes over."""
+    # The planner cannot tell whether it would refuse a silent node for the same reason.
+    has_other = any(one.host.state and one.usable and one.backup and not one.unfit for one in candidates)
+    nodes: dict[tuple[str, str, str, bool], list[str]] = {}
+    for one in candidates:
+        for reason in one.refusals:
+            said = (str(reason["code"]), str(reason["message"]), str(reason["remedy"]), _is_hard(reason))
+            nodes.setdefault(said, []).append(one.host.name)
+    found = []
+    for (code, why, remedy, hard), names in nodes.items():
+        end = "is refused with" if hard else "needs a person to accept"
+        message = f"a failover to {' or '.join(names)} {end} {code}: {why}"
+        found.append(Fact(code, names[0], BAD if hard and not has_other else AT_RISK, OBSERVED, message, remedy))
+    return found
+
+
+def _is_hard(reason: Result) -> bool:
+    """Whether nobody can take a refusal on."""
+    return reason.get("hard") is not False and not reason.get("harm")
+
+
 def facts(known: Situation, one: Candidate, worst: str) -> list[Fact]:
     """Facts about whether a DR node could be used; ``worst`` is the state of a fact that rules it out."""
     name, state = one.host.name, one.host.state
@@ -83,16 +115,9 @@ def facts(known: Situation, one: Candidate, worst: str) -> list[Fact]:
     if not state:
         message = f"{name} does not respond: {one.host.silence or 'no answer'}. This report relies on the event log"
         found.append(Fact("NODE_SILENT", name, AT_RISK, UNKNOWN, message, f"ansible -i inventory -m ping {name}"))
-    elif not one.usable:
-        why = next(iter((state.get("reasons") or {}).get("fail_over") or ()), {"message": f"{name} is in use"})
-        found.append(Fact("NODE_IN_USE", name, worst, OBSERVED, str(why["message"]), command("cluster_status")))
     elif state["kind"] in _OCCUPIED:
-        remedy = command(_OCCUPIED[state["kind"]], dsm_confirm=name)
+        remedy = state.get("wipe") or command(_OCCUPIED[state["kind"]], dsm_confirm=name)
         found.append(Fact("NODE_OCCUPIED", name, AT_RISK, OBSERVED, f"{name} is not empty: {state['why']}", remedy))
-    # What is missing on one node is missing on all of them, and stops every recovery.
-    for reason in (state.get("lost") or {}).get("reasons") or ():
-        if reason["code"] == "TEMPLATE_MISSING":
-            found.append(Fact(reason["code"], name, BAD, OBSERVED, str(reason["message"]), str(reason["remedy"])))
     return found + _opening_facts(known, one, worst)
 
 

@@ -42,6 +42,7 @@ def judge(known: Situation) -> dict[str, t.Any]:
     if best is not None and not (best.usable and best.backup):
         best = None
     backup = best.backup if best else None
+    opening = best or next((one for one in candidates if one.backup), None)
     taken = dr_nodes.taken(backup) if backup else None
     lost = age(taken, known.now) if taken is not None and not _from_the_future(known) else None
     recovery = _recovery_time(known, backup)
@@ -49,11 +50,15 @@ def judge(known: Situation) -> dict[str, t.Any]:
     worst = AT_RISK if any(one.usable and one.backup and not one.unfit for one in candidates) else BAD
     facts = [
         *_clock_facts(known),
+        *dr_nodes.refusal_facts(candidates),
+        # If a node opens a backup and is ruled out, the refusal says why.
+        *([] if opening else [_no_recovery(known)]),
         *_backup_facts(known, best, lost),
         *(fact for one in candidates for fact in dr_nodes.facts(known, one, worst)),
-        *_recovery_facts(known, recovery, best),
+        *_recovery_facts(known, recovery, opening),
         *_drill_facts(known),
         *_site_facts(known),
+        *_spare_facts(known, best),
         *_kit_facts(known),
     ]
     facts.sort(key=lambda one: -ORDER.index(one.state))
@@ -112,7 +117,7 @@ def _backup_facts(known: Situation, best: dr_nodes.Candidate | None, lost: int |
         for one in known.late
     ]
     if best is None or best.backup is None:
-        return [_no_recovery(known), *found]
+        return found
     name, limit = best.backup.name, known.allowed_loss
     record = next(one for one in known.backups if one["id"] == name)
     if not record.get("verified"):
@@ -250,7 +255,7 @@ def _drill_facts(known: Situation) -> list[Fact]:
 
 
 def _site_facts(known: Situation) -> list[Fact]:
-    """Facts about production, spare nodes, missing commands of the vendor, and the event log."""
+    """Facts about production, missing commands of the vendor, and the event log."""
     found = []
     if down := [one["name"] for one in _nodes(known) if one["alive"] is False]:
         message = f"production runs without {', '.join(down)}"
@@ -263,13 +268,6 @@ def _site_facts(known: Situation) -> list[Fact]:
         why = known.silence or "no member was asked"
         message = f"production does not respond: {why}. This report relies on the event log"
         found.append(Fact("PRODUCTION", known.cluster_id, AT_RISK, UNKNOWN, message, command("cluster_status"), seen))
-    number = len({one.name for one in known.standby if one.role in ("dr", "spare")})
-    if known.inventory and number < ENOUGH_NODES:
-        message = (
-            f"too few nodes stand by: {number} of the {ENOUGH_NODES} that a restored cluster needs to survive a failure"
-        )
-        remedy = f"Add {count(ENOUGH_NODES - number, 'empty node')} to dsm_spare_nodes in the inventory."
-        found.append(Fact("TOO_FEW_SPARES", known.cluster_id, AT_RISK, OBSERVED, message, remedy))
     for name, article in known.missing.items():
         message = f"{name} is not set, and a recovery stops without it"
         found.append(Fact("TEMPLATE_MISSING", name, BAD, OBSERVED, message, f"Take the command from {article}"))
@@ -280,6 +278,29 @@ def _site_facts(known: Situation) -> list[Fact]:
         remedy = "Run module ledger with state=repaired on the store, then verify_backups."
         found.append(Fact("LEDGER_BROKEN", known.cluster_id, AT_RISK, OBSERVED, message, remedy))
     return found
+
+
+def _spare_facts(known: Situation, best: dr_nodes.Candidate | None) -> list[Fact]:
+    """Fact that too few nodes could join a restored cluster. What is wrong with a DR node has its own facts."""
+    refused = ((best.host.state.get("lost") or {}).get("joins") or {}) if best else {}
+    problems, remedies = {}, []
+    for spare in (one for one in known.standby if one.role == "spare"):
+        if not spare.state:
+            problems[spare.name] = f"{spare.name} does not respond"
+            remedies.append(f"start {spare.name}")
+        elif reasons := refused.get(spare.state.get("node")):
+            problems[spare.name] = str(reasons[0]["message"]).rstrip(".")
+            remedies.append(str(reasons[0]["remedy"]).rstrip("."))
+    number = len({one.name for one in known.standby if one.role in ("dr", "spare")} - problems.keys())
+    if not known.inventory or number >= ENOUGH_NODES:
+        return []
+    few = f"too few nodes stand by: {number} of the {ENOUGH_NODES} that a restored cluster needs to survive a failure"
+    add = f"{count(ENOUGH_NODES - number, 'empty node')} to dsm_spare_nodes in the inventory."
+    remedy = f"Add {add}"
+    if remedies:
+        remedy = f"Either {'; '.join(dict.fromkeys(remedies))}. Or add {add}"
+
+    return [Fact("TOO_FEW_SPARES", known.cluster_id, AT_RISK, OBSERVED, "; ".join([few, *problems.values()]), remedy)]
 
 
 def _kit_facts(known: Situation) -> list[Fact]:

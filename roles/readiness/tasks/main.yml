@@ -9,6 +9,25 @@
     witnesses_members: "{{ readiness_members }}"
     witnesses_kubeconfig: "{{ readiness_kubeconfig }}"
 
+# A recovery has the apps of production, so a key that is rejected here cannot prove one. The planner gets the result.
+- name: Try the API key in production, without writing
+  kmsops.fortanix_dsm.canary:
+    endpoint: {address: "{{ witnesses_address }}", host: "{{ dsm_service_name | default(omit, true) }}"}
+    ca_path: "{{ __readiness_api_ca | default(omit, true) }}"
+    api_key: "{{ dsm_api_key }}"
+    name: "{{ dsm_canary_name | default('kmsops-canary', true) }}"
+    state: written
+  delegate_to: "{{ __readiness_api_host }}"
+  become: false
+  check_mode: true
+  diff: false
+  changed_when: false
+  failed_when: false
+  ignore_unreachable: true
+  when:
+    - witnesses_address | length > 0
+    - dsm_api_key | default('', true) | length > 0
+
 - name: Determine the state of the nodes that stand by
   kmsops.fortanix_dsm.plan:
     goal: status

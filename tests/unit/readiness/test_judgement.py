@@ -66,17 +66,17 @@ DRILL = {
 
 def host(name: str = "dr1", kind: str = "standby", role: str = "dr", **more: Any) -> StandBy:
     """A host that responds, as role ``node_state`` found it."""
-    in_use = kind in ("production", "preparing")
-    reasons = [{"code": "NODE_IN_PRODUCTION", "message": f"{name} is in use", "remedy": ""}] if in_use else []
-    state = {
-        "kind": kind,
-        "why": "so it is",
-        "version": OLD,
-        "platform_id": f"SN-{name}",
-        "actions": {"fail_over": "refuse" if in_use else "go"},
-        "reasons": {"fail_over": reasons},
-    }
+    state = {"node": name, "kind": kind, "why": "so it is", "version": OLD, "platform_id": f"SN-{name}"}
     return StandBy(name, role, "oor", {**state, **more})
+
+
+def refusal(code: str, harm: str = "") -> dict[str, Any]:
+    return {"code": code, "message": "it is so", "remedy": "change it", "hard": not harm, "harm": harm}
+
+
+def refused(*reasons: dict[str, Any], name: str = "dr1", **more: Any) -> StandBy:
+    """A DR node to which the planner would refuse a failover."""
+    return host(name, lost={"reasons": list(reasons)}, **more)
 
 
 SPARES = (host("spare1", "empty", "spare"), host("spare2", "empty", "spare"))
@@ -220,10 +220,43 @@ CASES: dict[str, tuple[dict[str, Any], str, set[str]]] = {
         "at_risk",
         {"NODE_RELEASE"},
     ),
-    "it is a member of production": (
-        {"standby": (host(kind="production"), *SPARES)},
+    "the plan has a hard refusal": ({"standby": (refused(refusal("ANY")), *SPARES)}, "not_ready", {"ANY"}),
+    "it has a soft one": ({"standby": (refused(refusal("ANY", "time")), *SPARES)}, "at_risk", {"ANY"}),
+    "it has one that takes a name": (
+        {"standby": (refused({**refusal("ANY", "lost"), "hard": True}), *SPARES)},
+        "at_risk",
+        {"ANY"},
+    ),
+    "one of two is refused": (
+        {"standby": (refused(refusal("ANY"), name="dr2"), host(), *SPARES), "attested": [said(subject="dr2")]},
+        "at_risk",
+        {"ANY"},
+    ),
+    "the other one is silent": (
+        {"standby": (refused(refusal("ANY")), StandBy("dr2", "dr"), *SPARES), "attested": [said(subject="dr2")]},
         "not_ready",
-        {"NO_RECOVERY", "NODE_IN_USE"},
+        {"ANY", "NODE_SILENT"},
+    ),
+    "the plan has no backup either": (
+        {"standby": (refused(refusal("NO_BACKUP"), version=NEW), *SPARES)},
+        "not_ready",
+        {"NO_RECOVERY", "STALE"},
+    ),
+    "only the second store responds": (
+        {"standby": (refused(refusal("STORE_UNREADABLE"), refusal("NO_BACKUP")), *SPARES)},
+        "at_risk",
+        {"STORE_UNREADABLE"},
+    ),
+    "both spares are dead": (
+        {"standby": (host(), StandBy("spare1", "spare"), StandBy("spare2", "spare"))},
+        "at_risk",
+        {"TOO_FEW_SPARES"},
+    ),
+    "a third spare is dead": ({"standby": (host(), *SPARES, StandBy("spare3", "spare"))}, "ready", set()),
+    "a spare could not join": (
+        {"standby": (host(lost={"joins": {"spare1": [refusal("VERSION")]}}), *SPARES)},
+        "at_risk",
+        {"TOO_FEW_SPARES"},
     ),
     "it is being prepared": ({"standby": (host(kind="preparing"), *SPARES)}, "at_risk", {"NODE_OCCUPIED"}),
     "a drill was left on it": ({"standby": (host(kind="drill"), *SPARES)}, "at_risk", {"NODE_OCCUPIED"}),
@@ -267,6 +300,19 @@ def test_the_report_says_what_is_lost_how_long_it_takes_and_what_comes_next() ->
     assert found["sentence"] == "Ready: dr1 can take over, in 20 min to 25 min, with 52 min of data lost."
     assert [one["at"] for one in found["next"]] == ["2026-12-22T03:13:00Z", "2027-02-22T10:31:09Z"]
     assert found["backups"][-1]["pairs"] == {"dr1": "presumed"}
+
+
+def test_a_refusal_of_all_nodes_is_told_once_and_leaves_none_to_recover_on() -> None:
+    both = [refused(refusal("ANY"), name=name) for name in DR]
+    found = judgement.judge(replace(READY, standby=(*both, *SPARES), attested=[said(subject="dr2")]))
+    assert found["sentence"] == "Not ready: a failover to dr1 or dr2 is refused with ANY."
+    assert found["recovery"]["node"] is None
+
+
+def test_an_abandoned_recovery_is_to_be_wiped_and_its_node_comes_last() -> None:
+    standby = (host(kind="recovery", wipe="wipe it"), host("dr2"), *SPARES)
+    found = judgement.judge(replace(READY, standby=standby, attested=[said(subject="dr2")]))
+    assert (found["recovery"]["node"], found["facts"][0]["remedy"]) == ("dr2", "wipe it")
 
 
 def test_a_clock_that_is_behind_tells_no_data_loss() -> None:
