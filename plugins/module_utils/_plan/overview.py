@@ -10,18 +10,15 @@ import typing as t
 
 from .._cluster.event_log import EventLog
 from . import plan_wording
+from .goals import is_abandoned
 from .identities import Host, Identities
 from .planner import plan
-from .site import RECOVERY, Cluster, Site
+from .site import NONE, RECOVERY, Cluster, Site
 from .steps import Goal
 
 Data = t.Dict[str, t.Any]
 #: Kinds of clusters, besides a recovery that nobody has accepted. RECOVERED: a recovery that became production.
 PRODUCTION, RECOVERED, REPLACED, ABANDONED = "production", "recovered", "replaced", "abandoned"
-
-
-def is_abandoned(cluster: Cluster, site: Site) -> bool:
-    return cluster.recovers and 0 < cluster.replaces < site.production().generation
 
 
 def overview(site: Site, hosts: t.Sequence[Host], told: t.Mapping[str, t.Any]) -> Data:
@@ -48,7 +45,7 @@ def overview(site: Site, hosts: t.Sequence[Host], told: t.Mapping[str, t.Any]) -
         "others": [_other(one, kind, site, hosts) for one in site.clusters.values() if (kind := _kind(one, site))],
         "generation": production.generation,
         "service": sorted({str(one["address"]) for one in endpoints if one["service"]}),
-        "assumed": site.balanced,
+        "assumed": site.assumed,
         "undone": _undone(here, site) if here and here.purpose and here.works else {},
         "correction": next((plan_wording.remedy(one.way) for one in elsewhere), ""),
         "store": site.store is not None,
@@ -57,7 +54,12 @@ def overview(site: Site, hosts: t.Sequence[Host], told: t.Mapping[str, t.Any]) -
 
 def is_led_to(nodes: frozenset[str], site: Site) -> bool:
     """Whether the service name is known to lead to one of these nodes."""
-    return not site.balanced and not site.service.isdisjoint(nodes)
+    return not site.assumed and not site.service.isdisjoint(nodes)
+
+
+def is_left_behind(cluster: Cluster, site: Site) -> bool:
+    """Whether a cluster is an abandoned recovery. It stays one if the service name leads there by mistake."""
+    return cluster.recovers and is_abandoned(cluster, site._replace(service=NONE))
 
 
 def _kind(cluster: Cluster, site: Site) -> str:
@@ -65,7 +67,7 @@ def _kind(cluster: Cluster, site: Site) -> str:
     if cluster.name == site.production().cluster:
         return ""
     if cluster.recovers:
-        return ABANDONED if is_abandoned(cluster, site) else RECOVERY
+        return ABANDONED if is_left_behind(cluster, site) else RECOVERY
     return REPLACED if cluster.generation else ""
 
 
@@ -84,8 +86,8 @@ def _other(cluster: Cluster, kind: str, site: Site, hosts: t.Sequence[Host]) -> 
 
 def _undone(production: Cluster, site: Site) -> dict[str, str]:
     """Return the steps that are left of the failover to a production, in words, each with its kind."""
-    host = next(name for name, one in site.nodes.items() if site.on(name) == production and one.name in production.up)
+    hosts = [name for name, one in site.nodes.items() if site.on(name) == production and one.name in production.up]
     # Only a backup in the store shows that a cluster makes them.
     visible = ("connect", "redirect", "deliver") if site.backups else ("connect", "redirect")
-    steps = plan(Goal("open", host, keep=True), site).steps
+    steps = plan(Goal("open", hosts[0], keep=True), site).steps if hosts else ()
     return {plan_wording.step(one, site): one.do for one in steps if one.do in visible}

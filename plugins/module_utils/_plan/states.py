@@ -14,7 +14,7 @@ from .backups import best
 from .effects import expected, without
 from .goals import recovery, serves, unprepared
 from .identities import reported_release
-from .overview import is_abandoned, is_led_to
+from .overview import is_led_to, is_left_behind
 from .planner import plan
 from .site import REHEARSAL, Site
 from .steps import Goal, Plan, Refusal, Way
@@ -71,7 +71,7 @@ def state(goal: Goal, site: Site, told: t.Mapping[str, t.Any]) -> dict[str, t.An
     outcomes = [
         plan_wording.outcome(_PLAYBOOKS[do], one) for do, one in plans.items() if do != "expand" or recovery(site)
     ]
-    if here and is_abandoned(here, site):
+    if here and is_left_behind(here, site):
         found["wipe"] = command("abort_recovery", dsm_confirm=goal.host, dsm_attested_by=YOUR_NAME)
         outcomes = [f"To wipe it: {found['wipe']}"]
     return {
@@ -94,7 +94,7 @@ def _takeover(goal: Goal, site: Site, name: str) -> dict[str, t.Any]:
         why = f"{name} is a member of production, and would be lost with it"
         planned = Plan((), (Refusal("NODE_IN_USE", name, why, Way("other_host", goal.host)),))
     else:
-        if here and (here.name == site.production().cluster or is_abandoned(here, site)):
+        if here and (here.name == site.production().cluster or is_left_behind(here, site)):
             # What is left on the host is told with its kind, and is no step on this way.
             lost = lost._replace(nodes={**lost.nodes, goal.host: site.nodes[goal.host]._replace(cluster="")})
             wiped = ", once it is wiped"
@@ -128,7 +128,7 @@ def _why(kind: str, goal: Goal, site: Site) -> str:
     if not here:
         return _KINDS[kind]
     is_led = is_led_to(here.members, site)
-    if is_abandoned(here, site):
+    if is_left_behind(here, site):
         return "an abandoned recovery, made for a production that was replaced since"
     if kind == RECOVERY and is_led:
         return "a recovery that the service name leads to, and that nobody has accepted"
@@ -138,7 +138,7 @@ def _why(kind: str, goal: Goal, site: Site) -> str:
         return f"{_KINDS[kind]}, but still isolated from clients"
     if kind == "serving" and is_led and serves(here, site):
         return f"{_KINDS[kind]}, which serves clients"
-    if kind == "serving" and not is_led and not site.balanced:
+    if kind == "serving" and not is_led and not site.assumed:
         return "recorded as production, but the service name does not lead there"
     return _KINDS[kind]
 
