@@ -16,7 +16,7 @@ from .goals import recovery, serves, unprepared
 from .identities import reported_release
 from .overview import is_led_to, is_left_behind
 from .planner import plan
-from .site import REHEARSAL, Site
+from .site import CANARY, REHEARSAL, Site
 from .steps import Goal, Plan, Refusal, Way
 
 PREPARING, RECOVERY, DRILL, REMOVED = "preparing", "recovery", "drill", "removed"
@@ -99,6 +99,7 @@ def _takeover(goal: Goal, site: Site, name: str) -> dict[str, t.Any]:
             lost = lost._replace(nodes={**lost.nodes, goal.host: site.nodes[goal.host]._replace(cluster="")})
             wiped = ", once it is wiped"
         planned = plan(goal, lost)
+        planned = planned._replace(refusals=tuple(_ahead_of_time(one, site) for one in planned.refusals))
     return {
         "reasons": [_reason(one) for one in planned.refusals],
         "joins": _joins(goal.host, planned, lost) if all(one.harm for one in planned.refusals) else {},
@@ -107,6 +108,13 @@ def _takeover(goal: Goal, site: Site, name: str) -> dict[str, t.Any]:
             *plan_wording.lines(planned, site),
         ],
     }
+
+
+def _ahead_of_time(refusal: Refusal, site: Site) -> Refusal:
+    """Return a refusal with the remedy for now. While production works, an API key is repaired and not vouched for."""
+    if refusal.code != "CANARY_NOT_PROVED" or not site.unproved:
+        return refusal
+    return refusal._replace(way=Way("say", what=f"Check {CANARY} now. {site.unproved[0].remedy}".strip()))
 
 
 def _joins(host: str, takeover: Plan, site: Site) -> dict[str, list[dict[str, t.Any]]]:

@@ -222,7 +222,8 @@ def test_nothing_speaks_against_a_prepared_node_while_a_backup_waits_for_its_shi
 def test_what_a_node_or_the_canary_has_against_it_is_a_reason() -> None:
     wrong = (Reason("WRONG", "it is wrong"),)
     assert codes(described(changed(site(OLD), "dr1", mistaken=wrong))["lost"]["reasons"]) == ["WRONG"]
-    assert described(site(OLD)._replace(unproved=wrong))["lost"]["reasons"]
+    (reason,) = described(site(OLD)._replace(unproved=wrong))["lost"]["reasons"]
+    assert (reason["code"], reason["remedy"]) == ("CANARY_NOT_PROVED", "Check dsm_api_key now.")
 
 
 def test_a_spare_with_another_release_could_not_join() -> None:
