@@ -77,8 +77,9 @@ def advise(compared: Result, overview: Result, dr_nodes: t.Sequence[str]) -> dic
     )
     outdated = bool(former or compared["outdated"])
     found = _Adviser(production, _others(compared, overview), overview, dr_nodes, outdated).advice()
-    # The inventory is not to follow a production that clients do not use.
-    told = [*found.told, *([] if found.alone else told)]
+    # The inventory is not to follow a production before it is clear that this one stays.
+    is_disputed = found.alone or (found.told and not production.led)
+    told = [*found.told, *([] if is_disputed else told)]
     return {"hosts": hosts, "told": told, "urgent": found.urgent, "alone": found.alone}
 
 

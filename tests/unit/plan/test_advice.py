@@ -159,7 +159,8 @@ def test_a_production_that_the_inventory_has_is_not_wiped_to_go_back() -> None:
 
 @pytest.mark.parametrize("new", [NEW, WAITING], ids=["accepted", "not accepted"])
 def test_behind_a_load_balancer_it_does_not_guess(new: Cluster) -> None:
-    text = advised(site(OLD, new, service=""))["text"]
+    text = advised(site(OLD, new, service=""), compared=["Change the inventory."])["text"]
+    assert "Change the inventory" not in text
     assert "cannot tell which cluster clients use" in text and ABORT in text and OPEN in text
 
 
