@@ -103,9 +103,11 @@ def _others(compared: Result, overview: Result) -> list[Seen]:
         if host["cluster"] == overview["production"]["name"]:
             continue
         one = found.get(host["cluster"], Seen(host["cluster"], REPLACED if host["replaced"] else RECOVERY))
-        new = {} if host["address"] in one.hosts.values() else {host["name"]: host["address"]}
+        # The event log has the name of a host that was asked by its address.
+        named = {name: address for name, address in one.hosts.items() if name != host["address"]}
+        new = {} if host["address"] in named.values() else {host["name"]: host["address"]}
         found[one.name] = one._replace(
-            hosts={**one.hosts, **new},
+            hosts={**named, **new},
             works=one.works or host["writes"],
             led=one.led or host["address"] in overview["service"],
         )

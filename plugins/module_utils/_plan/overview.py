@@ -78,7 +78,7 @@ def _other(cluster: Cluster, kind: str, site: Site, hosts: t.Sequence[Host]) -> 
         "name": cluster.name,
         "kind": kind,
         # A host that the inventory lacks was asked by its address.
-        "hosts": {one.name if one.address else site.nodes[one.name].name: one.address or one.name for one in there},
+        "hosts": {one.name: one.address or one.name for one in there},
         "works": cluster.works,
         "led": is_led_to(cluster.members.union(*recorded) - site.production().members, site),
     }
