@@ -4,19 +4,30 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from model.world import Store, World
+from model.world import Host, Store, World
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import REHEARSAL
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import ANY, LOST, OLDER, Goal, Plan, Step
 
 
 class Finding(NamedTuple):
-    """A broken rule."""
+    """A broken rule. ``then``: the command that breaks it if people insist on it after the story."""
 
     rule: str
     sentence: str
+    then: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.rule}: {self.sentence}" + (f" (if people go on with {self.then})" if self.then else "")
+
+    @property
+    def kind(self) -> str:
+        """What is the same for findings that only differ in hosts, clusters and writes."""
+        return re.sub(r"(\b[acds]\d+(, ?)?)+|\[[\d, ]*\]|\d+", "_", f"{self.rule}: {self.sentence}")
 
 
 def saved(world: World) -> frozenset[int]:
@@ -46,6 +57,42 @@ def misled(planned: Plan, world: World) -> Iterator[Finding]:
             yield Finding("misled", f"people are told to start {one.about}, and clients use {world.used()}")
 
 
+def circles(goal: Goal, planned: Plan, world: World) -> Iterator[Finding]:
+    """No run repeats a step that had no effect, or wipes a cluster that it has just created."""
+    if not planned.steps or not goal.done:
+        return
+    step = planned.steps[0]
+    if step == goal.done[-1] and not planned.refusals:
+        yield Finding("circle", f"{step.do} {step.on} had no effect, and comes again")
+    is_new = goal.did("create", "restore", "reset") and not (goal.do == "rehearse" and goal.proved)
+    if step.do == "reset" and is_new and not planned.refusals:
+        state = "starts" if world.hosts[world.inventory[step.on]].starting else "runs"
+        yield Finding("circle", f"{step.on} is wiped while the cluster {state} that this run has just created")
+
+
+def is_a_word(goal: Goal) -> bool:
+    """Whether a command says by itself that a recovery is given up."""
+    return goal.do == "abort" or (goal.over and goal.do in ("fail_over", "open"))
+
+
+def _unasked(goal: Goal, host: Host, world: World, accepted: set[tuple[str, str]]) -> Iterator[Finding]:
+    """Only a person's word wipes data.
+
+    By itself a run wipes its own rehearsal, a node that a majority has removed, and its own cluster without data.
+    """
+    here = world.clusters[host.cluster]
+    is_worthless = here.purpose == REHEARSAL or (bool(here.purpose) and not here.restored)
+    names = {host.cluster, *(name for name, one in world.inventory.items() if one == host.name)}
+    is_asked = any((LOST, name) in accepted for name in names) or (
+        bool(here.purpose) and (is_a_word(goal) or here.given_up)
+    )
+    if host.name in here.members and not is_worthless and not is_asked:
+        what = "a guest of production" if host.name in here.guests else "a member of production"
+        what = "a recovery" if here.purpose and not here.generation else what
+        state = "works" if world.works(host.cluster) else "starts" if host.starting else "has no majority"
+        yield Finding("unasked", f"{host.name} is wiped without a person's word: {what} that {state}")
+
+
 def half_done(goal: Goal, before: World, after: World) -> Iterator[Finding]:
     """A run that ends with an error leaves production as strong as it was."""
     used = before.used()
@@ -70,6 +117,8 @@ def harmful(goal: Goal, step: Step, before: World, after: World, accepted: set[t
     used, now = before.used(), after.used()
     host = before.hosts.get(before.inventory.get(step.on, ""))
     here = host.cluster if host else ""
+    if step.do == "reset" and host and here and not after.hosts[host.name].cluster:
+        yield from _unasked(goal, host, before, accepted)
     deletes = step.do in ("reset", "remove", "prune") and not {(LOST, here), (LOST, step.on)} & accepted
     # What production lacked when it was accepted was given up then.
     given_up = before.given_up if step.do == "prune" else frozenset[int]()

@@ -1,28 +1,32 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Searches for stories that end badly: all short ones, and random long ones."""
+"""Searches for stories that end badly: random long ones, documented ones with one more event, and all short ones."""
 
 from __future__ import annotations
 
 import random
 import time
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
+from functools import lru_cache
 
+from model.events import EVENTS, TRAITS, happen
 from model.harm import Finding
 from model.story import COMMANDS, Command, Outcome, Told, run, tell
-from model.world import EVENTS, STANDBY, World, beginning, happen
+from model.world import STANDBY, World, beginning
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Way
 
 Story = tuple[str, ...]
 TRIES = 4
-LONGEST = 25
+#: How far a long story goes on after its documented beginning
+RANDOM_STEPS = 12
 SAVED = "prepare d1; prepare d2; write; backup of a1; ship"
 OPEN = "open d1 accepting IS_IT_OFF:c1"
 GROWN = "expand s1 with d1; expand d2 with d1; write; backup of d1; ship; power back at A"
 SECOND = "d1 burns; open d2 accepting IS_IT_OFF:c2,REPLACED_DATA:c1; power back at A"
 HOME = "join at a1,a2,a3 accepting RETIRED_MEMBER:a1,RETIRED_MEMBER:a2,RETIRED_MEMBER:a3; lead to a1,a2,a3; write"
+AWAY = f"{SAVED}; power lost at A; {OPEN}; {GROWN}"
 #: Long stories begin with a part of one of these, as the documentation tells them.
 DOCUMENTED = (
     f"this DSM leaves replication as it is; {SAVED}; power lost at A; {OPEN}; {GROWN}; {HOME}; move to a1,a2,a3",
@@ -33,67 +37,102 @@ DOCUMENTED = (
     "move to a1,a2,a3,d2,s1; prepare d1; write; backup of a1; ship; a3 dies; s1 dies; move to a1,a2,d2; rehearse d1",
     "prepare d1; production upgraded; upgrade d1; prepare d1; key rotated; backup of a1; ship; prune",
     f"{SAVED}; power lost at A; open d1 before 2 accepting IS_IT_OFF:c1; write; backup of d1; ship; {SECOND}; open s1",
+    f"{SAVED}; prepare d1 again; write; backup of a1; power lost at A; fail_over d1; expand s1 with d1; {OPEN}",
 )
+#: Others begin after the whole of one of these: home again, and upgraded while away.
+LATER = (
+    f"{AWAY}; {HOME}; move to a1,a2,a3",
+    f"{AWAY}; power lost at A; production upgraded; write; backup of d1; ship; power back at A",
+)
+#: The share of long stories that has each of the traits, and the share of runs that do not go on undisturbed
+TRAIT_SHARE, CUT_SHARE = 0.25, 0.3
+#: After how many steps a documented run is cut off
+CUTS = range(1, 6)
+#: The collection is made for these, so they happen more often than the other events.
+DISASTERS = ("power lost at A", "A burns") * 4
 #: What people repair in the end.
 REPAIRS = "store mounted; store returns; store has room; delivery host returns; inventory complete; power back at B"
 
 
 def go_on(world: World) -> Iterator[Finding]:
-    """After everything that can be repaired is repaired, a documented command leads back to a cluster that works."""
+    """After everything that can be repaired is repaired, a documented command leads to served clients.
+
+    The traits of the site stay, and so do a rotated API key and a store that is read-only.
+    """
     for event in REPAIRS.split("; "):
         world = happen(world, event) or world
-    world = world._replace(cut=frozenset(), unset=frozenset(), tells=True)
-    if used := world.used():
-        yield from _reuse(world, used)
-        return
-    if not any(one.opens_on(world.hosts[name]) for one in world.stores["store"].backups for name in STANDBY):
-        return
-    reasons = set()
-    for name in (f"open {host}" for host in STANDBY):
-        outcome = insist(world, name)
-        if outcome.result == "done":
-            return
-        reasons.add(f"{name}: {outcome.result} {' '.join(one.token for one in outcome.refusals)}")
-    yield Finding("dead end", "; ".join(sorted(reasons)))
+    yield from _way_on(world._replace(cut=frozenset(), unset=frozenset(), tells=True, habit=None))
+
+
+@lru_cache(maxsize=4096)
+def _way_on(world: World) -> tuple[Finding, ...]:
+    if used := world.started().used():
+        return tuple(_reuse(world.started(), used))
+    # People on call do not wait until DSM has started before they run the first command.
+    able = [name for name in STANDBY if any(one.opens_on(world.hosts[name]) for one in world.stores["store"].backups)]
+    findings, reasons = list[Finding](), list[str]()
+    for name in (*able, *(name for name in STANDBY if able and name not in able)):
+        outcome = insist(world, f"open {name}")
+        findings += outcome.findings
+        if outcome.world.used():
+            return tuple(findings)
+        reasons.append(f"open {name} {_ending(outcome)}")
+    return (*findings, *(Finding("dead end", one) for one in reasons[:1]))
+
+
+def _ending(outcome: Outcome) -> str:
+    codes = " ".join(sorted({one.code for one in outcome.refusals}))
+    return f"ends with {codes or outcome.why or outcome.result}"
 
 
 def _reuse(world: World, used: str) -> Iterator[Finding]:
     """While no member of production is down, each living host outside can be prepared."""
+    if not world.stores["store"].takes or world.clusters[used].api_key != world.api_key:
+        return  # A preparation needs both, and clients are served meanwhile.
     missing = world.clusters[used].members - world.living(used)
     for name in ("d1", "a1"):
         host = world.hosts[name]
         # Members that are down come back or are replaced first.
         if host.up and host.cluster != used and not missing - {name}:
             outcome = insist(world, f"prepare {name}")
+            yield from outcome.findings
             if outcome.result != "done":
-                codes = " ".join(one.token for one in outcome.refusals)
-                yield Finding("dead end", f"{name} can never be a DR node: {outcome.result} {codes}")
+                yield Finding("dead end", f"{name} can never be a DR node: it {_ending(outcome)}")
 
 
 def insist(world: World, name: str, tries: int = TRIES) -> Outcome:
-    """Run a command, accept everything that can be accepted, and do what the refusals say."""
+    """Run a command, accept everything that can be accepted, and do what the refusals say.
+
+    Returns how the last run ends, with the findings of all.
+    """
     command, outcome = Command(name), run(world, Command(name))
+    findings = outcome.findings
     for _try in range(tries):
-        if not outcome.refusals:
+        if not outcome.refusals and not outcome.way and outcome.world == outcome.world.started():
             break
         command = command._replace(accept=command.accept | {one.token for one in outcome.refusals if one.harm})
         world = outcome.world
-        for refusal in outcome.refusals:
-            world = obey(world, refusal.way, tries - 1)
-        outcome = run(world, command)
-    return outcome
+        for way in [outcome.way] if outcome.way else [one.way for one in outcome.refusals]:
+            world = obey(world, way, tries - 1)
+        # People accept a reason at once. Anything else takes them so long that DSM has started meanwhile.
+        is_quick = bool(outcome.refusals) and all(one.harm for one in outcome.refusals)
+        outcome = run(world if is_quick else world.started(), command)
+        findings += outcome.findings
+    return outcome._replace(findings=tuple(one._replace(then=name) for one in dict.fromkeys(findings)))
 
 
 def obey(world: World, way: Way, tries: int) -> World:
     """Do what a refusal advises: switch hosts off, install a release, or run another command."""
+    hosts = [world.hosts[name] for name in map(world.inventory.get, way.on.split(",")) if name]
     if way.do == "switch_off":
-        hosts = {name: one._replace(up=one.up and name not in way.on.split(",")) for name, one in world.hosts.items()}
-        return world._replace(hosts=hosts)
-    if way.do == "lead" and (others := _others(world, way.on)):
-        return world._replace(service=others)
-    if way.do == "install" and way.on in world.inventory:
-        host = world.hosts[world.inventory[way.on]]
-        return world._replace(hosts=world.hosts | {host.name: host._replace(release=way.what)})
+        named = (one for one in world.hosts.values() if one.name in way.on.split(","))
+        return world.with_hosts(*(one._replace(up=False) for one in named))
+    if way.do == "lead":
+        return world._replace(service=_others(world, way.on))
+    if way.do == "isolate":
+        return world.with_hosts(*(one._replace(isolated=True) for one in hosts))
+    if way.do == "install":
+        return world.with_hosts(*(one._replace(release=way.what) for one in hosts))
     command = f"{way.do} {way.on}" if f"{way.do} {way.on}" in COMMANDS else way.do
     return insist(world, command, tries).world if command in COMMANDS else world
 
@@ -132,7 +171,7 @@ class Search:
 
     def __init__(self, seed: int) -> None:
         self.random = random.Random(seed)
-        self.found: dict[tuple[str, str], Story] = {}
+        self.found: dict[str, tuple[Finding, Story]] = {}
         self.stories = 0
         self.seen: set[int] = set()
         self.depth = 0
@@ -145,13 +184,12 @@ class Search:
         """Judge the last step of a story."""
         self.stories += 1
         findings = list(told.outcome.findings) if told.outcome else []
-        if told.world and hash(told.world.key()) not in self.seen:
+        if told.world and hash(told.world) not in self.seen:
+            self.seen.add(hash(told.world))
             findings += go_on(told.world)
         for one in findings:
-            kind = (one.rule, story[-1].split()[0] if told.outcome else "event")
-            if kind not in self.found or len(story) < len(self.found[kind]):
-                self.found[kind] = shrunk(story, one.rule)
-                print(f'{one.rule}: {one.sentence}\n    --replay "{"; ".join(self.found[kind])}"', flush=True)
+            if one.kind not in self.found or len(story) < len(self.found[one.kind][1]):
+                self.found[one.kind] = one, story
 
     def short_stories(self, seconds: float, depth: int = 5) -> None:
         """Play all stories, shortest first, and each state once."""
@@ -161,37 +199,76 @@ class Search:
         while queue and self.going():
             world, story = queue.popleft()
             for text, told in ways(world):
+                if not self.going():
+                    return
                 longer = (*story, text)
                 self.check(longer, told)
-                key = hash(told.world.key()) if told.world else 0
+                key = hash(told.world) if told.world else 0
                 if told.world and key not in reached:
                     reached.add(key)
-                    self.seen.add(key)
                     if len(longer) < depth:
                         queue.append((told.world, longer))
             self.depth = len(story)
 
+    def near_stories(self, seconds: float) -> None:
+        """Let each event happen at each point of the documented stories, and a disaster within each of their runs.
+
+        Those come first after which clients get nothing, and among them the shortest.
+        """
+        self.until = time.monotonic() + seconds
+        points: dict[World, Story] = {}
+        for line in (*DOCUMENTED, *LATER):
+            points.update(_played(line.split("; ")) if self.going() else ())
+        cases = [((*story, event), happen(world, event)) for world, story in points.items() for event in EVENTS]
+        for story in points.values():
+            for world, cut in _cut_off(story) if self.going() else ():
+                cases.append(((*cut, DISASTERS[0]), happen(world, DISASTERS[0])))
+        possible = [(story, world) for story, world in cases if world]
+        for story, world in sorted(possible, key=lambda case: (bool(case[1].used()), len(case[0]))):
+            if self.going():
+                self.check(story, Told(world))
+
+    def report(self, seconds: float) -> Iterator[str]:
+        """Return each finding with a line that replays it, made shorter for as long as there is time."""
+        self.until = time.monotonic() + seconds
+        for finding, found in self.found.values():
+            story = found
+            for number in reversed(range(len(story))):
+                shorter = story[:number] + story[number + 1 :]
+                if self.going() and breaks(shorter, finding):
+                    story = shorter
+            yield f'{finding}\n    --replay "{"; ".join(story)}"'
+
     def long_stories(self, seconds: float) -> None:
         """Play random long stories."""
         self.until = time.monotonic() + seconds
-        names, events = list(COMMANDS), list(EVENTS)
+        names, events = list(COMMANDS), [*EVENTS, *DISASTERS]
         while self.going():
             world, story = self._begin()
-            while len(story) < LONGEST:
+            longest = len(story) + RANDOM_STEPS
+            while len(story) < longest and self.going():
                 text = self.random.choice(events if self.random.random() < 0.5 else names)
                 typed, told = self._typed(world, text) if text in COMMANDS else (text, tell(world, text))
                 if told.world is None:
                     continue
                 story = (*story, typed)
                 self.check(story, told)
-                self.seen.add(hash(told.world.key()))
                 world = told.world
 
     def _begin(self) -> tuple[World, Story]:
-        steps = self.random.choice(DOCUMENTED).split("; ")
-        world, story = beginning(), tuple(steps[: self.random.randrange(len(steps))])
-        for text in story:
-            world = tell(world, text).world or world
+        """Play and judge a part of a documented story on a site with random traits."""
+        line = self.random.choice((*DOCUMENTED, *LATER))
+        steps = line.split("; ")
+        steps = steps if line in LATER else steps[: self.random.randrange(len(steps))]
+        traits = [name for name in TRAITS if self.random.random() < TRAIT_SHARE]
+        if steps and steps[-1] not in EVENTS and self.random.random() < CUT_SHARE:
+            steps[-1] += f" cut after {self.random.choice(CUTS)}"
+        world, story = beginning(), Story()
+        for text in (*traits, *steps):
+            told = tell(world, text)
+            if told.world and self.going():
+                world, story = told.world, (*story, text)
+                self.check(story, told)
         return world, story
 
     def _typed(self, world: World, name: str) -> tuple[str, Told]:
@@ -201,31 +278,37 @@ class Search:
         while outcome.refusals and all(one.harm for one in outcome.refusals) and self.random.random() < 0.7:
             command = command._replace(accept=command.accept | {one.token for one in outcome.refusals})
             outcome = run(world, command)
-        if len(outcome.steps) > 1 and self.random.random() < 0.3:
+        if len(outcome.steps) > 1 and self.random.random() < CUT_SHARE:
             meanwhile = self.random.choice(["", *EVENTS, *COMMANDS])
             command = command._replace(after=self.random.randrange(len(outcome.steps)), meanwhile=meanwhile)
             outcome = run(world, command)
         return str(command), Told(outcome.world, outcome)
 
 
-def breaks(story: Story, rule: str) -> bool:
-    """Whether the last step of a story breaks a rule, and every step is possible."""
-    world = beginning()
-    for number, text in enumerate(story, 1):
-        told = tell(world, text)
-        if told.world is None:
-            return False
-        if number == len(story):
-            findings = [*(told.outcome.findings if told.outcome else ()), *go_on(told.world)]
-            return any(one.rule == rule for one in findings)
-        world = told.world
-    return False
+def _played(steps: Iterable[str]) -> Iterator[tuple[World, Story]]:
+    """Play those of the steps that can happen. Yields the world and the story after each."""
+    world, story = beginning(), Story()
+    for text in steps:
+        if after := tell(world, text).world:
+            world, story = after, (*story, text)
+            yield world, story
 
 
-def shrunk(story: Story, rule: str) -> Story:
-    """Leave out all steps that are not needed."""
-    for number in reversed(range(len(story) - 1)):
-        shorter = story[:number] + story[number + 1 :]
-        if breaks(shorter, rule):
-            story = shorter
-    return story
+def _cut_off(story: Story) -> Iterator[tuple[World, Story]]:
+    """Play a story with its last run cut off after each of its first steps."""
+    *before, last = story
+    for cut in () if last in EVENTS else CUTS:
+        *_earlier, ended = _played((*before, f"{last} cut after {cut}"))
+        yield ended
+
+
+def breaks(story: Story, finding: Finding) -> bool:
+    """Whether the last step of a story has a finding of the same kind, and every step is possible."""
+    told = Told(beginning())
+    for text in story:
+        told = tell(told.world, text) if told.world else told
+    if told.world is None:
+        return False
+    is_later = finding.then or finding.rule == "dead end"
+    findings = go_on(told.world) if is_later else told.outcome.findings if told.outcome else ()
+    return any(one.kind == finding.kind for one in findings)

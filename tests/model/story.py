@@ -8,21 +8,31 @@ after two steps, and ``after 2: abort`` lets something else happen meanwhile: an
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import NamedTuple
 
-from model.harm import Finding, half_done, harmful, misled
+from model.answers import Tried, observation, observe
+from model.events import EVENTS, happen
+from model.harm import Finding, circles, half_done, harmful, is_a_word, misled
+from model.steps import Impossible, Stopped, Tasks
 from model.truths import untrue
-from model.world import ADAPTS, EVENTS, PRODUCTION, STANDBY, World, act, ended, happen, observe
+from model.world import PRODUCTION, STANDBY, World
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.acting import Scene
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_options import newest_number
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import GRAVE, after, plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal, Plan, Refusal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, Site
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal, Plan, Refusal, Step, Way
 
+#: What people accept with the name that they give when they call a recovery off, or start over
+ATTESTED = frozenset({"NOT_ATTESTED"})
 COMMANDS: dict[str, Goal] = {
     **{f"prepare {name}": Goal("prepare", name) for name in ("d1", "d2", "a1")},
+    "prepare d1 again": Goal("prepare", "d1", over=True),
     "rehearse d1": Goal("rehearse", "d1"),
     **{f"fail_over {name}": Goal("fail_over", name) for name in ("d1", "d2")},
     **{f"open {name}": Goal("open", name) for name in STANDBY},
+    **{f"start_over {name}": Goal("fail_over", name, accept=ATTESTED, over=True) for name in ("d1", "d2")},
     "expand s1 with d1": Goal("expand", "s1", "d1"),
     "expand d2 with d1": Goal("expand", "d2", "d1"),
     "move to a1,a2,a3": Goal("move", hosts=PRODUCTION),
@@ -34,24 +44,27 @@ COMMANDS: dict[str, Goal] = {
     "move to d1,d2,s1": Goal("move", hosts=STANDBY),
     "move to a1,a2,a3,d2,s1": Goal("move", hosts=(*PRODUCTION, "d2", "s1")),
     "open d1 before 2": Goal("open", "d1", before=2),
-    "abort": Goal("abort", accept=frozenset({"NOT_ATTESTED"})),
+    "abort": Goal("abort", accept=ATTESTED),
     **{do: Goal(do) for do in ("ship", "prune", "status")},
     **{f"declare {name}": Goal("declare", name) for name in ("a1", *STANDBY)},
 }
-#: More than there are backups to try, or surprises in a move
-ROUNDS = 30
+#: More than any move needs, or all backups that there are to try
+MOST_STEPS = 80
+PEOPLE = {"attested": "Ada", "accepted": "Ada", "fenced": {}, "production": []}
 #: Whether accepted reasons carry the date on which they were asked. If not, they go on in job templates.
 DATED = True
 
 
 class Outcome(NamedTuple):
-    """``result``: done, refused, failed or cut."""
+    """``result``: done, refused, failed or cut. ``why`` it failed, and the ``way`` on that the module names."""
 
     world: World
     result: str
     steps: tuple[Step, ...] = ()
     refusals: tuple[Refusal, ...] = ()
     findings: tuple[Finding, ...] = ()
+    why: str = ""
+    way: Way | None = None
 
 
 class Command(NamedTuple):
@@ -78,65 +91,131 @@ class Command(NamedTuple):
         return f"{self.name}{other}{accepting}" + (when if self.after >= 0 else "")
 
 
+@lru_cache(maxsize=4096)
 def run(world: World, command: Command) -> Outcome:
-    """Observe, plan, and carry out the steps; then observe again, until nothing is missing."""
+    """Observe, plan, and carry out the first step; then observe again, until nothing is missing."""
     goal = COMMANDS[command.name]
     goal = goal._replace(accept=goal.accept | command.accept | (NONE if DATED else world.habit or NONE))
     if world.habit is not None and not command.accept <= world.habit:
         world = world._replace(habit=world.habit | command.accept)
-    before, done, findings = world, list[Step](), list[Finding]()
+    if goal.do == "prepare" and goal.over:
+        goal = goal._replace(since=newest_number(observe(world, command.store)))
+    return _Run(world, goal, command).outcome()
 
-    def ends(result: str, refusals: tuple[Refusal, ...] = ()) -> Outcome:
-        if result in ("refused", "failed") and not command.meanwhile:
-            findings.extend(half_done(goal, before, world))
-        if result == "failed" and not command.meanwhile and world.tells:
-            first = " ".join(map(str, planned.steps[0]))
-            findings.append(Finding("surprise", f"nothing spoke against {first}, and it failed"))
-        return Outcome(world, result, tuple(done), refusals, tuple(findings))
 
-    for _round in range(ROUNDS):
-        planned = plan(goal, observe(world, command.store))
-        if planned.refusals:
-            findings += misled(planned, world)
-            return ends("refused", planned.refusals)
-        if not planned.steps:
-            findings += untrue(goal, before, world, command.store, command.accept)
-            return ends("done")
+@lru_cache(maxsize=4096)
+def look(world: World, goal: Goal, store: str, tried: Tried) -> tuple[Site, Plan, Scene]:
+    """Observe and plan, as module ``plan`` does."""
+    hosts, told, site = observation(world, store, tried)
+    if goal.do == "prune" and site.store:
+        # The strictest retention policy lets everything go that is not pinned.
+        expired = tuple(one._replace(expired=not one.last) for one in site.backups)
+        site = site._replace(store=site.store._replace(backups=expired))
+    log = told["ledger"].get(store, {})
+    return site, plan(goal, site), Scene(goal, site, hosts, told, log, {**PEOPLE, "store": store})
+
+
+def forget() -> None:
+    """Drop the results that were kept, because the planner is another one now."""
+    for function in (run, look, observation):
+        function.cache_clear()
+
+
+class _Run:
+    """One run of role ``carry_out``."""
+
+    def __init__(self, world: World, goal: Goal, command: Command) -> None:
+        self._tasks, self._goal, self._command = Tasks(world, command.store), goal, command
+        self._asked, self._before = goal, world
+        self._findings: list[Finding] = []
+        self._accepted: set[tuple[str, str]] = set()  # harm, and what it is about
+        self._disturbed = False
+
+    def outcome(self) -> Outcome:
+        ended = self._carry_out()
+        if self._goal.do == "rehearse" and self._goal.done and ended.result in ("refused", "failed"):
+            # Role rehearsal cleans up after a failure.
+            self._goal = self._goal._replace(proved=True)
+            self._carry_out()
+        world, command = self._tasks.world, self._command
+        if ended.result == "done":
+            self._findings += untrue(self._asked, self._before, world, command.store, command.accept)
+        elif ended.result != "cut" and not self._disturbed and not ended.why:
+            self._findings += half_done(self._goal, self._before, world)
+        return ended._replace(world=world, steps=self._goal.done, findings=tuple(self._findings))
+
+    def _carry_out(self) -> Outcome:
+        while len(self._goal.done) < MOST_STEPS:
+            planned, scene = self._plan()
+            if not planned.refusals and planned.steps and self._is_interrupted():
+                if not self._command.meanwhile:
+                    return Outcome(self._tasks.world, "cut")
+                self._let_happen()
+                # Before a step that can do harm, the observation is fresh. For the others it may be a moment old.
+                if planned.steps[0].do in GRAVE:
+                    planned, scene = self._plan()
+            world = self._tasks.world
+            if circle := [] if self._disturbed else list(circles(self._goal, planned, world)):
+                self._findings += circle
+                return Outcome(world, "failed", why="a circle")
+            if planned.refusals:
+                self._findings += misled(planned, world)
+                return Outcome(world, "refused", refusals=planned.refusals)
+            if not planned.steps:
+                return Outcome(world, "done")
+            if failed := self._step(planned, scene):
+                return failed
+        self._findings.append(Finding("circle", "the run never ends"))
+        return Outcome(self._tasks.world, "failed", why="a circle")
+
+    def _plan(self) -> tuple[Plan, Scene]:
+        """Plan, try what later steps need, and plan again."""
+        for _round in range(3):
+            site, planned, scene = look(self._tasks.world, self._goal, self._command.store, self._tasks.tried)
+            tries = scene.tries(planned, True, False)
+            if not tries:
+                break
+            for what in tries:
+                self._tasks.attempt(what, scene)
+        else:
+            self._findings.append(Finding("circle", f"the run tries {', '.join(tries)} for ever"))
+        if not self._goal.since and any(one.do == "back_up" for one in planned.steps):
+            self._goal = self._goal._replace(since=newest_number(site))
+        return planned, scene
+
+    def _is_interrupted(self) -> bool:
+        return len(self._goal.done) == self._command.after and not self._disturbed
+
+    def _let_happen(self) -> None:
+        told = tell(self._tasks.world, self._command.meanwhile)
+        self._findings += told.outcome.findings if told.outcome else ()
+        # What others did is not the fault of this run.
+        self._before = self._tasks.world = told.world or self._tasks.world
+        self._disturbed = True
+
+    def _step(self, planned: Plan, scene: Scene) -> Outcome | None:
+        """Carry out the first step, and judge what it did. Returns how the run ends if the step fails."""
+        step, before, failed = planned.steps[0], self._tasks.world, None
         # What stays in a job template was not accepted by anybody today.
-        accepted = {(one.harm, one.about) for one in planned.accepted if one.token in command.accept}
-        start: int | None = len(done)
-        for step in planned.steps:
-            if len(done) == command.after:
-                if not command.meanwhile:
-                    return ends("cut")
-                told = tell(world, command.meanwhile)
-                world, command, start = told.world or world, command._replace(after=-1), None
-                findings += told.outcome.findings if told.outcome else ()
-                before = world  # What others did is not the fault of this run.
-            changed = step is not planned.steps[0] or start is None
-            # What DSM has done about the copies only shows after the step.
-            grave = step.do in GRAVE or (goal.do == "move" and (start is None or world.replication != ADAPTS))
-            if changed and grave and not _still(step, plan(goal, observe(world, command.store))):
-                break
-            happened = act(world, step, command.store)
-            if happened is None:
-                break
-            if step.do == "remove" and happened == world and (goal.do != "move" or step in done):
-                return ends("refused")  # by DSM
-            findings += harmful(goal, step, world, happened, accepted)
-            world, goal = happened, after(goal, step)
-            done.append(step)
-            if not ended(world, step):
-                return ends("failed")
-        if len(done) == start:
-            return ends("failed")
-    findings.append(Finding("endless", f"the plan never ends: {planned.steps[0].do}"))
-    return ends("failed")
-
-
-def _still(step: Step, planned: Plan) -> bool:
-    """Whether a new plan begins with this step."""
-    return not planned.refusals and planned.steps[:1] == (step,)
+        today = COMMANDS[self._command.name].accept | self._command.accept
+        self._accepted |= {(one.harm, one.about) for one in planned.accepted if one.is_accepted(today)}
+        try:
+            self._tasks.carry_out(self._goal, step, scene)
+        except Stopped as error:
+            failed = Outcome(before, "failed", why=str(error), way=error.way)
+        except Impossible as error:
+            failed = Outcome(before, "failed", why=str(error))
+            if not self._disturbed and before.tells:
+                self._findings.append(Finding("surprise", f"nothing spoke against {step.do}, and {error}"))
+                self._findings += half_done(self._goal, self._before, self._tasks.world)
+        world = self._tasks.world
+        self._findings += harmful(self._goal, step, before, world, self._accepted)
+        if step.do == "reset" and is_a_word(self._goal) and not failed:
+            wiped = str(step.what)
+            self._tasks.world = world.with_cluster(wiped, world.clusters[wiped]._replace(given_up=True))
+        if not failed:
+            self._goal = after(self._goal, step)
+        return failed
 
 
 class Told(NamedTuple):
@@ -150,5 +229,8 @@ def tell(world: World, text: str) -> Told:
     """Play one step of a story."""
     if text in EVENTS:
         return Told(happen(world, text))
-    outcome = run(world, Command.read(text))
+    command = Command.read(text)
+    if command.store not in world.stores:
+        return Told(None)
+    outcome = run(world, command)
     return Told(outcome.world, outcome)

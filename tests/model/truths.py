@@ -6,8 +6,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
+from model.answers import observe
 from model.harm import Finding
-from model.world import World, observe
+from model.world import World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import ANY, Goal
 
@@ -27,7 +28,7 @@ def _prepared(goal: Goal, before: World, after: World, store: str, accept: Accep
         return "the host has a cluster"
     if not after.tells:
         return ""  # Nobody can know that it was upgraded.
-    backups = [one for one in after.stores[store].backups if one.label.cluster == production and one.opens_on(host)]
+    backups = [one for one in after.stores[store].backups if one.cluster == production and one.opens_on(host)]
     if not production:
         return ""
     if not backups:
@@ -43,7 +44,7 @@ def _recovered(goal: Goal, before: World, after: World, store: str, accept: Acce
     if not after.works(host.cluster):
         return "the cluster on the host does not work"
     there, stored = after.clusters[host.cluster].data, after.stores[store].backups
-    if after.clusters[host.cluster].restored not in {one.label.content for one in stored} | after.stores[store].pruned:
+    if after.clusters[host.cluster].restored not in {one.content for one in stored} | after.stores[store].pruned:
         return ""  # It is unknown which one is newer, and the plan says so.
     if before.used() == host.cluster == after.used() and goal.before == ANY:
         return ""
@@ -52,14 +53,16 @@ def _recovered(goal: Goal, before: World, after: World, store: str, accept: Acce
     if f"STORE_UNREADABLE:{goal.host}" in accept:
         stored = ()  # A person went on without them.
     # After one that did not open, those come first that surely do.
-    tried = any(host.seat in one.label.failed for one in stored)
+    known = observe(after, store).backups
+    tried = any(host.seat.among(one.failed) for one in known)
+    sure = {one.number for one in known if host.seat.among(one.sealed | one.opened)}
     found = [
         one
         for one in stored
         if one.opens_on(host)
         and one.data - before.given_up > there
-        and one.label.number < goal.before
-        and (not tried or host.seat in one.label.sealed | one.label.opened)
+        and one.number < goal.before
+        and (not tried or one.number in sure)
     ]
     if found:
         return f"it has {sorted(there)}, and a backup has {sorted(found[-1].data)}"
@@ -67,7 +70,7 @@ def _recovered(goal: Goal, before: World, after: World, store: str, accept: Acce
     if goal.do == "open" and there & before.given_up and not asked:
         return f"people gave up {sorted(there & before.given_up)}, and clients get it again"
     restored = after.clusters[host.cluster].restored
-    if any(one.label.number >= goal.before for one in stored if one.label.content == restored):
+    if any(one.number >= goal.before for one in stored if one.content == restored):
         return "it has a backup with the corrupted data"
     if goal.do == "open" and after.used() != host.cluster:
         return "clients are led elsewhere"
@@ -123,7 +126,7 @@ def _aborted(goal: Goal, before: World, after: World, store: str, accept: Accept
 
 
 def _shipped(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
-    known = [one.cluster for one in before.stores[store].accepted]
+    known = before.stores[store].log.folded["generations"]
     if after.stores[store].disk and not known and not accept:
         return "the disk of the store is not mounted, and nobody was asked"
     return "a delivery is not in the store" if after.landing else ""
@@ -140,15 +143,15 @@ def _rehearsed(goal: Goal, before: World, after: World, store: str, accept: Acce
 def _pruned(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
     """Retention keeps the newest backup, and for each host one that it opens."""
     old, new = before.stores[store].backups, after.stores[store].backups
-    known = frozenset[object]().union(*(one.label.copies for one in old))
+    known = frozenset[object]().union(*(one.copies for one in observe(before, store).backups))
     for name, host in after.hosts.items():
         if host.seat not in known:
             continue
         lost = max((one.data - before.given_up for one in old if one.opens_on(host)), key=len, default=frozenset[int]())
         if not any(one.data >= lost for one in new if one.opens_on(host)) and any(one.opens_on(host) for one in old):
             return f"the newest backup that {name} opens is gone"
-    mine = [one.label.number for one in old if one.label.cluster == after.used() and not one.damaged]
-    left = [one.label.number for one in new]
+    mine = [one.number for one in old if one.cluster == after.used() and not one.damaged]
+    left = [one.number for one in new]
     return "the newest backup of the cluster that clients use is gone" if mine and mine[-1] not in left else ""
 
 

@@ -1,0 +1,272 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the modules report about a world. The product's own ``observed`` makes a ``Site`` of that, as in a real run.
+
+Results only have the values that the planner reads. One that it begins to read has to be added here.
+"""
+
+from __future__ import annotations
+
+import json
+from functools import lru_cache
+from typing import Any, NamedTuple
+
+from model.world import ADDRESS, BALANCER, PLACE, PRODUCTION, SELF_SIGNED, WALLED, Backup, Store, Table, World
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import names
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import identities
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed import observed
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_backups import Times
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.compatibility import copy_of_record, pairs_of
+
+Result = dict[str, Any]
+SERVICE, BALANCER_ADDRESS = "dsm.example.com", "198.51.100.1"
+#: What comes back from a health check: a status, or the kind of failure
+Reply = int | str
+Replies = tuple[Reply, Reply, Reply]
+TIMEOUT, REFUSED, UNTRUSTED, UNAVAILABLE = (("timeout",) * 3, ("refused",) * 3, ("tls",) * 3, (503,) * 3)
+
+# An observation would spend most of its time parsing the same few addresses. The function is pure.
+names.address = lru_cache(maxsize=4096)(names.address)
+
+
+class Tried(NamedTuple):
+    """What a run has found out by trying, and remembers until its end."""
+
+    canaries: Table[Table[Any]] = Table()  # the last result for each address
+    copies: bool = False  # the database was asked since the last change of a cluster
+
+
+class Observation(NamedTuple):
+    """``told``: results by module and host."""
+
+    hosts: tuple[identities.Host, ...]
+    told: dict[str, Result]
+    site: Site
+
+
+def observe(world: World, store: str = "store") -> Site:
+    """Return what a run concludes before it tries anything."""
+    return observation(world, store, Tried()).site
+
+
+@lru_cache(maxsize=4096)
+def observation(world: World, store: str, tried: Tried) -> Observation:
+    """Ask all hosts of the inventory, their APIs, the service name and the store."""
+    listed = sorted(world.inventory)
+    hosts = tuple(
+        identities.Host(name, "", ADDRESS[world.inventory[name]], PLACE[world.inventory[name]]) for name in listed
+    )
+    responding = [name for name in listed if reaches(world, "controller", world.inventory[name])]
+    there = world.stores[store]
+    askers = {"localhost": "controller", **({store: "store"} if there.up else {})}
+    told: dict[str, Result] = {
+        "cluster_info": {name: cluster_info(world, world.inventory[name]) for name in responding},
+        "silent": {name: {} for name in listed if name not in responding},
+        "health_info": {name: health_info(world, asker) for name, asker in askers.items()},
+        "ledger": {store: ledger(there)} if there.up else {},
+        "backup_info": {store: backup_info(there)} if there.up and there.log.chain else {},
+        "backup_ship": {store: backup_ship(world, there)} if there.up and there.log.state.accepted_fingerprint else {},
+        "canary": tried.canaries,
+        "cluster_copies": {},
+        # In check mode, these two find nothing: ports, space and secrets are not part of the model.
+        "cluster_join": {name: {} for name in listed},
+        "restore": {name: {} for name in listed},
+    }
+    times = Times(world.rotated_at, world.time)
+    if tried.copies:
+        production = observation(world, store, tried._replace(copies=False)).site.production().cluster
+        told["cluster_copies"] = {"": cluster_copies(world, production)}
+    return Observation(hosts, told, observed(hosts, told, store, world.unset, times))
+
+
+def reaches(world: World, asker: str, name: str) -> bool:
+    """Whether the controller or the store gets through to a host."""
+    return world.hosts[name].up and not (asker in world.cut and name in PRODUCTION)
+
+
+# -- nodes ------------------------------------------------------------------------------------------------------------
+
+
+def cluster_info(world: World, name: str) -> Result:
+    """What a host says about itself and its cluster."""
+    host, membership = world.hosts[name], _membership(world, name)
+    cluster = described(world, name) if membership == "member" else None
+    here = world.clusters.get(host.cluster)
+    # A new cluster has the config.yaml of production until it is accepted.
+    configured = not here or here.delivers or bool(here.purpose and not here.generation)
+    lacks_config = f"config.yaml on {name}" in world.unset
+    return {
+        "host": {"name": name, "serial": host.machine, "addresses": [ADDRESS[name]]},
+        "membership": membership,
+        "fingerprint": host.cluster or None,
+        "cluster": cluster,
+        "marker": host.marker and {**host.marker, "opened": host.marker.get("opened") or host.noted_opened},
+        "restore": host.journal,
+        "isolated": host.noted_isolated,
+        "release": host.release if world.tells or (cluster and cluster["version"]) else None,
+        "generation": cluster and cluster["generation"],
+        "schedule": None if lacks_config else {"configured": configured, "applied": True},
+    }
+
+
+def _membership(world: World, name: str) -> str:
+    cluster = world.hosts[name].cluster
+    if not cluster:
+        return "none"
+    if name not in world.clusters[cluster].members:
+        return "leftover"
+    return "member" if world.has_majority(cluster) else "unknown"
+
+
+def described(world: World, name: str) -> Result:
+    """The cluster of a member, as Kubernetes, the database and its own API describe it."""
+    host = world.hosts[name]
+    one, running, replies = world.clusters[host.cluster], world.running(host.cluster), _replies(world, name)
+    nodes = [
+        {
+            "name": member,
+            "addresses": [ADDRESS[member]],
+            "up": member in running,
+            "ring": None if not running else "UN" if member in running else "DN",
+            "guest": True if member in one.guests else False if member in one.labels else None,
+        }
+        for member in sorted(one.members)
+    ]
+    return {
+        "fingerprint": host.cluster,
+        "version": host.release if replies[0] == 204 else None,
+        "generation": max((one.labels[member] for member in one.members if member in one.labels), default=None),
+        "nodes": nodes,
+        "ring_known": bool(running),
+        "state": "full" if running == one.members else "degraded" if 2 * len(running) > len(nodes) else "down",
+        "health": _checked(replies)["answers"],
+    }
+
+
+def cluster_copies(world: World, cluster: str) -> Result:
+    """Which nodes have copies of the data."""
+    if not world.works(cluster):
+        return {"failed": True}
+    one = world.clusters[cluster]
+    keyspace = {"replication": dict(one.named), "holders": sorted(one.members - one.empty)}
+    places = {name: PLACE[name] for name in one.members}
+    return {"copies": {"cluster": cluster, "datacenters": places, "keyspaces": {"keys": keyspace}}}
+
+
+# -- the API ----------------------------------------------------------------------------------------------------------
+
+
+def health_info(world: World, asker: str) -> Result:
+    """The health checks of each host of the inventory, and of each address of the service name."""
+    endpoints = [
+        {"name": name, "address": ADDRESS[host], "service": False, **_checked(_heard(world, asker, host))}
+        for name, host in world.inventory.items()
+    ]
+    if BALANCER in world.traits:
+        behind = _replies(world, world.serving()) if world.serving() else UNAVAILABLE
+        service = {BALANCER_ADDRESS: TIMEOUT if asker == "store" and WALLED in world.traits else behind}
+    else:
+        service = {ADDRESS[host]: _heard(world, asker, host) for host in sorted(world.service)}
+    for address, replies in service.items():
+        endpoints.append({"name": SERVICE, "address": address, "service": True, **_checked(replies)})
+    return {"endpoints": endpoints}
+
+
+def _heard(world: World, asker: str, name: str) -> Replies:
+    """The isolation of a host has an exception for the controller."""
+    blocked = asker == "store" and (WALLED in world.traits or world.hosts[name].isolated)
+    return _replies(world, name) if reaches(world, asker, name) and not blocked else TIMEOUT
+
+
+def _replies(world: World, name: str) -> Replies:
+    """Replies of a host that is up to the three health checks: plain, quorum and all."""
+    cluster = world.hosts[name].cluster
+    if not cluster:
+        return REFUSED
+    one = world.clusters[cluster]
+    if SELF_SIGNED in world.traits and one.purpose and not one.restored and not one.spoiled:
+        return UNTRUSTED
+    if not world.answers(name):
+        return UNAVAILABLE
+    return 204, 204, 204 if world.running(cluster) == one.members else 503
+
+
+@lru_cache(maxsize=None)
+def _checked(replies: Replies) -> Result:
+    answers = {
+        check: health.Answer(one) if isinstance(one, int) else health.Answer(None, one, connected=one == "tls")
+        for check, one in zip(health.QUESTIONS, replies)
+    }
+    verdict = health.classify(answers)
+    told = {check: one.as_dict() for check, one in answers.items()}
+    return {"state": verdict.state, "reason": verdict.reason, "answers": told}
+
+
+def canary(world: World, address: str) -> Result:
+    """What module ``canary`` finds at an address. A value names the cluster that it was written to."""
+    if address != SERVICE:
+        hosts = [name for name in ADDRESS if ADDRESS[name] == address and reaches(world, "controller", name)]
+    elif BALANCER in world.traits:
+        hosts = [world.serving()] if world.serving() else []
+    else:
+        hosts = [name for name in sorted(world.service) if reaches(world, "controller", name)]
+    host = next((name for name in hosts if _replies(world, name)[0] == 204), "")
+    if not host:
+        return {"failed": True, "error_code": "API_UNREACHABLE", "msg": "DSM does not respond"}
+    cluster = world.hosts[host].cluster
+    if world.clusters[cluster].api_key != world.api_key or world.clusters[cluster].strange:
+        return {"failed": True, "error_code": "API_LOGIN", "msg": "DSM refuses the API key"}
+    return {"writing": f"value of {cluster}", "sequence": 2}
+
+
+# -- the store --------------------------------------------------------------------------------------------------------
+
+
+def ledger(store: Store) -> Result:
+    """The state of the event log. A store without events does not know the cluster yet."""
+    known = bool(store.log.chain)
+    problem = "its disk is full" if store.full else "it is read-only" if store.read_only else ""
+    return {
+        "cluster_id": "site" if known else None,
+        "known": known,
+        "head": store.log.head and store.log.head.as_dict(),
+        "folded": {**store.log.folded, "pruned": {}},
+        "unwritable": problem if known else "",
+    }
+
+
+@lru_cache(maxsize=1024)
+def backup_info(store: Store) -> Result:
+    """The catalogue."""
+    opened = store.log.state.opened
+    return {
+        "backups": [_entry(one, frozenset(pair for pair in opened if pair[0] == one.name)) for one in store.backups]
+    }
+
+
+@lru_cache(maxsize=1024)
+def _entry(backup: Backup, opened: frozenset[tuple[str, str]]) -> Result:
+    manifest = json.loads(backup.manifest)
+    copy = copy_of_record(backup.name, {**manifest, "oldest_mtime": backup.taken})
+    return {
+        **manifest,
+        "published": True,
+        "verdict": backup.verdict,
+        "verified": backup.verdict == "ok",
+        "pairs": [one.as_dict() for one in pairs_of(copy, opened)],
+        "pin": {"why": backup.pinned} if backup.pinned else None,
+    }
+
+
+def backup_ship(world: World, store: Store) -> Result:
+    """The deliveries, in check mode. It does not read them, so that one that comes again looks new."""
+    if not world.landing_up:
+        return {"failed": True, "error_code": "SOURCE_UNREACHABLE", "msg": "the delivery host does not respond"}
+    backups = [
+        {"fingerprint": one.cluster, "files": [{"mtime": one.taken}], "bytes": 1, "already": False}
+        for one in world.landing
+    ]
+    return {"at_sources": [{"backups": {}}], "backups": backups}

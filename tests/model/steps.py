@@ -1,0 +1,364 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the files in ``roles/carry_out/tasks`` do to a world, and what they note on hosts and in the event log."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from model import answers, shipping
+from model.answers import SERVICE, Tried
+from model.world import ADAPTS, BALANCER, FAILS, PLACE, SLOW, Cluster, Host, Table, World, delivered
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.acting import Scene
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import lacking
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, RECOVERY, REHEARSAL
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal, Step, Way
+
+Data = Mapping[str, Any]
+#: Steps after which a run forgets where the copies of the data are
+CHANGING = frozenset({"create", "restore", "prove", "visit", "join", "remove", "reset", "replicate", "await"})
+
+
+class Impossible(Exception):
+    """A step fails for a reason that the planner should have given before."""
+
+
+class Stopped(Exception):
+    """A step fails for a reason that only shows when it is tried. ``way``: what its module advises."""
+
+    def __init__(self, why: str, way: Way | None = None) -> None:
+        super().__init__(why)
+        self.way = way
+
+
+def need(condition: object, why: str) -> None:
+    if not condition:
+        raise Impossible(why)
+
+
+class _Values(dict[str, Any]):
+    """What the plan gives to the tasks of a step. Ansible fails if one of them is undefined."""
+
+    def __missing__(self, name: str) -> Any:
+        raise Impossible(f"its tasks lack the value {name}")
+
+
+class Tasks:
+    """The tasks of one run. What a step did before it failed stays in ``world``."""
+
+    def __init__(self, world: World, store: str) -> None:
+        self.world, self.tried, self._store = world, Tried(), store
+        self._written = ""  # the canary value that clients have to read
+
+    def attempt(self, what: str, scene: Scene) -> None:
+        """Try what later steps need."""
+        if what == "copies":
+            self.tried = self.tried._replace(copies=True)
+        elif what == "canary":
+            self._canary(scene.production()["address"], checked=True)
+        elif what == "service":
+            self._written = self._canary(scene.host()["address"], wrote=True)
+            if self._written:
+                self._canary(SERVICE)
+        else:
+            raise NotImplementedError(f"the model cannot try {what}")
+
+    def carry_out(self, goal: Goal, step: Step, scene: Scene) -> None:
+        """Carry out a step. Raises :class:`Impossible` or :class:`Stopped`."""
+        self._goal, self._step, self._scene, self._told = goal, step, scene, _Values(scene.step(step))
+        need(not lacking(step, self.world.unset), "a command or a file is missing")
+        if step.do in CHANGING:
+            self.tried = self.tried._replace(copies=False)
+        getattr(self, f"_do_{step.do}")()
+
+    # -- one host -----------------------------------------------------------------------------------------------------
+    def _do_configure(self) -> None:
+        self.world = self.world._replace(unset=self.world.unset - {f"config.yaml on {self._host().name}"})
+
+    def _do_isolate(self) -> None:
+        need(not self._host().cluster, "the host has a cluster")
+        self._change_host(isolated=True, noted_isolated=True)
+
+    def _do_connect(self) -> None:
+        self._change_host(isolated=False, noted_isolated=False)
+
+    def _do_create(self) -> None:
+        host, purpose, new = self._host(), str(self._step.what), f"c{len(self.world.clusters) + 1}"
+        need(not host.cluster, "the host has a cluster")
+        self._check_isolation()
+        made = Cluster(frozenset({host.name}), release=host.release, purpose=purpose, api_key=0)
+        self.world = self.world.with_cluster(new, made.naming(PLACE[host.name], 1))
+        store = self.world.stores[self._store]
+        marker = Table(
+            run_id="run",
+            host=host.name,
+            purpose="drill" if purpose == REHEARSAL else "recovery",
+            fingerprint=new,
+            production_fingerprint=store.log.state.accepted_fingerprint if store.up else None,
+        )
+        self._change_host(cluster=new, marker=marker, starting=SLOW in self.world.traits)
+        self._record({"kind": "trial_created", "data": {"fingerprint": new, "drill": purpose == REHEARSAL}})
+
+    def _do_restore(self) -> None:
+        """If the master key does not open, only the journal tells, and the cluster is of no use any more."""
+        host, store = self._host(), self.world.stores[self._store]
+        backup = next((one for one in store.backups if one.name == self._told["what"]), None)
+        if not store.up or not backup:
+            raise Impossible("the store does not give the backup")
+        need(host.cluster and not self._here().restored and not self._here().spoiled, "the cluster is not empty")
+        self._check_isolation()
+        journal = Table(candidate=backup.name, state="restored", fingerprint=host.cluster, key_opens=None)
+        if not backup.opens_on(host):
+            self._change_cluster(spoiled=True)
+            self._change_host(journal=journal | {"state": "steps_done", "key_opens": False}, starting=False)
+            return
+        self._change_cluster(
+            data=backup.data,
+            key=backup.key,
+            copies=backup.copies | {(host.seat, backup.key)},
+            restored=backup.content,
+            api_key=backup.api_key,
+        )
+        self._change_host(journal=journal, starting=False)
+        self._record({"kind": "restored", "data": self._told["restored"]})
+
+    def _do_prove(self) -> None:
+        need(self._host().cluster and self._here().restored, "nothing is restored")
+        self.world = self.world.started()
+        if self.world.running(self._host().cluster) != self._here().members:
+            raise Stopped("a replica does not respond")
+        if not self._canary(self._told["address"]):
+            raise Stopped("the canary cannot be read")
+        self._change_cluster(proved=True)
+        self._record({"kind": "proved", "data": self._told["proved"]})
+
+    def _do_reset(self) -> None:
+        need(self._host().cluster == self._step.what, "the host has another cluster by now")
+        self._record(self._told["before"])
+        self._change_host(cluster="", marker=None, noted_opened=False, starting=False)
+        self._record(self._told["after"])
+
+    def _check_isolation(self) -> None:
+        """The modules that create and restore a cluster look for themselves."""
+        host = self._host()
+        if not host.isolated:
+            raise Stopped("NOT_ISOLATED", Way("isolate", host.name))
+        if host.name in self.world.service and BALANCER not in self.world.traits:
+            raise Stopped("SERVICE_LEADS_HERE", Way("lead", host.name))
+
+    # -- clients ------------------------------------------------------------------------------------------------------
+    def _do_accept(self) -> None:
+        cluster = self._host().cluster
+        need(cluster, "the host has no cluster")
+        self._record(self._told["fenced"])
+        self._record(self._told["accepted"])
+        given_up = frozenset(range(1, self.world.written + 1)) - self._here().data
+        self.world = self.world._replace(given_up=given_up)
+        self._change_cluster(generation=int(self._step.what))
+        own = [{"fingerprint": cluster, "generation": self._step.what}]
+        self._label(cluster, self._folded()["generations"] if self._scene.log() else own)
+
+    def _do_redirect(self) -> None:
+        need(self.world.works(self._host().cluster), "the cluster does not work")
+        self._record(self._told["fenced"])
+        self._change_host(noted_opened=True)
+        self.world = self.world._replace(service=frozenset(str(self._step.what).split(",")))
+        self._read_service()
+
+    def _do_probe(self) -> None:
+        self._written = self._canary(self._told["address"], wrote=True)
+        if not self._written:
+            raise Stopped("the canary cannot be written")
+        self._read_service()
+
+    def _read_service(self) -> None:
+        if self._written and self._canary(SERVICE) != self._written:
+            raise Stopped("clients do not read the new canary value")
+
+    # -- members ------------------------------------------------------------------------------------------------------
+    def _do_visit(self) -> None:
+        self._record({"kind": "set_aside", "data": {"preparation": "begins"}})
+        self._do_join()
+
+    def _do_join(self) -> None:
+        """A node joins a cluster of its own release that works."""
+        host, name, is_guest = self._host(), str(self._step.what), self._step.do == "visit"
+        need(not host.cluster and self.world.works(name), "the host has a cluster, or the other one does not work")
+        there, new, place = self.world.clusters[name], {host.name}, PLACE[host.name]
+        need(there.release == host.release, "the releases differ")
+        need(host.isolated == (there.purpose == RECOVERY and not there.generation), "the isolation is in the way")
+        grown = there._replace(
+            members=there.members | new,
+            guests=there.guests | new if is_guest else there.guests,
+            copies=there.copies | {(host.seat, there.key)},
+        )
+        if self.world.replication == ADAPTS:
+            grown = grown.naming(place, len(grown.at(place)))
+        elif not dict(grown.named).get(place):
+            grown = grown._replace(empty=grown.empty | new)
+        self.world = self.world.with_cluster(name, grown).later()
+        trial = self._told["marker"]
+        marker = Table(trial, host=host.name, created_on=trial.get("created_on") or trial["host"]) if trial else None
+        self._change_host(cluster=name, marker=marker, noted_opened=host.noted_opened and bool(trial))
+        # The tasks wait until every member responds that did before.
+        need(there.members - self.world.living(name) <= set(self._told["down"]), "a member is down")
+        if not is_guest:
+            self._label(name, adopted=host.name)
+        data = {"joined_at": self.world.time, "version": host.release, "platform_id": self._told["machine"]}
+        kind = "joined" if is_guest else "expanded"
+        self._record({"kind": kind, "data": {**data, "addresses": [self._told["address"]]}})
+
+    def _do_adopt(self) -> None:
+        self._label(self._working(), adopted=self._told["node"])
+        self._record({"kind": "expanded"})
+
+    def _do_remove(self) -> None:
+        name, node = self._working(), self._step.on
+        world, one, place = self.world, self.world.clusters[name], PLACE[node]
+        counted = node in world.living(name) - one.guests and len(one.at(place)) <= dict(one.named).get(place, 0)
+        if world.replication == FAILS and counted:
+            if self._told["may_fail"]:
+                return
+            raise Stopped("REMOVE_INCOMPLETE")
+        gone = {world.hosts[node].machine} if world.forgets else set[str]()
+        left = one._replace(
+            members=one.members - {node},
+            guests=one.guests - {node},
+            labels=Table({member: number for member, number in one.labels.items() if member != node}),
+            copies=frozenset(copy for copy in one.copies if copy[0].machine not in gone),
+            empty=one.empty - {node},
+            stale=one.stale - {node},
+        )
+        if world.replication == ADAPTS:
+            left = left.naming(place, len(left.at(place)))
+        self.world = world.with_cluster(name, left)._replace(service=world.service - {node})
+        data = {"version": self._told["version"], "platform_id": self._told["machine"]}
+        self._record({"kind": "removed", "data": data})
+
+    def _do_enrol(self) -> None:
+        name = self._working()
+        self._record({"kind": "observed_members", "subject": name, "data": self._told["observed"]})
+        if self._scene.log():
+            self._label(name, self._folded()["generations"], self._folded()["guests"])
+
+    def _label(self, name: str, generations: Any = (), guests: Any = (), adopted: str = "") -> None:
+        """Module ``generation_label``, which only warns if Kubernetes does not respond."""
+        if not self.world.has_majority(name):
+            return
+        one = self.world.clusters[name]
+        known = [each["generation"] for each in generations if each["fingerprint"] == name]
+        number = max([*known, *one.labels.values()], default=0)
+        nodes = ({adopted} | (one.members - one.guests - set(guests) if known else NONE)) & one.members
+        labels = one.labels | dict.fromkeys(nodes if number else (), number)
+        labelled = one._replace(labels=labels, guests=one.guests - nodes, generation=one.generation or number)
+        self.world = self.world.with_cluster(name, labelled)
+
+    # -- copies of the data -------------------------------------------------------------------------------------------
+    def _do_lower(self) -> None:
+        need(self.world.works(self._host().cluster), "the cluster does not work")
+        self._change_cluster(named=self._here().naming(str(self._step.what), self._step.copies).named)
+
+    def _do_replicate(self) -> None:
+        self._do_lower()
+        node = {self._host().name}
+        self._change_cluster(empty=self._here().empty - node, stale=self._here().stale | node)
+
+    def _do_repair(self) -> None:
+        name = self._working()
+        one = self.world.clusters[name]
+        need(self.world.running(name) == one.members, "a member is down")
+        self.world = self.world.with_cluster(name, one._replace(stale=NONE))
+
+    # -- backups ------------------------------------------------------------------------------------------------------
+    def _do_back_up(self) -> None:
+        self._back_up(self._working(), self._scene.production()["address"])
+
+    def _do_deliver(self) -> None:
+        need(self.world.works(self._host().cluster), "the cluster does not work")
+        self._change_cluster(delivers=True)
+        self._back_up(self._host().cluster, self._told["address"])
+
+    def _do_salvage(self) -> None:
+        self._back_up(self._working(), "")
+        last = self.world.stores[self._store].backups[-1]
+        self.world = shipping.changed(self.world, self._store, last._replace(pinned=self._told["why"]))
+
+    def _do_ship(self) -> None:
+        """The real step verifies, too. Here that is left to the next steps, so that a run can end in between."""
+        self._begin_shipping(cluster := str(self._step.what) or self._production())
+        self.world = shipping.shipped(self.world, self._store, cluster)
+
+    def _do_verify(self) -> None:
+        self.world = shipping.verified(self.world, self._store, self._stored())
+
+    def _do_prune(self) -> None:
+        self.world = shipping.pruned(self.world, self._store, self._stored())
+
+    def _back_up(self, cluster: str, canary_at: str) -> None:
+        """Role ``backup_ship`` takes, ships and verifies a backup."""
+        self._begin_shipping(cluster)
+        if canary_at and not self._canary(canary_at, wrote=True):
+            raise Stopped("the canary cannot be written")
+        known, self.world = self.world.stores[self._store].backups, delivered(self.world, cluster)
+        members = [{"name": name} for name in sorted(self.world.clusters[cluster].members)]
+        started = {"snapshot_started": self.world.time, "members": members}
+        self.world = shipping.recorded(self.world, self._store, "backup_started", cluster, started)
+        self.world = shipping.shipped(self.world, self._store, cluster, self.world.landing[-1].content)
+        for one in self.world.stores[self._store].backups[len(known) :]:
+            self.world = shipping.verified(self.world, self._store, one.number)
+
+    def _begin_shipping(self, cluster: str) -> None:
+        need(self.world.stores[self._store].takes, "the store takes nothing")
+        need(self.world.landing_up, "the delivery host is down")
+        first = [{"fingerprint": cluster, "generation": 1}]
+        self._label(cluster, self._folded()["generations"] or first, self._folded()["guests"])
+
+    def _stored(self) -> int:
+        store = self.world.stores[self._store]
+        need(store.takes and any(one.number == self._step.what for one in store.backups), "the backup is not there")
+        return int(self._step.what)
+
+    # -- parts of several steps ---------------------------------------------------------------------------------------
+    def _record(self, event: Data) -> None:
+        """Append to the event log, unless the plan has said that there is none to write to."""
+        if event and self._scene.log():
+            if not self.world.stores[self._store].takes:
+                raise Stopped("the event cannot be recorded")
+            subject = event.get("subject", self._told["node"])
+            self.world = shipping.recorded(self.world, self._store, event["kind"], subject, event.get("data", {}))
+
+    def _canary(self, address: str, wrote: bool = False, checked: bool = False) -> str:
+        """Run module ``canary``, and keep its result as the action plugin does. Returns the value, "" if it fails."""
+        result = answers.canary(self.world, address)
+        value = str(result.get("writing", ""))
+        writings = {*self.tried.canaries.get(address, {}).get("writings", ()), *([value] if wrote and value else [])}
+        kept = Table(result, wrote=wrote, checked=checked, writings=frozenset(writings))
+        self.tried = self.tried._replace(canaries=self.tried.canaries | {address: kept})
+        return value
+
+    def _folded(self) -> Data:
+        return self.world.stores[self._store].log.folded
+
+    def _production(self) -> str:
+        return str(self._scene.production()["described"].get("fingerprint") or self._folded()["accepted_fingerprint"])
+
+    def _working(self) -> str:
+        """Return the cluster that the step is about, which has to work."""
+        need(self.world.works(str(self._step.what)), "the cluster does not work")
+        return str(self._step.what)
+
+    def _host(self) -> Host:
+        name = self.world.inventory.get(self._told["host"], "")
+        need(name and answers.reaches(self.world, "controller", name), "the host does not respond")
+        return self.world.hosts[name]
+
+    def _here(self) -> Cluster:
+        return self.world.clusters[self._host().cluster]
+
+    def _change_host(self, **changes: Any) -> None:
+        self.world = self.world.with_hosts(self._host()._replace(**changes))
+
+    def _change_cluster(self, **changes: Any) -> None:
+        self.world = self.world.with_cluster(self._host().cluster, self._here()._replace(**changes))
