@@ -11,7 +11,20 @@ import json
 from functools import lru_cache
 from typing import Any, NamedTuple
 
-from model.world import ADDRESS, BALANCER, PLACE, PRODUCTION, SELF_SIGNED, WALLED, Backup, Store, Table, World
+from model.world import (
+    ADDRESS,
+    BALANCER,
+    PLACE,
+    PRODUCTION,
+    REDIRECTING,
+    SELF_SIGNED,
+    WALLED,
+    Backup,
+    Host,
+    Store,
+    Table,
+    World,
+)
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import names
@@ -103,13 +116,25 @@ def cluster_info(world: World, name: str) -> Result:
         "membership": membership,
         "fingerprint": host.cluster or None,
         "cluster": cluster,
-        "marker": host.marker and {**host.marker, "opened": host.marker.get("opened") or host.noted_opened},
-        "restore": host.journal,
+        "marker": _marker(host),
+        "restore": _restore(host),
         "isolated": host.noted_isolated,
         "release": host.release if world.tells or (cluster and cluster["version"]) else None,
         "generation": cluster and cluster["generation"],
         "schedule": None if lacks_config else {"configured": configured, "applied": True},
     }
+
+
+def _marker(host: Host) -> Result | None:
+    if host.marker is None:
+        return None
+    opened = bool(host.marker.get("opened") or host.opened)
+    return {**host.marker, "opened": opened, "redirecting": host.opened == REDIRECTING}
+
+
+def _restore(host: Host) -> Result | None:
+    is_noted = host.journal is not None and host.note.get("fingerprint") == host.journal["fingerprint"]
+    return host.journal and host.journal | (host.note if is_noted else {})
 
 
 def _membership(world: World, name: str) -> str:

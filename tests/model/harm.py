@@ -11,7 +11,7 @@ from typing import NamedTuple
 from model.world import Host, Store, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import REHEARSAL
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import ANY, LOST, OLDER, Goal, Plan, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import LOST, OLDER, Goal, Plan, Step
 
 
 class Finding(NamedTuple):
@@ -62,7 +62,7 @@ def circles(goal: Goal, planned: Plan, world: World) -> Iterator[Finding]:
     if not planned.steps or not goal.done:
         return
     step = planned.steps[0]
-    if step == goal.done[-1] and not planned.refusals:
+    if any(one.code == "NO_PROGRESS" for one in planned.refusals):
         yield Finding("circle", f"{step.do} {step.on} had no effect, and comes again")
     is_new = goal.did("create", "restore", "reset") and not (goal.do == "rehearse" and goal.proved)
     if step.do == "reset" and is_new and not planned.refusals:
@@ -138,7 +138,7 @@ def harmful(goal: Goal, step: Step, before: World, after: World, accepted: set[t
         yield Finding("serving", f"{step.on} was a member for good")
     if used and used == now and (LOST, step.on) not in accepted:
         yield from _without_copies(goal, step, before, after)
-    if step.do == "redirect" and now != used and (OLDER, "unknown") not in accepted and goal.before == ANY:
+    if step.do == "redirect" and now != used and (OLDER, "unknown") not in accepted and not goal.wish.is_given:
         yield from _older(before, after, accepted)
 
 

@@ -9,7 +9,20 @@ from typing import Any
 
 from model import answers, shipping
 from model.answers import SERVICE, Tried
-from model.world import ADAPTS, BALANCER, FAILS, PLACE, SLOW, Cluster, Host, Table, World, delivered
+from model.world import (
+    ADAPTS,
+    BALANCER,
+    FAILS,
+    OPENED,
+    PLACE,
+    REDIRECTING,
+    SLOW,
+    Cluster,
+    Host,
+    Table,
+    World,
+    delivered,
+)
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.acting import Scene
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import lacking
@@ -108,6 +121,7 @@ class Tasks:
         if not store.up or not backup:
             raise Impossible("the store does not give the backup")
         need(host.cluster and not self._here().restored and not self._here().spoiled, "the cluster is not empty")
+        self._change_host(note=Table(self._told["note"]))
         self._check_isolation()
         journal = Table(candidate=backup.name, state="restored", fingerprint=host.cluster, key_opens=None)
         if not backup.opens_on(host):
@@ -129,15 +143,21 @@ class Tasks:
         self.world = self.world.started()
         if self.world.running(self._host().cluster) != self._here().members:
             raise Stopped("a replica does not respond")
-        if not self._canary(self._told["address"]):
+        if self._canary(self._told["address"]):
+            self._change_cluster(proved=True)
+            self._change_host(note=Table(self._told["note"]))
+            self._record({"kind": "proved", "data": self._told["proved"]})
+        elif self._goal.do == "rehearse":
             raise Stopped("the canary cannot be read")
-        self._change_cluster(proved=True)
-        self._record({"kind": "proved", "data": self._told["proved"]})
+
+    def _do_await(self) -> None:
+        self._host()
+        self.world = self.world.started()
 
     def _do_reset(self) -> None:
         need(self._host().cluster == self._step.what, "the host has another cluster by now")
         self._record(self._told["before"])
-        self._change_host(cluster="", marker=None, noted_opened=False, starting=False)
+        self._change_host(cluster="", marker=None, opened="", note=Table(), starting=False)
         self._record(self._told["after"])
 
     def _check_isolation(self) -> None:
@@ -152,8 +172,8 @@ class Tasks:
     def _do_accept(self) -> None:
         cluster = self._host().cluster
         need(cluster, "the host has no cluster")
-        self._record(self._told["fenced"])
-        self._record(self._told["accepted"])
+        for event in ("restored", "fenced", "accepted"):
+            self._record(self._told[event])
         given_up = frozenset(range(1, self.world.written + 1)) - self._here().data
         self.world = self.world._replace(given_up=given_up)
         self._change_cluster(generation=int(self._step.what))
@@ -163,9 +183,12 @@ class Tasks:
     def _do_redirect(self) -> None:
         need(self.world.works(self._host().cluster), "the cluster does not work")
         self._record(self._told["fenced"])
-        self._change_host(noted_opened=True)
+        self._change_host(opened=REDIRECTING)
         self.world = self.world._replace(service=frozenset(str(self._step.what).split(",")))
         self._read_service()
+        if not self.world.used():
+            raise Stopped("SERVICE_UNREACHABLE")
+        self._change_host(opened=OPENED)
 
     def _do_probe(self) -> None:
         self._written = self._canary(self._told["address"], wrote=True)
@@ -201,7 +224,7 @@ class Tasks:
         self.world = self.world.with_cluster(name, grown).later()
         trial = self._told["marker"]
         marker = Table(trial, host=host.name, created_on=trial.get("created_on") or trial["host"]) if trial else None
-        self._change_host(cluster=name, marker=marker, noted_opened=host.noted_opened and bool(trial))
+        self._change_host(cluster=name, marker=marker, opened=host.opened if trial else "")
         # The tasks wait until every member responds that did before.
         need(there.members - self.world.living(name) <= set(self._told["down"]), "a member is down")
         if not is_guest:
@@ -278,7 +301,7 @@ class Tasks:
     def _do_deliver(self) -> None:
         need(self.world.works(self._host().cluster), "the cluster does not work")
         self._change_cluster(delivers=True)
-        self._back_up(self._host().cluster, self._told["address"])
+        self._back_up(self._host().cluster, self._told["address"] if self._told["writes_canary"] else "")
 
     def _do_salvage(self) -> None:
         self._back_up(self._working(), "")

@@ -44,6 +44,8 @@ COMMANDS: dict[str, Goal] = {
     "move to d1,d2,s1": Goal("move", hosts=STANDBY),
     "move to a1,a2,a3,d2,s1": Goal("move", hosts=(*PRODUCTION, "d2", "s1")),
     "open d1 before 2": Goal("open", "d1", before=2),
+    "fail_over d1 with backup 1": Goal("fail_over", "d1", only="1"),
+    "abort d1": Goal("abort", "d1", accept=ATTESTED),
     "abort": Goal("abort", accept=ATTESTED),
     **{do: Goal(do) for do in ("ship", "prune", "status")},
     **{f"declare {name}": Goal("declare", name) for name in ("a1", *STANDBY)},
@@ -98,6 +100,10 @@ def run(world: World, command: Command) -> Outcome:
     goal = goal._replace(accept=goal.accept | command.accept | (NONE if DATED else world.habit or NONE))
     if world.habit is not None and not command.accept <= world.habit:
         world = world._replace(habit=world.habit | command.accept)
+    if goal.only:
+        # A story names a backup by its number, and a goal by its content.
+        stored = observe(world, command.store).backups
+        goal = goal._replace(only=next((one.content for one in stored if str(one.number) == goal.only), "unknown"))
     if goal.do == "prepare" and goal.over:
         goal = goal._replace(since=newest_number(observe(world, command.store)))
     return _Run(world, goal, command).outcome()

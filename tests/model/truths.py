@@ -4,13 +4,14 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable, Iterator
 
 from model.answers import observe
 from model.harm import Finding
-from model.world import World
+from model.world import Backup, Host, World
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import ANY, Goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal
 
 Accept = frozenset[str]
 
@@ -43,38 +44,41 @@ def _recovered(goal: Goal, before: World, after: World, store: str, accept: Acce
     host = after.hosts[after.inventory[goal.host]]
     if not after.works(host.cluster):
         return "the cluster on the host does not work"
-    there, stored = after.clusters[host.cluster].data, after.stores[store].backups
-    if after.clusters[host.cluster].restored not in {one.content for one in stored} | after.stores[store].pruned:
-        return ""  # It is unknown which one is newer, and the plan says so.
-    if before.used() == host.cluster == after.used() and goal.before == ANY:
-        return ""
-    if not after.stores[store].up and after.clusters[host.cluster] == before.clusters.get(host.cluster):
-        return ""  # Nobody can know whether the store has a newer one, and the plan says so.
-    if f"STORE_UNREADABLE:{goal.host}" in accept:
-        stored = ()  # A person went on without them.
-    # After one that did not open, those come first that surely do.
-    known = observe(after, store).backups
-    tried = any(host.seat.among(one.failed) for one in known)
-    sure = {one.number for one in known if host.seat.among(one.sealed | one.opened)}
-    found = [
-        one
-        for one in stored
-        if one.opens_on(host)
-        and one.data - before.given_up > there
-        and one.number < goal.before
-        and (not tried or one.number in sure)
-    ]
-    if found:
-        return f"it has {sorted(there)}, and a backup has {sorted(found[-1].data)}"
-    asked = any(one.startswith(("REPLACED_DATA:", "IS_IT_OFF:unknown")) for one in accept)
-    if goal.do == "open" and there & before.given_up and not asked:
-        return f"people gave up {sorted(there & before.given_up)}, and clients get it again"
-    restored = after.clusters[host.cluster].restored
-    if any(one.number >= goal.before for one in stored if one.content == restored):
-        return "it has a backup with the corrupted data"
+    here = after.clusters[host.cluster]
     if goal.do == "open" and after.used() != host.cluster:
         return "clients are led elsewhere"
-    return "" if goal.do != "open" or after.clusters[host.cluster].delivers else "it makes no backups"
+    if goal.do == "open" and after.stores[store].takes and not here.delivers:
+        return "it makes no backups"
+    restored = next((one for one in after.stores[store].backups if one.content == here.restored), None)
+    if restored is None or not after.stores[store].up:
+        return ""  # Nobody can compare its backup with the others, and the plan says so.
+    if restored.number >= goal.before or goal.only not in ("", json.loads(restored.manifest)["digest"]):
+        return "it has another backup than people asked for"
+    was_production = host.cluster in before.clusters and before.clusters[host.cluster].generation
+    # What was chosen stays chosen, and so does what clients use or a person has accepted.
+    if goal.only or host.note.get("chosen") or before.used() == host.cluster or was_production:
+        return ""
+    codes = {one.partition(":")[0] for one in accept}
+    if "NEWER_BACKUP" not in codes and (newer := _newer(goal, host, before, after, store)):
+        return f"it has {sorted(here.data)}, and a backup has {sorted(newer.data)}"
+    is_asked = "REPLACED_DATA" in codes or "IS_IT_OFF:unknown" in accept
+    if goal.do == "open" and here.data & before.given_up and not is_asked:
+        return f"people gave up {sorted(here.data & before.given_up)}, and clients get it again"
+    return ""
+
+
+def _newer(goal: Goal, host: Host, before: World, after: World, store: str) -> Backup | None:
+    """Return a backup in the store with more writes than a recovery has, which its host should have got."""
+    known, data = observe(after, store).backups, after.clusters[host.cluster].data
+    # After one that did not open, those come first that surely do.
+    tried = any(host.seat.among(one.failed) for one in known) or any(one.spoiled for one in after.clusters.values())
+    sure = {one.number for one in known if host.seat.among(one.sealed | one.opened)}
+    found = (
+        one
+        for one in reversed(before.stores[store].backups)
+        if one.opens_on(host) and one.data - before.given_up > data and one.number < goal.before
+    )
+    return next((one for one in found if not tried or one.number in sure), None)
 
 
 def _expanded(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:

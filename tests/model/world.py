@@ -29,6 +29,8 @@ BALANCER = "a load balancer has the service name"
 SELF_SIGNED = "new clusters have a self-signed certificate"
 SLOW = "DSM needs minutes to start"
 WALLED = "the store reaches no API"
+#: What a host notes before and after the commands that redirect clients
+REDIRECTING, OPENED = "redirecting", "opened"
 #: The beginning of each story, in seconds since 1970
 EPOCH = 1_800_000_000
 Writes = frozenset[int]
@@ -61,9 +63,10 @@ class Host(NamedTuple):
     exchanged: bool = False  # its hardware is new
     starting: bool = False  # Kubernetes runs, and the database does not yet
     noted_isolated: bool = False
-    noted_opened: bool = False
+    opened: str = ""  # REDIRECTING, then OPENED
     marker: Table[Any] | None = None  # of a cluster that the collection has created
     journal: Table[Any] | None = None  # of the last restore
+    note: Table[Any] = Table()  # whether a person chose that backup, and whether it was proved
 
     @property
     def machine(self) -> str:
