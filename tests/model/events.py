@@ -220,7 +220,7 @@ def _again(world: World) -> World | None:
     stored = world.stores["store"].backups
     if not stored or world.landing or not world.landing_up:
         return None
-    return world._replace(landing=(stored[0]._replace(verdict="unverified", pinned=""),))
+    return world._replace(landing=(stored[0]._replace(damaged=False, verdict="unverified", pinned=""),))
 
 
 def _named_by_hand(world: World) -> World | None:

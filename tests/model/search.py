@@ -10,6 +10,7 @@ from collections import deque
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
 
+from model.answers import observe
 from model.events import EVENTS, TRAITS, happen
 from model.harm import Finding
 from model.story import COMMANDS, Command, Outcome, Told, run, tell
@@ -89,6 +90,10 @@ def _reuse(world: World, used: str) -> Iterator[Finding]:
     """While no member of production is down, each living host outside can be prepared."""
     if not world.stores["store"].takes or world.clusters[used].api_key != world.api_key:
         return  # A preparation needs both, and clients are served meanwhile.
+    if observe(world).production().cluster != used:
+        # People who have led clients by hand say so. Behind a load balancer, no run would ask them to.
+        host = next((name for name in ("a1", *STANDBY) if name in world.living(used)), "")
+        world = insist(world, f"declare {host}").world if host else world
     missing = world.clusters[used].members - world.living(used)
     for name in ("d1", "a1"):
         host = world.hosts[name]

@@ -36,7 +36,9 @@ def shipped(world: World, name: str, cluster: str, requested: str = "") -> World
     """
     for one in world.landing:
         store = world.stores[name]
-        if one.content not in store.pruned and all(one.content != other.content for other in store.backups):
+        # A backup is fetched again unless the store knows that its copy is good.
+        is_there = any(one.content == other.content and other.verdict == "ok" for other in store.backups)
+        if one.content not in store.pruned and not is_there:
             world = _published(world, name, one, one.content == requested)
     store = world.stores[name]
     facts = _facts(world, store, cluster)["cluster"]
@@ -45,21 +47,22 @@ def shipped(world: World, name: str, cluster: str, requested: str = "") -> World
     return world._replace(landing=())
 
 
-def verified(world: World, name: str, number: int) -> World:
+def verified(world: World, name: str, backup: Backup) -> World:
     """The store reads every byte of a backup."""
-    backup = next(one for one in world.stores[name].backups if one.number == number)
     verdict = "failed" if backup.damaged else "ok"
     world = changed(world, name, backup._replace(verdict=verdict))
     return recorded(world, name, "verified", backup.name, {"verdict": verdict})
 
 
-def pruned(world: World, name: str, number: int) -> World:
-    """The store deletes a backup."""
+def pruned(world: World, name: str, content: str) -> World:
+    """The store deletes all its copies of a backup."""
     store = world.stores[name]
-    backup = next(one for one in store.backups if one.number == number)
-    kept = tuple(one for one in store.backups if one is not backup)
-    world = world.with_store(name, store._replace(backups=kept, pruned=store.pruned | {backup.content}))
-    return recorded(world, name, "pruned", backup.name, {"verdict": backup.verdict})
+    kept = tuple(one for one in store.backups if one.content != content)
+    world = world.with_store(name, store._replace(backups=kept, pruned=store.pruned | {content}))
+    for one in store.backups:
+        if one.content == content:
+            world = recorded(world, name, "pruned", one.name, {"verdict": one.verdict})
+    return world
 
 
 def changed(world: World, name: str, backup: Backup) -> World:
@@ -87,7 +90,7 @@ def _observations(store: Store) -> list[Data]:
 
 def _published(world: World, name: str, backup: Backup, requested: bool) -> World:
     store = world.stores[name]
-    facts, number = _facts(world, store, backup.cluster), len(store.backups) + len(store.pruned) + 1
+    facts, number = _facts(world, store, backup.cluster), 1 + sum(one.kind == "shipped" for one in store.log.chain)
     cluster, taken = facts["cluster"], utc_text(backup.taken)
     releases = [one["version"] for one in _observations(store) if one["fingerprint"] == backup.cluster]
     # After an upgrade, a backup that nobody requested may be older than it.

@@ -17,6 +17,7 @@ from model.world import (
     PLACE,
     REDIRECTING,
     SLOW,
+    Backup,
     Cluster,
     Host,
     Table,
@@ -301,6 +302,9 @@ class Tasks:
     def _do_deliver(self) -> None:
         need(self.world.works(self._host().cluster), "the cluster does not work")
         self._change_cluster(delivers=True)
+        if not self.world.landing_up:
+            # Clients are served by now, which a missing first backup must not hold up.
+            raise Stopped("the first backup does not arrive")
         self._back_up(self._host().cluster, self._told["address"] if self._told["writes_canary"] else "")
 
     def _do_salvage(self) -> None:
@@ -310,14 +314,14 @@ class Tasks:
 
     def _do_ship(self) -> None:
         """The real step verifies, too. Here that is left to the next steps, so that a run can end in between."""
-        self._begin_shipping(cluster := str(self._step.what) or self._production())
+        self._begin_shipping(cluster := self._production())
         self.world = shipping.shipped(self.world, self._store, cluster)
 
     def _do_verify(self) -> None:
         self.world = shipping.verified(self.world, self._store, self._stored())
 
     def _do_prune(self) -> None:
-        self.world = shipping.pruned(self.world, self._store, self._stored())
+        self.world = shipping.pruned(self.world, self._store, self._stored().content)
 
     def _back_up(self, cluster: str, canary_at: str) -> None:
         """Role ``backup_ship`` takes, ships and verifies a backup."""
@@ -330,7 +334,7 @@ class Tasks:
         self.world = shipping.recorded(self.world, self._store, "backup_started", cluster, started)
         self.world = shipping.shipped(self.world, self._store, cluster, self.world.landing[-1].content)
         for one in self.world.stores[self._store].backups[len(known) :]:
-            self.world = shipping.verified(self.world, self._store, one.number)
+            self.world = shipping.verified(self.world, self._store, one)
 
     def _begin_shipping(self, cluster: str) -> None:
         need(self.world.stores[self._store].takes, "the store takes nothing")
@@ -338,10 +342,12 @@ class Tasks:
         first = [{"fingerprint": cluster, "generation": 1}]
         self._label(cluster, self._folded()["generations"] or first, self._folded()["guests"])
 
-    def _stored(self) -> int:
+    def _stored(self) -> Backup:
         store = self.world.stores[self._store]
-        need(store.takes and any(one.number == self._step.what for one in store.backups), "the backup is not there")
-        return int(self._step.what)
+        backup = next((one for one in store.backups if one.name == self._told["what"]), None)
+        if not store.takes or not backup:
+            raise Impossible("the store cannot change the backup")
+        return backup
 
     # -- parts of several steps ---------------------------------------------------------------------------------------
     def _record(self, event: Data) -> None:

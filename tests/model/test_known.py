@@ -10,14 +10,18 @@ from typing import Any, NamedTuple
 from unittest import mock
 
 import pytest
-from model import story, world
-from model.story import tell
-from model.world import STANDBY, beginning
+from model import shipping, story
+from model.answers import observe
+from model.story import forget, tell
+from model.world import BALANCER, SELF_SIGNED, STANDBY, World, beginning
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import (
     backups,
     copies,
     goals,
+    observed,
+    observed_backups,
+    observed_service,
     planner,
     rules,
     site,
@@ -63,7 +67,7 @@ def goal(**functions: Callable[[Goal, Site], Step | None]) -> Old:
 
 def instead(name: str, function: Any, *modules: Any) -> Old:
     """A function or a constant was different."""
-    every = modules or (backups, goals, planner, rules, story, world)
+    every = modules or (backups, goals, planner, rules, story)
     return [mock.patch.object(module, name, function) for module in every if hasattr(module, name)]
 
 
@@ -129,9 +133,8 @@ def only_golden(site: Site, node: Node, before: int = ANY) -> Backup | None:
     return next((one for one in backups.newest_first(site) if node.seat in one.sealed), None)
 
 
-def every_delivery_is_new(stored: Any, new: Any, *_unused: object) -> tuple[Backup, ...]:
-    fresh = numbered(stored, tuple(one._replace(content=f"again {one.content}") for one in new))
-    return tuple(one._replace(content=one.content.removeprefix("again ")) for one in fresh)
+def every_copy_is_new(catalogue: Any) -> list[Any]:
+    return [{**one, "ids": [one["id"]]} for one in catalogue]
 
 
 def any_golden_backup(goal: Goal, site: Site) -> str:
@@ -139,13 +142,8 @@ def any_golden_backup(goal: Goal, site: Site) -> str:
     return "" if found else "there is none"
 
 
-def rotations_unknown(stored: Any, new: Any, *_unused: object) -> tuple[Backup, ...]:
-    return numbered(tuple(one._replace(era=0) for one in stored), tuple(one._replace(era=0) for one in new))
-
-
-def rotated_for_ever(stored: Any, new: Any, *_unused: object) -> tuple[Backup, ...]:
-    newest = max((one.era for one in (*stored, *new)), default=0)
-    return numbered(stored, tuple(one._replace(era=newest) for one in new))
+def rotated_for_ever(cluster: str, moment: Any, log: Any, rotated: Any) -> int:
+    return int(bool(rotated and moment and moment >= rotated))
 
 
 def everything_is_proved(goal: Goal, site: Site) -> Step | None:
@@ -158,14 +156,14 @@ def never_adopted(host: str, cluster: site.Cluster, site: Site) -> Step | None:
     return None if step and step.do == "adopt" else step
 
 
-def labelled(whose: Callable[[Site], str]) -> Callable[[Goal, Site], Step | None]:
+def labelled(whose: Callable[[Site], str]) -> Old:
     """The store recorded deliveries as backups of a cluster that responded, not of the one whose directory it was."""
 
-    def ship(goal: Goal, site: Site) -> Step | None:
-        step = goals.ship(goal, site)
-        return Step("ship", what=whose(site)) if step and step.do == "ship" else step
+    def mistaken(world: World, *more: str) -> World:
+        landing = tuple(one._replace(cluster=whose(observe(world))) for one in world.landing)
+        return shipped(world._replace(landing=landing), *more)
 
-    return ship
+    return instead("shipped", mistaken, shipping)
 
 
 def of_the_recovery(site: Site) -> str:
@@ -196,6 +194,21 @@ def never(*_unused: object, **_more: object) -> None:
     return None
 
 
+def wiped_unless_it_works(goal: Goal, site: Site) -> Step | None:
+    """A reset was what remained when a cluster did not work."""
+    here = site.on(goal.host)
+    return Step("reset", goal.host, here.name) if here and not here.works else goals.fail_over(goal, site)
+
+
+def balancer_is_production(self: observed_service.ServiceName, site: Site, redirected: frozenset[str]) -> Site:
+    """Whatever accepted connections under the service name counted as the nodes of production."""
+    return added_to(self, site, redirected)._replace(heard=site.production().members)
+
+
+def guests_are_disposable(here: site.Cluster, node: Node, site: Site) -> bool:
+    return (not here.works and node.name in here.guests) or is_disposable(here, node, site)
+
+
 def repaired_once(goal: Goal, cluster: site.Cluster) -> Step | None:
     return None if goal.did("repair", "join", "replicate") else Step("repair", what=cluster.name)
 
@@ -210,7 +223,8 @@ def lacks_by_the_settings(self: copies.Copies, node: str) -> bool:
     return any(not one.named.get(self.places[node]) for one in self.keyspaces)
 
 
-numbered, member, grown = backups.numbered, goals._member, goals._grown
+shipped, member, grown = shipping.shipped, goals._member, goals._grown
+added_to, is_disposable = observed_service.ServiceName.added_to, rules._is_disposable
 
 # -- the cases --------------------------------------------------------------------------------------------------------
 
@@ -231,9 +245,9 @@ KNOWN = (
     ),
     Known(
         "another backup was requested, and nothing is done",
-        f"prepare d1; {SAVED}; power lost at A; fail_over d1; open d1 before 2 accepting "
-        "IS_IT_OFF:c1,OTHER_BACKUP_RESTORED:d1",
-        instead("outdated", lambda *_unused: False),
+        f"prepare d1; {SAVED}; power lost at A; fail_over d1; "
+        "fail_over d1 with backup 1 accepting OTHER_BACKUP_RESTORED:d1",
+        instead("is_unwanted", lambda *_unused: False),
         "done",
     ),
     Known("an accepted cluster stays isolated", f"prepare d1; {LOST}", goal(open=never_connected), "done"),
@@ -325,8 +339,8 @@ KNOWN = (
     ),
     Known(
         "copies push out the history",
-        f"prepare d1; {SAVED}; old backup delivered again; ship; power lost at A; fail_over d1",
-        instead("numbered", every_delivery_is_new),
+        f"prepare d1; newest backup damaged; {SAVED}; old backup delivered again; ship; power lost at A; fail_over d1",
+        instead("_distinct", every_copy_is_new, observed_backups),
         "done",
     ),
     Known(
@@ -337,20 +351,20 @@ KNOWN = (
     ),
     Known(
         "the recovery gets no backups",
-        f"prepare d1; backup of a1; power lost at A; fail_over d1; ship; {OPEN}",
-        goal(ship=labelled(of_the_recovery), open=delivers_if_a_backup_exists),
+        f"prepare d1; backup of a1; power lost at A; fail_over d1 accepting NEWER_BACKUP; ship; {OPEN},NEWER_BACKUP",
+        labelled(of_the_recovery) + goal(open=delivers_if_a_backup_exists),
         "done",
     ),
     Known(
         "the backups of a false alarm count as old",
         f"prepare d1; power lost at A; fail_over d1; power back at A; {SAVED}; abort; power lost at A; fail_over d1",
-        goal(ship=labelled(of_the_recovery)),
+        labelled(of_the_recovery),
         "done",
     ),
     Known(
         "after a rotation of the master key, retention leaves only what does not open",
         f"prepare d1; {SAVED}; key rotated; backup of a1; ship; prune",
-        instead("numbered", rotations_unknown),
+        instead("era_of", lambda *_unused: 0, observed, observed_backups),
         "done",
     ),
     Known(
@@ -380,7 +394,7 @@ KNOWN = (
         "a half changed inventory hides the new backups",
         f"{BOTH}; {SAVED}; {LOST}; write; backup of d1; power back at A; ship; backup of a1; ship; power lost at A; "
         "d1 burns; open d2 accepting IS_IT_OFF:c2",
-        goal(ship=labelled(of_the_first_that_answers)),
+        labelled(of_the_first_that_answers),
         "done",
     ),
     Known(
@@ -403,7 +417,7 @@ KNOWN = (
         "a rotation of the lost production hides the new backups",
         f"{BOTH}; key rotated; backup of a1; ship; {LOST}; write; backup of d1; ship; d1 burns; "
         "open d2 accepting IS_IT_OFF:c2",
-        instead("numbered", rotated_for_ever),
+        instead("era_of", rotated_for_ever, observed, observed_backups),
         "done",
     ),
     Known(
@@ -425,7 +439,7 @@ KNOWN = (
     Known(
         "a DR node without config.yaml is isolated, and then the run stops",
         "prepare d1; d1 has no config.yaml; power lost at A; fail_over d1",
-        instead("is_set_up", lambda *_unused: ()),
+        instead("is_set_up", lambda *_unused: ()) + instead("_configured", never),
     ),
     Known(
         "the old production is declared while clients use the new one",
@@ -453,8 +467,8 @@ KNOWN = (
     ),
     Known(
         "a cancelled recovery has the last copy of what production was restored without",
-        f"prepare d1; prepare d2; {SAVED}; power lost at A; open d1 before 2 accepting IS_IT_OFF:c1; fail_over d2; "
-        "A burns; newest backup damaged; abort",
+        f"prepare d1; prepare d2; {SAVED}; power lost at A; fail_over d2; newest backup damaged; "
+        "open d1 before 2 accepting IS_IT_OFF:c1,NEWER_RECOVERY:d2; A burns; abort",
         without(rules.a_person_allows_it),
     ),
     Known(
@@ -498,7 +512,7 @@ KNOWN = (
     ),
     Known(
         "nodes get no copies after those of the other site were lowered",
-        f"this DSM removes no node with a copy; prepare d1; {AWAY}; move to a1,a2,d2 after 23: {AWAY}; "
+        f"this DSM removes no node with a copy; prepare d1; {AWAY}; move to a1,a2,d2 after 20: {AWAY}; "
         "move to a1,a2,d2",
         instead("_grown", grown_until_lowered) + without(rules.new_site_has_the_data),
         "done",
@@ -535,6 +549,30 @@ KNOWN = (
         without(rules.last_writes_are_saved),
         "refused WRITES_MISSING",
     ),
+    Known(
+        "a load balancer without nodes counts as the burnt production",
+        f"{BALANCER}; prepare d1; A burns; {OPEN}",
+        instead("added_to", balancer_is_production, observed_service.ServiceName),
+        "done",
+    ),
+    Known(
+        "a recovery whose database restarts is wiped",
+        "prepare d1; power lost at A; fail_over d1; database of d1 restarts; fail_over d1",
+        goal(fail_over=wiped_unless_it_works) + without(rules.a_person_allows_it),
+        "done",
+    ),
+    Known(
+        "a new cluster is wiped, because its certificate is not trusted yet",
+        f"{SELF_SIGNED}; prepare d1; power lost at A; fail_over d1",
+        goal(fail_over=wiped_unless_it_works),
+        "done",
+    ),
+    Known(
+        "a DR node is wiped that was visiting production when that burnt",
+        "prepare d1; prepare d1 again cut after 1; write; A burns; fail_over d1",
+        instead("_is_disposable", guests_are_disposable),
+        "refused STRANDED_MEMBER",
+    ),
 )
 
 
@@ -552,12 +590,19 @@ def wrong(known: Known) -> list[str]:
     return found + ([] if result.startswith(known.wants) else [f"it ends with {result}, not {known.wants}"])
 
 
-@pytest.mark.parametrize("known", KNOWN, ids=lambda known: known.case)
-def test_it_ends_well_and_goes_wrong_without_its_rule(known: Known) -> None:
-    assert wrong(known) == []
+def wrong_before(known: Known) -> list[str]:
+    """Play a story with the rules as they were."""
     with ExitStack() as stack:
         for one in known.old:
             stack.enter_context(one)
-        then = wrong(known)
+        stack.callback(forget)
+        forget()
+        return wrong(known)
+
+
+@pytest.mark.parametrize("known", KNOWN, ids=lambda known: known.case)
+def test_it_ends_well_and_goes_wrong_without_its_rule(known: Known) -> None:
+    assert wrong(known) == []
+    then = wrong_before(known)
     assert then
     assert not then[0].startswith("impossible")

@@ -9,8 +9,9 @@ from collections.abc import Callable, Iterator
 
 from model.answers import observe
 from model.harm import Finding
-from model.world import Backup, Host, World
+from model.world import BALANCER, Backup, Host, World
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import RELY_ON_PRODUCTION
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal
 
 Accept = frozenset[str]
@@ -18,9 +19,20 @@ Accept = frozenset[str]
 
 def untrue(goal: Goal, before: World, after: World, store: str, accept: Accept) -> Iterator[Finding]:
     """Say what is not true although a run ended well."""
+    if goal.do in RELY_ON_PRODUCTION and is_led_unseen(before, store):
+        return
     sentence = TRUTHS[goal.do](goal, before, after, store, accept)
     if sentence:
         yield Finding("green", sentence)
+
+
+def is_led_unseen(world: World, store: str) -> bool:
+    """Whether people have pointed the load balancer away from production, and have not declared that.
+
+    No answer tells which nodes are behind a load balancer, so that a run has to go by the records.
+    """
+    production = world.clusters.get(observe(world, store).production().cluster)
+    return BALANCER in world.traits and production is not None and not world.service <= production.members
 
 
 def _prepared(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
@@ -160,6 +172,8 @@ def _pruned(goal: Goal, before: World, after: World, store: str, accept: Accept)
 
 
 def _declared(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
+    if BALANCER in after.traits and (not after.used() or f"CLIENTS_ELSEWHERE:{goal.host}" in accept):
+        return ""  # Nothing shows where the load balancer leads, so that the word of the person counts.
     # A production that is down, and that the store does not know, is unknown.
     used, production = after.used(), observe(after, store).production().cluster
     if after.hosts[after.inventory[goal.host]].cluster != used:
