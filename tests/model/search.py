@@ -13,6 +13,7 @@ from functools import lru_cache
 from model.answers import observe
 from model.events import EVENTS, TRAITS, happen
 from model.harm import Finding
+from model.limits import limit_of
 from model.story import COMMANDS, Command, Outcome, Told, run, tell
 from model.world import STANDBY, World, beginning
 
@@ -94,6 +95,9 @@ def _reuse(world: World, used: str) -> Iterator[Finding]:
         # People who have led clients by hand say so. Behind a load balancer, no run would ask them to.
         host = next((name for name in ("a1", *STANDBY) if name in world.living(used)), "")
         world = insist(world, f"declare {host}").world if host else world
+        used = world.used()
+    if not used:
+        return
     missing = world.clusters[used].members - world.living(used)
     for name in ("d1", "a1"):
         host = world.hosts[name]
@@ -106,7 +110,7 @@ def _reuse(world: World, used: str) -> Iterator[Finding]:
 
 
 def insist(world: World, name: str, tries: int = TRIES) -> Outcome:
-    """Run a command, accept everything that can be accepted, and do what the refusals say.
+    """Run a command, accept everything that can be accepted, and do what the other refusals say.
 
     Returns how the last run ends, with the findings of all.
     """
@@ -117,7 +121,7 @@ def insist(world: World, name: str, tries: int = TRIES) -> Outcome:
             break
         command = command._replace(accept=command.accept | {one.token for one in outcome.refusals if one.harm})
         world = outcome.world
-        for way in [outcome.way] if outcome.way else [one.way for one in outcome.refusals]:
+        for way in [outcome.way] if outcome.way else [one.way for one in outcome.refusals if not one.harm]:
             world = obey(world, way, tries - 1)
         # People accept a reason at once. Anything else takes them so long that DSM has started meanwhile.
         is_quick = bool(outcome.refusals) and all(one.harm for one in outcome.refusals)
@@ -177,6 +181,7 @@ class Search:
     def __init__(self, seed: int) -> None:
         self.random = random.Random(seed)
         self.found: dict[str, tuple[Finding, Story]] = {}
+        self.limits: set[str] = set()
         self.stories = 0
         self.seen: set[int] = set()
         self.depth = 0
@@ -193,7 +198,9 @@ class Search:
             self.seen.add(hash(told.world))
             findings += go_on(told.world)
         for one in findings:
-            if one.kind not in self.found or len(story) < len(self.found[one.kind][1]):
+            if limit := limit_of(one, "; ".join(story)):
+                self.limits.add(limit.name)
+            elif one.kind not in self.found or len(story) < len(self.found[one.kind][1]):
                 self.found[one.kind] = one, story
 
     def short_stories(self, seconds: float, depth: int = 5) -> None:
@@ -218,20 +225,19 @@ class Search:
     def near_stories(self, seconds: float) -> None:
         """Let each event happen at each point of the documented stories, and a disaster within each of their runs.
 
-        Those come first after which clients get nothing, and among them the shortest.
+        Those come first in which clients get nothing, and among them the shortest.
         """
         self.until = time.monotonic() + seconds
         points: dict[World, Story] = {}
         for line in (*DOCUMENTED, *LATER):
             points.update(_played(line.split("; ")) if self.going() else ())
-        cases = [((*story, event), happen(world, event)) for world, story in points.items() for event in EVENTS]
+        cases = [((*story, event), world) for world, story in points.items() for event in EVENTS]
         for story in points.values():
-            for world, cut in _cut_off(story) if self.going() else ():
-                cases.append(((*cut, DISASTERS[0]), happen(world, DISASTERS[0])))
-        possible = [(story, world) for story, world in cases if world]
-        for story, world in sorted(possible, key=lambda case: (bool(case[1].used()), len(case[0]))):
-            if self.going():
-                self.check(story, Told(world))
+            cases += [((*cut, DISASTERS[0]), world) for world, cut in (_cut_off(story) if self.going() else ())]
+        cases.sort(key=lambda case: (case[0][-1] not in DISASTERS and bool(case[1].used()), len(case[0])))
+        for story, world in cases:
+            if self.going() and (after := happen(world, story[-1])):
+                self.check(story, Told(after))
 
     def report(self, seconds: float) -> Iterator[str]:
         """Return each finding with a line that replays it, made shorter for as long as there is time."""

@@ -158,6 +158,8 @@ class Tasks:
     def _do_reset(self) -> None:
         need(self._host().cluster == self._step.what, "the host has another cluster by now")
         self._record(self._told["before"])
+        if self._told["node"] != self._host().name:
+            raise Stopped("the host has another name than was confirmed")
         self._change_host(cluster="", marker=None, opened="", note=Table(), starting=False)
         self._record(self._told["after"])
 

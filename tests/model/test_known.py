@@ -12,6 +12,9 @@ from unittest import mock
 import pytest
 from model import shipping, story
 from model.answers import observe
+from model.harm import Finding
+from model.limits import LIMITS, Limit, limit_of
+from model.search import go_on
 from model.story import forget, tell
 from model.world import BALANCER, SELF_SIGNED, STANDBY, World, beginning
 
@@ -606,3 +609,13 @@ def test_it_ends_well_and_goes_wrong_without_its_rule(known: Known) -> None:
     then = wrong_before(known)
     assert then
     assert not then[0].startswith("impossible")
+
+
+@pytest.mark.parametrize("limit", LIMITS, ids=lambda limit: limit.name)
+def test_a_known_limit_is_still_there(limit: Limit) -> None:
+    now, found = beginning(), list[Finding]()
+    for text in limit.example.split("; "):
+        told = tell(now, text)
+        assert told.world
+        now, found = told.world, list(told.outcome.findings if told.outcome else ())
+    assert limit in {limit_of(one, limit.example) for one in (*found, *go_on(now))}

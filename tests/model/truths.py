@@ -27,12 +27,16 @@ def untrue(goal: Goal, before: World, after: World, store: str, accept: Accept) 
 
 
 def is_led_unseen(world: World, store: str) -> bool:
-    """Whether people have pointed the load balancer away from production, and have not declared that.
+    """Whether no answer could tell a run that clients do not use what it takes for production.
 
-    No answer tells which nodes are behind a load balancer, so that a run has to go by the records.
+    People have pointed the load balancer elsewhere and have not declared that. Or the inventory only has the cluster of
+    somebody else, and no record names another one.
     """
-    production = world.clusters.get(observe(world, store).production().cluster)
-    return BALANCER in world.traits and production is not None and not world.service <= production.members
+    site = observe(world, store)
+    production = world.clusters.get(site.production().cluster)
+    if production is None or world.service <= production.members:
+        return False
+    return BALANCER in world.traits or (production.strange and world.used() not in site.clusters)
 
 
 def _prepared(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
