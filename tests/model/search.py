@@ -87,16 +87,22 @@ def _ending(outcome: Outcome) -> str:
     return f"ends with {codes or outcome.why or outcome.result}"
 
 
+def _settled(world: World, used: str) -> World:
+    """People declare the cluster that they have led clients to by hand, and finish a failover that makes no backups."""
+    host = next((name for name in ("a1", *STANDBY) if name in world.living(used)), "")
+    if host and observe(world).production().cluster != used:
+        world = insist(world, f"declare {host}").world
+    if host in STANDBY and not world.clusters[used].delivers:
+        world = insist(world, f"open {host}").world
+    return world
+
+
 def _reuse(world: World, used: str) -> Iterator[Finding]:
     """While no member of production is down, each living host outside can be prepared."""
     if not world.stores["store"].takes or world.clusters[used].api_key != world.api_key:
         return  # A preparation needs both, and clients are served meanwhile.
-    if observe(world).production().cluster != used:
-        # People who have led clients by hand say so. Behind a load balancer, no run would ask them to.
-        host = next((name for name in ("a1", *STANDBY) if name in world.living(used)), "")
-        world = insist(world, f"declare {host}").world if host else world
-        used = world.used()
-    if not used:
+    world = _settled(world, used)
+    if world.used() != used:
         return
     missing = world.clusters[used].members - world.living(used)
     for name in ("d1", "a1"):

@@ -11,7 +11,7 @@ from unittest import mock
 
 import pytest
 from model import shipping, story
-from model.answers import observe
+from model.answers import Tried, observation, observe
 from model.harm import Finding
 from model.limits import LIMITS, Limit, limit_of
 from model.search import go_on
@@ -216,17 +216,12 @@ def repaired_once(goal: Goal, cluster: site.Cluster) -> Step | None:
     return None if goal.did("repair", "join", "replicate") else Step("repair", what=cluster.name)
 
 
-def grown_until_lowered(goal: Goal, *more: Any) -> Step | None:
-    step = grown(goal, *more)
-    return None if step and step.do == "replicate" and goal.did("lower", "remove") else step
-
-
 def lacks_by_the_settings(self: copies.Copies, node: str) -> bool:
     """As the percentage of ``nodetool status`` does, which is computed from the numbers in the keyspace."""
     return any(not one.named.get(self.places[node]) for one in self.keyspaces)
 
 
-shipped, member, grown = shipping.shipped, goals._member, goals._grown
+shipped, member = shipping.shipped, goals._member
 added_to, is_disposable = observed_service.ServiceName.added_to, rules._is_disposable
 
 # -- the cases --------------------------------------------------------------------------------------------------------
@@ -513,13 +508,6 @@ KNOWN = (
         instead("_repaired", repaired_once),
         "done",
     ),
-    Known(
-        "nodes get no copies after those of the other site were lowered",
-        f"this DSM removes no node with a copy; prepare d1; {AWAY}; move to a1,a2,d2 after 20: {AWAY}; "
-        "move to a1,a2,d2",
-        instead("_grown", grown_until_lowered) + without(rules.new_site_has_the_data),
-        "done",
-    ),
     Known("the keyspace names a site that is gone", f"{LEFT_AS_IT_IS}; {AWAY}", instead("_lowered", never), "done"),
     Known(
         "a node leaves although the keyspace needs its copy",
@@ -577,6 +565,15 @@ KNOWN = (
         "refused STRANDED_MEMBER",
     ),
 )
+
+
+def test_nodes_get_their_copies_also_after_those_of_the_other_site_were_lowered() -> None:
+    """Only a second run can bring that about, and the first one then stops, because clients have moved."""
+    now = beginning()
+    for text in f"{LEFT_AS_IT_IS}; {AWAY} cut after 1".split("; "):
+        now = tell(now, text).world or now
+    lowered = story.COMMANDS[AWAY]._replace(done=(Step("lower", "d1", "A", 2),))
+    assert goals.move(lowered, observation(now, "store", Tried(copies=True)).site) == Step("replicate", "d1", "B", 1)
 
 
 def wrong(known: Known) -> list[str]:
