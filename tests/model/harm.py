@@ -126,7 +126,10 @@ def harmful(goal: Goal, step: Step, before: World, after: World, accepted: set[t
         yield Finding("last copy", f"{step.do} {step.on} deletes the last copy of {sorted(gone)}")
     if step.do != "redirect" and used and not now:
         yield Finding("serving", f"{step.do} {step.on} ends the service")
-    if step.do == "reset" and host and used and host.cluster == used and host.name in before.clusters[used].members:
+    is_member = bool(host and used and here == used and host.name in before.clusters[used].members)
+    # A member whose database is down serves nobody, so a person may give it up.
+    is_given_up = bool(host and host.starting) and (LOST, step.on) in accepted
+    if step.do == "reset" and is_member and not is_given_up:
         yield Finding("serving", f"{step.on} is wiped, a member of the cluster that clients use")
     if step.do == "isolate" and here and here == used:
         yield Finding("serving", f"{step.on} is isolated, a member of the cluster that clients use")
