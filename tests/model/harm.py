@@ -82,7 +82,9 @@ def _unasked(goal: Goal, host: Host, world: World, accepted: set[tuple[str, str]
     """
     here = world.clusters[host.cluster]
     is_worthless = here.purpose == REHEARSAL or (bool(here.purpose) and not here.restored)
-    names = {host.cluster, *(name for name, one in world.inventory.items() if one == host.name)}
+    # A word about one node of a recovery is about all of them.
+    hosts = here.members if here.purpose and not here.generation else {host.name}
+    names = {host.cluster, *(name for name, one in world.inventory.items() if one in hosts)}
     is_asked = any((LOST, name) in accepted for name in names) or (
         bool(here.purpose) and (is_a_word(goal) or here.given_up)
     )
@@ -117,7 +119,8 @@ def harmful(goal: Goal, step: Step, before: World, after: World, accepted: set[t
     used, now = before.used(), after.used()
     host = before.hosts.get(before.inventory.get(step.on, ""))
     here = host.cluster if host else ""
-    if step.do == "reset" and host and here and not after.hosts[host.name].cluster:
+    is_wiped = step.do == "reset" and bool(host and here and not after.hosts[host.name].cluster)
+    if host and is_wiped:
         yield from _unasked(goal, host, before, accepted)
     deletes = step.do in ("reset", "remove", "prune") and not {(LOST, here), (LOST, step.on)} & accepted
     # What production lacked when it was accepted was given up then.
@@ -129,7 +132,7 @@ def harmful(goal: Goal, step: Step, before: World, after: World, accepted: set[t
     is_member = bool(host and used and here == used and host.name in before.clusters[used].members)
     # A member whose database is down serves nobody, so a person may give it up.
     is_given_up = bool(host and host.starting) and (LOST, step.on) in accepted
-    if step.do == "reset" and is_member and not is_given_up:
+    if is_wiped and is_member and not is_given_up:
         yield Finding("serving", f"{step.on} is wiped, a member of the cluster that clients use")
     if step.do == "isolate" and here and here == used:
         yield Finding("serving", f"{step.on} is isolated, a member of the cluster that clients use")

@@ -128,7 +128,8 @@ def insist(world: World, name: str, tries: int = TRIES) -> Outcome:
         command = command._replace(accept=command.accept | {one.token for one in outcome.refusals if one.harm})
         world = outcome.world
         for way in [outcome.way] if outcome.way else [one.way for one in outcome.refusals if not one.harm]:
-            world = obey(world, way, tries - 1)
+            gives_up = way.do.endswith("_or_give_up")
+            world = obey(world, Way("start_over", COMMANDS[name].host) if gives_up else way, tries - 1)
         # People accept a reason at once. Anything else takes them so long that DSM has started meanwhile.
         is_quick = bool(outcome.refusals) and all(one.harm for one in outcome.refusals)
         outcome = run(world if is_quick else world.started(), command)

@@ -303,6 +303,8 @@ class Tasks:
 
     def _do_deliver(self) -> None:
         need(self.world.works(self._host().cluster), "the cluster does not work")
+        if f"config.yaml on {self._host().name}" in self.world.unset:
+            raise Stopped("CONFIG_MISSING")
         self._change_cluster(delivers=True)
         if not self.world.landing_up:
             # Clients are served by now, which a missing first backup must not hold up.

@@ -32,7 +32,7 @@ COMMANDS: dict[str, Goal] = {
     "rehearse d1": Goal("rehearse", "d1"),
     **{f"fail_over {name}": Goal("fail_over", name) for name in ("d1", "d2")},
     **{f"open {name}": Goal("open", name) for name in STANDBY},
-    **{f"start_over {name}": Goal("fail_over", name, accept=ATTESTED, over=True) for name in ("d1", "d2")},
+    **{f"start_over {name}": Goal("fail_over", name, accept=ATTESTED, over=True) for name in STANDBY},
     "expand s1 with d1": Goal("expand", "s1", "d1"),
     "expand d2 with d1": Goal("expand", "d2", "d1"),
     "move to a1,a2,a3": Goal("move", hosts=PRODUCTION),
@@ -216,7 +216,8 @@ class _Run:
                 self._findings += half_done(self._goal, self._before, self._tasks.world)
         world = self._tasks.world
         self._findings += harmful(self._goal, step, before, world, self._accepted)
-        if step.do == "reset" and is_a_word(self._goal) and not failed:
+        is_whole = is_a_word(self._goal) or self._goal.wish.is_given
+        if step.do == "reset" and is_whole and not failed:
             wiped = str(step.what)
             self._tasks.world = world.with_cluster(wiped, world.clusters[wiped]._replace(given_up=True))
         if not failed:

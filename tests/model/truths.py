@@ -111,10 +111,12 @@ def _replaced(goal: Goal, before: World, after: World, store: str, accept: Accep
 
 
 def _moved(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
-    wanted, used = {after.inventory.get(name, name) for name in goal.hosts}, after.used()
+    used = after.used()
     if not used:
         return "clients reach nothing"
     one, old = after.clusters[used], before.clusters[used]
+    # A member keeps its name, even if the inventory has another address for it.
+    wanted = {name if name in old.members else after.inventory.get(name, name) for name in goal.hosts}
     staying, leaving = one.members & wanted, one.members - wanted
     if not goal.opens:
         tied = len(staying) == len(leaving) and one.members - old.members
