@@ -39,7 +39,7 @@ options:
         nothing more then. Without a CA, like V(ring_normal). New in version 0.2.0.
     type: str
     required: true
-    choices: [member_ready, ring_normal, health_all, health_quorum, node_absent, node_object, api_up, started]
+    choices: [member_ready, ring_normal, node_absent, node_object, api_up, health_quorum, health_all, started]
   node:
     description:
       - Name or address of the node that the condition applies to. The domain can be omitted if the name remains

@@ -36,30 +36,11 @@ LIMITS = (
         "prepare d1; d1 burns; d1 returns; lead to d1,d2,s1; move to a1,a2,d2",
     ),
     Limit(
-        "a wish for another backup wipes a recovery whose isolation people have lifted by hand",
-        r"^(serving|last copy): ",
-        r"clients led to.*OTHER_BACKUP_RESTORED[^;]*$",
-        "prepare d1; backup of a1; ship; fail_over d1; clients led to d1; "
-        "fail_over d1 with backup 1 accepting OTHER_BACKUP_RESTORED:d1",
-    ),
-    Limit(
-        "a member that was removed while it was silent counts as prepared with new hardware",
-        r"^green: the host (opens no backup|does not open the next backup)",
-        r"(replace a3|move to a1,a2,d2).*(new machine|burns)",
-        "prepare d1; a3 dies; replace a3 by s1; d2 has the address of a3; new machine for a3; prepare d2",
-    ),
-    Limit(
         "a store that has missed a failover cannot learn of it, although people accept that",
         r"^(circle: enrol|dead end: \w+ can never be a DR node: it ends with a circle)",
         r"store (copied|not mounted).*(open|declare)",
         "prepare d1; store copied; power lost at A; open d1 accepting IS_IT_OFF:c1; "
         "ship using copy accepting OTHER_STORE:c2",
-    ),
-    Limit(
-        "a removal in the event log counts although the node has joined again without a record",
-        r"^(unasked: .* a member of production that has no majority|last copy: reset)",
-        r"prepare [^;]* after \d.*store (dies|copied|full|becomes read-only|not mounted).*(replace|expand|move|lead)",
-        "prepare d1 cut after 4; store dies; a3 dies; replace a3 by d1; store returns; write; A burns; fail_over d1",
     ),
 )
 

@@ -90,7 +90,7 @@ class Identities:
     def member_seat(self, node: str, release: str) -> Seat:
         """Return the seat that a node had as a member. If it has left, its machine may have been exchanged since."""
         left = self._log.left(node)
-        return self.seat(node, str(left.get("platform_id") or "") if left.get("out") else "", release)
+        return self.seat(node, str(left.get("platform_id") or f"former {node}") if left.get("out") else "", release)
 
 
 def reported_release(info: Result) -> str:

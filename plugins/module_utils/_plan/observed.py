@@ -162,7 +162,7 @@ class _Observer:
         nodes = {self.known.name(str(one["name"])): one for one in (view or {}).get("nodes") or ()}
         responding = frozenset(map(self.known.name, infos))
         # Without one, each host with its data may have the last copy, even if its control plane does not respond.
-        here = responding - self._removed(name, responding)
+        here = responding - self._removed(name, infos)
         expected = NONE if view else self._expected(name, members.values())
         distrusted = next(filter(None, map(_distrusted, members.values())), "")
         state, why = (SERVING, "") if view else _state(here, expected, distrusted)
@@ -210,10 +210,11 @@ class _Observer:
             chosen=bool(journal.get("chosen")),
         )
 
-    def _removed(self, cluster: str, nodes: frozenset[str]) -> frozenset[str]:
-        """Return the nodes whose removal from production the event log has recorded."""
-        recorded = cluster == self.log.production
-        return frozenset(node for node in nodes if recorded and self.log.has_left(spellings([node])))
+    def _removed(self, cluster: str, infos: t.Mapping[str, Result]) -> frozenset[str]:
+        """Return the nodes that were removed from production, as both they and the event log say."""
+        left = (self.known.name(host) for host, info in infos.items() if info["membership"] == "leftover")
+        is_production = cluster == self.log.production
+        return frozenset(node for node in left if is_production and self.log.has_left(spellings([node])))
 
     def _expected(self, cluster: str, members: t.Iterable[Result]) -> frozenset[str]:
         """Return the members of a cluster that does not serve, by its control plane, else by the event log."""

@@ -36,7 +36,7 @@ def serves_nobody(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         return
     code = "NODE_SERVES" if here.name == site.production().cluster else "SERVICE_LEADS_HERE"
     why = f"clients use the cluster on {step.on}"
-    if not is_given_up(goal, here, site):
+    if not here.recovers and not is_given_up(goal, here, site):
         if reached(here, site):
             yield Refusal(code, step.on, why, Way("other_host", step.on))
     # Isolation can be lifted at any time, so that giving up a recovery depends on the service name alone.

@@ -38,7 +38,11 @@ _OUTCOMES = {
     "ship": ("the store should have all deliveries", "one still waits", "run ship_backups, which says why"),
     "verify": ("the backup should have a verdict", "it has none", _STORE),
     "prune": ("the backup should be deleted", "the store still lists it", _STORE),
-    "enrol": ("the store should know the members of production", "its event log has others", _STORE),
+    "enrol": (
+        "the store should know the members of production",
+        "its event log has others",
+        f"{_STORE}. If it has missed a failover, repeat the redirection of clients with this store, which records it",
+    ),
     "accept": (
         "the cluster on {on} should count as production",
         "neither its nodes nor the store have noted that",

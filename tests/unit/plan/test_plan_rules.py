@@ -5,9 +5,10 @@
 from __future__ import annotations
 
 import pytest
+from model.answers import Tried, observation
 from model.story import tell
 from model.test_known import LEFT_AS_IT_IS
-from model.world import beginning, observe
+from model.world import beginning
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import plan_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.copies import Copies
@@ -22,7 +23,7 @@ def after(story: str) -> Site:
     world = beginning()
     for text in filter(None, story.split("; ")):
         world = tell(world, text).world or world
-    return observe(world)
+    return observation(world, "store", Tried(copies=True)).site
 
 
 def codes(goal: Goal, site: Site) -> list[str]:
