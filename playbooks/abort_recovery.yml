@@ -9,6 +9,8 @@
     dsm_needed_variables:
       dsm_address: ["{{ __dsm_dr_host }}"]
     dsm_runs_on: ["{{ __dsm_dr_host }}"]
+    # The run may change which cluster that is.
+    __dsm_tells_production: true
 
 - name: Ask all nodes what they are
   ansible.builtin.import_playbook: private/observe.yml

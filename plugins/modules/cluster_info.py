@@ -148,6 +148,11 @@ restore:
   returned: success
   type: dict
   sample: {"candidate": "00000007-20261122T001000Z", "state": "restored", "fingerprint": "5d41402abc4b2a76"}
+requested:
+  description: The backup that an unfinished failover on this node was asked for. Null if that was the newest one.
+  returned: success
+  type: str
+  sample: before:2026-11-22T12:00:00Z
 release:
   description: DSM release of this host, or null if it is unknown.
   returned: success
@@ -222,6 +227,7 @@ def body(shell: module.Shell) -> module.Outcome:
         cluster=described,
         marker=node.read_marker(),
         restore=node.read_restore(),
+        requested=node.read_request(),
         isolated=bool(node.present_state([node.ISOLATED_MARKER])),
         release=release or printed.result(),
         generation=described["generation"] if described is not None else None,

@@ -215,7 +215,8 @@ restores:
   returned: success
   type: dict
 host:
-  description: The C(node), C(address), C(release) and the C(run_id) of the host that the plan is about.
+  description: The C(node), C(address), C(release) and the C(run_id) of the host that the plan is about, and the backup
+    that is C(requested) for it.
   returned: success
   type: dict
 production:

@@ -40,10 +40,12 @@ def test_what_a_read_only_store_has_missed_is_recorded_later(prepared: Site) -> 
 def test_a_failed_redirection_is_called_off(recovered: Site, balancer: bool) -> None:
     recovered.world.balancer = balancer
     recovered.fail("lead", "localhost", "DNS_API_DOWN")
-    assert recovered.play("fail_over", **OPENING).code != 0
+    failed = recovered.play("fail_over", **OPENING)
+    assert failed.code != 0 and "has failed: lead clients there" in failed.summary, failed.output
     recovered.bring_production_back()
     played = recovered.play("abort_recovery", **NAMED)
     assert played.code == 0 and not recovered.world.hosts["dr1"].cluster, played.output
+    assert "Production is dc1-n1" in played.summary and "Do not start" not in played.summary
     assert production(recovered) == (recovered.production, set(NODES))
     assert "server_ip" in recovered.file("dc1-n1", "/etc/dsm/config.yaml").read_text()
     prepared = recovered.play("prepare_dr_node", dsm_confirm="dr1")
@@ -61,7 +63,10 @@ def test_an_opened_recovery_is_started_over_behind_a_load_balancer(replaced: Sit
     replaced.world.service = replaced.production
     played = replaced.play("fail_over", **over)
     assert played.code == 0 and replaced.cluster_on("dr1") not in ("", first), played.output
+    status = replaced.play("cluster_status").summary
+    assert "Production does not run" in status and "abort_recovery" not in status, status
     played = replaced.play("fail_over", **OPENING)
+    assert "IS ALIVE" not in played.output
     assert played.code == 0 and replaced.served_by() == replaced.cluster_on("dr1"), played.output
     assert production(replaced) == (replaced.cluster_on("dr1"), {"dr1"})
 
@@ -73,3 +78,15 @@ def test_a_recovery_stays_when_the_store_gets_a_newer_backup(recovered: Site) ->
     assert refused.code != 0 and "NEWER_BACKUP" in refused.codes, refused.output
     assert "ship_backups" in refused.summary and "dsm_start_over=true" in refused.summary
     assert refused.ran("cluster_reset", "lead") == []
+
+
+@pytest.mark.nightly
+def test_the_choice_of_an_interrupted_run_is_not_forgotten(prepared: Site) -> None:
+    ((_kind, golden),) = prepared.events("shipped")
+    prepared.lose_production()
+    prepared.kill_before("cluster_create", "dr1")
+    assert prepared.play("fail_over", dsm_confirm="dr1", dsm_backup_id=golden).code != 0
+    refused = prepared.play("fail_over", **OPENING)
+    assert refused.codes == {"BACKUP_WAS_CHOSEN"} and f"dsm_backup_id={golden}" in refused.summary, refused.output
+    played = prepared.play("fail_over", **OPENING, dsm_backup_id=golden)
+    assert played.code == 0 and not prepared.file("dr1", "/var/lib/kmsops/requested").exists(), played.output

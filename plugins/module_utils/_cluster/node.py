@@ -31,6 +31,8 @@ ISOLATED_MARKER = "/var/lib/kmsops/isolated"
 RESTORE_JOURNAL = "/var/lib/kmsops/restore.json"
 #: What a playbook has noted about that restore, so that a recovery goes on without the store.
 RESTORE_NOTE = "/var/lib/kmsops/restore-note.json"
+#: The backup that a failover was asked for, from its first step until the isolation is lifted.
+REQUEST_NOTE = "/var/lib/kmsops/requested"
 #: Data directories of Kubernetes and the database (inferred). Other releases may need other paths.
 STATE_PATHS = ["/etc/kubernetes", "/var/lib/etcd", "/var/lib/cassandra"]
 _KUBERNETES_CA = "/etc/kubernetes/pki/ca.crt"
@@ -133,6 +135,11 @@ def read_restore(path: str = RESTORE_JOURNAL) -> dict[str, t.Any] | None:
     if note and note.get("fingerprint") == found["fingerprint"]:
         found.update({name: note.get(name) for name in ("chosen", "proved", "replaces")})
     return found
+
+
+def read_request() -> str | None:
+    """Return the backup that an unfinished failover on this node was asked for, or None."""
+    return (_read(REQUEST_NOTE) or "").strip() or None
 
 
 def _read_object(path: str) -> dict[str, t.Any]:

@@ -57,7 +57,15 @@ class Scene:
             "address": self.production()["address"] if self._goal.do == "move" else address,
             "release": node.release if node else "",
             "run_id": str(marker.get("run_id") or "") if goes_on else "",
+            "requested": self._requested(),
         }
+
+    def _requested(self) -> str:
+        """Return the backup that a failover is asked for, as people write it. It is empty for the newest one."""
+        goal, named = self._goal, self._site.backup(self._goal.only)
+        if goal.do not in ("fail_over", "open"):
+            return ""
+        return named.name if named else f"before:{goal.until}" if goal.until else ""
 
     def production(self) -> Data:
         """Return the hosts of production, and how a healthy member describes it."""

@@ -77,6 +77,10 @@ def advise(compared: Result, overview: Result, dr_nodes: t.Sequence[str]) -> dic
     )
     outdated = bool(former or compared["outdated"])
     found = _Adviser(production, _others(compared, overview), overview, dr_nodes, outdated).advice()
+    if restarted := overview.get("restarted"):
+        # Their API would pass for that of production.
+        told = [f"Production does not run: it was wiped on {', '.join(restarted)} for a new recovery.", found.urgent]
+        return {"hosts": [], "told": told, "urgent": found.urgent, "alone": True}
     # The inventory is not to follow a production before it is clear that this one stays.
     is_disputed = found.alone or (found.told and not production.led)
     told = [*found.told, *([] if is_disputed else told)]

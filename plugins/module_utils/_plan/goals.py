@@ -106,7 +106,7 @@ def open_service(goal: Goal, site: Site) -> Step | None:
         return step
     if not serves(here, site):
         return Step("redirect", goal.host, joined(here.up))
-    if not goal.named or not site.can_record:
+    if not goal.named or not takes_backups(site):
         return None
     return _noted(here, site) or (None if here.delivers else Step("deliver", goal.host))
 
@@ -551,6 +551,11 @@ def unsaved(here: Cluster, site: Site) -> bool:
 def wiped(node: Node, cluster: Cluster) -> bool:
     """Whether a cluster lists a node that lost its state since."""
     return cluster.works and node.name in cluster.members and node.cluster != cluster.name
+
+
+def takes_backups(site: Site) -> bool:
+    """Whether the store can be written, and is no empty directory where its disk should be."""
+    return site.can_record and site.store is not None and bool(site.store.accepted or site.store.backups)
 
 
 def knows_production(site: Site) -> bool:

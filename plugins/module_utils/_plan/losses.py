@@ -48,6 +48,16 @@ def unknown(site: Site, host: str) -> list[str]:
     return [told]
 
 
+def present(goal: Goal, site: Site) -> list[str]:
+    """Say which backup a recovery has that was on the host before this run."""
+    here = site.on(goal.host) if goal.host in site.nodes else None
+    backup = site.backup(here.restored) if here and here.recovers else None
+    if not here or not backup or goal.over or goal.wish.tried:
+        return []
+    taken, chosen = f", taken {backup.taken}" if backup.taken else "", ", which a person chose" if here.chosen else ""
+    return [f"{goal.host} has backup {backup.name}{taken}{chosen}."]
+
+
 def unproved(goal: Goal, site: Site) -> list[str]:
     """Say that a run goes on with a recovery although the check of its keys has failed."""
     here = site.on(goal.host) if goal.host in site.nodes else None

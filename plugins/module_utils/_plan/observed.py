@@ -151,6 +151,7 @@ class _Observer:
             unrestorable=tuple(Reason(**one) for one in secrets),
             misdirected=host.misdirected,
             config_path=host.config_path,
+            requested=str(info.get("requested") or ""),
         )
 
     # -- clusters -----------------------------------------------------------------------------------------------------
@@ -208,6 +209,7 @@ class _Observer:
             why=why,
             missing=expected - responding,
             chosen=bool(journal.get("chosen")),
+            old=_is_old(marker, times),
         )
 
     def _removed(self, cluster: str, infos: t.Mapping[str, Result]) -> frozenset[str]:
@@ -316,6 +318,12 @@ def _state(responding: frozenset[str], expected: frozenset[str], distrusted: str
     if 2 * len(responding & expected) > len(expected):
         return STARTING, "its hosts respond, and DSM reports no quorum there"
     return NO_MAJORITY, f"only {len(responding & expected)} of its {len(expected)} members respond"
+
+
+def _is_old(marker: Result, times: Times) -> bool:
+    """Whether a cluster was created more than a day ago."""
+    created, now = utc(str(marker.get("created_at") or "")), utc(times.now)
+    return created is not None and now is not None and (now - created).days >= 1
 
 
 def _has_journal(info: Result, cluster: str) -> bool:

@@ -52,7 +52,8 @@ class ServiceName:
     def _assumed(self, site: Site, redirected: frozenset[str]) -> frozenset[str]:
         """Return the nodes that the records name, unless they work and the load balancer says that it has none."""
         recorded = _by_the_records(site, redirected)
-        has_no_node = bool(self._of_service) and all(one["state"] == "down" for one in self._of_service)
+        is_down = any(one["state"] == "down" for one in self._of_service)
+        has_no_node = is_down and not any(map(_may_serve, self._of_service))
         would_serve = any(one.works and recorded & one.up for one in site.clusters.values())
         return NONE if has_no_node and would_serve else recorded
 
@@ -95,8 +96,7 @@ def _by_the_records(site: Site, redirected: frozenset[str]) -> frozenset[str]:
     if here and here.purpose and here.name not in redirected:
         return NONE
     # A host that has another cluster by now does not inherit the clients.
-    reused = {one.name for one in site.nodes.values() if one.cluster != production.cluster}
-    return production.members - reused
+    return production.members - site.reused(production.cluster)
 
 
 def _is_connected(endpoint: Result) -> bool:

@@ -27,7 +27,8 @@ def overview(site: Site, hosts: t.Sequence[Host], told: t.Mapping[str, t.Any]) -
     :param told: results by module and host
     :returns: ``production`` and the ``others`` (see :class:`advice.Seen`); the ``generation`` of production; the
         addresses of the ``service`` name, and whether it is only ``assumed`` where it leads; the steps that an opening
-        has left ``undone``; the ``correction`` if clients use something else; whether the ``store`` responds
+        has left ``undone``; the ``correction`` if clients use something else; whether the ``store`` responds;
+        hosts of a lost production on which a recovery was ``restarted``
     """
     known, production = Identities(hosts, told["cluster_info"], EventLog(None)), site.production()
     here = site.clusters.get(production.cluster)
@@ -49,7 +50,14 @@ def overview(site: Site, hosts: t.Sequence[Host], told: t.Mapping[str, t.Any]) -
         "undone": _undone(here, site) if here and here.purpose and here.works else {},
         "correction": next((plan_wording.remedy(one.way) for one in elsewhere), ""),
         "store": site.store is not None,
+        "restarted": [] if here else _restarted(production.members, site),
     }
+
+
+def _restarted(members: frozenset[str], site: Site) -> list[str]:
+    """Return the hosts that were members, and have a new recovery."""
+    hosts = (name for name, one in site.nodes.items() if one.name in members)
+    return [name for name in hosts if (there := site.on(name)) and there.recovers]
 
 
 def is_led_to(nodes: frozenset[str], site: Site) -> bool:

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from . import losses, unseen
 from .effects import expected
-from .goals import GOALS, is_tied, joined, serves
+from .goals import GOALS, is_tied, joined, serves, takes_backups
 from .plan_wording import remedy
 from .rules import (
     RULES,
@@ -73,8 +73,8 @@ def _plan(goal: Goal, site: Site, while_tied: bool = False) -> Plan:
     if site.store is None:
         notes.append("The store does not respond. It may have newer backups.")
     notes += losses.advice(site, goal.host) if goal.do in ("prepare", "rehearse") else []
-    notes += losses.unknown(site, goal.host) if goal.do in ("fail_over", "open") else []
-    notes += losses.unproved(goal, site)
+    if goal.do in ("fail_over", "open"):
+        notes += [*losses.present(goal, site), *losses.unknown(site, goal.host), *losses.unproved(goal, site)]
     # It is not known which hosts or which cluster the steps would be about.
     blind = (SILENT, "NAME_TAKEN", "CLIENTS_ELSEWHERE" if goal.do == "move" else "")
     step = GOALS[goal.do](goal, site) if all(one.code not in blind for one in refusals) else None
@@ -125,7 +125,8 @@ def _alive(goal: Goal, site: Site) -> str:
     if goal.do not in ("fail_over", "open") or (here and here.name == production.cluster):
         return ""
     danger = "A recovery creates a second cluster with the same keys; nodes that are only down rejoin on reboot."
-    if there := ", ".join(sorted(site.heard & (production.members | site.listed))):
+    members = (production.members - site.reused(production.cluster)) | site.listed
+    if there := ", ".join(sorted(site.heard & members)):
         return f"PRODUCTION IS ALIVE: {there} responded. {danger}"
     return f"PRODUCTION MAY BE ALIVE: the service name responded. {danger}" if site.service_answers and not here else ""
 
@@ -133,12 +134,12 @@ def _alive(goal: Goal, site: Site) -> str:
 def _without_backups(goal: Goal, site: Site) -> str:
     """Warn people who lead clients to a cluster whose backups the run does not switch on."""
     here = site.on(goal.host) if goal.host in site.nodes else None
-    if goal.do != "open" or (here and here.delivers) or (goal.named and site.can_record):
+    if goal.do != "open" or (here and here.delivers) or (goal.named and takes_backups(site)):
         return ""
     again = remedy(Way("open", goal.host))
     if not goal.named:
         return f"NO BACKUPS ARE MADE: nobody has accepted the cluster on {goal.host} as production. To do that: {again}"
-    why = f"cannot be written ({site.store.problem})" if site.store else "does not respond"
+    why = "does not respond" if site.store is None else f"cannot be used ({site.store.problem or 'it is empty'})"
     return f"NO BACKUPS ARE MADE: the store {why}, and has no record of this failover. When it works again: {again}"
 
 

@@ -147,8 +147,9 @@ def beside(events: EventLog, names: Names, asked: t.Sequence[Result], read: t.It
         whether production ``works``; ``told`` (sentences); the ``urgent`` next step
     """
     found: dict[str, Answer] = {}
-    # An address that production has now no longer belongs to the other cluster.
-    for cluster, members in [(events.production or "", events.members()), *events.others()]:
+    # An address belongs to the latest cluster that had it: a recovery, then production, then those that it replaced.
+    known = [(events.production or "", events.members()), *events.others()]
+    for cluster, members in sorted(known, key=lambda one: events.is_accepted(one[0])):
         for node in _nodes(members, names):
             if node["address"]:
                 found.setdefault(node["address"], {**node, "cluster": cluster})

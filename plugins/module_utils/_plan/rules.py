@@ -373,6 +373,15 @@ def something_opens(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     yield Refusal("NO_BACKUP", step.on, why, way, harm)
 
 
+def choice_is_kept(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """If a run was asked for an earlier backup and did not end, the newest one may have the corrupted data."""
+    here, requested = site.on(step.on), site.nodes[step.on].requested
+    if goal.do != "rehearse" and requested and not goal.wish.is_given and not (here and here.begun):
+        why = f"the last failover on {step.on} was asked for {requested}, and this run would restore the newest backup"
+        way = Way("say", what=f"to keep that choice, add -e dsm_backup_id={requested}")
+        yield Refusal("BACKUP_WAS_CHOSEN", step.on, why, way, OLDER)
+
+
 def nothing_newer_waits(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """A restore takes long, and has to be repeated for a newer backup that the store gets afterwards."""
     here, backup = site.on(step.on), site.numbered(step.what)
@@ -469,7 +478,8 @@ def declared_is_used(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     here = site.on(step.on)
     if goal.do != "declare" or (here and serves(here, site)):
         return
-    soft = site.balanced and here and not any(serves(one, site) for one in site.clusters.values())
+    has_data = here is not None and (not here.purpose or bool(here.restored))
+    soft = site.balanced and has_data and not any(serves(one, site) for one in site.clusters.values())
     why = f"nothing shows that clients use the cluster on {step.on}"
     yield Refusal("CLIENTS_ELSEWHERE", step.on, why, Way("open", step.on), OLDER if soft else "")
 
@@ -494,7 +504,8 @@ def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     here = site.on(step.on)
     if goal.do not in ("fail_over", "open") or not here or not here.recovers or serves(here, site):
         return
-    if here.chosen and not goal.wish.is_given:
+    # A recovery that was left over may have been chosen for another emergency.
+    if here.chosen and not here.old and not goal.wish.is_given:
         return
     backup = site.backup(here.restored)
     if site.store is None and goal.do == "open" and not goal.only:
@@ -502,7 +513,8 @@ def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
         yield Refusal("STORE_UNREADABLE", step.on, why, _other_store(site), OLDER)
     elif backup and (newer := newer_in_store(backup, site.nodes[step.on], goal.wish, site)):
         later = losses.time_between(backup.taken, newer.taken)
-        why = f"{step.on} has backup {backup.name}, and the store has {newer.name}, which is {later} newer"
+        chosen = ", which a person chose" if here.chosen else ""
+        why = f"{step.on} has backup {backup.name}{chosen}, and the store has {newer.name}, which is {later} newer"
         yield Refusal("NEWER_BACKUP", newer.name, why, Way("start_over", step.on), OLDER)
     elif backup:
         yield from _waiting(goal, backup, site, Way("ship_and_start_over"))
@@ -731,6 +743,11 @@ def correction(site: Site) -> Way | None:
     opened = [name for name, node in site.nodes.items() if node.cluster == production.cluster]
     if any(site.nodes[name].isolated for name in opened):
         return Way("open", opened[0])
+    # Behind a load balancer, people may have led clients to a recovery by hand.
+    working = [one for one in site.clusters.values() if one.works]
+    is_production_working = any(one.name == production.cluster for one in working)
+    if site.service_answers and not is_production_working and any(one.recovers for one in working):
+        return Way("look")
     if site.service <= production.members or not production.members:
         return None
     # A recovery that clients found and that does not work is no reason to leave them there.
@@ -762,6 +779,7 @@ RULES: dict[str, tuple[Rule, ...]] = {
         store_responds,
         store_is_current,
         something_opens,
+        choice_is_kept,
         nothing_newer_waits,
         tries_are_left,
         has_room,

@@ -60,6 +60,7 @@ class Node(t.NamedTuple):
     unrestorable: tuple[Reason, ...] = ()  # what it found against a restore, such as missing secrets
     misdirected: tuple[tuple[str, Reason], ...] = ()  # variables with a command that names another host, and the reason
     config_path: str = CONFIG_PATH
+    requested: str = ""  # the backup that an unfinished failover was asked for, as people write it
 
     @property
     def seat(self) -> Seat:
@@ -94,6 +95,7 @@ class Cluster(t.NamedTuple):
     why: str = ""  # what was seen, unless it serves
     missing: frozenset[str] = NONE  # members that do not respond, if it has no majority to tell
     chosen: bool = False  # a person asked for its backup, and not for the newest one
+    old: bool = False  # it was created more than a day ago
 
     @property
     def works(self) -> bool:
@@ -193,6 +195,10 @@ class Site(t.NamedTuple):
     def on(self, host: str) -> Cluster | None:
         """Return the cluster whose state is on a host."""
         return self.clusters.get(self.nodes[host].cluster)
+
+    def reused(self, cluster: str) -> frozenset[str]:
+        """Return the nodes that say that they do not have a cluster, whatever the records say."""
+        return frozenset(one.name for one in self.nodes.values() if one.cluster != cluster)
 
     def accepted(self) -> list[Accepted]:
         """Return all clusters that ever became production, as far as anything that responds can tell, newest first."""

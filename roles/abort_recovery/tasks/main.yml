@@ -15,5 +15,7 @@
 
 - name: Show the result
   ansible.builtin.debug:
-    msg: No host that responds has a recovery or a rehearsal now.
+    msg: >-
+      No host that responds has a recovery or a rehearsal now.
+      {{- (carry_out_plan.production.hosts | length > 0) | ternary(' Production is ' ~ carry_out_plan.production.hosts | join(', ') ~ '.', '') }}
   when: not ansible_check_mode

@@ -66,6 +66,10 @@
         - not __carry_out_cleans_up
         - carry_out_plan.steps | map(attribute='do') | intersect(['restore', 'prove']) | length > 0
 
+    - name: Note which backup was requested
+      ansible.builtin.include_tasks: request.yml
+      when: carry_out_plan.host.requested | length > 0 and carry_out_plan.restores | length > 0
+
     # A condition of the block would count for every task in it, and skip the refusal of a later plan that has no steps.
     - name: Carry out the first step
       ansible.builtin.include_tasks: next.yml

@@ -16,8 +16,11 @@
   # If it is not set, a person has done that.
   when: __carry_out_firewall_argv | length > 0
 
-- name: Remove the note that the host is isolated
+- name: Remove the notes of a requested backup and of the isolation
   ansible.builtin.file:
-    path: /var/lib/kmsops/isolated
+    path: /var/lib/kmsops/{{ __carry_out_note }}
     state: absent
   delegate_to: "{{ __carry_out_step.host }}"
+  loop: [requested, isolated]
+  loop_control:
+    loop_var: __carry_out_note

@@ -21,17 +21,26 @@
     group: root
     mode: "0600"
 
-- name: Run the commands that redirect clients
-  ansible.builtin.command:
-    argv: "{{ __carry_out_command.argv }}"
-    stdin: ''
-  delegate_to: "{{ __dsm_options.dsm_open_service_host | default(dsm_open_service_host) | default(__carry_out_control_host, true) }}"
-  become: "{{ __carry_out_command.become | default(false) }}"
-  loop: "{{ carry_out_goal.redirection | default(__dsm_options.dsm_open_service_steps | default(dsm_open_service_steps), true) }}"
-  loop_control:
-    loop_var: __carry_out_command
-    label: "{{ __carry_out_command.name }}"
-  changed_when: true
+- name: Redirect clients
+  block:
+    - name: Run the commands that redirect clients
+      ansible.builtin.command:
+        argv: "{{ __carry_out_command.argv }}"
+        stdin: ''
+      delegate_to: "{{ __dsm_options.dsm_open_service_host | default(dsm_open_service_host) | default(__carry_out_control_host, true) }}"
+      become: "{{ __carry_out_command.become | default(false) }}"
+      loop: "{{ carry_out_goal.redirection | default(__dsm_options.dsm_open_service_steps | default(dsm_open_service_steps), true) }}"
+      loop_control:
+        loop_var: __carry_out_command
+        label: "{{ __carry_out_command.name }}"
+      changed_when: true
+  rescue:
+    - name: Fail because a command did
+      ansible.builtin.fail:
+        msg: >-
+          REDIRECT_FAILED: a command that redirects clients to {{ __carry_out_step.node }} has failed:
+          {{ ansible_failed_result.results | default([]) | select('failed') | map(attribute='__carry_out_command.name') | join(', ') }}. Its output
+          is above. The steps before it are done, and clients may reach either site. What to do: repair that, then run this again.
 
 - name: Wait until the service name leads to no node that leaves
   kmsops.fortanix_dsm.health_info:
