@@ -71,6 +71,7 @@ def seen(
     # A move takes the commands for all hosts from the one that it runs on.
     places = [known.get(task_vars["inventory_hostname"], {})] if move else list(known.values())
     second_store = _group("dsm_second_store", task_vars, settings)
+    has_second_store = second_store != "dsm_second_store" or bool(task_vars["groups"].get(second_store))
     age = _LOSS if move else _MAX_AGE
     return {
         "hosts": [
@@ -94,7 +95,7 @@ def seen(
         ],
         "told": told,
         "store": store,
-        "second_store": second_store if task_vars["groups"].get(second_store) else "",
+        "second_store": second_store if has_second_store else "",
         "unset": [name for name in _NEEDED if not _is_set(name, places)],
         "today": str(today()),
         "people": _people(settings),

@@ -118,8 +118,9 @@ def test_a_node_that_has_left_production_is_used_when_production_is_lost_again(r
         replaced.world.join(replaced.world.hosts[name], replaced.world.service, replaced.file(name, "/"))
     del production.nodes["dr1"]
     replaced.lose_production()
+    # A node that has left looks like one that has just restarted.
     refused = replaced.play("fail_over", dsm_confirm="dr1")
-    assert refused.code != 0 and refused.codes == {"STRANDED_MEMBER"}, refused.output
+    assert refused.code != 0 and refused.codes == {"NOT_SERVING"} and not refused.ran("cluster_reset"), refused.output
 
     played = replaced.play("fail_over", dsm_confirm="dr1", dsm_accept="STRANDED_MEMBER")
     assert played.code == 0 and replaced.cluster_on("dr1"), played.output

@@ -90,3 +90,11 @@ def test_the_choice_of_an_interrupted_run_is_not_forgotten(prepared: Site) -> No
     assert refused.codes == {"BACKUP_WAS_CHOSEN"} and f"dsm_backup_id={golden}" in refused.summary, refused.output
     played = prepared.play("fail_over", **OPENING, dsm_backup_id=golden)
     assert played.code == 0 and not prepared.file("dr1", "/var/lib/kmsops/requested").exists(), played.output
+
+
+@pytest.mark.nightly
+def test_clients_are_redirected_in_one_run_while_the_store_is_silent(recovered: Site) -> None:
+    recovered.world.balancer, recovered.world.hosts["store1"].alive = True, False
+    played = recovered.play("fail_over", **OPENING, dsm_accept="STORE_UNREADABLE")
+    assert played.code == 0 and recovered.served_by() == recovered.cluster_on("dr1"), played.output
+    assert "Clients reach dr1" in played.summary and "NO BACKUPS ARE MADE" in played.summary

@@ -197,7 +197,7 @@ class Network:
         isolated = isolated or (there.isolated and port == 443 and there is not self._here)
         if isolated and not controller and self._world.rejecting:
             raise ConnectionRefusedError("refused")
-        hidden = there.production and address != SERVICE_ADDRESS and self._world.behind_balancer
+        hidden = there.production and address not in (SERVICE, SERVICE_ADDRESS) and self._world.behind_balancer
         hidden = hidden or (there.production and controller and self._world.cut_off)
         if not there.alive or hidden or (isolated and not controller):
             raise TimeoutError("timed out")

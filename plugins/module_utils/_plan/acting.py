@@ -297,6 +297,7 @@ class Scene:
         is_unrecorded = bool(here.restored) and not declares and not self._events.restored(here.name)
         return {
             "declares": declares,
+            "store_responds": self._site.store is not None,
             "restored": {"kind": "restored", "data": restored} if is_unrecorded else {},
             "fenced": fenced if old and self._goal.do not in ("move", "abort") else {},
             "accepted": {"kind": "accepted", "subject": here.name[:16], "data": told},

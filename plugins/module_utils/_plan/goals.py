@@ -84,7 +84,8 @@ def fail_over(goal: Goal, site: Site) -> Step | None:
     if is_member and here.purpose == RECOVERY and not here.generation:
         return _filled(goal, here, site)
     is_production = is_member and here.name == site.production().cluster
-    if is_production and not is_unwanted(here, goal.wish, site) and (here.works or is_starting_recovery(here)):
+    may_start = is_starting_recovery(here) and not goal.accepts("STRANDED_MEMBER")
+    if is_production and not is_unwanted(here, goal.wish, site) and (here.works or may_start):
         return _awaited(goal, site)
     # The host is used for something else. The rules of this step say whose word it takes to wipe that.
     return Step("reset", goal.host, here.name)
@@ -320,7 +321,7 @@ def _awaited(goal: Goal, site: Site) -> Step | None:
 def _proved(goal: Goal, here: Cluster, site: Site) -> Step | None:
     """The canary keys decrypt. If they cannot be checked in a recovery, a person may stand for its keys."""
     has_failed = CANARY in site.unset or goal.did("prove", "restore")
-    is_accepted = here.purpose == RECOVERY and any(one.startswith("CANARY_NOT_PROVED") for one in goal.accept)
+    is_accepted = here.purpose == RECOVERY and goal.accepts("CANARY_NOT_PROVED")
     return None if here.proved or (has_failed and is_accepted) else Step("prove", goal.host)
 
 

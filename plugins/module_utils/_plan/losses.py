@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.playbooks import ATTESTED
-from .backups import PassedOver, opens_golden_only, passed_over
+from .backups import PassedOver, newer_delivery, opens_golden_only, passed_over
 from .requests import utc
 from .site import Backup, Node, Site
 from .steps import Goal, Wish
@@ -34,6 +34,7 @@ def told(site: Site, node: Node, chosen: int, wish: Wish) -> t.Iterator[str]:
         yield f"Newer backups are skipped ({code}): {ids}, because {same[0].why}."
     if newer:
         yield f"What was written after {taken.name} is lost: {_between(newer, taken)}."
+    yield from left_aside(site, taken, wish)
 
 
 def unknown(site: Site, host: str) -> list[str]:
@@ -46,6 +47,25 @@ def unknown(site: Site, host: str) -> list[str]:
         f"add -e dsm_start_over=true {ATTESTED}."
     )
     return [told]
+
+
+def waits(delivery: Backup, backup: Backup) -> str:
+    """Say how much newer a delivery is than a backup."""
+    later = time_between(backup.delivered, delivery.delivered)
+    return f"a backup waits at the delivery host that is {later} newer than {backup.name}"
+
+
+def left_aside(site: Site, chosen: Backup, wish: Wish) -> t.Iterator[str]:
+    """Name later backups that a restore does not count: one that was not shipped, and one of another cluster."""
+    production = site.clusters.get(site.production().cluster)
+    if production and production.works and (delivery := newer_delivery(chosen, wish, site)):
+        yield f"Not shipped yet: {waits(delivery, chosen)}."
+    later = [one for one in site.backups if one.number > chosen.number and wish.allows(one) and not one.last]
+    if others := [one for one in later if one.cluster not in (chosen.cluster, site.production().cluster)]:
+        yield (
+            f"Backup {others[-1].name} arrived later, and counts as one of a former production. If both clusters "
+            "delivered to one directory, that may be wrong: dsm_backup_id restores a backup by its ID."
+        )
 
 
 def present(goal: Goal, site: Site) -> list[str]:

@@ -346,7 +346,7 @@ def backup_has_canary(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]
 def something_opens(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """A restore needs a backup whose master key opens on this node. Records can be wrong, so people may try others."""
     node, production = site.nodes[step.on], site.clusters.get(site.production().cluster)
-    if not step.what and site.store and site.store.unread:
+    if not step.what and (site.store is None or site.store.unread):
         yield from store_responds(goal, step, site)
         return
     here = site.on(step.on)
@@ -383,7 +383,13 @@ def choice_is_kept(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def nothing_newer_waits(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """A restore takes long, and has to be repeated for a newer backup that the store gets afterwards."""
+    """A restore takes long, and has to be repeated for a newer backup that the store gets afterwards.
+
+    While production works, another delivery is always on its way, so that the plan only mentions it.
+    """
+    production = site.clusters.get(site.production().cluster)
+    if production and production.works:
+        return
     here, backup = site.on(step.on), site.numbered(step.what)
     is_first_attempt = not goal.wish.tried and not (here and here.begun)
     if goal.do != "rehearse" and backup and is_first_attempt:
@@ -392,9 +398,7 @@ def nothing_newer_waits(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusa
 
 def _waiting(goal: Goal, backup: Backup, site: Site, way: Way) -> t.Iterator[Refusal]:
     if newer := newer_delivery(backup, goal.wish, site):
-        later = losses.time_between(backup.delivered, newer.delivered)
-        why = f"a backup waits at the delivery host that is {later} newer than {backup.name}"
-        yield Refusal("NEWER_BACKUP", newer.delivered.replace(":", ""), why, way, OLDER)
+        yield Refusal("NEWER_BACKUP", newer.delivered.replace(":", ""), losses.waits(newer, backup), way, OLDER)
 
 
 def tries_are_left(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:

@@ -170,7 +170,7 @@ class Site(t.NamedTuple):
     days: int = 3  # after which a node that opens no scheduled backup is prepared again
     canary_since: str = ""  # when production got the canary keys (UTC), or NEVER
     listed: frozenset[str] = NONE  # nodes that people list as production, which nothing else may know
-    second_store: str = "dsm_second_store"  # its group in the inventory, "" if that has no host
+    second_store: str = "dsm_second_store"  # its group in the inventory, "" if there is none
     assumed: bool = False  # nothing shows where the service name leads, so that ``service`` follows the records
     service_answers: bool = False  # something that is no known node serves under the service name
     served_elsewhere: bool = False  # clients read the canary of another cluster than that on which the run wrote it

@@ -78,6 +78,10 @@ class Goal(t.NamedTuple):
         tried = frozenset(int(one.what) for one in self.done if one.do == "restore")
         return Wish(self.before, self.until, self.only, tried)
 
+    def accepts(self, code: str) -> bool:
+        """Whether people accept a reason with this code, whatever it is about."""
+        return any(one.partition(":")[0] == code for one in self.accept)
+
     def did(self, do: str, *since: str) -> bool:
         """Whether this run has carried out a kind of step, and none of the other kinds after it."""
         return next((one.do == do for one in reversed(self.done) if one.do in (do, *since)), False)

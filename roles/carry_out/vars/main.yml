@@ -10,7 +10,7 @@ __carry_out_api_key: "{{ __dsm_options.dsm_api_key | default(dsm_api_key) | defa
 __carry_out_canary_name: "{{ __dsm_options.dsm_canary_name | default(dsm_canary_name) | default('kmsops-canary', true) }}"
 __carry_out_client_host: >-
   {{ __dsm_options.dsm_client_host | default(dsm_client_host)
-     | default((__carry_out_ledger.no_response is defined) | ternary(__carry_out_api_host, __carry_out_store_host), true) }}
+     | default(__carry_out_step.store_responds | ternary(__carry_out_store_host, __carry_out_api_host), true) }}
 __carry_out_control_host: "{{ dsm_control_host | default('localhost', true) }}"
 __carry_out_isolate_host: "{{ __dsm_options.dsm_isolate_host | default(dsm_isolate_host) | default(__carry_out_control_host, true) }}"
 __carry_out_prefix: "{{ __dsm_options.dsm_prefix | default(dsm_prefix) | default(0, true) }}"

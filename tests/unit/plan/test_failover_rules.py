@@ -151,6 +151,12 @@ def test_a_newer_delivery_is_named_unless_people_do_not_want_it(on_dr: Cluster |
     assert refused(OPEN._replace(until="2026-01-01T02:00:00Z"), site) == {} == refused(OPEN._replace(only="b1"), site)
 
 
+def test_later_backups_that_do_not_count_are_mentioned() -> None:
+    alive = with_production(lost(waiting=(backup(5)._replace(number=0),)))
+    assert refused(FAIL_OVER, alive) == {} and "4 h 0 min newer" in told(FAIL_OVER, alive)
+    assert "Backup id2 arrived later" in told(FAIL_OVER, lost(backup(1), backup(2, "called off")))
+
+
 def test_a_recovery_that_was_chosen_days_ago_is_questioned() -> None:
     site = lost(backup(1), backup(3), on_dr=RECOVERED._replace(chosen=True, old=True))
     assert refused(OPEN, site) == {"NEWER_BACKUP": True} and "which a person chose" in told(OPEN, site)
