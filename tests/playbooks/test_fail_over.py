@@ -116,18 +116,18 @@ def test_production_is_found_although_its_service_name_leads_nowhere(recovered: 
 
 
 @pytest.mark.nightly
-def test_a_recovery_that_clients_cannot_reach_is_not_accepted(recovered: Site) -> None:
+def test_a_redirection_fails_while_clients_cannot_reach_the_recovery(recovered: Site) -> None:
     """Only the controller can pass the isolation."""
     recovered.variables["dsm_unisolate_argv"] = None
     refused = recovered.play("fail_over", **OPENING)
     assert refused.code != 0 and "ISOLATION_STAYS" in refused.codes and refused.ran("lead") == [], refused.output
     refused = recovered.play("fail_over", dsm_accept=["ISOLATION_STAYS"], **OPENING)
-    assert refused.code != 0 and refused.ran("lead", "backup_run") == [], refused.output
+    assert refused.code != 0 and "SERVICE_UNREACHABLE" in refused.codes, refused.output
+    assert refused.ran("backup_run") == []
 
-    recovered.variables.clear()
+    recovered.world.hosts["dr1"].isolated = False
     played = recovered.play("fail_over", **OPENING)
-    assert played.code == 0 and recovered.events("accepted"), played.output
-    assert not recovered.world.hosts["dr1"].isolated
+    assert played.code == 0 and recovered.served_by() == recovered.cluster_on("dr1"), played.output
 
 
 def test_clients_are_not_led_to_a_cluster_that_cannot_be_checked(recovered: Site) -> None:

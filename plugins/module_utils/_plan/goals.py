@@ -79,7 +79,7 @@ def fail_over(goal: Goal, site: Site) -> Step | None:
     if not here:
         return _chosen(goal, site, RECOVERY) or _configured(goal.host, site, True) or _created(goal, site, RECOVERY)
     if is_given_up(goal, here, site) or (here.recovers and is_unwanted(here, goal.wish, site)):
-        return _wiped_whole(here, goal.host, site)
+        return _read_again(goal, site) or _wiped_whole(here, goal.host, site)
     is_member = node.name in here.members - here.guests
     if is_member and here.purpose == RECOVERY and not here.generation:
         return _filled(goal, here, site)
@@ -323,6 +323,15 @@ def _proved(goal: Goal, here: Cluster, site: Site) -> Step | None:
     has_failed = CANARY in site.unset or goal.did("prove", "restore")
     is_accepted = here.purpose == RECOVERY and goal.accepts("CANARY_NOT_PROVED")
     return None if here.proved or (has_failed and is_accepted) else Step("prove", goal.host)
+
+
+def _read_again(goal: Goal, site: Site) -> Step | None:
+    """The backup that replaces a recovery was read in this run, because it may have been damaged meanwhile."""
+    backup = _backup(goal, site, RECOVERY)
+    if not backup or not site.can_record or goal.did("reset"):
+        return None
+    step = Step("verify", what=backup.number)
+    return None if step in goal.done else step
 
 
 def _wiped_whole(here: Cluster, host: str, site: Site) -> Step:

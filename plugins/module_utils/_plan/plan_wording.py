@@ -50,6 +50,7 @@ _WAYS = {
     "fail_over": _RUN + "fail_over -e dsm_confirm={on}",
     "open": _RUN + "fail_over -e dsm_confirm={on} -e dsm_open_service=true " + ACCEPTED,
     "abort": _RUN + "abort_recovery -e dsm_confirm={on} " + ATTESTED,
+    "abort_on_spare": _RUN + "abort_recovery -e dsm_dr_host={on} -e dsm_confirm={on} " + ATTESTED,
     "ask_again": "run this again when nodetool responds in each database pod. Cassandra before 4.0 never tells",
     "attest": "if you know that no client wrote there, add " + ATTESTED,
     "config": "put the config.yaml of production at {what} on {on}. prepare_dr_node does that while production runs. "

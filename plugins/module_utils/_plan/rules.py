@@ -80,6 +80,9 @@ def _against_wiping_a_member(step: Step, here: Cluster, site: Site) -> Refusal:
     if site.nodes[step.on].name in here.guests:
         why = f"{step.on} is a member of production, because its preparation was interrupted"
         return Refusal("NODE_IN_PRODUCTION", step.on, why, Way("prepare", step.on))
+    if here.purpose:
+        way = Way("say", what=f"choose another host than {step.on}, or undo the failover (docs/way-back.md)")
+        return Refusal("NODE_IN_PRODUCTION", step.on, f"{step.on} is a member of production", way)
     return Refusal("NODE_IN_PRODUCTION", step.on, f"{step.on} is a member of production", Way("other_host", step.on))
 
 
@@ -93,7 +96,8 @@ def _revival(here: Cluster) -> Way:
 def _against_wiping_a_recovery(goal: Goal, step: Step, here: Cluster, site: Site) -> t.Iterator[Refusal]:
     """A recovery is wiped by starting over or by cancelling it, and with a name: clients may have used it."""
     if goal.do not in ("fail_over", "open", "abort"):
-        yield Refusal("NODE_HOLDS_RECOVERY", step.on, f"{step.on} has a recovery", Way("abort", step.on))
+        way = Way("abort_on_spare" if goal.do == "expand" else "abort", step.on)
+        yield Refusal("NODE_HOLDS_RECOVERY", step.on, f"{step.on} has a recovery", way)
         return
     production = site.clusters.get(site.production().cluster)
     works = production is not None and production.works and production != here
@@ -368,6 +372,9 @@ def something_opens(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         why += f" (VERSION): the key is sealed for DSM {seats[-1].release}, and {step.on} now runs {node.release}"
     if production and production.works and (not node.release or production.release in ("", node.release)):
         way = Way("prepare", step.on)
+    if goal.until and site.backups and not any(map(goal.wish.allows, site.backups)):
+        why = f"the oldest backup in the store was taken at {site.backups[0].taken}"
+        way = Way("say", what="choose a later time for dsm_backup_id")
     if goal.wish.tried and not step.what:
         why, way = f"the master key of no backup that was tried opened on {step.on}", Way("try_again", step.on)
     yield Refusal("NO_BACKUP", step.on, why, way, harm)

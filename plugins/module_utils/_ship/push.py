@@ -128,7 +128,7 @@ class _Copy:
                 self.meter.count(len(piece))
         if whole.hexdigest() != file.sha256:
             what = f"The copy of {self.manifest.id} in the store is damaged: {file.path} is not what was published."
-            raise Unreadable(what, "CORRUPT", "Run backup_verify, and stage another backup.")
+            raise Unreadable(what, "CORRUPT", "Run verify_backups, so that a failover takes another backup.")
 
     def _is_complete(self, top: str) -> bool:
         """Whether a directory has the files of the backup with their sizes, and no other data."""
