@@ -185,6 +185,14 @@ def _distrusted(cluster: Cluster) -> Refusal:
     return Refusal("API_CERTIFICATE", cluster.name, why, Way("trust"))
 
 
+def clients_arrive(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """Waiting does not help a cluster that works, and that clients do not reach."""
+    cluster = site.clusters.get(str(step.what))
+    if cluster and cluster.works:
+        way = Way("say", what=f"lead the service name, or its load balancer, to {joined(cluster.up)}")
+        yield Refusal("CLIENTS_ELSEWHERE", "service", "the service name leads to no node of production", way)
+
+
 def can_start(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """A run only waits for a cluster if it could see it start, and enough of its hosts are up for that."""
     cluster = site.clusters[str(step.what)]
@@ -808,7 +816,7 @@ RULES: dict[str, tuple[Rule, ...]] = {
         new_site_has_the_data,
         arrival_is_checked,
     ),
-    "wait": (all_members_up,),
+    "wait": (all_members_up, clients_arrive),
     "visit": (
         is_the_right_host,
         all_members_up,

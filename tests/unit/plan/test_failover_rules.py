@@ -190,6 +190,11 @@ def test_only_what_serves_behind_a_load_balancer_speaks_against_a_redirection() 
     assert steps(OPEN, opened) == ["redirect", "deliver"]
 
 
+def test_the_status_says_that_a_load_balancer_has_no_node_of_a_working_production() -> None:
+    site = with_production(lost(balanced=True, assumed=True, service=frozenset()))
+    assert refused(Goal("status"), site) == {"CLIENTS_ELSEWHERE": False}
+
+
 # -- there is always a way on ------------------------------------------------------------------------------------------
 
 
