@@ -34,6 +34,8 @@ SEARCH_MINUTES ?= 1
 # make explore and make conform
 MINUTES ?= 60
 SEED ?= $(shell date -u +%Y%m%d)
+# make test plays the same stories every day, so that its result depends on the commit. make nightly tries new ones.
+TEST_SEED := 20261226
 
 export PATH := $(CURDIR)/$(BIN):$(PATH)
 export ANSIBLE_COLLECTIONS_PATH := $(CURDIR)/build/collections
@@ -77,7 +79,7 @@ rehearsal: machine venv lab-build ## The vendor's whole disaster plan, end to en
 
 test: machine venv ## Everything that CI runs
 	@requirements/system $(sort $(FOR_UNITS) $(FOR_SANITY) $(FOR_INTEGRATION))
-	@tests/all $(CHECKS) short-stories units integration
+	@SEED=$(TEST_SEED) tests/all $(CHECKS) short-stories units integration
 
 nightly: machine venv $(RULEBOOK) ## The same with every story, the rehearsal, the lab's proofs of itself, and an hour each of make search, explore and conform
 	@requirements/system $(sort $(FOR_UNITS) $(FOR_SANITY) $(FOR_INTEGRATION) $(FOR_RULEBOOK))

@@ -63,7 +63,9 @@ def _recovered(goal: Goal, before: World, after: World, store: str, accept: Acce
     here = after.clusters[host.cluster]
     if goal.do == "open" and after.used() != host.cluster:
         return "clients are led elsewhere"
-    if goal.do == "open" and after.stores[store].takes and not here.delivers:
+    # The run says that no backups are made while the store takes nothing, or its disk is not mounted.
+    can_deliver = after.stores[store].takes and not after.stores[store].disk
+    if goal.do == "open" and can_deliver and not here.delivers:
         return "it makes no backups"
     restored = next((one for one in after.stores[store].backups if one.content == here.restored), None)
     if restored is None or not after.stores[store].up:

@@ -40,12 +40,18 @@ def serves_nobody(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         if reached(here, site):
             yield Refusal(code, step.on, why, Way("other_host", step.on))
     # Isolation can be lifted at any time, so that giving up a recovery depends on the service name alone.
-    elif site.service & here.members and site.assumed:
+    elif site.service & here.members and _clients_may_have_left(here, site):
         why = f"clients were redirected to the cluster on {goal.host}, and nothing shows that they have left it"
         yield Refusal(code, here.name, why, Way("lead_away", goal.host), LOST)
     elif site.service & here.members:
         why = f"the service name leads to the cluster on {goal.host or step.on}"
         yield Refusal(code, here.name, why, Way("lead_away", goal.host or step.on))
+
+
+def _clients_may_have_left(here: Cluster, site: Site) -> bool:
+    """Whether only the records lead to a cluster, and it is not the only one that could answer there."""
+    another_works = any(one.works for one in site.clusters.values() if one != here)
+    return site.assumed and (another_works or not site.service_answers)
 
 
 def a_person_allows_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:

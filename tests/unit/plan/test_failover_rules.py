@@ -265,6 +265,8 @@ def test_an_accepted_recovery_is_started_over_with_a_name_once_clients_are_off()
     assert steps(accepting(over, *NAMED), accepted()) == ["verify", "reset", "create", "restore", "prove"]
     assert refused(accepting(over, *NAMED), accepted(service=DR)) == {"NODE_SERVES": False}
     assert refused(accepting(over, *NAMED), accepted(service=DR, assumed=True)) == {"NODE_SERVES": True}
+    answering = accepted(service=DR, assumed=True, service_answers=True)
+    assert refused(accepting(over, *NAMED), answering) == {"NODE_SERVES": False}
 
 
 def test_a_failed_redirection_is_called_off_only_if_the_old_production_works() -> None:
