@@ -42,6 +42,12 @@ LIMITS = (
         "prepare d1; store copied; power lost at A; open d1 accepting IS_IT_OFF:c1; "
         "ship using copy accepting OTHER_STORE:c2",
     ),
+    Limit(
+        "a replacement is green although the address of the new node in the inventory is that of another machine",
+        r"^green: clients do not use a cluster with the new node",
+        r"d2 has the address of a3.*replace a3 by d2",
+        "move to a1,a2,a3,d2,s1; inventory without A; d2 has the address of a3; replace a3 by d2",
+    ),
 )
 
 
