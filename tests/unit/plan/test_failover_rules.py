@@ -163,6 +163,12 @@ def test_a_recovery_that_was_chosen_days_ago_is_questioned() -> None:
     assert refused(OPEN._replace(only="b1"), site) == {}
 
 
+def test_a_recovery_that_the_service_name_leads_to_is_kept_although_it_is_noted_as_isolated() -> None:
+    site = lost(backup(1), backup(2), on_dr=RECOVERED, service=DR)
+    another = accepting(FAIL_OVER, "OTHER_BACKUP_RESTORED")._replace(only="b2")
+    assert refused(another, site)["SERVICE_LEADS_HERE"] is False
+
+
 def test_redirecting_never_restores_over_a_recovery() -> None:
     site = lost(backup(1), backup(2), on_dr=RECOVERED)
     assert refused(accepting(OPEN, *NAMED)._replace(only="b2"), site) == {"OTHER_BACKUP_RESTORED": False}

@@ -131,6 +131,13 @@ def test_a_guest_of_the_former_production_is_a_member_of_its_own_recovery() -> N
     assert site.store and site.production() == site.store.accepted[-1] == Accepted(2, NEW, frozenset({"dr1"}))
 
 
+@pytest.mark.parametrize(("membership", "members"), [("leftover", set()), ("unknown", {"dr1"})])
+def test_a_recorded_removal_only_counts_if_the_node_says_the_same(membership: str, members: set[str]) -> None:
+    log = ledger(OLD, removed={"dr1": {"kind": "removed", "out": True}})
+    site = observe({**info("dr1"), "membership": membership, "cluster": None}, store={"ledger": log})
+    assert site.clusters[OLD].members == members
+
+
 def test_a_guest_of_the_lost_production_is_a_member_of_the_new_cluster_on_it() -> None:
     log = ledger(OLD, guests=["dr1"], joins={"dr1": {"sequence": 5}})
     assert not observe(info("dr1", NEW, marker=MARKER), store={"ledger": log}).clusters[NEW].guests
