@@ -74,6 +74,12 @@ VARIABLES = (
         "`/etc/dsm/config.yaml`",
         "Path of the `config.yaml` that the cluster was created with.",
     ),
+    Variable(
+        "dsm_appliance",
+        "dict",
+        "",
+        "What differs on your appliances from what the collection assumes. `check_appliance` prints it.",
+    ),
     Variable("dsm_nodetool_argv", COMMAND, "", "Runs `nodetool` on a node without Kubernetes."),
     Variable("dsm_relabel_steps", STEPS, "", "Commands that move the database of `{node}` to `{datacenter}`."),
     Variable("dsm_kubeconfig", "str", "`/etc/kubernetes/admin.conf`", "Path of the kubeconfig on the nodes."),
