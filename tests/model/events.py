@@ -122,10 +122,11 @@ def _upgrade_production(world: World) -> World | None:
     return world.with_cluster(used, upgraded)._replace(hosts=world.hosts | new)
 
 
-def _upgrade_host(name: str) -> Event:
+def _upgrade_host(*names: str) -> Event:
     def change(world: World) -> World | None:
-        host = world.hosts[name]
-        return world.with_hosts(host._replace(release=NEXT)) if not host.cluster else None
+        hosts = [world.hosts[name] for name in names]
+        is_empty = not any(one.cluster for one in hosts)
+        return world.with_hosts(*(one._replace(release=NEXT) for one in hosts)) if is_empty else None
 
     return change
 
@@ -267,6 +268,7 @@ EVENTS: dict[str, Event] = {
     "load balancer pointed to d1": _pointed("d1"),
     "production upgraded": _upgrade_production,
     **{f"upgrade {name}": _upgrade_host(name) for name in ("d1", "d2", "s1")},
+    "upgrade A": _upgrade_host(*PRODUCTION),
     "key rotated": _rotate,
     "API key rotated": _rotate_api_key,
     "somebody uses d2": _strange("d2"),

@@ -134,7 +134,7 @@ def harmful(goal: Goal, step: Step, before: World, after: World, accepted: set[t
     is_given_up = bool(host and host.starting) and (LOST, step.on) in accepted
     if is_wiped and is_member and not is_given_up:
         yield Finding("serving", f"{step.on} is wiped, a member of the cluster that clients use")
-    if step.do == "isolate" and here and here == used:
+    if step.do == "isolate" and host and here and here == used and after.hosts[host.name].isolated > host.isolated:
         yield Finding("serving", f"{step.on} is isolated, a member of the cluster that clients use")
     if step.do in ("restore", "connect", "join"):
         for name in sorted(_exposed(after) - _exposed(before)):

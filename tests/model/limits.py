@@ -29,25 +29,6 @@ LIMITS = (
         r"production upgraded.*prune",
         "prepare d1; write; backup of a1; production upgraded; backup of a1; ship; prune",
     ),
-    Limit(
-        "the record of an old preparation hides that a node is a member now, so that a move never gets its backup",
-        r"^circle: back_up",
-        r"(burns|new machine|production upgraded).*(move to|lead to|join at)",
-        "prepare d1; d1 burns; d1 returns; lead to d1,d2,s1; move to a1,a2,d2",
-    ),
-    Limit(
-        "a store that has missed a failover cannot learn of it, although people accept that",
-        r"^(circle: enrol|dead end: \w+ can never be a DR node: it ends with a circle)",
-        r"store (copied|not mounted).*(open|declare)",
-        "prepare d1; store copied; power lost at A; open d1 accepting IS_IT_OFF:c1; "
-        "ship using copy accepting OTHER_STORE:c2",
-    ),
-    Limit(
-        "a replacement is green although the address of the new node in the inventory is that of another machine",
-        r"^green: clients do not use a cluster with the new node",
-        r"d2 has the address of a3.*replace a3 by d2",
-        "move to a1,a2,a3,d2,s1; inventory without A; d2 has the address of a3; replace a3 by d2",
-    ),
 )
 
 

@@ -149,6 +149,7 @@ def obey(world: World, way: Way, tries: int) -> World:
         return world.with_hosts(*(one._replace(isolated=True) for one in hosts))
     if way.do == "install":
         return world.with_hosts(*(one._replace(release=way.what) for one in hosts))
+    way = way._replace(do="declare") if way.do == "declare_to_store" else way
     command = f"{way.do} {way.on}" if f"{way.do} {way.on}" in COMMANDS else way.do
     return insist(world, command, tries).world if command in COMMANDS else world
 

@@ -608,6 +608,53 @@ def test_it_ends_well_and_goes_wrong_without_its_rule(known: Known) -> None:
     assert not then[0].startswith("impossible")
 
 
+GROWN_AT_HOME = (
+    "prepare d1; ship; power lost at A; open d1 accepting IS_IT_OFF:c1; power back at A; "
+    "join at a1,a2,a3 accepting RETIRED_MEMBER:a1,RETIRED_MEMBER:a2,RETIRED_MEMBER:a3"
+)
+
+
+@pytest.mark.parametrize(
+    ("line", "wants"),
+    [
+        # A member has joined a recovery long ago, and nothing that responds knows its backup.
+        (
+            (
+                f"{GROWN_AT_HOME}; move to a1,a2,a3,d2,s1; power lost at A; start_over d1; store not mounted; "
+                "expand d2 with d1"
+            ),
+            "refused",
+        ),
+        # The inventory has the name of one member with the address of another.
+        (
+            "move to a1,a2,a3,d2,s1; inventory without A; d2 has the address of a3; replace a3 by d2",
+            "refused NAME_TAKEN",
+        ),
+        # A node that was prepared long ago is a member with another machine, or with another release.
+        ("prepare d1; d1 burns; d1 returns; lead to d1,d2,s1; move to a1,a2,d2", "done"),
+        ("prepare d1; move to d1,d2,s1; production upgraded; upgrade A; move to a1,a2,a3", "done"),
+        # A second store has missed the failover.
+        (
+            (
+                "prepare d1; store copied; power lost at A; open d1 accepting IS_IT_OFF:c1; declare d1 using copy; "
+                "ship using copy"
+            ),
+            "done",
+        ),
+        # The backup of one recovery was pruned, so that it cannot be compared with that of another.
+        (
+            (
+                "prepare d1; prepare d2; write; backup of a1; ship; prepare d1 again; fail_over d1 with backup 1; "
+                "fail_over d2; prune; power lost at A; open d1 accepting IS_IT_OFF:c1"
+            ),
+            "refused NEWER_RECOVERY",
+        ),
+    ],
+)
+def test_what_the_search_once_found_ends_well(line: str, wants: str) -> None:
+    assert wrong(Known("", line, [], wants)) == []
+
+
 @pytest.mark.parametrize("limit", LIMITS, ids=lambda limit: limit.name)
 def test_a_known_limit_is_still_there(limit: Limit) -> None:
     now, found = beginning(), list[Finding]()

@@ -180,7 +180,9 @@ def _pruned(goal: Goal, before: World, after: World, store: str, accept: Accept)
 
 
 def _declared(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
-    if BALANCER in after.traits and (not after.used() or f"CLIENTS_ELSEWHERE:{goal.host}" in accept):
+    cluster = before.clusters.get(before.hosts[before.inventory[goal.host]].cluster)
+    has_word = f"CLIENTS_ELSEWHERE:{goal.host}" in accept or bool(cluster and cluster.generation)
+    if BALANCER in after.traits and (not after.used() or has_word):
         return ""  # Nothing shows where the load balancer leads, so that the word of the person counts.
     # A production that is down, and that the store does not know, is unknown.
     used, production = after.used(), observe(after, store).production().cluster

@@ -101,7 +101,7 @@ def open_service(goal: Goal, site: Site) -> Step | None:
     here = site.clusters[site.nodes[goal.host].cluster]
     if goal.named and here.name != site.production().cluster:
         return Step("accept", goal.host, _next_generation(here, site))
-    if goal.named and _is_unrecorded(here, site):
+    if goal.named and here.restored and _is_unrecorded(here, site):
         return Step("accept", goal.host, here.generation)
     if step := _connected(here, site):
         return step
@@ -250,6 +250,8 @@ def declare(goal: Goal, site: Site) -> Step | None:
     here, production = site.on(goal.host), site.production()
     if not here or here.name != production.cluster or not (site.balanced or serves(here, site)):
         return Step("accept", goal.host, _next_generation(here, site))
+    if _is_unrecorded(here, site):
+        return Step("accept", goal.host, here.generation)
     if site.store and not knows_production(site):
         return Step("enrol", what=production.cluster)
     return _connected(here, site)
@@ -352,9 +354,9 @@ def _taken_back(opened: Cluster, site: Site) -> Step | None:
 
 
 def _is_unrecorded(here: Cluster, site: Site) -> bool:
-    """Whether a recovery became production while the store could not record that, and it can now."""
+    """Whether a cluster became production while the store could not record that, and it can now."""
     recorded = {one.cluster for one in site.store.accepted} if site.store else set()
-    return bool(here.restored and here.generation and recorded) and site.can_record and here.name not in recorded
+    return bool(here.generation and recorded) and site.can_record and here.name not in recorded
 
 
 def _next_generation(here: Cluster | None, site: Site) -> int:

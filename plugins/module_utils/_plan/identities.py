@@ -41,17 +41,25 @@ class Identities:
         self._log = log
         self._names: dict[str, str] = {}
         self._seats: dict[str, Seat] = {}
+        self._hosts: dict[str, str] = {}
+        #: hosts that the inventory calls like a member, and that are another node -> that member
+        self.confused: dict[str, str] = {}
         listed = [node for info in infos.values() for node in (info.get("cluster") or {}).get("nodes") or ()]
         for node in (*listed, *log.members(), *log.members(log.newest)):
             self._learn(str(node["name"]), *(node.get("addresses") or ()))
+        members = frozenset(self._names.values())
         machines: dict[str, str] = {}
         for host in hosts:
             own = (infos.get(host.name) or {}).get("host") or {}
             serial, aliases = str(own.get("serial") or ""), (host.node, host.name, host.address)
+            own_name, listed_as = str(own.get("name") or ""), self.name(host.node, host.name)
+            # What a host says of itself counts more than the inventory, whose address may lead to another machine.
+            is_known_member = self.name(own_name or host.name) in members and bool(own_name)
             # The addresses of bridges are the same on many hosts, so they can find a node, but do not belong to it.
-            name = machines.get(serial) or self.name(
-                *aliases, str(own.get("name") or ""), *(own.get("addresses") or ())
-            )
+            found = self.name(*([own_name] if is_known_member else aliases), own_name, *(own.get("addresses") or ()))
+            name = self._hosts[host.name] = machines.get(serial) or found
+            if listed_as in members and listed_as != name:
+                self.confused[host.name] = listed_as
             self._learn(name, *aliases)
             if own:
                 self._seats[name] = Seat(serial, reported_release(infos[host.name]))
@@ -70,6 +78,10 @@ class Identities:
         """Return the name in Kubernetes of the node with one of these names or addresses, else the first of them."""
         given = [text for text in texts if text]
         return next((self._names[spelling(text)] for text in given if self.knows(text)), given[0])
+
+    def of_host(self, host: str) -> str:
+        """Return the name in Kubernetes of the node that a host of the inventory leads to."""
+        return self._hosts.get(host) or self.name(host)
 
     def names(self, nodes: t.Iterable[Result]) -> frozenset[str]:
         """Return the names of nodes that a result lists with their ``name`` and ``addresses``."""

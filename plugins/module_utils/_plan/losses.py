@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.playbooks import ATTESTED
+from .._base.playbooks import ATTESTED, YOUR_NAME, command
 from .backups import PassedOver, newer_delivery, opens_golden_only, passed_over
 from .requests import utc
 from .site import Backup, Node, Site
@@ -57,8 +57,7 @@ def waits(delivery: Backup, backup: Backup) -> str:
 
 def left_aside(site: Site, chosen: Backup, wish: Wish) -> t.Iterator[str]:
     """Name later backups that a restore does not count: one that was not shipped, and one of another cluster."""
-    production = site.clusters.get(site.production().cluster)
-    if production and production.works and (delivery := newer_delivery(chosen, wish, site)):
+    if delivery := newer_delivery(chosen, wish, site):
         yield f"Not shipped yet: {waits(delivery, chosen)}."
     later = [one for one in site.backups if one.number > chosen.number and wish.allows(one) and not one.last]
     if others := [one for one in later if one.cluster not in (chosen.cluster, site.production().cluster)]:
@@ -66,6 +65,25 @@ def left_aside(site: Site, chosen: Backup, wish: Wish) -> t.Iterator[str]:
             f"Backup {others[-1].name} arrived later, and counts as one of a former production. If both clusters "
             "delivered to one directory, that may be wrong: dsm_backup_id restores a backup by its ID."
         )
+
+
+def unshipped(goal: Goal, site: Site, restores: int) -> str:
+    """Say how a recovery gets a newer backup that waits at the delivery host. Redirecting clients refuses for it.
+
+    While production works, another delivery is always on its way.
+
+    :param restores: the number of the backup that the plan restores, 0 if none
+    """
+    here, production = site.on(goal.host), site.clusters.get(site.production().cluster)
+    backup = site.numbered(restores) or (site.backup(here.restored) if here and here.recovers else None)
+    delivery = newer_delivery(backup, goal.wish, site) if backup else None
+    if not backup or not delivery or (production and production.works) or (here and here.chosen):
+        return ""
+    again = command("fail_over", dsm_confirm=goal.host, dsm_start_over="true", dsm_attested_by=YOUR_NAME)
+    return (
+        f"NEWER DATA EXISTS: {waits(delivery, backup)}. To restore that instead, copy it to the store: "
+        f"{command('ship_backups')}. Then: {again}"
+    )
 
 
 def present(goal: Goal, site: Site) -> list[str]:

@@ -40,6 +40,8 @@ from .site import (
 
 #: Results by module, and by the host that reported them.
 Told = t.Mapping[str, t.Mapping[str, Result]]
+#: Stands for the backup of a recovery if nothing that responds names it
+UNKNOWN_BACKUP = "(unknown)"
 
 
 def observed(
@@ -133,7 +135,7 @@ class _Observer:
         return str(info.get("fingerprint") or unknown)
 
     def _node(self, host: Host, disk: str) -> Node:
-        info, name = self.infos[host.name], self.known.name(host.node, host.name)
+        info, name = self.infos[host.name], self.known.of_host(host.name)
         seat = self.known.seat(name)
         secrets = [one for one in self.restores.get(host.name, {}).get("reasons") or () if "SECRETS" in one["code"]]
         return Node(
@@ -152,6 +154,7 @@ class _Observer:
             misdirected=host.misdirected,
             config_path=host.config_path,
             requested=str(info.get("requested") or ""),
+            listed_as=self.known.confused.get(host.name, ""),
         )
 
     # -- clusters -----------------------------------------------------------------------------------------------------
@@ -161,7 +164,7 @@ class _Observer:
         # Only a majority can tell who belongs to the cluster.
         view = next((info["cluster"] for info in members.values() if is_healthy_member(info)), None)
         nodes = {self.known.name(str(one["name"])): one for one in (view or {}).get("nodes") or ()}
-        responding = frozenset(map(self.known.name, infos))
+        responding = frozenset(map(self.known.of_host, infos))
         # Without one, each host with its data may have the last copy, even if its control plane does not respond.
         here = responding - self._removed(name, infos)
         expected = NONE if view else self._expected(name, members.values())
@@ -171,6 +174,9 @@ class _Observer:
         restorer: Result = next((info for info in infos.values() if _has_journal(info, name)), {})
         journal: Result = restorer.get("restore") or {}
         restored = self.log.restored(name) or (journal["candidate"] if journal.get("state") == "restored" else "")
+        # Only the node on which a recovery was created knows whether it is still empty.
+        if not restored and not journal and _have_all_joined(infos.values(), name):
+            restored = UNKNOWN_BACKUP
         unfinished = bool(journal) and not restored
         failed = unfinished and _has_failed(restorer)
         half_created = bool(marker) and marker.get("fingerprint") is None and not view and not journal and not restored
@@ -214,7 +220,7 @@ class _Observer:
 
     def _removed(self, cluster: str, infos: t.Mapping[str, Result]) -> frozenset[str]:
         """Return the nodes that were removed from production, as both they and the event log say."""
-        left = (self.known.name(host) for host, info in infos.items() if info["membership"] == "leftover")
+        left = (self.known.of_host(host) for host, info in infos.items() if info["membership"] == "leftover")
         is_production = cluster == self.log.production
         return frozenset(node for node in left if is_production and self.log.has_left(spellings([node])))
 
@@ -342,6 +348,12 @@ def _has_marker(info: Result, cluster: str) -> bool:
     """Whether this collection created a cluster, or added this node to it."""
     marker = info.get("marker") or {"fingerprint": ""}
     return marker.get("fingerprint") in (None, cluster)
+
+
+def _have_all_joined(infos: t.Iterable[Result], cluster: str) -> bool:
+    """Whether these nodes have joined a cluster that this collection created on another one."""
+    markers = [info["marker"] for info in infos if _has_marker(info, cluster)]
+    return bool(markers) and all(one.get("created_on") not in (None, one.get("host")) for one in markers)
 
 
 def _distrusted(info: Result) -> str:

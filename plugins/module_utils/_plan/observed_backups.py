@@ -182,7 +182,7 @@ def _sealed(one: Result, known: Identities, kinds: t.Container[str], without: t.
     """
     release = str(one.get("version") or "")
     records = {str(each["node"]): each for each in one.get("sealed_for") or ()}
-    noted = {str(pair["node"]) for pair in one.get("pairs") or () if pair["kind"] in kinds} - set(without)
+    noted = {str(pair["node"]) for pair in one.get("pairs") or () if _kind(pair, release) in kinds} - set(without)
     seats = {
         known.seat(name, str(each.get("platform_id") or ""), str(each.get("version") or release))
         for name, each in records.items()
@@ -192,6 +192,12 @@ def _sealed(one: Result, known: Identities, kinds: t.Container[str], without: t.
         members = known.names(one.get("members") or ()) - known.names({"name": name} for name in records)
         seats |= {known.member_seat(name, release) for name in members}
     return frozenset(seats)
+
+
+def _kind(pair: Result, release: str) -> str:
+    """Return how sure it is that a node opens a backup. A member has the release of its cluster, whatever it had."""
+    doubts = {one["code"] for one in pair.get("reasons") or ()}
+    return "golden" if pair["kind"] == "presumed" and release and doubts == {"VERSION_UNKNOWN"} else str(pair["kind"])
 
 
 def _tried(one: Result, records: t.Iterable[Result], known: Identities) -> Seats:

@@ -62,9 +62,9 @@ class ServiceName:
 
     def _heard(self) -> frozenset[str]:
         """Return the nodes whose API accepts connections at their own address."""
-        named = [str(one["name"]) for one in self._of_nodes if _is_connected(one)]
-        named += [str(one["address"]) for one in self._of_service if _is_connected(one) and self._is_node(one)]
-        return frozenset(map(self._known.name, named))
+        hosts = [str(one["name"]) for one in self._of_nodes if _is_connected(one)]
+        addresses = [str(one["address"]) for one in self._of_service if _is_connected(one) and self._is_node(one)]
+        return frozenset((*map(self._known.of_host, hosts), *map(self._known.name, addresses)))
 
     def _was_looked_for(self) -> bool:
         """Whether the run has written a value on a host, and looked for it as clients do."""

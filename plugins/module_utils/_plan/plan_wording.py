@@ -57,10 +57,11 @@ _WAYS = {
     "The store has an encrypted copy below config/ if escrow_parts has run (docs/backups.md)",
     "configure": _RUN + "configure_backup",
     "declare": _RUN + "declare_production " + ATTESTED,
+    "declare_to_store": "use the store that knows it. Or repeat the command that redirected clients, which records "
+    "that. If dsm_nodes has the new production already: " + (_RUN + "declare_production " + ATTESTED),
     "earlier": "choose another DR node, or an earlier backup with -e dsm_backup_id=before:{what}",
     "expand": _RUN + "expand_cluster",
     "ship": _RUN + "ship_backups",
-    "ship_first": "copy it to the store, then run this again: " + _RUN + "ship_backups",
     "ship_and_start_over": "copy it to the store: " + _RUN + "ship_backups. Then, to wipe the recovery and restore "
     "that backup, add " + _START_OVER,
     "back_up": _RUN + "ship_backups -e dsm_backup_now=true",

@@ -42,7 +42,13 @@ def plan(goal: Goal, site: Site) -> Plan:
         return planned
     if _goes_in_a_circle(goal, planned):
         return planned._replace(refusals=(unseen.refusal(goal.done[-1], site),))
-    return planned._replace(warning=planned.warning or _without_backups(goal, site))
+    return planned._replace(warning=planned.warning or _without_backups(goal, site) or _unshipped(goal, planned, site))
+
+
+def _unshipped(goal: Goal, planned: Plan, site: Site) -> str:
+    """Warn people who restore a backup while a newer one waits at the delivery host."""
+    restores = next((int(one.what) for one in planned.steps if one.do == "restore"), 0)
+    return losses.unshipped(goal, site, restores) if goal.do == "fail_over" else ""
 
 
 def _goes_in_a_circle(goal: Goal, planned: Plan) -> bool:

@@ -20,7 +20,7 @@ from . import losses
 from .backups import against, as_good, best, is_unwanted, may_try, newer_delivery, newer_in_store, newer_than
 from .copies import ENOUGH
 from .goals import is_given_up, is_tied, joined, may_leave, reached, replaced_by, serves, sides, unsaved
-from .site import CANARY, CONFIG, NEVER, NO_MAJORITY, RECOVERY, REHEARSAL, Backup, Cluster, Node, Site
+from .site import CANARY, CONFIG, NEVER, NO_MAJORITY, RECOVERY, REHEARSAL, Cluster, Node, Site
 from .steps import LOST, OLDER, TIME, Goal, Refusal, Step, Way
 
 Rule = t.Callable[[Goal, Step, Site], t.Iterator[Refusal]]
@@ -403,25 +403,6 @@ def choice_is_kept(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         yield Refusal("BACKUP_WAS_CHOSEN", step.on, why, way, OLDER)
 
 
-def nothing_newer_waits(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """A restore takes long, and has to be repeated for a newer backup that the store gets afterwards.
-
-    While production works, another delivery is always on its way, so that the plan only mentions it.
-    """
-    production = site.clusters.get(site.production().cluster)
-    if production and production.works:
-        return
-    here, backup = site.on(step.on), site.numbered(step.what)
-    is_first_attempt = not goal.wish.tried and not (here and here.begun)
-    if goal.do != "rehearse" and backup and is_first_attempt:
-        yield from _waiting(goal, backup, site, Way("ship_first"))
-
-
-def _waiting(goal: Goal, backup: Backup, site: Site, way: Way) -> t.Iterator[Refusal]:
-    if newer := newer_delivery(backup, goal.wish, site):
-        yield Refusal("NEWER_BACKUP", newer.delivered.replace(":", ""), losses.waits(newer, backup), way, OLDER)
-
-
 def tries_are_left(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """People may limit how many backups a run tries, because each one takes a whole restore."""
     tried = goal.wish.tried - {step.what}
@@ -541,8 +522,9 @@ def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
         chosen = ", which a person chose" if here.chosen else ""
         why = f"{step.on} has backup {backup.name}{chosen}, and the store has {newer.name}, which is {later} newer"
         yield Refusal("NEWER_BACKUP", newer.name, why, Way("start_over", step.on), OLDER)
-    elif backup:
-        yield from _waiting(goal, backup, site, Way("ship_and_start_over"))
+    elif backup and (newer := newer_delivery(backup, goal.wish, site)):
+        about, why = newer.delivered.replace(":", ""), losses.waits(newer, backup)
+        yield Refusal("NEWER_BACKUP", about, why, Way("ship_and_start_over"), OLDER)
 
 
 def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -553,8 +535,12 @@ def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
         if not here or not other or not other.recovers or not other.works:
             continue
         # Whatever was recovered from this production is older than it.
-        if other.replaces < here.generation and newer_than(other.restored, here.restored, site):
-            why = f"the recovery on {name} has newer data"
+        if other.replaces >= here.generation or other.restored == here.restored:
+            continue
+        can_be_compared = bool(site.backup(here.restored) and site.backup(other.restored))
+        is_unknown = bool(here.restored) and not can_be_compared
+        if is_unknown or newer_than(other.restored, here.restored, site):
+            why = f"the recovery on {name} {'may have' if is_unknown else 'has'} newer data"
             yield Refusal("NEWER_RECOVERY", name, why, Way("open", name), OLDER)
 
 
@@ -609,6 +595,10 @@ def store_is_current(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         yield Refusal(
             "CLUSTER_UNKNOWN", "store", "nothing that responds tells which cluster is production", Way("wait")
         )
+    elif step.do == "enrol" and site.store.accepted and production.cluster in site.clusters:
+        why = "the store has missed that another cluster became production"
+        hosts = [name for name, one in site.nodes.items() if one.cluster == production.cluster]
+        yield Refusal("OTHER_STORE", production.cluster, why, Way("declare_to_store", hosts[0]))
     # On the first day, production has no number yet, and every store is new.
     elif production.cluster not in site.clusters or site.clusters[production.cluster].generation:
         why = "the store does not know production: it is an old copy, or its disk is not mounted"
@@ -703,9 +693,13 @@ def is_set_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 def names_are_free(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """A new host with the name of a living member would be taken for that member, which would be removed."""
     cluster = site.clusters.get(site.production().cluster)
-    for name in goal.hosts if goal.do == "move" else (goal.host,) if goal.do in ("replace", "prepare") else ():
-        node = site.nodes[name]
-        if cluster and cluster.works and node.name in cluster.up and node.cluster != cluster.name:
+    for name in filter(None, (goal.host, *goal.hosts)):
+        node = site.nodes.get(name)
+        if node and node.listed_as:
+            why = f"the inventory calls {name} like the member {node.listed_as}, and its address leads to {node.name}"
+            way = Way("say", what=f"correct ansible_host or dsm_node_name of {name}")
+            yield Refusal("NAME_TAKEN", name, why, way)
+        elif node and cluster and cluster.works and node.name in cluster.up and node.cluster != cluster.name:
             why = f"{name} has the name {node.name}, like a member of production that is up"
             yield Refusal("NAME_TAKEN", name, why, Way("say", what=f"give {name} another host name"))
 
@@ -728,7 +722,9 @@ def move_is_meant(goal: Goal, site: Site) -> t.Iterator[Refusal]:
 
 def recovery_is_current(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """People who run a failover again learn that its recovery lacks a newer backup. It is never replaced for that."""
-    if goal.do == "fail_over" and not goal.done and not goal.over:
+    # One that asks for another backup is told what it takes to wipe the recovery.
+    here = site.on(goal.host) if goal.do == "fail_over" else None
+    if here and not goal.done and not goal.over and not is_unwanted(here, goal.wish, site):
         yield from no_backup_is_newer(goal, Step("prove", goal.host), site)
 
 
@@ -805,7 +801,6 @@ RULES: dict[str, tuple[Rule, ...]] = {
         store_is_current,
         something_opens,
         choice_is_kept,
-        nothing_newer_waits,
         tries_are_left,
         has_room,
         backup_has_canary,

@@ -61,6 +61,7 @@ class Node(t.NamedTuple):
     misdirected: tuple[tuple[str, Reason], ...] = ()  # variables with a command that names another host, and the reason
     config_path: str = CONFIG_PATH
     requested: str = ""  # the backup that an unfinished failover was asked for, as people write it
+    listed_as: str = ""  # the member whose name the inventory gives it, if that is another node
 
     @property
     def seat(self) -> Seat:

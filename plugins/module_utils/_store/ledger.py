@@ -164,6 +164,9 @@ class Folded:
         if event.replicated and name in self._out_here:
             return
         self.removed.get(name, {}).update(out=False)
+        if name in self.joins and event.data.get("joined_at"):
+            # The machine or its release may be another one than when it was prepared.
+            self.joins[name] = _stamped(event)
         self._guests.discard(name)
         for nodes in (self._members, self._home) if self._serving == self.accepted_fingerprint else (self._members,):
             nodes.setdefault(name, _member(event))

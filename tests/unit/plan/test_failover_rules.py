@@ -151,6 +151,17 @@ def test_a_newer_delivery_is_named_unless_people_do_not_want_it(on_dr: Cluster |
     assert refused(OPEN._replace(until="2026-01-01T02:00:00Z"), site) == {} == refused(OPEN._replace(only="b1"), site)
 
 
+def test_a_restore_warns_of_a_newer_delivery_and_names_both_commands() -> None:
+    planned = plan(FAIL_OVER, lost(waiting=(backup(5)._replace(number=0),)))
+    assert planned.refusals == () and "4 h 0 min newer" in planned.warning
+    assert "ship_backups" in planned.warning and "dsm_start_over=true" in planned.warning
+
+
+def test_a_newer_backup_that_is_asked_for_by_its_id_has_one_refusal() -> None:
+    site = lost(backup(1), backup(2), on_dr=RECOVERED)
+    assert refused(FAIL_OVER._replace(only="b2"), site) == {"OTHER_BACKUP_RESTORED": True}
+
+
 def test_later_backups_that_do_not_count_are_mentioned() -> None:
     alive = with_production(lost(waiting=(backup(5)._replace(number=0),)))
     assert refused(FAIL_OVER, alive) == {} and "4 h 0 min newer" in told(FAIL_OVER, alive)

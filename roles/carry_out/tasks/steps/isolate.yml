@@ -8,6 +8,18 @@
     __carry_out_restoring: "{{ carry_out_plan.restores }}"
   when: carry_out_plan.restores | length > 0
 
+# The copy takes long, and another run may have added the host to production meanwhile.
+- name: Check that the host still has no cluster
+  kmsops.fortanix_dsm.cluster_info:
+    timeout: 10
+  delegate_to: "{{ __carry_out_step.host }}"
+  register: __carry_out_before_isolation
+
+- name: Fail if the host has got a cluster meanwhile
+  ansible.builtin.fail:
+    msg: "NODE_IN_USE: {{ __carry_out_step.host }} has got a cluster since this run began, so it was not isolated. What to do: run cluster_status."
+  when: __carry_out_before_isolation.membership != 'none'
+
 # Saved first, because a delegated task sees the connection variables of its delegate.
 - name: Read the command
   ansible.builtin.set_fact:
