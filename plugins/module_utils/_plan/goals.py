@@ -437,7 +437,7 @@ def _secured(goal: Goal, cluster: Cluster, site: Site, again: bool = False) -> S
 
     def fits(one: Backup) -> bool:
         present = one.cluster == cluster.name and one.whole is not False and (taken or not one.old)
-        return present and all(seat.among(one.sealed) for seat in seats)
+        return present and not one.suspect and all(seat.among(one.sealed) for seat in seats)
 
     if taken and any(map(fits, site.waiting or ())):
         return Step("ship")

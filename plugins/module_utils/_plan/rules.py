@@ -262,7 +262,7 @@ def has_recent_backup(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]
     """If a move goes wrong, the newest backup is all that is left."""
     if not sides(goal, site)[1] or not site.store or is_tied(goal, site) or goal.did("join"):
         return
-    if not any(one.cluster == step.what and one.whole and not one.old for one in site.backups):
+    if not any(one.cluster == step.what and one.whole and not (one.old or one.suspect) for one in site.backups):
         why = "the store has no verified backup of production that is younger than dsm_target_data_loss"
         yield Refusal("BACKUP_TOO_OLD", str(step.what), why, Way("back_up"))
 
@@ -498,7 +498,7 @@ def has_present_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         return
     # A person who asks for an earlier backup knows that, unless the later ones do not open anyway.
     newest = best(site, site.nodes[step.on])
-    has_later = any(one.cluster == production for one in site.backups)
+    has_later = any(one.cluster == production and not one.suspect for one in site.backups)
     was_chosen = here.chosen or goal.wish.is_given
     if not was_chosen or (has_later and not (newest and newest.cluster == production)):
         why = f"{step.on} has the data of a production that was replaced, because no later backup opens there"

@@ -134,6 +134,7 @@ class Backup(t.NamedTuple):
     name: str = ""  # its ID in the store
     last: bool = False  # taken after its cluster was replaced, so that it has all that clients wrote there
     delivered: str = ""  # the time in UTC by the clock of the delivery host
+    suspect: str = ""  # why it is only restored if a person names it
 
 
 class Accepted(t.NamedTuple):
