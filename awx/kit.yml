@@ -71,6 +71,7 @@ job_templates:
   replicate_backups: {description: Copies backups to a second store}
   report_failover: {description: Tells how a failover or failback ended; the last step of a workflow}
   report_readiness: {description: Reports whether you could recover right now}
+  save_former_production: {description: Takes and pins a last backup of the production that a failover has replaced}
   ship_backups: {description: Pulls new backups into the store and verifies them}
   verify_backups: {description: Verifies every byte of the stored backups}
 

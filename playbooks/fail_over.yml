@@ -84,7 +84,18 @@
 
     - name: Show the result of the redirection
       ansible.builtin.debug:
-        msg: "{{ ['Clients reach ' ~ inventory_hostname ~ '.'] + __dsm_now.inventory }}"
+        msg: "{{ ['Clients reach ' ~ inventory_hostname ~ '.'] + __dsm_now.regrouping }}"
       when: __dsm_opens | bool and not ansible_check_mode
       vars:
         __dsm_now: "{{ __dsm_event_log | kmsops.fortanix_dsm.dsm_production(groups, hostvars, __dsm_node_groups, 'report') }}"
+
+    - name: List what is done, and what is left until production is protected again
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.readiness
+        tasks_from: protection.yml
+      vars:
+        readiness_store: "{{ __dsm_store }}"
+        readiness_store_path: "{{ __carry_out_store_path }}"
+        readiness_cluster_id: "{{ __carry_out_cluster_id }}"
+        __readiness_planned: "{{ carry_out_plan }}"
+      when: __dsm_opens | bool and not ansible_check_mode

@@ -49,7 +49,6 @@
           goal: move
           hosts: "{{ __dsm_destination.hosts }}"
           also_dead: "{{ __dsm_dead }}"
-          redirection: "{{ (inventory_hostname in __dsm_home) | ternary(dsm_home_service_steps | default([], true), []) }}"
           move:
             target: "{{ (__dsm_destination.hosts | sort == __dsm_home | difference(__dsm_dead) | sort) | ternary('', __dsm_destination.hosts | join(':')) }}"
             home: "{{ inventory_hostname in __dsm_home }}"
@@ -59,6 +58,17 @@
     - name: Show the result
       ansible.builtin.debug:
         msg: "{{ carry_out_plan.answer }}"
+
+    - name: List what is done, and what is left until production is protected again
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.readiness
+        tasks_from: protection.yml
+      vars:
+        readiness_store: "{{ __dsm_store }}"
+        readiness_store_path: "{{ __carry_out_store_path }}"
+        readiness_cluster_id: "{{ __carry_out_cluster_id }}"
+        __readiness_planned: "{{ carry_out_plan }}"
+      when: not ansible_check_mode and carry_out_plan.around.facts.members | difference(__dsm_destination.hosts) | length == 0
 
     - name: Sign the events of this run
       ansible.builtin.include_role:

@@ -52,6 +52,10 @@
       register: scheduled
       failed_when: scheduled.rc != item.rc
 
+    - name: Keep the last keys of the old production
+      ansible.builtin.command: molecule/play kmsops.fortanix_dsm.save_former_production
+      changed_when: true
+
     - name: Let the stand-in leave the replication as it is
       ansible.builtin.command: lab/lab fault set replication join=leaves remove=leaves
       changed_when: true
@@ -87,6 +91,10 @@
 
     - name: Move production home
       ansible.builtin.command: "{{ with_client }} molecule/play {{ fail_back }} {{ to_the_end }}"
+      changed_when: true
+
+    - name: Paste the commands that the report prints, until it says READY
+      ansible.builtin.command: molecule/until_ready
       changed_when: true
 
     - name: Decrypt every acknowledged value at home

@@ -3,6 +3,7 @@
 ---
 # After a failover the old site gets power again and production goes home; the stand-in leaves the replication to the playbooks.
 # Then it adapts the replication itself, and production moves to the other site and back. A client writes during all moves.
+# The commands that the readiness report prints lead from there to READY.
 scenario:
   test_sequence:
     - syntax

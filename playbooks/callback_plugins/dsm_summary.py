@@ -142,6 +142,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
             self._run.shown[key] = message if isinstance(message, list) else str(message).split("\n")
             return
         self._note_response(result)
+        if result._task.action.endswith(".plan") and not self._run.check:
+            self._run.alarm = str(found.get("alarm") or "")
         self._selection = found.get("ansible_facts", {}).get("__dsm_selection", self._selection)
         if (found.get("marker") or {}).get("purpose") == "recovery" and not self._run.changes:
             self._recoveries.add(host)

@@ -50,7 +50,7 @@ class ActionModule(ActionBase):
             params = _checked(self._task.args)
             known = task_vars or {}
             settings = Settings(known, self._templar.template)
-            told = seen(known, settings, params["store"] or "", bool(params["after"]), params["move"])
+            told = seen(known, settings, params)
             accepted = accepted_now(codes(params["accept"]), today()) + accepted_by_name(settings)
             params.update(accept=accepted, seen=told)
             shell = Shell(params, self._task.check_mode)

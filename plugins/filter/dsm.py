@@ -47,6 +47,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import (
     _selection,
     _setup_report,
     _standby,
+    _watcher,
 )
 
 #: Collection with the modules for AWX. Only playbook ``awx_setup`` needs it, so it is not a dependency.
@@ -204,6 +205,9 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_scenario_problems": scenario_problems,
     "_selection": _selection.selection,
     "_standing_for": _role_options.standing_for,
+    "_watched": _watcher.watched,
+    "_watcher_config": _watcher.following,
+    "_watchers": _watcher.installed,
     "dsm_abort_reasons": released.abort_reasons,
     "dsm_awx_complete": awx.complete,
     "dsm_awx_notification": awx.notification_fields,

@@ -15,6 +15,8 @@ description:
   - Keys without a matching option are kept, because not all keys are documented publicly.
   - Fortanix does not publish the command that applies a changed configuration. Set it with O(apply_argv). It runs as a
     detached operation. If it is missing, the module fails before it writes anything.
+  - The file of a node that M(kmsops.fortanix_dsm.cluster_join) has added to a cluster is applied once even if it does
+    not change, because the cluster was configured with another file.
   - A file that has no sections besides these two is refused as V(CONFIG_EMPTIED), because a full disk may have emptied
     it. Nothing is written or applied then.
   - The file is replaced atomically with mode C(0600). The previous version is kept next to it with the suffix
@@ -159,6 +161,10 @@ applied:
   description: Whether this run applied the file to the cluster (or would, in check mode).
   returned: success
   type: bool
+inherited:
+  description: Whether the node had joined its cluster since the file was last applied there.
+  returned: success
+  type: bool
 accepted:
   description: Soft reasons that were accepted with O(accept).
   returned: success
@@ -230,7 +236,8 @@ def body(shell: module.Shell) -> module.Outcome:
     now, wanted, new, emptied = _plan(old, params)
     exposed = any(map(backup_job_rules.secrets, now.values())) and bool(config.mode & (stat.S_IRWXG | stat.S_IRWXO))
     pending = bool(config.pending_since())
-    apply = params["apply"] and (new != old or pending)
+    inherited = config.is_inherited()
+    apply = params["apply"] and backup_job_rules.has_to_be_applied(new != old, pending, inherited)
     argv, spoiled = _command(params) if apply else ([], [])
     reasons = emptied + backup_job_rules.lint(wanted, params["dsm_version"], exposed) + spoiled
     accepted = errors.refuse_unless_accepted(reasons, params["accept"], f"{params['path']} was not changed.")
@@ -253,6 +260,7 @@ def body(shell: module.Shell) -> module.Outcome:
         config=params["path"],
         previous=config.previous if os.path.exists(config.previous) or new != old else None,
         applied=bool(apply),
+        inherited=inherited,
         accepted=[reason.as_dict() for reason in accepted],
         settings=config_yaml.digests_besides(old, now, backup_job_rules.SECRET),
     )

@@ -173,6 +173,9 @@ schedule:
     configured:
       description: Whether the file has a backup destination.
       type: bool
+    inherited:
+      description: Whether the node has joined its cluster since the file was last applied there.
+      type: bool
     applied:
       description: Whether the last change by M(kmsops.fortanix_dsm.backup_config) was applied to the cluster.
       type: bool

@@ -28,10 +28,11 @@ options:
       - V(move) - production consists of O(hosts), as far as O(move) and C(dsm_accepted_by) allow.
       - V(replace) - the host is a member of production in place of O(broken).
       - V(declare) - the cluster on O(hosts), which clients use already, counts as production.
+      - V(salvage) - the store has a last backup of each former production that responds.
       - V(ship) - the store has all backups.
       - V(status) - clients can use production.
     type: str
-    choices: [prepare, fail_over, open, rehearse, expand, move, replace, abort, ship, declare, status]
+    choices: [prepare, fail_over, open, rehearse, expand, move, replace, abort, salvage, ship, declare, status]
     required: true
   host:
     description: The host that the goal is about, as in the inventory.
@@ -256,10 +257,18 @@ state:
   returned: if O(goal=status)
   type: dict
 answer:
-  description: With V(move), where production is now, and the next command.
+  description: With V(move), where production is now, and the next command. With V(salvage), the last backups.
   returned: success
   type: list
   elements: str
+alarm:
+  description: With V(move), what to say first if the run ends before its next plan. Empty unless both sites are equal.
+  returned: success
+  type: str
+around:
+  description: Private data for the quorum watcher, and for the list of what is left after a failover or a move.
+  returned: success
+  type: dict
 reached:
   description: Whether nothing is left to do.
   returned: success
@@ -276,6 +285,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     run_module,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import move_wording, plan_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.acting import Scene, members_after
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals import GOALS
@@ -291,6 +301,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.states import state
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Refusal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.surroundings import Inventory, Surroundings
 
 _ENDPOINT = {
     "name": {"type": "str"},
@@ -321,7 +332,7 @@ ARGUMENT_SPEC = dict(
     store={"type": "str"},
     seen={"type": "dict"},
 )
-_ABOUT_NO_HOST = ("move", "declare", "abort", "ship", "prune", "status")
+_ABOUT_NO_HOST = ("move", "declare", "abort", "salvage", "ship", "prune", "status")
 REQUIRED_IF = [
     *(("goal", goal, ["host"]) for goal in GOALS if goal not in _ABOUT_NO_HOST),
     *(("goal", goal, ["hosts"]) for goal in ("move", "declare")),
@@ -348,6 +359,7 @@ def body(shell: Shell) -> Outcome:
         words = plan_wording.step(planned.steps[0], site)
         following = {"told": words[0].upper() + words[1:], **scene.step(planned.steps[0])}
         following["waived"] = sorted({one.code for one in planned.accepted if one.step == planned.steps[0]})
+    around = _around(Surroundings(site, hosts, told["cluster_info"], EventLog(log.get("folded"))), params)
     notes = [one for one in (planned.warning, *planned.notes) if one]
     return Outcome(
         False,
@@ -363,6 +375,7 @@ def body(shell: Shell) -> Outcome:
             "done": [list(one) for one in (*goal.done, *planned.steps[:1])],
             # A run that takes a backup wants that one, however long it takes to arrive.
             "told": [*told_before, *planned.notes],
+            "watched": around["watched"],
             "since": goal.since or (newest_number(site) if any(one.do == "back_up" for one in planned.steps) else 0),
         },
         previous=params["after"],
@@ -375,9 +388,23 @@ def body(shell: Shell) -> Outcome:
         production=scene.production(),
         log=scene.log(),
         members=sorted(members_after(planned, goal, site)),
-        answer=move_wording.answer(goal, site, planned, params["move"].get("target", "")) if goal.do == "move" else [],
+        answer=move_wording.answer(goal, site, planned, params["move"].get("target", "")),
+        alarm=move_wording.alarm(goal, site, planned),
+        around=around,
         reached=not planned.steps and not planned.refusals,
     )
+
+
+def _around(found: Surroundings, params: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    inventory, watched = Inventory(**params["seen"]["inventory"]), found.watched()
+    has_changed = bool(watched) and watched != params["after"].get("watched", watched)
+    return {
+        "facts": found.facts(inventory),
+        "standby": found.standby(inventory),
+        "watchers": list(inventory.watchers),
+        "watched": watched,
+        "watcher_is_behind": has_changed,
+    }
 
 
 def _refuse_unknown(params: t.Mapping[str, t.Any], known: t.Sequence[str]) -> None:

@@ -57,6 +57,10 @@ options:
         description: Why the host does not respond.
         type: str
         default: ''
+  surroundings:
+    description: Private. What the playbooks have found out about the inventory, the stores and the quorum watchers.
+    type: dict
+    default: {}
   missing:
     description: Variables without which a recovery stops, each with the article that describes its value.
     type: dict
@@ -176,6 +180,10 @@ report:
           V(unknown). C(remedy) is the command that solves the problem.
       type: list
       elements: dict
+    protection:
+      description: What has to follow production after a failover or a move. What is left has a C(remedy).
+      type: list
+      elements: dict
     next:
       description: What turns bad next, and when.
       type: list
@@ -199,6 +207,11 @@ reports:
   elements: dict
 lines:
   description: The same in short, for a terminal.
+  returned: success
+  type: list
+  elements: str
+protection:
+  description: After a failover or a move, what is done and what is left until production is protected again.
   returned: success
   type: list
   elements: str
@@ -244,6 +257,7 @@ def argument_spec() -> dict[str, t.Any]:
         "production": facts,
         "silence": text,
         "standby": {"type": "list", "elements": "dict", "default": [], "options": host},
+        "surroundings": facts,
         "missing": facts,
         "attested": {"type": "list", "elements": "dict", "default": [], "options": answer},
         "rotated_at": text,
@@ -265,6 +279,7 @@ def body(shell: Shell) -> Outcome:
     same = ("name", "production", "silence", "missing", "attested", "rotated_at", "grace", "recovery_kit_days")
     seen = situation.Situation(
         **{name: params[name] for name in same},
+        surroundings=params["surroundings"],
         now=params["controller_time"] or 0.0,
         standby=[situation.StandBy(**one) for one in params["standby"]],
         schedule=params["cron_schedule"] if _schedule(params["cron_schedule"]) else "",
@@ -283,6 +298,7 @@ def body(shell: Shell) -> Outcome:
         report=worst,
         reports=reports,
         lines=readiness_wording.lines(reports),
+        protection=readiness_wording.protection(worst),
         line=readiness_wording.line(worst),
         fails=limit != "never" and order.index(worst["verdict"]) >= order.index(limit),
     )

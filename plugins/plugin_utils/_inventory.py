@@ -106,13 +106,13 @@ def discovered(
     :param production: hosts that are production now
     :param outdated: whether the inventory has the former production
     :param host: where the files are written
-    :param wanted: the groups of nodes as they should be, if the inventory is outdated
+    :param wanted: the groups of nodes as they should be, if production has other members
     """
     groups = {group: groups.get(group) or group for group in (*discovery.GROUPS, discovery.HOME)}
     reached = {name: [_reached(hostvars[host], name) for host in hosts] for name in CONNECTION}
     common = {name: found[0] for name, found in reached.items() if found[0] and found.count(found[0]) == len(found)}
     seen = [_seen(hostvars[host], host, [name for name in CONNECTION if name not in common]) for host in hosts]
-    successor = _successor(hostvars, seen, groups, production, wanted or {}) if outdated else None
+    successor = _successor(hostvars, seen, groups, production, wanted or {}) if outdated or wanted else None
     reasons = discovery.problems(seen, groups["dsm_nodes"], successor)
     if reasons:
         return {"reasons": [reason.as_dict() for reason in reasons], "others": [], "files": [], "told": []}
@@ -166,7 +166,7 @@ def _successor(
     """Return the production that has replaced the one in the inventory, with what becomes ``dsm_former_sources``."""
     former = [one.name for one in seen if groups["dsm_nodes"] in one.groups]
     new = {ours: wanted[groups[ours]] for ours in ("dsm_dr_nodes", discovery.HOME) if groups[ours] in wanted}
-    if set(former) & set(new.get("dsm_dr_nodes", ())):
+    if set(former) & {*production, *new.get("dsm_dr_nodes", ())}:
         # The same cluster has moved, with its backup settings.
         return discovery.Successor(production, groups=new)
     given, broken = _variables.ours(hostvars[next(iter(production), seen[0].name)])

@@ -14,7 +14,14 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import reported_identity_reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.targets import command_reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.places import (
+    AWAY_STEPS,
+    HOME_STEPS,
+    against_away_steps,
+    is_at_home,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import NEEDS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import CANARY, CONFIG_PATH
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import BY_NAME
@@ -24,9 +31,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._role_options 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._testimony import Box
 
 _ROTATED, _MAX_AGE = "dsm_master_key_rotated_at", "dsm_backup_max_age"
-_REDIRECT, _HOME, _LOSS = "dsm_open_service_steps", "dsm_home_service_steps", "dsm_target_data_loss"
+_LOSS = "dsm_target_data_loss"
 #: Commands that may name the host that they act on
-_COMMANDS = ("dsm_isolate_argv", "dsm_unisolate_argv", _REDIRECT)
+_COMMANDS = ("dsm_isolate_argv", "dsm_unisolate_argv", AWAY_STEPS)
 _NEEDED = [CANARY, *sorted({name for names in NEEDS.values() for name in names if name in variables.BY_NAME})]
 _READ = (
     *_variables.SOURCES,
@@ -36,7 +43,7 @@ _READ = (
     "dsm_config_path",
     _ROTATED,
     _MAX_AGE,
-    _HOME,
+    HOME_STEPS,
     _LOSS,
     *_NEEDED,
 )
@@ -46,28 +53,28 @@ def today() -> datetime.date:
     return datetime.datetime.now(datetime.timezone.utc).date()
 
 
-def seen(
-    task_vars: t.Mapping[str, t.Any],
-    settings: Settings,
-    store: str = "",
-    going_on: bool = False,
-    move: t.Mapping[str, t.Any] | None = None,
-) -> dict[str, t.Any]:
+def seen(task_vars: t.Mapping[str, t.Any], settings: Settings, params: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return the option ``seen`` of module ``plan``. Without an observation, it has no hosts.
 
-    :param store: the host of the store, by default that of the inventory
-    :param going_on: whether this run has carried out a step, and asked the hosts again that it was about
-    :param move: the option of module ``plan``
+    :param params: its other options
     """
+    going_on, move = bool(params["after"]), params["move"]
     # A move tries so much before its first step that its own observation would expire meanwhile.
     told = Box().told(going_on or bool(move))
-    store = store or next(iter(task_vars["groups"].get(_group("dsm_store", task_vars, settings)) or ()), "")
+    store = params["store"] or next(iter(_hosts_of("dsm_store", task_vars, settings)), "")
     hosts = (told["cluster_info"].keys() | told["silent"].keys()) - {store}
     hostvars = task_vars["hostvars"]
     known = {host: settings.of_host(host, _READ) for host in hosts}
-    typed = {_REDIRECT: _HOME} if move and move.get("home") else {}
-    for one in known.values() if typed else ():
-        one[_REDIRECT] = one.get(_HOME) or one.get(_REDIRECT)
+    inventory = _inventory(task_vars, settings)
+    log = EventLog(told["ledger"].get(store, {}).get("folded"))
+    named = filter(None, (params["host"], params["broken"]))
+    at_home = bool(move["home"]) if "home" in move else is_at_home(params["goal"], named, inventory["home_nodes"], log)
+    # The option of a role is about this very run.
+    leads_home = at_home and not settings.has_option(AWAY_STEPS)
+    away_steps = {host: one.get(AWAY_STEPS) for host, one in known.items()}
+    typed = {AWAY_STEPS: HOME_STEPS} if leads_home else {}
+    for one in known.values() if leads_home else ():
+        one[AWAY_STEPS] = one.get(HOME_STEPS) or one.get(AWAY_STEPS)
     # A move takes the commands for all hosts from the one that it runs on.
     places = [known.get(task_vars["inventory_hostname"], {})] if move else list(known.values())
     second_store = _group("dsm_second_store", task_vars, settings)
@@ -83,6 +90,11 @@ def seen(
                 "config_path": str(one.get("dsm_config_path") or CONFIG_PATH),
                 "mistaken": _mistaken(told["cluster_info"].get(host) or {}, one),
                 "misdirected": [
+                    (AWAY_STEPS, reason.as_dict())
+                    for reason in against_away_steps(host, away_steps)
+                    if leads_home and not one.get(HOME_STEPS)
+                ]
+                + [
                     (name, reason.as_dict())
                     for name in _COMMANDS
                     if one.get(name)
@@ -98,7 +110,8 @@ def seen(
         "second_store": second_store if has_second_store else "",
         "unset": [name for name in _NEEDED if not _is_set(name, places)],
         "today": str(today()),
-        "people": _people(settings),
+        "people": {**_people(settings), "at_home": at_home, "home_commands": leads_home},
+        "inventory": inventory,
         "has_key": _is_set(CANARY, places),
         "has_secrets": any("{secrets}" in str(one.get("dsm_restore_steps")) for one in known.values()),
         "times": (
@@ -107,6 +120,28 @@ def seen(
             float(next((one[age] for one in known.values() if one.get(age)), 259200)),
         ),
     }
+
+
+def _inventory(task_vars: t.Mapping[str, t.Any], settings: Settings) -> dict[str, t.Any]:
+    """Return the fields of :class:`surroundings.Inventory`."""
+
+    def hosts(group: str) -> list[str]:
+        return _hosts_of(group, task_vars, settings)
+
+    stores = [*hosts("dsm_store")[:1], *hosts("dsm_second_store")]
+    places = {host: settings.of_host(host, ["dsm_datacenter"]).get("dsm_datacenter") for host in stores}
+    return {
+        "nodes": hosts("dsm_nodes"),
+        "dr_nodes": hosts("dsm_dr_nodes"),
+        "home_nodes": hosts("dsm_home_nodes"),
+        "stores": {host: str(place or "") for host, place in places.items()},
+        "watchers": hosts("dsm_watch") or hosts("dsm_store"),
+    }
+
+
+def _hosts_of(group: str, task_vars: t.Mapping[str, t.Any], settings: Settings) -> list[str]:
+    """Return the hosts of a group, whatever name it has in this inventory."""
+    return [str(host) for host in task_vars["groups"].get(_group(group, task_vars, settings)) or ()]
 
 
 def _group(default: str, task_vars: t.Mapping[str, t.Any], settings: Settings) -> str:

@@ -134,6 +134,10 @@ class Settings:
         self._task_vars, self._evaluate = task_vars, evaluate
         self._options: t.Mapping[str, t.Any] = evaluate(task_vars.get(OPTIONS)) or {}
 
+    def has_option(self, name: str) -> bool:
+        """Whether the role that runs got the option that stands for a variable."""
+        return name in self._options
+
     def of_play(self, names: t.Collection[str]) -> dict[str, t.Any]:
         """Return variables of the host that the task is for, including those that the play sets."""
         found = {}

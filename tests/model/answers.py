@@ -121,7 +121,7 @@ def cluster_info(world: World, name: str) -> Result:
         "isolated": host.noted_isolated,
         "release": host.release if world.tells or (cluster and cluster["version"]) else None,
         "generation": cluster and cluster["generation"],
-        "schedule": None if lacks_config else {"configured": configured, "applied": True},
+        "schedule": None if lacks_config else {"configured": configured, "applied": True, "inherited": host.inherited},
     }
 
 

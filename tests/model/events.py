@@ -12,6 +12,7 @@ from model.world import (
     FAILS,
     LEAVES,
     NEXT,
+    PLACE,
     PRODUCTION,
     SELF_SIGNED,
     SLOW,
@@ -25,7 +26,9 @@ from model.world import (
     delivered,
 )
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.backup_job_rules import has_to_be_applied
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import config_search
 
 #: More writes and backups make no new stories.
 MOST_WRITES, MOST_BACKUPS = 5, 8
@@ -73,12 +76,46 @@ def _write(world: World) -> World | None:
 def _scheduled(name: str) -> Event:
     def change(world: World) -> World | None:
         host = world.hosts[name]
-        number = len(world.landing) + sum(len(one.backups) for one in world.stores.values())
+        number = len(world.landing) + len(world.unread) + sum(len(one.backups) for one in world.stores.values())
         if not host.up or not host.cluster or not world.clusters[host.cluster].delivers or number >= MOST_BACKUPS:
             return None
         return delivered(world, host.cluster) if world.works(host.cluster) and world.landing_up else None
 
     return change
+
+
+def _configured(site: str) -> Event:
+    """People change dsm_backup, which also tells the store where to read, and run configure_backup."""
+
+    def change(world: World) -> World | None:
+        used = world.used()
+        hosts = [world.hosts[name] for name in sorted(world.living(used))] if used else []
+        if not hosts or not world.clusters[used].delivers:
+            return None
+        files = [
+            {
+                "config": "config.yaml",
+                "before": {"backup": one.destination, "auditBackup": None, "applied": True},
+                "after": {"backup": site, "auditBackup": None},
+                "inherited": one.inherited,
+            }
+            for one in hosts
+        ]
+        first = world.hosts[config_search.first(files, [one.name for one in hosts])]
+        cluster = world.clusters[used]._replace(configured_for=site)
+        world = world.with_hosts(*(one._replace(destination=site) for one in hosts))
+        if has_to_be_applied(changed=first.destination != site, pending=False, inherited=first.inherited):
+            cluster = cluster._replace(destination=site)
+            world = world.with_hosts(first._replace(destination=site, inherited=False))
+        return world.with_cluster(used, cluster).reading(frozenset(site))
+
+    return change
+
+
+def _site_of_store_lost(world: World) -> World | None:
+    """The store loses its power together with the nodes beside it."""
+    dark = _power(False, *(name for name, place in PLACE.items() if place == world.store_site))(world)
+    return dark and _store_is(up=False)(dark)
 
 
 def _cut(who: str) -> Event:
@@ -276,6 +313,10 @@ EVENTS: dict[str, Event] = {
     "inventory without d1 and s1": _inventory(d1="", s1=""),
     "inventory complete": _inventory(**ALL),
     "d2 has the address of a3": _inventory(d2="a3"),
+    **{f"backups configured for {site}": _configured(site) for site in "AB"},
+    "store reads both delivery hosts": lambda world: world.reading(frozenset("AB")),
+    "store moved to A": lambda world: world._replace(store_site="A"),
+    "power lost at the site of the store": _site_of_store_lost,
     "store copied": _copy_store,
     "store dies": _store_is(up=False),
     "store returns": _store_is(up=True),

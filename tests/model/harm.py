@@ -36,7 +36,7 @@ def saved(world: World) -> frozenset[int]:
     for host in world.hosts.values():
         if host.cluster and host.name in world.clusters[host.cluster].members:
             found |= world.clusters[host.cluster].data
-    for backup in (*world.landing, *(one for store in _disks(world) for one in store.backups)):
+    for backup in (*world.landing, *world.unread, *(one for store in _disks(world) for one in store.backups)):
         if not backup.data <= found and any(backup.opens_on(host) for host in world.hosts.values()):
             found |= backup.data
     return frozenset(found)

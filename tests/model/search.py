@@ -14,6 +14,7 @@ from model.answers import observe
 from model.events import EVENTS, TRAITS, happen
 from model.harm import Finding
 from model.limits import limit_of
+from model.protection import unprotected
 from model.story import COMMANDS, Command, Outcome, Told, run, tell
 from model.world import STANDBY, World, beginning
 
@@ -44,7 +45,9 @@ DOCUMENTED = (
 #: Others begin after the whole of one of these: home again, and upgraded while away.
 LATER = (
     f"{AWAY}; {HOME}; move to a1,a2,a3",
+    f"{AWAY}; {HOME}; move to a1,a2,a3; backups configured for A; write; backup of a1; ship",
     f"{AWAY}; power lost at A; production upgraded; write; backup of d1; ship; power back at A",
+    f"{AWAY}; salvage; production upgraded; A burns; power back at A; upgrade A; join at a1,a2,a3",
 )
 #: The share of long stories that has each of the traits, and the share of runs that do not go on undisturbed
 TRAIT_SHARE, CUT_SHARE = 0.25, 0.3
@@ -53,7 +56,10 @@ CUTS = range(1, 6)
 #: The collection is made for these, so they happen more often than the other events.
 DISASTERS = ("power lost at A", "A burns") * 4
 #: What people repair in the end.
-REPAIRS = "store mounted; store returns; store has room; delivery host returns; inventory complete; power back at B"
+REPAIRS = (
+    "store mounted; store returns; store has room; delivery host returns; store reads both delivery hosts; "
+    "inventory complete; power back at B"
+)
 
 
 def go_on(world: World) -> Iterator[Finding]:
@@ -61,6 +67,7 @@ def go_on(world: World) -> Iterator[Finding]:
 
     The traits of the site stay, and so do a rotated API key and a store that is read-only.
     """
+    yield from unprotected(world)
     for event in REPAIRS.split("; "):
         world = happen(world, event) or world
     yield from _way_on(world._replace(cut=frozenset(), unset=frozenset(), tells=True, habit=None))

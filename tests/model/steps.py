@@ -227,7 +227,7 @@ class Tasks:
         self.world = self.world.with_cluster(name, grown).later()
         trial = self._told["marker"]
         marker = Table(trial, host=host.name, created_on=trial.get("created_on") or trial["host"]) if trial else None
-        self._change_host(cluster=name, marker=marker, opened=host.opened if trial else "")
+        self._change_host(cluster=name, marker=marker, opened=host.opened if trial else "", inherited=True)
         # The tasks wait until every member responds that did before.
         need(there.members - self.world.living(name) <= set(self._told["down"]), "a member is down")
         if not is_guest:
@@ -305,14 +305,24 @@ class Tasks:
         need(self.world.works(self._host().cluster), "the cluster does not work")
         if f"config.yaml on {self._host().name}" in self.world.unset:
             raise Stopped("CONFIG_MISSING")
-        self._change_cluster(delivers=True)
+        self._change_cluster(delivers=True, destination="B", configured_for="")
+        members = [self.world.hosts[name]._replace(destination="B") for name in self.world.living(self._host().cluster)]
+        self.world = self.world.with_hosts(*members).reading(self.world.sources | {"B"})
+        self._change_host(inherited=False)
         if not self.world.landing_up:
             # Clients are served by now, which a missing first backup must not hold up.
             raise Stopped("the first backup does not arrive")
         self._back_up(self._host().cluster, self._told["address"] if self._told["writes_canary"] else "")
 
     def _do_salvage(self) -> None:
+        """A failure does not end the run."""
+        if not self.world.landing_up:
+            return
+        # The delivery host of a former production has a variable of its own.
+        sources = self.world.sources
+        self.world = self.world.reading(frozenset("AB"))
         self._back_up(self._working(), "")
+        self.world = self.world.reading(sources)
         last = self.world.stores[self._store].backups[-1]
         self.world = shipping.changed(self.world, self._store, last._replace(pinned=self._told["why"]))
 
@@ -333,6 +343,8 @@ class Tasks:
         if canary_at and not self._canary(canary_at, wrote=True):
             raise Stopped("the canary cannot be written")
         known, self.world = self.world.stores[self._store].backups, delivered(self.world, cluster)
+        if self.world.clusters[cluster].destination not in self.world.sources:
+            raise Stopped("the backup does not arrive")
         members = [{"name": name} for name in sorted(self.world.clusters[cluster].members)]
         started = {"snapshot_started": self.world.time, "members": members}
         self.world = shipping.recorded(self.world, self._store, "backup_started", cluster, started)

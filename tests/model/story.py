@@ -47,12 +47,19 @@ COMMANDS: dict[str, Goal] = {
     "fail_over d1 with backup 1": Goal("fail_over", "d1", only="1"),
     "abort d1": Goal("abort", "d1", accept=ATTESTED),
     "abort": Goal("abort", accept=ATTESTED),
-    **{do: Goal(do) for do in ("ship", "prune", "status")},
+    **{do: Goal(do) for do in ("salvage", "ship", "prune", "status")},
     **{f"declare {name}": Goal("declare", name) for name in ("a1", *STANDBY)},
 }
 #: More than any move needs, or all backups that there are to try
 MOST_STEPS = 80
-PEOPLE = {"attested": "Ada", "accepted": "Ada", "fenced": {}, "production": []}
+PEOPLE = {
+    "attested": "Ada",
+    "accepted": "Ada",
+    "fenced": {},
+    "production": [],
+    "at_home": False,
+    "home_commands": False,
+}
 #: Whether accepted reasons carry the date on which they were asked. If not, they go on in job templates.
 DATED = True
 

@@ -10,10 +10,11 @@ from typing import Any, NamedTuple
 from unittest import mock
 
 import pytest
-from model import shipping, story
+from model import events, shipping, story
 from model.answers import Tried, observation, observe
 from model.harm import Finding
 from model.limits import LIMITS, Limit, limit_of
+from model.protection import unprotected
 from model.search import go_on
 from model.story import forget, tell
 from model.world import BALANCER, SELF_SIGNED, STANDBY, World, beginning
@@ -72,6 +73,11 @@ def instead(name: str, function: Any, *modules: Any) -> Old:
     """A function or a constant was different."""
     every = modules or (backups, goals, planner, rules, story)
     return [mock.patch.object(module, name, function) for module in every if hasattr(module, name)]
+
+
+def only_joined(goal: Goal, hosts: list[str], cluster: Any, site: Site) -> Step | None:
+    """A new member did not get its copies of the data."""
+    return next(filter(None, (goals._member(host, cluster, site) for host in hosts)), None)
 
 
 def hard(rule: Rule) -> Old:
@@ -512,8 +518,8 @@ KNOWN = (
     Known(
         "a node leaves although the keyspace needs its copy",
         f"{LEFT_AS_IT_IS}; {AWAY} cut after 1; copies named by hand; replace a3 by d1",
-        without(rules.copies_stay),
-        "refused TOO_FEW_COPIES",
+        [*without(rules.copies_stay, rules.new_site_has_the_data), *instead("_grown", only_joined)],
+        "done",
     ),
     Known(
         "the database lets no node leave while its copy counts",
@@ -534,11 +540,10 @@ KNOWN = (
         "done",
     ),
     Known(
-        "the way home wipes the last writes of the former production without a word",
-        f"prepare d1; write; {LOST}; backup of d1; ship; power back at A; a3 dies; new machine for a3; "
-        f"prepare a1 accepting RETIRED_MEMBER:a1; {MOVED_HOME}",
-        without(rules.last_writes_are_saved),
-        "refused WRITES_MISSING",
+        "the first DR node at home wipes the majority of the former production without its last backup",
+        f"prepare d1; write; {LOST}; power back at A; a3 dies; prepare a1 accepting RETIRED_MEMBER:a1; salvage",
+        [*without(rules.last_writes_are_saved), *instead("holds_last_writes", lambda *_unused: False)],
+        "done",
     ),
     Known(
         "a load balancer without nodes counts as the burnt production",
@@ -653,6 +658,18 @@ GROWN_AT_HOME = (
 )
 def test_what_the_search_once_found_ends_well(line: str, wants: str) -> None:
     assert wrong(Known("", line, [], wants)) == []
+
+
+def test_home_nodes_with_their_old_file_get_their_destination_applied() -> None:
+    def findings() -> list[Finding]:
+        now = beginning()
+        for text in f"{GROWN_AT_HOME}; move to a1,a2,a3; backups configured for A".split("; "):
+            now = tell(now, text).world or now
+        return list(unprotected(now))
+
+    assert findings() == []
+    with mock.patch.object(events, "has_to_be_applied", lambda changed, **_others: changed):
+        assert "go elsewhere" in findings()[0].sentence
 
 
 @pytest.mark.parametrize("limit", LIMITS, ids=lambda limit: limit.name)

@@ -156,6 +156,15 @@ def _shipped(goal: Goal, before: World, after: World, store: str, accept: Accept
     return "a delivery is not in the store" if after.landing else ""
 
 
+def _salvaged(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
+    site = observe(after, store)
+    for name, one in site.clusters.items():
+        kept = [backup for backup in after.stores[store].backups if backup.cluster == name and backup.pinned]
+        if 0 < one.generation < site.production().generation and not kept:
+            return f"{name} has no last backup"
+    return ""
+
+
 def _rehearsed(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
     host = after.hosts[after.inventory[goal.host]]
     if host.cluster or host.isolated:
@@ -203,6 +212,7 @@ TRUTHS: dict[str, Callable[[Goal, World, World, str, Accept], str]] = {
     "move": _moved,
     "replace": _replaced,
     "abort": _aborted,
+    "salvage": _salvaged,
     "ship": _shipped,
     "rehearse": _rehearsed,
     "prune": _pruned,

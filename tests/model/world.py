@@ -67,6 +67,8 @@ class Host(NamedTuple):
     marker: Table[Any] | None = None  # of a cluster that the collection has created
     journal: Table[Any] | None = None  # of the last restore
     note: Table[Any] = Table()  # whether a person chose that backup, and whether it was proved
+    destination: str = "A"  # the site of the delivery host in its config.yaml
+    inherited: bool = False  # it has joined a cluster since that file was applied
 
     @property
     def machine(self) -> str:
@@ -94,6 +96,8 @@ class Cluster(NamedTuple):
     proved: bool = False
     given_up: bool = False  # a person has said so
     delivers: bool = False
+    destination: str = "A"  # the site of the delivery host that DSM uses
+    configured_for: str = ""  # what people have last asked configure_backup for
     api_key: int = 1  # that its app logs in with, 0 if it has no app
     strange: bool = False  # somebody else's, without production's data
     named: tuple[tuple[str, int], ...] = ()  # copies of its keyspace by data centre
@@ -157,6 +161,9 @@ class World(NamedTuple):
     traits: frozenset[str] = NONE
     landing: tuple[Backup, ...] = ()  # deliveries that wait on the delivery host
     landing_up: bool = True
+    sources: frozenset[str] = frozenset("A")  # the sites whose delivery hosts the store reads
+    unread: tuple[Backup, ...] = ()  # deliveries at another one
+    store_site: str = "B"
     made: int = 0  # number of backups so far
     cut: frozenset[str] = NONE  # who cannot reach the site of the first production
     written: int = 0  # number of writes so far
@@ -185,6 +192,12 @@ class World(NamedTuple):
 
     def with_store(self, name: str, store: Store) -> World:
         return self._replace(stores=self.stores | {name: store})
+
+    def reading(self, sources: frozenset[str]) -> World:
+        """Return the world in which the store reads the delivery hosts of these sites."""
+        found = tuple(one for one in self.unread if self.clusters[one.cluster].destination in sources)
+        unread = tuple(one for one in self.unread if one not in found)
+        return self._replace(sources=sources, landing=(*self.landing, *found), unread=unread)
 
     def started(self) -> World:
         """Return the world some minutes later, when DSM has started everywhere."""
@@ -239,7 +252,7 @@ def beginning() -> World:
 
 
 def delivered(world: World, cluster: str) -> World:
-    """Return the world after a cluster has delivered a backup into its own directory."""
+    """Return the world after a cluster has delivered a backup into its own directory at its destination."""
     world, one, made = world.later(), world.clusters[cluster], world.made + 1
     backup = Backup(f"b{made}", cluster, one.release, world.now, one.data, one.key, one.copies, one.api_key)
-    return world._replace(landing=(*world.landing, backup), made=made)
+    return world._replace(unread=(*world.unread, backup), made=made).reading(world.sources)

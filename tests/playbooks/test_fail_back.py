@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 from playbook_site import NODES, Site
 
@@ -25,6 +27,9 @@ def test_the_way_home_keeps_what_both_productions_had(replaced: Site) -> None:
     replaced.world.clusters[replaced.production].keys["after the backup"] = {"kid": "after the backup"}
     replaced.groups.update(dsm_nodes=["dr1"], dsm_dr_nodes=[], dsm_home_nodes=list(NODES))
     assert replaced.write("out of region")
+    watcher = replaced.file("store1", "/opt/kmsops/quorum-watch/config.json")
+    watcher.parent.mkdir(parents=True, exist_ok=True)
+    watcher.write_text(json.dumps({"endpoints": [{"name": "dr1"}], "notify_argv": ["notify", "canary-token"]}))
     played = replaced.play("fail_back", **HOME, **WHOLE)
     assert played.code == 0 and "dsm_dr_nodes: dr1" in played.output, played.output
     assert members(replaced) == list(NODES) and replaced.world.hosts["dr1"].cluster == ""
@@ -35,6 +40,36 @@ def test_the_way_home_keeps_what_both_productions_had(replaced: Site) -> None:
     assert "after the backup" in last.read_text()
     peers = {call.host: call.args["peer"] for call in played.calls if call.module == "cluster_join" and not call.check}
     assert peers == {"dc1-n1": "203.0.113.11", "dc2-n1": NODES["dc1-n1"], "dc3-n1": NODES["dc1-n1"]}
+    watched = json.loads(watcher.read_text())
+    assert ([one["name"] for one in watched["endpoints"]], watched["replaced"]) == (list(NODES), [])
+    assert watched["notify_argv"][1] == "canary-token" and "canary-token" not in played.output
+    assert "configure_backup" in played.summary.partition("Left until production is protected again")[2]
+
+
+@pytest.mark.nightly
+def test_the_printed_commands_lead_from_the_last_stage_to_ready(replaced: Site) -> None:
+    replaced.bring_production_back()
+    saved = replaced.play("save_former_production")
+    assert saved.code == 0 and "as the last backup" in saved.summary, saved.output
+    moved = replaced.play("fail_back", **HOME, **WHOLE)
+    assert moved.code == 0 and not moved.ran("backup_pin"), moved.output
+    pasted = []
+    for _run in range(6):
+        report = replaced.play("report_readiness")
+        if "READY." in report.summary:
+            break
+        pasted.append(next(line for line in report.summary_lines if line.startswith("    ansible-playbook")))
+        played = replaced.paste(pasted[-1])
+        assert played.code == 0, played.output
+    assert "READY." in report.summary and "configure_backup" in pasted[0], report.output
+    assert any("apply-config" in replaced.world.hosts[name].operations for name in NODES)
+
+
+@pytest.mark.nightly
+def test_a_run_that_fails_while_both_sites_are_equal_says_so_first(prepared: Site) -> None:
+    prepared.fail("lead", "localhost", "DNS_REFUSED")
+    played = prepared.play("move_production", **AWAY, dsm_open_service=True)
+    assert played.code != 0 and played.summary_lines[1].startswith("BOTH SITES ARE EQUAL"), played.output
 
 
 @pytest.mark.nightly
@@ -85,7 +120,7 @@ def test_the_copies_follow_if_dsm_does_not_adapt_them(replaced: Site) -> None:
     ("code", "change"),
     [
         ("CLIENTS_ELSEWHERE", lambda site: vars(site.world).update(service=site.production, virtual_address=True)),
-        ("STORE_UNREADABLE", lambda site: vars(site.world.hosts["store1"]).update(alive=False)),
+        ("STORE_UNREADABLE WRITES_MISSING", lambda site: vars(site.world.hosts["store1"]).update(alive=False)),
         ("NODE_UNREADABLE", lambda site: vars(site.world.hosts["dc1-n1"]).update(alive=False)),
         ("NAME_TAKEN", lambda site: site.hostvars.update({"dc3-n1": {"dsm_node_name": "dr1"}})),
         (
@@ -99,7 +134,7 @@ def test_nothing_changes_if_the_move_could_not_end(replaced: Site, code, change)
     replaced.groups.update(dsm_nodes=["dr1"], dsm_dr_nodes=[], dsm_home_nodes=list(NODES))
     change(replaced)
     played = replaced.play("fail_back", **HOME)
-    assert (played.code, played.codes, played.ran(*CHANGES)) == (2, {code}, []), played.output
+    assert (played.code, played.codes, played.ran(*CHANGES)) == (2, set(code.split()), []), played.output
 
 
 def test_a_limit_and_a_mistyped_group_are_refused_before_any_host_is_asked(site: Site) -> None:

@@ -47,6 +47,7 @@ PLAYBOOKS: dict[str, dict[str, Any]] = {
     "replicate_backups": {},
     "report_failover": {},
     "report_readiness": {},
+    "save_former_production": {},
     "ship_backups": {},
     "simulate_quorum": {},
     "verify_backups": {},

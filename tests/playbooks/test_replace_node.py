@@ -125,3 +125,16 @@ def test_a_dr_node_that_was_taken_into_production_is_not_wiped(prepared: Site) -
     prepared.lose_production()
     refused = prepared.play("fail_over", dsm_confirm="dr1")
     assert "STRANDED_MEMBER" in refused.codes and refused.ran("cluster_reset") == [], refused.output
+
+
+def test_a_replacement_at_home_does_not_send_clients_to_the_dr_site(site: Site) -> None:
+    site.groups["dsm_nodes"].append("spare2")
+    site.groups["dsm_spare_nodes"].remove("spare2")
+    site.variables["dsm_version_argv"] = ["dsm-release"]
+    site.variables["dsm_open_service_steps"] = [{"name": "to the DR site", "argv": ["send-away"]}]
+    both = {"dsm_broken_node": "dc1-n1", "dsm_new_node": "spare2"}
+    refused = site.play("replace_node", **both)
+    assert refused.codes == {"REDIRECTS_AWAY"} and refused.ran("cluster_join") == [], refused.output
+    home = [{"name": "home", "argv": ["lead", "spare2"]}]
+    played = site.play("replace_node", **both, dsm_home_service_steps=home)
+    assert played.code == 0 and played.ran("lead") and not played.ran("send-away"), played.output

@@ -25,7 +25,7 @@ NEXT_STEPS = {
     "degraded": "Writes still work. Find the node that does not respond, and restore it before another one fails.",
     "read_only": "Reads still work, writes fail. Nodes rejoin automatically when they start: do not remove them.",
     "down": "No node serves requests. Run cluster_status, and restore power and network first.",
-    "split_brain": "Switch off these hosts now, but do not wipe them yet. cluster_status shows the commands.",
+    "split_brain": "Run cluster_status now. It reads which cluster these hosts have, and says what to switch off.",
     "unknown": "Run cluster_status from another host. Do not assume that the cluster is down.",
 }
 

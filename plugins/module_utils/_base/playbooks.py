@@ -30,6 +30,7 @@ _PLACEHOLDER = re.compile(r"\W*your([\s_-]*name)?\W*", re.IGNORECASE)
 _NEEDS: dict[str, dict[str, str]] = {
     **{name: {} for name in ("cluster_status", "recover_nodes", "label_datacenters", "simulate_quorum")},
     **{name: {} for name in ("configure_backup", "ship_backups", "verify_backups", "prune_backups", "escrow_parts")},
+    "save_former_production": {},
     "prepare_dr_node": {"dsm_confirm": HOST},
     "fail_over": {"dsm_confirm": HOST},
     "declare_production": {"dsm_attested_by": YOUR_NAME},

@@ -60,6 +60,8 @@ class Run(Start):
     goes_on: bool = False
     #: whether any task has changed something, also one that ``changes`` omits
     touched: bool = False
+    #: what the last plan wants people to know first, however the run ends
+    alarm: str = ""
     #: host that does not respond -> reason
     silent: dict[str, str] = field(default_factory=dict)
     #: hosts that have responded at least once
@@ -111,6 +113,7 @@ def lines(run: Run, failed: t.Collection[str]) -> list[str]:
     if answers and not failed and not run.check:
         told, others = [], [[text for text in texts if not _PLANNED.match(text)] for texts in others]
         alarms = [[text for text in texts if not _PLANNED.match(text)] for texts in alarms]
+    told += filter(None, [run.alarm])
     said = list(told)
     told += with_ways_on(_new_lines(_causes(run, failed), said))
     told += _new_lines((*alarms, *answers, *others), said)
@@ -140,6 +143,8 @@ def _new_lines(messages: t.Iterable[list[str]], said: list[str]) -> list[str]:
 def interruption(run: Run, task: str) -> list[str]:
     """Return what to say after Ctrl-C."""
     told = [f"{run.playbook} was interrupted at: {task}"]
+    if run.alarm:
+        return [*told, *_wrapped(run, run.alarm, set()), *_wrapped(run, left_out(run), set())]
     if not run.has_started_over:
         return [*told, "Run the same command again: it continues."]
     again = f"It has started over. Go on without dsm_start_over, which would wipe the new recovery: {command(THIS_RUN)}"

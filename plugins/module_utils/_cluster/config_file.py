@@ -14,6 +14,8 @@ from .._base.documents import utc_text
 from .._base.errors import Refused, Unreadable
 from .._base.files import read_json, remove, write_atomic, write_json
 
+_JOINED = "joined.json"
+
 
 def text_of(path: str, data: bytes) -> str:
     """Decode a ``config.yaml``. Raises :class:`Unreadable` unless it is UTF-8: how DSM reads others is unknown."""
@@ -31,6 +33,11 @@ def text_of(path: str, data: bytes) -> str:
     )
 
 
+def note_join(state_dir: str) -> None:
+    """Record that this node joins a cluster, which was configured with another file than that of this node."""
+    write_json(os.path.join(state_dir, _JOINED), {"at": utc_text(time.time())})
+
+
 class ConfigFile:
     """One file, followed through symbolic links. ``mode`` is known after :meth:`read`."""
 
@@ -39,6 +46,7 @@ class ConfigFile:
         self.previous = self.path + ".previous"
         self.mode = 0
         self._note = os.path.join(state_dir, "config_pending.json")
+        self._joined = os.path.join(state_dir, _JOINED)
 
     def read(self) -> str:
         """Return the text. Raises :class:`Refused` without file or permission, :class:`Unreadable` if it is no text."""
@@ -75,6 +83,10 @@ class ConfigFile:
         """Return the time (UTC) of a change that an earlier run did not finish applying, or an empty text."""
         return str((read_json(self._note) or {}).get(self.path, ""))
 
+    def is_inherited(self) -> bool:
+        """Whether this node has joined its cluster since the file was last applied, so that it may say anything."""
+        return os.path.exists(self._joined)
+
     def note_pending(self, again: bool) -> None:
         """Record, before writing the file, that it must be applied. ``again`` updates the time of an old record."""
         note = read_json(self._note) or {}
@@ -83,7 +95,8 @@ class ConfigFile:
             write_json(self._note, note)
 
     def note_applied(self) -> None:
-        """Delete the record, because the file was applied."""
+        """Delete the records, because the file was applied."""
+        remove(self._joined)
         note = read_json(self._note) or {}
         note.pop(self.path, None)
         if note:

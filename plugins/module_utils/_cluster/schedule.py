@@ -26,7 +26,8 @@ def configured(config: str, state_dir: str) -> dict[str, bool] | None:
     """Return whether a ``config.yaml`` has a backup destination, and was applied. None if it cannot be read."""
     file = ConfigFile(config, state_dir)
     try:
-        return {"configured": bool(config_yaml.read_block(file.read(), "backup")), "applied": not file.pending_since()}
+        has_destination = bool(config_yaml.read_block(file.read(), "backup"))
+        return {"configured": has_destination, "applied": not file.pending_since(), "inherited": file.is_inherited()}
     except (DsmError, ValueError, OSError):
         return None
 

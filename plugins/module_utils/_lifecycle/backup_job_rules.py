@@ -166,3 +166,12 @@ def _merged(block: Mapping[str, Any], extra: Mapping[str, Any]) -> dict[str, Any
     for key, value in extra.items():
         out[key] = _merged(_mapping(out.get(key)), value) if isinstance(value, Mapping) else value
     return out
+
+
+def has_to_be_applied(changed: bool, pending: bool, inherited: bool) -> bool:
+    """Whether a cluster may run with other settings than a ``config.yaml`` has after a run.
+
+    :param pending: an earlier run has changed the file, and not applied it
+    :param inherited: the node has joined its cluster since the file was applied
+    """
+    return changed or pending or inherited

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import time
 import typing as t
@@ -18,9 +19,10 @@ from .._base.reasons import Reason, Reasons
 from .._base.runner import OperationResult, argv_reasons
 from .._cluster import topology, versions
 from .._cluster.cluster_reader import ClusterReader, ClusterUnavailable, wait_until
+from .._cluster.config_file import note_join
 from .._cluster.kubeadm import TOKEN_ANYWHERE
 from .._cluster.model import GUEST_LABEL, Cluster, Member, Party
-from .._cluster.node import remove_markers, try_connection, write_marker
+from .._cluster.node import TRIAL_MARKER, remove_markers, try_connection, write_marker
 from .._cluster.own_membership import LEFTOVER, MEMBER, NONE
 from . import guards as core
 from . import vendor
@@ -142,6 +144,7 @@ class Joining:
             write_marker(dict(trial, host=self._host.name, created_on=trial.get("created_on") or trial.get("host")))
         else:
             remove_markers()
+        note_join(os.path.dirname(TRIAL_MARKER))
 
     def _start_or_attach(self) -> None:
         token = self._params["token"] or ""

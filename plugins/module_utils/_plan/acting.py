@@ -26,13 +26,16 @@ _CHANGE_BACKUPS = frozenset({"enrol", "back_up", "ship", "verify", "prune", "res
 _ABOUT_A_BACKUP = frozenset({"restore", "verify", "prune"})
 #: Steps before which a run has to know whom clients reach now
 _ABOUT_CLIENTS = frozenset({"reset", "remove", "accept", "connect", "redirect"})
+#: Goals that exchange members of production, and their copies of the data with them
+_MOVES = frozenset({"move", "replace"})
 
 
 class Scene:
     """The observation of a run, with what the planner does not need.
 
     :param told: results by module and host
-    :param people: who ``attested`` and ``accepted`` something, by name, and the endpoints of ``production`` they list
+    :param people: who ``attested`` and ``accepted`` something, by name, and the endpoints of ``production`` they list;
+        whether the hosts of the goal are ``at_home``, and whether the ``home_commands`` redirect clients there
     """
 
     def __init__(
@@ -117,7 +120,7 @@ class Scene:
         )
         wanted = {
             "join": bool(self.untried_join(planned)),
-            "copies": (leaves or self._goal.do == "move")
+            "copies": (leaves or self._goal.do in _MOVES)
             and bool(self.production()["member"])
             and not self._told.get("cluster_copies"),
             "canary": proves
@@ -191,7 +194,7 @@ class Scene:
             # A guest leaves production as large as it was, and the size of a move is judged before it begins.
             "minimum_size": int(self._goal.do in ("prepare", "move")),
             # After a removal that fails, the next plan lowers the copies and tries once more.
-            "may_fail": self._goal.do == "move"
+            "may_fail": self._goal.do in _MOVES
             and step not in self._goal.done
             and "dsm_replication_steps" not in site.unset,
             "leaving": [self._address(name) for name in others if site.nodes[name].name in sides(self._goal, site)[1]],
@@ -226,8 +229,10 @@ class Scene:
             refused = journal.get("candidate") if here.spoiled and journal.get("key_opens") is False else ""
             data = {"fingerprint": here.name, "did_not_open": refused or "", **seat}
             return {"before": {}, "after": {"kind": "trial_reset", "data": data}}
-        stands_by = self._goal.do == "prepare" or (self._goal.do == "move" and step.on not in self._goal.hosts)
-        return {"before": {}, "after": {"kind": "set_aside", "data": seat} if stands_by else {}}
+        if self._goal.do == "move" and step.on not in self._goal.hosts:
+            moved = {**seat, "moved": True, "home": self._people["at_home"]}
+            return {"before": {}, "after": {"kind": "set_aside", "data": moved}}
+        return {"before": {}, "after": {"kind": "set_aside", "data": seat} if self._goal.do == "prepare" else {}}
 
     def _restored(self, step: Step, node: Node, here: Cluster | None) -> Data:
         content = here.restored if here else ""
@@ -289,6 +294,8 @@ class Scene:
         by = self._people["accepted"] or self._people["attested"]
         told = {"fingerprint": here.name, "by": by, "generation": step.what}
         declares = self._goal.do in ("declare", "abort")
+        if self._people["at_home"]:
+            told["home"] = True
         if declares:
             told.update(declared=True, after=str((self._log.get("head") or {}).get("sequence") or 0))
         backup = self._site.backup(here.restored)
@@ -297,6 +304,7 @@ class Scene:
         is_unrecorded = bool(here.restored) and not declares and not self._events.restored(here.name)
         return {
             "declares": declares,
+            "home_commands": self._people["home_commands"],
             "store_responds": self._site.store is not None,
             "restored": {"kind": "restored", "data": restored} if is_unrecorded else {},
             "fenced": fenced if old and self._goal.do not in ("move", "abort") else {},

@@ -144,7 +144,7 @@ def expand(goal: Goal, site: Site) -> Step | None:
 def replace(goal: Goal, site: Site) -> Step | None:
     """The host is a member of production in place of a broken node.
 
-    A node that is down is removed first, because no node can join while one is down.
+    This is a move of one node. A node that is down is removed first, because no node can join while one is down.
     """
     cluster, node = site.clusters.get(site.production().cluster), site.nodes[goal.host].name
     if not cluster or not cluster.works:
@@ -152,13 +152,17 @@ def replace(goal: Goal, site: Site) -> Step | None:
     broken = next((one for one in sorted(cluster.members - goal.lost - {node}) if alike(one, goal.broken)), "")
     if broken and broken not in cluster.up:
         return Step("remove", broken, cluster.name)
-    if step := _member(goal.host, cluster, site) or _connected(cluster, site):
+    if step := _grown(goal, [goal.host], cluster, site):
+        return step
+    # A repair needs all members. It is due before the last node with a write leaves, and after one has fetched data.
+    needs_repair = cluster.members == cluster.up and (bool(broken) or goal.did("replicate"))
+    if needs_repair and (step := _repaired(goal, cluster)):
         return step
     if not serves(cluster, site) or (broken in site.service and not site.balanced):
         return Step("redirect", goal.host, joined(cluster.members - {broken}))
     if broken:
-        return Step("remove", broken, cluster.name)
-    return _emptied(site.nodes, cluster, site) or _noted(cluster, site)
+        return _lowered_for(broken, goal, cluster) or Step("remove", broken, cluster.name)
+    return _emptied(site.nodes, cluster, site) or _lowered(goal, cluster) or _noted(cluster, site)
 
 
 def move(goal: Goal, site: Site) -> Step | None:
@@ -218,6 +222,14 @@ def abort(goal: Goal, site: Site) -> Step | None:
     return None
 
 
+def salvage(goal: Goal, site: Site) -> Step | None:
+    """The store has a last backup of each former production that responds."""
+    former = [one for one in site.clusters.values() if is_former(one, site)]
+    if not former:
+        return Step("salvage")
+    return next((Step("salvage", what=one.name) for one in former if unsaved(one, site)), None)
+
+
 def ship(goal: Goal, site: Site) -> Step | None:
     """The store knows production, has all deliveries, and has read them."""
     if site.store and not knows_production(site):
@@ -266,11 +278,24 @@ GOALS: dict[str, t.Callable[[Goal, Site], Step | None]] = {
     "move": move,
     "replace": replace,
     "abort": abort,
+    "salvage": salvage,
     "ship": ship,
     "prune": prune,
     "declare": declare,
     "status": status,
 }
+
+
+def next_step(goal: Goal, site: Site) -> Step | None:
+    """Return the next step to a goal. Whatever the goal, a last backup comes before a former production is wiped."""
+    step = GOALS[goal.do](goal, site)
+    here = site.on(step.on) if step and step.do == "reset" else None
+    if not step or not here or not holds_last_writes(step.on, goal, site):
+        return step
+    last_backup = Step("salvage", what=here.name)
+    is_waived = not goal.accept.isdisjoint(("WRITES_MISSING", f"WRITES_MISSING:{here.name[:SHORT]}"))
+    can_be_taken = here.works and site.can_record and "dsm_backup_now_argv" not in site.unset
+    return last_backup if can_be_taken and not is_waived and last_backup not in goal.done else step
 
 
 # -- parts of several goals -------------------------------------------------------------------------------------------
@@ -407,18 +432,14 @@ def _noted(cluster: Cluster, site: Site) -> Step | None:
 
 
 def _cleared(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
-    """The hosts have no other cluster, whose nodes would talk to those that join. A former production is saved."""
-    others = [(name, here) for name in goal.hosts if (here := site.on(name)) and here != cluster]
-    for _name, here in others:
-        given_up = not goal.accept.isdisjoint(("WRITES_MISSING", f"WRITES_MISSING:{here.name[:SHORT]}"))
-        if here.works and unsaved(here, site) and not given_up:
-            return Step("salvage", what=here.name)
+    """The hosts have no other cluster, whose nodes would talk to those that join."""
+    others = ((name, here) for name in goal.hosts if (here := site.on(name)) and here != cluster)
     return next((Step("reset", name, here.name) for name, here in others), None)
 
 
 def _grown(goal: Goal, hosts: t.Sequence[str], cluster: Cluster, site: Site) -> Step | None:
     """The hosts are members, and each gets its copies of the data before the next one joins."""
-    moving = sides(goal, site)[1] or goal.did("join")
+    moving = bool(sides(goal, site)[1] or goal.broken) or goal.did("join")
     # A data centre has fewer copies than nodes on purpose while one of its nodes is about to leave.
     lowered = goal.last("lower").what if goal.did("lower", "remove", "join") else None
     for host in hosts:
@@ -469,7 +490,16 @@ def _checked(goal: Goal, cluster: Cluster) -> Step | None:
 def _lowered(goal: Goal, cluster: Cluster) -> Step | None:
     """No keyspace counts on the copies of nodes that have left."""
     place = cluster.copies.surplus() if cluster.copies else ""
-    return Step("lower", goal.hosts[0], place, len(cluster.copies.nodes(place))) if cluster.copies and place else None
+    return Step("lower", goal.first, place, len(cluster.copies.nodes(place))) if cluster.copies and place else None
+
+
+def _lowered_for(node: str, goal: Goal, cluster: Cluster) -> Step | None:
+    """The keyspaces do not count on the copy of a node that the database has just refused to let go."""
+    copies, removal = cluster.copies, Step("remove", node, cluster.name)
+    has_failed_once = goal.done.count(removal) == 1 and goal.did("remove", "lower")
+    if not copies or node not in copies.places or not has_failed_once:
+        return None
+    return Step("lower", goal.first, copies.places[node], len(copies.nodes(copies.places[node])) - 1)
 
 
 def _leaves(goal: Goal, leaving: frozenset[str], cluster: Cluster, site: Site) -> Step:
@@ -479,11 +509,8 @@ def _leaves(goal: Goal, leaving: frozenset[str], cluster: Cluster, site: Site) -
         seats = [(one.seat, backup) for one in site.nodes.values() if one.name == name for backup in site.backups]
         return sum(seat.among(one.opened) for seat, one in seats), sum(seat.among(one.copies) for seat, one in seats)
 
-    step, copies = Step("remove", min(sorted(leaving, reverse=True), key=worth), cluster.name), cluster.copies
-    # The database may refuse to let a node go while the keyspaces count on its copy.
-    if copies and step.on in copies.places and goal.done.count(step) == 1 and goal.did("remove", "lower"):
-        return Step("lower", goal.hosts[0], copies.places[step.on], len(copies.nodes(copies.places[step.on])) - 1)
-    return _checked(goal, cluster) or step
+    node = min(sorted(leaving, reverse=True), key=worth)
+    return _lowered_for(node, goal, cluster) or _checked(goal, cluster) or Step("remove", node, cluster.name)
 
 
 # -- questions that rules ask, too -------------------------------------------------------------------------------------
@@ -554,10 +581,22 @@ def may_leave(goal: Goal, node: str, site: Site) -> bool:
     return goal.leaving is None or not goal.leaving.isdisjoint(names)
 
 
+def is_former(here: Cluster, site: Site) -> bool:
+    """Whether a cluster was production until another one replaced it."""
+    return 0 < here.generation < site.production().generation
+
+
+def holds_last_writes(host: str, goal: Goal, site: Site) -> bool:
+    """Whether a host is a member of a former production whose last writes nobody has saved or given up."""
+    here = site.on(host)
+    is_member = here is not None and site.nodes[host].name in here.members
+    return here is not None and is_member and unsaved(here, site) and not is_given_up(goal, here, site)
+
+
 def unsaved(here: Cluster, site: Site) -> bool:
     """Whether a cluster is a former production, and the store lacks what clients wrote there last."""
     saved = any(one.last and one.whole and one.cluster == here.name for one in site.backups)
-    return 0 < here.generation < site.production().generation and not saved
+    return is_former(here, site) and not saved
 
 
 def wiped(node: Node, cluster: Cluster) -> bool:

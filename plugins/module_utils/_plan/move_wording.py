@@ -6,8 +6,9 @@
 
 from __future__ import annotations
 
-from .._base.playbooks import YOUR_NAME, command
-from .goals import joined, sides
+from .._base.playbooks import THIS_RUN, YOUR_NAME, command
+from .effects import expected
+from .goals import is_tied, joined, sides
 from .site import Site
 from .steps import Goal, Plan
 
@@ -17,6 +18,8 @@ def answer(goal: Goal, site: Site, planned: Plan, target: str) -> list[str]:
 
     :param target: the value of ``dsm_move_to``, empty on the way home
     """
+    if goal.do != "move":
+        return _last_backups(site) if goal.do == "salvage" and not planned.steps else []
     staying, leaving = sides(goal, site)
     here, there = ", ".join(sorted(leaving)), ", ".join(goal.hosts)
     given = {"dsm_move_to": target, "dsm_confirm": joined(goal.leaving or leaving), "dsm_also_dead": joined(goal.lost)}
@@ -33,23 +36,46 @@ def answer(goal: Goal, site: Site, planned: Plan, target: str) -> list[str]:
         return [f"Production can move to {there}.", f"To do it: {run(stage)}"]
     if not leaving:
         return _arrived(goal, site, target) if goal.done else [f"Production runs on {there}. Nothing to do."]
+    runs, clients = f"Production also runs on {', '.join(sorted(staying))}.", _clients(site, staying)
     if goal.opens:
-        told = f"Clients reach {there}, which have the majority. The move can still be undone."
+        told = f"{runs} These nodes have the majority. {clients} The move can still be undone."
         return [told, f"To let {here} leave: {run(2)}"]
-    told = f"Production now also runs on {', '.join(sorted(staying))}. Clients were not redirected."
-    return [told, f"To redirect them: {run(1)}"]
+    if len(staying) > len(leaving) and not site.balanced and site.service <= staying:
+        return [f"{runs} {clients}", f"To let {here} leave: {run(2)}"]
+    return [f"{runs} {clients} This run has not redirected them.", f"To redirect them: {run(1)}"]
+
+
+def _last_backups(site: Site) -> list[str]:
+    saved = [
+        f"The store keeps {one.name} as the last backup of the former production." for one in site.backups if one.last
+    ]
+    return [*saved, "To reach the keys that only it has, restore it on an isolated node (docs/after-the-disaster.md)."]
+
+
+def _clients(site: Site, staying: frozenset[str]) -> str:
+    """Say where clients are, as far as the run sees that."""
+    if site.balanced:
+        check = f"check that it uses {', '.join(sorted(staying))} before the other nodes leave"
+        return f"Clients use a load balancer or a virtual address, whose choice of a node no run can see: {check}."
+    return f"Clients reach {', '.join(sorted(site.service)) or 'no node'}."
+
+
+def alarm(goal: Goal, site: Site, planned: Plan) -> str:
+    """Return what a run says first if it ends before its next plan, while both sites have as many members."""
+    is_tied_next = bool(planned.steps) and not planned.refusals and is_tied(goal, expected(planned.steps[0], site))
+    if not is_tied(goal, site) and not is_tied_next:
+        return ""
+    are = "ARE" if is_tied(goal, site) else "MAY BE"
+    again = command(THIS_RUN, dsm_open_service="true")
+    return f"BOTH SITES {are} EQUAL: losing either one stops writes. Repair what has failed, and go on at once: {again}"
 
 
 def _arrived(goal: Goal, site: Site, target: str) -> list[str]:
     there, left = ", ".join(goal.hosts), ", ".join(sorted((goal.leaving or frozenset()) - goal.lost)) or "no host"
-    unlabelled = any("" in one.datacenters for one in site.clusters.values() if one.name == site.production().cluster)
-    labels = [f"Read-only mode needs data centre labels, which the nodes lack: {command('label_datacenters')}"]
+    clients = "" if site.balanced else f" Clients reach {', '.join(sorted(site.service))}."
     return [
-        f"Production runs on {there}. The nodes that left stand by as DR nodes.",
+        f"Production runs on {there}.{clients} The nodes that left stand by as DR nodes.",
         "The inventory needs these groups:",
         f"dsm_nodes: {there}",
         f"dsm_dr_nodes{' and dsm_home_nodes' if target else ''}: {left}",
-        f"To change an inventory that discover wrote: {command('discover')}",
-        f"Backups go where they went before. To change that, set dsm_backup and run {command('configure_backup')}",
-        *(labels if unlabelled else ()),
     ]

@@ -82,10 +82,12 @@ _WAYS = {
     "restore_another": "start the replaced production. Or, to restore another backup instead: "
     + (_RUN + "fail_over -e dsm_confirm={on} " + _START_OVER),
     "retire": "to wipe {on} and make it a DR node again: " + _RUN + "prepare_dr_node -e dsm_confirm={on} " + ATTESTED,
+    "salvage": _RUN + "save_former_production",
     "say": "{what}",
     "replace": _RUN + "replace_node -e dsm_broken_node={on} -e dsm_new_node=HOST",
     "set": "set {what} in the inventory",
     "start": "start {on}: nodes that are only down rejoin on reboot",
+    "start_former": "start {on} where no client reaches the old site, then run this again",
     "start_over": "to wipe it and restore that backup, add " + _START_OVER,
     "start_or_give_up": "start {on}: nodes that are only down rejoin on reboot" + _GIVE_UP,
     "start_or_lose": "start {on}: it rejoins on reboot. If it never comes back, add -e dsm_also_dead={on}",

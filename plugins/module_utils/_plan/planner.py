@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from . import losses, unseen
 from .effects import expected
-from .goals import GOALS, is_tied, joined, serves, takes_backups
+from .goals import holds_last_writes, is_tied, joined, next_step, serves, takes_backups
 from .plan_wording import remedy
 from .rules import (
     RULES,
@@ -32,17 +32,28 @@ SILENT = "NODE_UNREADABLE"
 #: begins with the same step and has no new refusal.
 GRAVE = frozenset({"reset", "remove", "accept", "connect", "redirect", "enrol", "ship", "prune", "lower"})
 #: Goals that need to know for sure which cluster is production.
-RELY_ON_PRODUCTION = frozenset({"prepare", "rehearse", "move", "replace", "prune", "status"})
+RELY_ON_PRODUCTION = frozenset({"prepare", "rehearse", "move", "replace", "salvage", "prune", "status"})
 
 
 def plan(goal: Goal, site: Site) -> Plan:
     """Return all steps that lead to a goal, and all reasons against them that were not accepted."""
     planned = _plan_of_move(goal, site) if goal.do == "move" else _plan(goal, site)
     if planned.refusals:
-        return planned
+        return planned._replace(warning=planned.warning or _unsaved(goal, site))
     if _goes_in_a_circle(goal, planned):
         return planned._replace(refusals=(unseen.refusal(goal.done[-1], site),))
     return planned._replace(warning=planned.warning or _without_backups(goal, site) or _unshipped(goal, planned, site))
+
+
+def _unsaved(goal: Goal, site: Site) -> str:
+    """Warn people whom a refusal may send to reinstall a host, and so to wipe it without this collection."""
+    hosts = [name for name in (goal.host, *goal.hosts) if name in site.nodes and holds_last_writes(name, goal, site)]
+    if not hosts:
+        return ""
+    return (
+        f"SAVE THE FORMER PRODUCTION FIRST: only its hosts have what clients wrote there last. Before you reinstall "
+        f"{', '.join(hosts)}: {remedy(Way('salvage'))}"
+    )
 
 
 def _unshipped(goal: Goal, planned: Plan, site: Site) -> str:
@@ -83,7 +94,7 @@ def _plan(goal: Goal, site: Site, while_tied: bool = False) -> Plan:
         notes += [*losses.present(goal, site), *losses.unknown(site, goal.host), *losses.unproved(goal, site)]
     # It is not known which hosts or which cluster the steps would be about.
     blind = (SILENT, "NAME_TAKEN", "CLIENTS_ELSEWHERE" if goal.do == "move" else "")
-    step = GOALS[goal.do](goal, site) if all(one.code not in blind for one in refusals) else None
+    step = next_step(goal, site) if all(one.code not in blind for one in refusals) else None
     for _round in range(MOST_STEPS):
         if not step or (while_tied and not is_tied(goal, site)):
             break
@@ -97,13 +108,11 @@ def _plan(goal: Goal, site: Site, while_tied: bool = False) -> Plan:
         if all(one.harm for one in refusals if one.step):
             notes += _notes(goal, step, site)
         site, goal = expected(step, site), after(goal, step)
-        following = GOALS[goal.do](goal, site)
+        following = next_step(goal, site)
         step = following if following != step else None
     if any(one.code == "CLIENTS_ELSEWHERE" and not one.step for one in refusals):
         # A production that clients may have left must not be started.
         refusals = [one for one in refusals if not one.step or not one.way.do.startswith("start")]
-    if not goal.opens and is_tied(goal, site):
-        warning = "BOTH SITES ARE EQUAL: losing either one stops writes. Go on now with -e dsm_open_service=true."
     accepted = tuple(one for one in refusals if one.is_accepted(goal.accept))
     standing = {one.token: one for one in reversed(refusals) if one not in accepted}
     return Plan(tuple(steps), tuple(reversed(list(standing.values()))), tuple(notes), warning, accepted)
@@ -119,6 +128,10 @@ def _notes(goal: Goal, step: Step, site: Site) -> list[str]:
     """Return what people should know about a step."""
     if step.do == "restore":
         return list(losses.told(site, site.nodes[step.on], int(step.what), goal.wish))
+    if step.do == "reset" and holds_last_writes(step.on, goal, site) and not goal.accepts("WRITES_MISSING"):
+        return [
+            f"The former production has no last backup yet. Keep its other nodes until it has: {remedy(Way('salvage'))}"
+        ]
     if step.do in ("visit", "join"):
         return [f"With Secure Node Join, a system administrator has to approve {step.on} while it joins."]
     return []

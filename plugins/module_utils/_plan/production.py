@@ -30,6 +30,7 @@ _GOING_ON = {
     "report": "This report is about the current production.",
 }
 _DISCOVER = f"To change an inventory that discover wrote: {command('discover')}"
+_SAVE = f"Once they run where no client reaches them, keep their last keys: {command('save_former_production')}"
 _WHICH = f"Switch nothing off before you know which cluster clients use: {command('cluster_status')}"
 
 
@@ -39,8 +40,9 @@ def who(log: Result, groups: Groups, names: Names, then: str) -> Answer:
     :param log: result of module ``ledger``, empty if there is no store
     :param groups: name and hosts of the groups of production, DR nodes, spare nodes and home nodes
     :param then: what the playbook does if the inventory is outdated
-    :returns: the ``hosts``; whether the inventory is ``outdated``, and then the ``endpoints`` of production, the
-        ``groups`` as they should be, and ``inventory``, which says so; ``reasons`` to refuse; ``told`` (sentences)
+    :returns: the ``hosts``; whether the inventory is ``outdated``, and then the ``endpoints`` of production, and
+        what to change (``regrouping``; ``inventory`` has commands, too); the ``groups`` as they should be, if they
+        differ; ``reasons`` to refuse; ``told`` (sentences)
     """
     events, (group, listed) = EventLog(log.get("folded")), groups[0]
     production = remembered(events.folded, ()).production()
@@ -49,14 +51,19 @@ def who(log: Result, groups: Groups, names: Names, then: str) -> Answer:
     record = events.generation(production.cluster)
     replaced = bool(nodes and (record.get("backup") or record.get("since")))
     moved = bool(nodes and listed) and len(serving) == len(nodes)
+    out = [{**one, "name": name} for name, one in events.folded.get("removed", {}).items() if one.get("out")]
+    # A node may have joined again without this collection.
+    removed = {one["name"] for one in _nodes([one for one in out if not one.get("seen_since")], names)}
+    wiped = {one["name"] for one in _nodes([one for one in out if one["kind"] == "set_aside"], names)}
     if not (replaced or moved) or not set(serving).isdisjoint(listed):
         # People may add the new production to the group, and leave the former one there.
         gone = {one["name"] for _cluster, members in events.others() if replaced for one in _nodes(members, names)}
+        gone |= removed - set(serving)
         hosts = list(dict.fromkeys([*(host for host in listed if host not in gone), *serving]))
-        told = _unread(log) if log else []
-        return {"hosts": hosts, "outdated": False, "endpoints": [], "inventory": [], "reasons": [], "told": told}
-    out = [{**one, "name": name} for name, one in events.folded["removed"].items() if one.get("out")]
-    wiped = {one["name"] for one in _nodes([one for one in out if one["kind"] == "set_aside"], names)}
+        found: Answer = {"hosts": hosts, "outdated": False, "endpoints": [], "inventory": [], "regrouping": []}
+        if listed and set(hosts) != set(listed):
+            found["groups"] = _regrouped(groups, hosts, [host for host in listed if host in wiped & gone], partly=True)
+        return {**found, "reasons": [], "told": _unread(log) if log else []}
     # Nodes that have left a living cluster were wiped, and stand by. Those of a replaced one still hold it.
     left = [host for host in listed if host in wiped]
     wanted, replaced = _regrouped(groups, [one["name"] for one in nodes], left), replaced and not left
@@ -74,30 +81,36 @@ def who(log: Result, groups: Groups, names: Names, then: str) -> Answer:
         warning = " Do not start its nodes." if replaced else ""
         told.append(f"The inventory is outdated: {former} is the former production.{warning} {_GOING_ON[then]}")
         told += [_DISCOVER] if then == "report" else []
+    regrouping = [
+        f"Production is {now}.",
+        "Change the groups of the inventory now. Until then, playbooks that change production refuse to run.",
+        *lines,
+        *([f"Do not start: {former}. Their cluster would run beside production."] if replaced and listed else []),
+    ]
     return {
         "hosts": serving,
         "outdated": True,
         "groups": wanted,
         "endpoints": [one for one in nodes if one["address"]],
-        "inventory": [
-            f"Production is {now}.",
-            "Change the groups of the inventory now. Until then, playbooks that change production refuse to run.",
-            *lines,
-            *([f"Do not start: {former}. Their cluster would run beside production."] if replaced and listed else []),
-            _DISCOVER,
-            f"Then let the watcher follow, if you use it: {command('quorum_watch')}",
-        ],
+        "regrouping": [*regrouping, *([_SAVE] if replaced else [])],
+        "inventory": [*regrouping, _DISCOVER, f"Then let the watcher follow, if you use it: {command('quorum_watch')}"],
         "reasons": [reason.as_dict()] if refused else [],
         "told": [] if refused else told,
     }
 
 
-def _regrouped(groups: Groups, members: list[str], left: t.Sequence[str]) -> dict[str, list[str]]:
-    """Return the groups as they should be. Home is where production came from, until it is back there."""
+def _regrouped(groups: Groups, members: list[str], left: t.Sequence[str], partly: bool = False) -> dict[str, list[str]]:
+    """Return the groups as they should be. Home is where production came from, until it is back there.
+
+    :param partly: whether some members have stayed, so that production has not left its site
+    """
     (production, listed), (dr, _prepared), _spares, (home, at_home) = groups
     wanted = {name: [host for host in hosts if host not in members] for name, hosts in groups}
-    away = set(members).isdisjoint(at_home)
-    return {**wanted, production: members, dr: [*wanted[dr], *left], home: list(at_home or listed) if away else []}
+    if partly:
+        returns_to = [] if set(members) <= set(at_home) else list(at_home)
+    else:
+        returns_to = list(at_home or listed) if set(members).isdisjoint(at_home) else []
+    return {**wanted, production: members, dr: list(dict.fromkeys([*wanted[dr], *left])), home: returns_to}
 
 
 def _nodes(members: t.Sequence[Result], names: Names) -> list[Answer]:

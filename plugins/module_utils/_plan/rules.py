@@ -19,7 +19,7 @@ from .._lifecycle.guards import NO_REMOVAL_WITHOUT_QUORUM
 from . import losses
 from .backups import against, as_good, best, is_unwanted, may_try, newer_delivery, newer_in_store, newer_than
 from .copies import ENOUGH
-from .goals import is_given_up, is_tied, joined, may_leave, reached, replaced_by, serves, sides, unsaved
+from .goals import holds_last_writes, is_given_up, is_tied, joined, may_leave, reached, replaced_by, serves, sides
 from .site import CANARY, CONFIG, NEVER, NO_MAJORITY, RECOVERY, REHEARSAL, Cluster, Node, Site
 from .steps import LOST, OLDER, TIME, Goal, Refusal, Step, Way
 
@@ -130,13 +130,40 @@ def _against_wiping_a_recovery(goal: Goal, step: Step, here: Cluster, site: Site
 
 
 def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The way home wipes all of the former production, which alone has the keys made after the restored backup."""
-    here, production = site.on(step.on), site.clusters.get(site.production().cluster)
-    if goal.do == "move" and here and production and site.store and unsaved(here, site):
-        since = next((one.taken for one in site.backups if one.content == production.restored), "") or "its last backup"
-        why = f"the former production has no majority for a last backup: what clients wrote there after {since} is lost"
-        way = Way("say", what="start its other nodes where no client reaches them, then run this again")
-        yield Refusal("WRITES_MISSING", here.name, why, way, LOST)
+    """A former production alone has the keys made after the restored backup.
+
+    Until the store has them, it keeps the majority that a last backup needs.
+    """
+    here = site.on(step.on)
+    if not here or not holds_last_writes(step.on, goal, site):
+        return
+    left = here.up - site.reused(here.name) - {site.nodes[step.on].name}
+    if here.works and 2 * len(left) > len(here.members):
+        return
+    production = site.clusters.get(site.production().cluster)
+    restored = site.backup(production.restored) if production else None
+    lost = f"what clients wrote there after {restored.taken if restored and restored.taken else 'its last backup'}"
+    if here.works:
+        why = f"the former production has no last backup, and no majority without {step.on}: {lost} would be lost"
+        yield Refusal("WRITES_MISSING", here.name, why, _against_a_last_backup(site), LOST)
+    else:
+        why = f"the former production has no majority for a last backup: {lost} would be lost"
+        yield Refusal("WRITES_MISSING", here.name, why, _revival_of_former(here), LOST)
+
+
+def _against_a_last_backup(site: Site) -> Way:
+    """Return what has to be repaired so that a former production that works can be saved."""
+    if site.store is None:
+        return _other_store(site)
+    if site.store.problem:
+        return Way("free", "store")
+    if "dsm_backup_now_argv" in site.unset:
+        return Way("set", what="dsm_backup_now_argv")
+    return Way("say", what="check that the store can read dsm_former_sources, where that cluster delivers")
+
+
+def _revival_of_former(here: Cluster) -> Way:
+    return Way("trust") if here.distrusted else Way("start_former", joined(here.missing) or "its other nodes")
 
 
 def leaves_nothing_behind(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -234,7 +261,7 @@ def same_release(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if node.release:
         why = f"{step.on} has DSM {node.release}, and the cluster has {cluster.release}"
         yield Refusal("VERSION", step.on, why, Way("install", step.on, cluster.release))
-    elif goal.do == "replace":
+    elif goal.broken:
         # Elsewhere a join that fails does no harm, but this node replaces another one.
         why = f"the DSM release of {step.on} is unknown, and the cluster has {cluster.release}"
         yield Refusal("VERSION_UNKNOWN", step.on, why, Way("set", step.on, "dsm_version_argv"), TIME)
@@ -301,7 +328,7 @@ def enough_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """A cluster with fewer than three members does not survive the loss of one."""
     cluster = site.clusters[str(step.what)]
     left = cluster.members - cluster.guests - {step.on}
-    if step.on in cluster.up - cluster.guests and len(left) < ENOUGH and goal.do != "move":
+    if step.on in cluster.up - cluster.guests and len(left) < ENOUGH:
         why = f"{step.on} is up, and {len(left)} members are left without it"
         yield Refusal("BELOW_MINIMUM", str(step.what), why, Way("expand"), TIME)
 
@@ -310,7 +337,7 @@ def copies_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """More than half of the copies that a keyspace names must live afterwards, even if nothing adapts that number."""
     cluster = site.clusters[str(step.what)]
     copies, left = cluster.copies, cluster.up - {step.on}
-    if not copies and goal.do == "move":
+    if not copies and step.on in cluster.up - cluster.guests:
         why = "the database does not tell which nodes have copies of the data"
         yield Refusal("COPIES_UNKNOWN", cluster.name, why, Way("ask_again"), LOST)
     # A single node only depends on its guest if DSM adapts the number, which it then does again.
@@ -340,7 +367,7 @@ def production_works(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 def canary_works(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """A backup without a canary proves nothing, so it is tried first whether one can be written."""
-    if goal.do in ("prepare", "rehearse", "move"):
+    if step != Step("create", step.on, RECOVERY):
         yield from _found("the canary", site.unproved)
 
 
@@ -545,9 +572,9 @@ def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
 
 
 def new_site_has_the_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """Clients follow a production that moves only to nodes that have copies of its data."""
-    here = site.on(step.on)
-    if empty := joined(name for name in sides(goal, site)[0] if here and here.copies and here.copies.is_empty(name)):
+    """Clients are only led to nodes that have copies of the data."""
+    here, nodes = site.on(step.on), str(step.what).split(",")
+    if empty := joined(name for name in nodes if here and here.copies and here.copies.is_empty(name)):
         yield Refusal("TOO_FEW_COPIES", step.on, f"{empty}: a member without a copy of the data", Way("copies"))
 
 
@@ -578,6 +605,17 @@ def store_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 def _other_store(site: Site) -> Way:
     return Way("other_store", what=site.second_store) if site.second_store else Way("store")
+
+
+def former_production_works(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """Only a cluster with a majority makes a backup."""
+    former = site.clusters.get(str(step.what))
+    if not former:
+        why = "no host of a former production responds"
+        yield Refusal("NO_FORMER_PRODUCTION", "", why, Way("start_former", "its nodes"))
+    elif not former.works:
+        why = f"the former production has no majority for a last backup: {former.why}"
+        yield Refusal("NO_HEALTHY_MEMBER", former.name, why, _revival_of_former(former))
 
 
 def store_takes(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -839,7 +877,7 @@ RULES: dict[str, tuple[Rule, ...]] = {
     ),
     "remove": (clients_keep_a_way, majority_stays, enough_stay, copies_stay),
     "repair": (all_members_up,),
-    "salvage": (store_responds, store_takes, delivery_host_responds),
+    "salvage": (former_production_works, store_responds, store_takes),
     "enrol": (store_responds, store_takes, store_is_current, members_are_listed),
     "ship": (store_responds, store_takes, delivery_host_responds),
     "back_up": (

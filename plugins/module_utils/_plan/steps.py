@@ -78,6 +78,11 @@ class Goal(t.NamedTuple):
         tried = frozenset(int(one.what) for one in self.done if one.do == "restore")
         return Wish(self.before, self.until, self.only, tried)
 
+    @property
+    def first(self) -> str:
+        """The host that the goal is about, or the first of them."""
+        return self.hosts[0] if self.hosts else self.host
+
     def accepts(self, code: str) -> bool:
         """Whether people accept a reason with this code, whatever it is about."""
         return any(one.partition(":")[0] == code for one in self.accept)

@@ -23,6 +23,7 @@ from .._report.formatting import between, count, duration, when
 from .._store.freshness import age, is_in_the_future
 from . import dr_nodes
 from .duration import against_target, estimate
+from .protection import Protection, changed_at
 from .situation import AT_RISK, BAD, GOOD, OBSERVED, ORDER, PROVED, UNKNOWN, VERDICTS, Fact, Result, Situation
 
 #: Maximum age of a recovery kit in days if no other one is set.
@@ -48,19 +49,23 @@ def judge(known: Situation) -> dict[str, t.Any]:
     recovery = _recovery_time(known, backup)
     # While one node can open the newest backup, a problem of another node is only a risk.
     worst = AT_RISK if any(one.usable and one.backup and not one.unfit for one in candidates) else BAD
+    # If a node opens a backup and is ruled out, the refusal says why.
+    no_recovery, kit = [] if opening else [_no_recovery(known)], _kit_facts(known)
+    protection = Protection(known).facts(opening.host.name if opening else "", no_recovery, kit)
     facts = [
         *_clock_facts(known),
         *dr_nodes.refusal_facts(candidates),
-        # If a node opens a backup and is ruled out, the refusal says why.
-        *([] if opening else [_no_recovery(known)]),
+        *no_recovery,
         *_backup_facts(known, best, lost),
         *(fact for one in candidates for fact in dr_nodes.facts(known, one, worst)),
         *_recovery_facts(known, recovery, opening),
         *_drill_facts(known),
         *_site_facts(known),
         *_spare_facts(known, best),
-        *_kit_facts(known),
+        *kit,
     ]
+    left = [one for one in protection if one.state != GOOD]
+    facts = [*left, *(one for one in facts if one not in left)]
     facts.sort(key=lambda one: -ORDER.index(one.state))
     verdict = VERDICTS[facts[0].state]
     return {
@@ -78,6 +83,7 @@ def judge(known: Situation) -> dict[str, t.Any]:
         "data_loss": against_target(lost, known.data_loss_target),
         "recovery_time": recovery,
         "facts": [{name: value for name, value in one._asdict().items() if name != "then"} for one in facts],
+        "protection": [{"message": one.message, "remedy": one.remedy} for one in protection],
         "next": _ahead(known, facts),
         "nodes": _nodes(known),
         "backups": [_listed(one, candidates) for one in newest_first(site)[:LISTED][::-1]],
@@ -313,8 +319,8 @@ def _kit_facts(known: Situation) -> list[Fact]:
     if not built:
         message = "there is no recovery kit, and without one a recovery needs AWX or this controller"
         return [Fact("NO_RECOVERY_KIT", known.cluster_id, AT_RISK, OBSERVED, message, remedy)]
-    accepted = max((one.get("accepted_at") or "" for one in known.folded.get("generations") or ()), default="")
-    outdated = accepted and utc_seconds(accepted) > built
+    changed = changed_at(EventLog(known.folded))
+    outdated = changed and utc_seconds(changed) > built
     if outdated or known.now > until:
         why = "from before production changed" if outdated else late
         message = f"the recovery kit is {why}: it was built on {utc_text(built)[:10]}"

@@ -18,11 +18,18 @@ _NAME = re.compile(r"recovery-kit-(\d{4}-\d\d-\d\d)-[0-9a-f]+\.tar\.gz\.sha256")
 
 def newest(store: ClusterStore) -> float | None:
     """Build time of the newest kit in seconds since the epoch; 0 if no kit is left, None if there never was one."""
+    directory = os.path.join(store.path, "recovery-kits")
     try:
-        names = set(os.listdir(os.path.join(store.path, "recovery-kits")))
+        names = set(os.listdir(directory))
     except FileNotFoundError:
         return None
-    return max((_day(name) for name in names if name[: -len(".sha256")] in names), default=0.0)
+    return max((_built(directory, name) for name in names if name[: -len(".sha256")] in names), default=0.0)
+
+
+def _built(directory: str, name: str) -> float:
+    """The name of a kit has the day. Its file has the time, unless it was copied on another day."""
+    day, written = _day(name), os.lstat(os.path.join(directory, name)).st_mtime
+    return written if day <= written < day + 86400 else day
 
 
 def _day(name: str) -> float:

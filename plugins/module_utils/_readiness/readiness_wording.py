@@ -36,6 +36,16 @@ def lines(reports: t.Sequence[Report]) -> list[str]:
     return [*told, *map(line, reports[1:])]
 
 
+def protection(report: Report) -> list[str]:
+    """What is done after a failover or a move, then what is left, in the words of :func:`lines`."""
+    done = [f"- {one['message']}" for one in report["protection"] if not one["remedy"]]
+    left = [
+        text for one in report["protection"] if one["remedy"] for text in (f"- {one['message']}", f"  {one['remedy']}")
+    ]
+    end = ["Left until production is protected again, in this order:", *left] if left else ["Nothing is left to do."]
+    return [*(["Done:", *done] if done else []), *end] if report["protection"] else []
+
+
 def _target(measured: Report) -> str:
     if measured["target"] is None:
         return " (no target)"

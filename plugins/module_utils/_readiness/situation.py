@@ -48,6 +48,7 @@ class Situation:
     :param recovery_kit_days: its maximum age; 0 if no kit is needed, None if that depends on whether there ever was one
     :param behind: how far the clock of the store is behind that of the controller (s), which ``now`` is from then
     :param inventory: whether the inventory has this cluster, so that ``standby`` is complete
+    :param surroundings: what is set up around production, as :mod:`_plan.surroundings` describes it
     """
 
     now: float = 0.0
@@ -72,6 +73,7 @@ class Situation:
     recovery_kit_days: int | None = None
     behind: float = 0.0
     inventory: bool = True
+    surroundings: Result = field(default_factory=dict)
 
     @property
     def allowed_loss(self) -> int:

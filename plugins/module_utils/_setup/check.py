@@ -124,6 +124,12 @@ def host_problems(host: str, seen: Known, config_path: str, needs_config: bool) 
             f"{host}: {str(cluster.get('membership_why')).rstrip('.')}",
             "start its control plane, or correct dsm_kubeconfig",
         )
+    elif cluster.get("membership") == "member" and not (cluster.get("cluster") or {}).get("nodes"):
+        reasons.add(
+            "MEMBERSHIP_UNKNOWN",
+            f"{host}: DSM responds there, and kubectl does not list its nodes",
+            "start its control plane, or correct dsm_kubeconfig",
+        )
     answer = ((cluster.get("cluster") or {}).get("health") or {}).get("plain") or {}
     if answer.get("failure") == "tls":
         reasons.add(

@@ -47,9 +47,13 @@ def problems(found: t.Sequence[Result], hosts: t.Sequence[str], path: str) -> li
 
 def first(found: t.Sequence[Result], hosts: t.Sequence[str]) -> str:
     """Return the host whose file is applied, or an empty string if no host has one. A file that an earlier run changed
-    but did not apply comes first, then one that this run changes."""
-    read = [(host, one) for host, one in zip(hosts, found) if "config" in one]
-    return min(read, key=lambda pair: (pair[1]["before"]["applied"], not _changes(pair[1])), default=("", {}))[0]
+    but did not apply comes first, then one that this run changes, then one that the cluster was configured with."""
+    read = {host: one for host, one in zip(hosts, found) if "config" in one}
+
+    def order(host: str) -> tuple[bool, bool, bool]:
+        return read[host]["before"]["applied"], not _changes(read[host]), bool(read[host].get("inherited"))
+
+    return min(read, key=order, default="")
 
 
 def _changes(result: Result) -> bool:

@@ -156,8 +156,11 @@ class Folded:
     def _on_set_aside(self, event: Event) -> None:
         if event.data.get("preparation") == "begins":
             self._guests.add(event.subject)
-        else:
-            self._on_removed(event)
+            return
+        self._on_removed(event)
+        if event.data.get("moved"):
+            production = self._generations.get(self.accepted_fingerprint or "", {})
+            production.update(moved_at=event.time, home=bool(event.data.get("home")))
 
     def _on_expanded(self, event: Event) -> None:
         name = event.subject
@@ -203,6 +206,8 @@ class Folded:
             self._serving = self.production_fingerprint = fingerprint
             self._members = {first["name"]: dict(first)}
         item.update(accepted=True, accepted_at=event.time, accepted_by=str(event.data.get("by") or ""))
+        if event.data.get("home"):
+            item["home"] = True
         if item is not former:
             following = 1 + max(one["generation"] for one in self._generations.values())
             item["generation"] = event.data.get("generation") or following

@@ -15,6 +15,10 @@
     __carry_out_ask: "{{ carry_out_plan.ask }}"
     __carry_out_after: "{{ carry_out_plan.progress }}"
 
+- name: Tell the quorum watcher that production has other members
+  ansible.builtin.include_tasks: watcher.yml
+  when: carry_out_plan.around.watcher_is_behind
+
 - name: Show what the plan did not say before
   ansible.builtin.debug:
     msg: "{{ carry_out_plan.news }}"

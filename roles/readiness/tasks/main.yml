@@ -38,6 +38,15 @@
   failed_when: false
   register: __readiness_states
 
+- name: Determine what is set up around production
+  kmsops.fortanix_dsm.plan:
+    goal: status
+  failed_when: false
+  register: __readiness_planned
+
+- name: Read the quorum watchers
+  ansible.builtin.import_tasks: watchers.yml
+
 - name: Compare backups, event log and drills with the state of the nodes
   kmsops.fortanix_dsm.report_readiness: &report
     store: "{{ readiness_store_path }}"
@@ -46,6 +55,7 @@
     production: "{{ witnesses_cluster }}"
     silence: "{{ witnesses_problems | map(attribute='message') | join('; ') }}"
     standby: "{{ __readiness_standby }}"
+    surroundings: "{{ __readiness_surroundings }}"
     require: "{{ readiness_require }}"
     attested: "{{ readiness_attested }}"
     rotated_at: "{{ readiness_rotated_at }}"

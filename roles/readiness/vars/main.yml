@@ -15,6 +15,10 @@ __readiness_standby: >-
 __readiness_takeovers: >-
   {{ __readiness_states.results | selectattr('__readiness_node', 'in', __readiness_dr_nodes) | selectattr('state', 'defined')
      | map(attribute='state.lost.lines') | list }}
+__readiness_around: "{{ __readiness_planned.around | default({}) }}"
+__readiness_surroundings: >-
+  {{ __readiness_around.facts | default({})
+     | combine({'watchers': __readiness_watchers.results | default([]) | kmsops.fortanix_dsm._watched}) }}
 __readiness_answer: "{{ __readiness_second if __readiness_second.report is defined else __readiness_first }}"
 # The result if no store returns a report.
 __readiness_unknown:

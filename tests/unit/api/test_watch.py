@@ -324,7 +324,7 @@ def test_the_program_as_the_role_installs_it(api: Site, tmp_path: Path) -> None:
     again = [{**run.config["endpoints"][0], "cluster": "old"}]
     run(replaced=again)
     twice = run(replaced=again).stdout
-    assert "TWO CLUSTERS" in twice and "n1 (127.0.0.1)" in twice and "Switch off these hosts" in twice
+    assert "TWO CLUSTERS" in twice and "n1 (127.0.0.1)" in twice and "Run cluster_status now" in twice
     unwritten = run(metrics=str(tmp_path / "absent" / "dsm.prom"))
     assert unwritten.returncode == 2 and f"nothing can be written in {tmp_path}/absent: No such" in unwritten.stderr
     broken = run(ca_path=str(tmp_path / "absent.pem"))

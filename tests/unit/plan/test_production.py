@@ -117,3 +117,17 @@ def test_nodes_that_left_become_dr_nodes(home, then):
     groups = [("nodes", ("a", "b")), ("dr", ("dr1",)), ("spare", ()), ("home", home)]
     found = who(events, groups, {"a": [], "b": [], "dr1": []}, "follow")
     assert found["groups"] == {"nodes": ["dr1"], "dr": ["a"], "spare": [], "home": then}
+
+
+def test_a_node_that_has_left_is_no_host_of_production_and_the_groups_follow_a_part_of_a_move():
+    events = log(FIRST)
+    events["folded"]["accepted_members"] = [{"name": "a"}, {"name": "spare1"}]
+    events["folded"]["removed"] = {"b": {"kind": "set_aside", "out": True}}
+    found = asked(events)
+    assert (found["hosts"], found["outdated"]) == (["a", "spare1"], False)
+    assert found["groups"] == {
+        "dsm_nodes": ["a", "spare1"],
+        "dsm_dr_nodes": ["dr1", "dr2", "b"],
+        "dsm_spare_nodes": [],
+        "dsm_home_nodes": [],
+    }

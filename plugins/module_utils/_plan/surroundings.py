@@ -1,0 +1,123 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What has to follow production when it moves, as far as the controller sees it. Pure.
+
+The store adds what it knows, and makes a list of both (``_readiness/protection.py``).
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._cluster.event_log import EventLog
+from .._lifecycle.responses import address_of
+from .goals import unsaved
+from .identities import Host, Result
+from .site import Cluster, Site
+
+Data = t.Dict[str, t.Any]
+
+
+class Inventory(t.NamedTuple):
+    """Groups of the inventory."""
+
+    nodes: t.Sequence[str] = ()
+    dr_nodes: t.Sequence[str] = ()
+    home_nodes: t.Sequence[str] = ()
+    stores: t.Mapping[str, str] = {}  # the store and the second store -> their data centres
+    watchers: t.Sequence[str] = ()
+
+
+class Surroundings:
+    """Production, and what is set up around it.
+
+    :param infos: results of ``cluster_info`` by host
+    """
+
+    def __init__(self, site: Site, hosts: t.Iterable[Host], infos: t.Mapping[str, Result], log: EventLog) -> None:
+        self._site, self._infos, self._log = site, infos, log
+        self._hosts = {one.name: one for one in hosts}
+        cluster = site.clusters.get(site.production().cluster)
+        self._production: Cluster | None = cluster if cluster and cluster.works else None
+
+    def watched(self) -> Data:
+        """Return the ``endpoints`` that the quorum watcher asks, and those of ``replaced`` productions.
+
+        It is empty unless production works, because only a majority can list the members.
+        """
+        if not self._production:
+            return {}
+        members = self._members()
+        replaced = [
+            {"name": self._host_of(str(node["name"])), "address": _first_address(node), "cluster": cluster}
+            for cluster, nodes in self._log.others()
+            for node in nodes
+            if self._log.is_retired(cluster) and node["name"] not in self._site.reused(cluster)
+        ]
+        return {
+            "endpoints": [{"name": name, "address": self._address(name, node)} for name, node in members.items()],
+            "replaced": [one for one in replaced if one["address"] and one["name"] not in members],
+        }
+
+    def facts(self, inventory: Inventory) -> Data:
+        """Return the option ``surroundings`` of module ``report_readiness``. It is empty unless production works."""
+        if not self._production:
+            return {}
+        members = self._members()
+        labels = {name: str(node.get("datacenter") or "") for name, node in members.items()}
+        wanted = {name: self._hosts[name].datacenter if name in self._hosts else "" for name in members}
+        former = [one for one in self._site.clusters.values() if one.works and unsaved(one, self._site)]
+        return {
+            "members": list(members),
+            "listed": list(inventory.nodes),
+            "labels": labels,
+            "datacenters": wanted,
+            "stores": dict(inventory.stores),
+            "delivers": self._production.delivers,
+            "is_configured": self._is_configured(members),
+            "unsaved": sorted(name for one in former for name in one.up),
+        }
+
+    def standby(self, inventory: Inventory) -> list[Data]:
+        """Return the option ``standby`` of module ``report_readiness``, before the inventory has followed a move."""
+        members, nodes = self._members(), self._site.nodes
+        have_left = [name for name in inventory.nodes if name in nodes and not nodes[name].cluster]
+        roles = {
+            **dict.fromkeys((*inventory.home_nodes, *inventory.nodes), "former"),
+            **dict.fromkeys((*inventory.dr_nodes, *have_left), "dr"),
+        }
+        return [
+            {"name": nodes[name].name if name in nodes else name, "role": role}
+            for name, role in roles.items()
+            if name not in members
+        ]
+
+    def _members(self) -> dict[str, Result]:
+        """Return the members as Kubernetes lists them, by their names in the inventory."""
+        production = self._production
+        if not production:
+            return {}
+        views = (info.get("cluster") or {} for name, info in self._infos.items() if self._site.on(name) == production)
+        listed = {str(node["name"]): node for view in views for node in view.get("nodes") or ()}
+        return {self._host_of(name): listed.get(name, {}) for name in sorted(production.members - production.guests)}
+
+    def _host_of(self, node: str) -> str:
+        responding = (name for name, one in self._site.nodes.items() if one.name == node)
+        silent = (name for name, one in self._hosts.items() if one.node == node)
+        return next(responding, "") or next(silent, node)
+
+    def _address(self, host: str, node: Result) -> str:
+        declared = self._hosts[host].address if host in self._hosts else ""
+        return declared or _first_address(node) or address_of(self._infos.get(host, {}))
+
+    def _is_configured(self, members: t.Iterable[str]) -> bool:
+        """Whether the config.yaml of a member is what the cluster runs with."""
+        hosts = (name for name in members if name in self._infos and self._site.on(name) == self._production)
+        schedules = [self._infos[name].get("schedule") for name in hosts]
+        return any(one and one["configured"] and one["applied"] and not one.get("inherited") for one in schedules)
+
+
+def _first_address(node: Result) -> str:
+    return str(next(iter(node.get("addresses") or ()), "")).partition("/")[0]

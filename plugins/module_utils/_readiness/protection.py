@@ -1,0 +1,125 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Lists what has followed production after a failover or a move, and what is left until it is protected again. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._base.playbooks import command, rehearse
+from .._cluster.event_log import EventLog
+from .situation import AT_RISK, GOOD, OBSERVED, Fact, Situation
+
+
+def changed_at(log: EventLog) -> str:
+    """Return when production was last replaced or moved (UTC), or an empty text."""
+    record = log.generation(log.production)
+    was_replaced = bool(record.get("backup") or record.get("since"))
+    return max(str(record.get("moved_at") or ""), str(record.get("accepted_at") or "") if was_replaced else "")
+
+
+class Protection:
+    """The facts about what has to follow production. Each is good, or has the command that ends it."""
+
+    def __init__(self, known: Situation) -> None:
+        self._known, self._around = known, known.surroundings
+        self._log = EventLog(known.folded)
+        self._since = changed_at(self._log)
+
+    def facts(self, dr_node: str, about_dr_nodes: t.Sequence[Fact], about_kit: t.Sequence[Fact]) -> list[Fact]:
+        """Return the list in the order in which people work through it.
+
+        :param dr_node: the node on which a recovery would run, empty if there is none
+        :param about_dr_nodes: why there is none
+        :param about_kit: what the report says of the recovery kit
+        """
+        if not self._around.get("members"):
+            return []
+        if not self._since:
+            return [one for one in self._store() if one.state != GOOD]
+        can_take_over = [self._done("DR_NODE", f"{dr_node} can take over")] if dr_node else []
+        no_kit = self._done("RECOVERY_KIT", "there is no recovery kit that would have to be built again")
+        return [
+            *self._former_production(),
+            self._inventory(),
+            self._destination(),
+            self._shipping(),
+            *self._watchers(),
+            *self._labels(),
+            *(about_dr_nodes or can_take_over),
+            *self._store(),
+            *(about_kit or [no_kit]),
+            self._rehearsal(dr_node),
+        ]
+
+    def _former_production(self) -> t.Iterator[Fact]:
+        if hosts := ", ".join(self._around["unsaved"]):
+            message = f"the former production has no last backup: only {hosts} have what clients wrote there last"
+            yield self._left("LAST_BACKUP", message, command("save_former_production"))
+
+    def _inventory(self) -> Fact:
+        members = ", ".join(self._around["members"])
+        if set(self._around["listed"]) == set(self._around["members"]):
+            return self._done("INVENTORY", "the inventory has the members of production")
+        remedy = f"Change the groups yourself, or in an inventory that discover wrote: {command('discover')}"
+        return self._left("INVENTORY", f"the inventory is outdated: dsm_nodes has to be {members}", remedy)
+
+    def _destination(self) -> Fact:
+        if self._around["is_configured"]:
+            return self._done("BACKUP_DESTINATION", "the destination of the backups is set for these nodes")
+        message = "the destination of the backups was not set for these nodes: DSM delivers where it did before"
+        remedy = f"Check dsm_backup, then: {command('configure_backup')}"
+        return self._left("BACKUP_DESTINATION", message, remedy)
+
+    def _shipping(self) -> Fact:
+        shipped = (one for one in self._known.folded["backups"].values() if one["verdict"] == "ok")
+        own = (one for one in shipped if one.get("fingerprint") == self._log.production)
+        if any(one["recorded_at"] >= self._since for one in own):
+            return self._done("SHIPPING", "backups of production reach the store")
+        message = "no backup has reached the store since production changed"
+        return self._left("SHIPPING", message, command("ship_backups", dsm_backup_now="true"))
+
+    def _watchers(self) -> t.Iterator[Fact]:
+        for host, nodes in self._around.get("watchers", {}).items():
+            if set(nodes) == set(self._around["members"]):
+                yield self._done("WATCHER", f"the watcher on {host} asks the members of production")
+            else:
+                message = f"the watcher on {host} asks other nodes than those of production: {', '.join(nodes)}"
+                yield self._left("WATCHER", message, command("quorum_watch"))
+
+    def _labels(self) -> t.Iterator[Fact]:
+        """A site whose inventory names no data centres has not asked for read-only mode."""
+        labels, wanted = self._around["labels"], self._around["datacenters"]
+        if all(labels.values()):
+            yield self._done("LABELS", "the nodes have the data centre labels that read-only mode needs")
+        elif all(wanted.values()):
+            message = "the nodes lack data centre labels: without a majority, read-only mode does not work"
+            yield self._left("LABELS", message, command("label_datacenters"))
+
+    def _store(self) -> t.Iterator[Fact]:
+        stores: t.Mapping[str, str] = self._around["stores"]
+        places = {*self._around["labels"].values(), *self._around["datacenters"].values()} - {""}
+        elsewhere = [name for name, place in stores.items() if place not in places]
+        if stores and not elsewhere:
+            name, place = next(iter(stores.items()))
+            message = f"the store is in the same data centre as production: if {place} is lost, so are all backups"
+            remedy = f"Add a host at another site to dsm_second_store, then: {command('replicate_backups')}"
+            yield Fact("SAME_DATACENTER", name, AT_RISK, OBSERVED, message, remedy)
+        elif known := [name for name in elsewhere if stores[name] and places]:
+            yield self._done("SAME_DATACENTER", f"the store on {known[0]} is not where production is")
+
+    def _rehearsal(self, dr_node: str) -> Fact:
+        # The record of a real recovery has another ID.
+        rehearsals = (one for one in self._known.drills if str(one["id"]).startswith("drill"))
+        if any(one.get("result") == "passed" and str(one["began"]) >= self._since for one in rehearsals):
+            return self._done("REHEARSAL", "a rehearsal has passed since production changed")
+        remedy = rehearse(dr_node) if dr_node else f"Once a DR node is prepared: {command('rehearse')}"
+        return self._left("REHEARSAL", "no rehearsal has passed since production changed", remedy)
+
+    def _done(self, code: str, message: str) -> Fact:
+        return Fact(code, self._known.cluster_id, GOOD, OBSERVED, message)
+
+    def _left(self, code: str, message: str, remedy: str) -> Fact:
+        return Fact(code, self._known.cluster_id, AT_RISK, OBSERVED, message, remedy, self._since)

@@ -1,0 +1,42 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Reads and changes the configuration of installed quorum watchers."""
+
+from __future__ import annotations
+
+import base64
+import json
+import typing as t
+
+Result = t.Mapping[str, t.Any]
+
+
+def installed(results: t.Iterable[Result]) -> list[Result]:
+    """Return those results of ``slurp`` that have the configuration of a watcher."""
+    return [one for one in results if _config(one.get("content")).get("endpoints")]
+
+
+def watched(results: t.Iterable[Result]) -> dict[str, list[str]]:
+    """Return the nodes that the watcher on each host asks, from a loop of ``slurp`` over the hosts."""
+    return {
+        str(one[one["ansible_loop_var"]]): [str(node["name"]) for node in _config(one["content"])["endpoints"]]
+        for one in installed(results)
+    }
+
+
+def following(content: str, nodes: Result) -> dict[str, t.Any]:
+    """Return a configuration with other ``endpoints`` and ``replaced`` nodes. They have the port of the former ones."""
+    config = _config(content)
+    port = {"port": config["endpoints"][0].get("port", 443)}
+    return {**config, **{key: [{**port, **one} for one in nodes[key]] for key in ("endpoints", "replaced")}}
+
+
+def _config(content: str | None) -> dict[str, t.Any]:
+    try:
+        found = json.loads(base64.b64decode(content or ""))
+    except ValueError:
+        return {}
+    return found if isinstance(found, dict) else {}

@@ -1,0 +1,32 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# A watcher that is not installed, or that does not respond, holds nothing up.
+- name: Read the configuration of the quorum watcher, which may have a token
+  ansible.builtin.slurp:
+    src: /opt/kmsops/quorum-watch/config.json
+  delegate_to: "{{ __carry_out_watcher }}"
+  loop: "{{ carry_out_plan.around.watchers }}"
+  loop_control:
+    loop_var: __carry_out_watcher
+  failed_when: false
+  ignore_unreachable: true
+  no_log: true
+  vars:
+    ansible_ssh_timeout: 5
+  register: __carry_out_watchers
+
+- name: Write the members of production to the configuration of the quorum watcher
+  ansible.builtin.copy:
+    content: "{{ __carry_out_config.content | kmsops.fortanix_dsm._watcher_config(carry_out_plan.around.watched) | to_nice_json }}\n"
+    dest: /opt/kmsops/quorum-watch/config.json
+    owner: root
+    group: root
+    mode: '0600'
+  delegate_to: "{{ __carry_out_config.__carry_out_watcher }}"
+  loop: "{{ __carry_out_watchers.results | kmsops.fortanix_dsm._watchers }}"
+  loop_control:
+    loop_var: __carry_out_config
+  failed_when: false
+  ignore_unreachable: true
+  no_log: true

@@ -1,0 +1,117 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Rules that hold for a step of a move, whichever goal has it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import move_wording, places
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.copies import Copies, Keyspace
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import after, plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+    NO_MAJORITY,
+    RECOVERY,
+    Accepted,
+    Backup,
+    Cluster,
+    Node,
+    Site,
+    Store,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal, Plan, Step
+
+HOME, AWAY = frozenset({"a1", "a2", "a3"}), frozenset({"d1", "d2", "d3"})
+ATTESTED = frozenset({"RETIRED_MEMBER"})
+SALVAGE = Step("salvage", what="old")
+WIPING = [Goal("prepare", "a1", accept=ATTESTED), Goal("expand", "a1", "d1", accept=ATTESTED)]
+
+
+def away(up: frozenset[str] = HOME, **former: Any) -> Site:
+    """Return a site after a failover, where these nodes of the former production have power again."""
+    nodes = {name: Node(name, name, cluster="old" if name in HOME else "new") for name in sorted(up | AWAY)}
+    copies = Copies(dict.fromkeys(AWAY, "dc"), (Keyspace("keys", {"dc": 3}, AWAY),))
+    clusters = {
+        "old": Cluster("old", HOME, up, generation=1)._replace(**former),
+        "new": Cluster("new", AWAY, AWAY, generation=2, purpose=RECOVERY, restored="b1", copies=copies),
+    }
+    store = Store((Backup(1, "new", whole=True),), (Accepted(1, "old", HOME), Accepted(2, "new", AWAY)))
+    return Site({**nodes, "n": Node("n", "n")}, clusters, store, AWAY)
+
+
+def codes(planned: Plan) -> set[str]:
+    return {one.code for one in planned.refusals}
+
+
+@pytest.mark.parametrize("goal", WIPING)
+def test_the_last_backup_comes_before_any_wipe(goal: Goal) -> None:
+    planned = plan(goal, away())
+    assert (planned.steps[:2], planned.refusals) == ((SALVAGE, Step("reset", "a1", "old")), ())
+
+
+@pytest.mark.parametrize("goal", WIPING)
+def test_if_it_fails_the_former_production_keeps_its_majority(goal: Goal) -> None:
+    failed = after(goal, SALVAGE)
+    assert codes(plan(failed, away())) == set()
+    assert codes(plan(failed, away(HOME - {"a3"}))) == {"WRITES_MISSING"}
+    assert codes(plan(goal, away(frozenset({"a1"}), state=NO_MAJORITY))) == {"WRITES_MISSING"}
+
+
+def test_a_move_whose_last_backup_has_failed_wipes_nothing() -> None:
+    goal = after(Goal("move", hosts=tuple(sorted(HOME)), accept=ATTESTED), SALVAGE)
+    assert codes(plan(goal, away())) == {"WRITES_MISSING"}
+
+
+def test_nobody_is_sent_to_reinstall_a_host_without_a_word_of_its_last_backup() -> None:
+    site = away()
+    site.clusters["new"] = site.clusters["new"]._replace(release="5.5")
+    site.nodes["a1"] = site.nodes["a1"]._replace(release="5.4")
+    planned = plan(WIPING[0], site)
+    assert "VERSION" in codes(planned) and "save_former_production" in planned.warning
+
+
+def test_the_last_backup_by_itself_needs_a_former_production_with_a_majority() -> None:
+    assert plan(Goal("salvage"), away()).steps == (SALVAGE,)
+    assert codes(plan(Goal("salvage"), away(frozenset({"a1"}), state=NO_MAJORITY))) == {"NO_HEALTHY_MEMBER"}
+
+
+def test_a_running_node_is_replaced_after_a_repair_and_only_if_the_copies_are_known() -> None:
+    site, goal = away(frozenset()), Goal("replace", "n", broken="d3", accept=frozenset({"IS_IT_OFF"}))
+    del site.clusters["old"]
+    steps = [one.do for one in plan(goal, site).steps]
+    assert steps.index("join") < steps.index("repair") < steps.index("remove")
+    site.clusters["new"] = site.clusters["new"]._replace(copies=None)
+    assert "COPIES_UNKNOWN" in codes(plan(goal, site))
+
+
+def test_a_run_knows_before_the_join_that_both_sites_may_become_equal() -> None:
+    site, goal = away(), Goal("move", hosts=tuple(sorted(HOME)))
+    site.clusters["new"] = site.clusters["new"]._replace(members=AWAY | {"a1", "a2"})
+    assert move_wording.alarm(goal, site, Plan((Step("back_up", what="new"),))) == ""
+    assert "MAY BE EQUAL" in move_wording.alarm(goal, site, Plan((Step("join", "a3", "new"),)))
+    site.clusters["new"] = site.clusters["new"]._replace(members=AWAY | HOME)
+    assert "ARE EQUAL" in move_wording.alarm(goal, site, Plan(()))
+
+
+@pytest.mark.parametrize(
+    ("goal", "home_nodes", "production", "at_home"),
+    [
+        ("replace", (), {}, True),
+        ("replace", (), {"backup": "b1"}, False),
+        ("replace", (), {"backup": "b1", "home": True}, True),
+        ("replace", ("a1",), {}, False),
+        ("open", (), {}, False),
+        ("open", ("n",), {"backup": "b1"}, True),
+    ],
+)
+def test_the_site_of_a_node(goal: str, home_nodes: tuple[str, ...], production: dict[str, Any], at_home: bool) -> None:
+    log = EventLog({"accepted_fingerprint": "c", "generations": [{"fingerprint": "c", **production}]})
+    assert places.is_at_home(goal, ["n"], home_nodes, log) is at_home
+
+
+def test_commands_for_the_dr_site_only_lead_home_if_they_depend_on_the_host() -> None:
+    assert places.against_away_steps("a1", {"a1": ["lead", "a1"], "d1": ["lead", "d1"]}) == []
+    assert places.against_away_steps("a1", {"a1": ["to-madrid"], "d1": ["to-madrid"]})[0].code == "REDIRECTS_AWAY"
