@@ -29,7 +29,6 @@
   kmsops.fortanix_dsm.canary:
     endpoint:
       address: "{{ witnesses_address }}"
-      port: 443
       host: "{{ (backup_ship_service_name | length > 0) | ternary(backup_ship_service_name, omit) }}"
     ca_path: "{{ backup_ship_api_ca }}"
     api_key: "{{ backup_ship_api_key }}"
