@@ -23,7 +23,7 @@ LAB := lab/lab
 # Debian packages
 FOR_UNITS := openssh-client openssl gnupg iproute2 chromium
 FOR_SANITY := git shellcheck
-FOR_INTEGRATION := openssh-server iproute2 procps gcc libc6-dev
+FOR_INTEGRATION := openssh-server iproute2 procps gcc libc6-dev rclone
 FOR_RULEBOOK := default-jre-headless
 # Two at a time, the longest first
 CHECKS := 'sanity lab-build compat-ends lint types reuse search contract'
@@ -45,7 +45,7 @@ export PYTHONDONTWRITEBYTECODE := 1
 export LC_ALL := C.UTF-8
 
 .PHONY: help venv machine rehearsal test nightly check lint types units contract reuse sanity integration compat compat-ends
-.PHONY: search explore conform outputs payload variables guesses bench-test short-stories stories lab lab-build lab-down lab-selftest truth bench release awx-test lock clean
+.PHONY: search explore conform outputs payload variables guesses bench-test short-stories stories lab lab-build lab-down lab-selftest truth bench bench-store release awx-test lock clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -123,9 +123,12 @@ sanity: venv ## ansible-test sanity, without ignores
 	@requirements/system $(FOR_SANITY)
 	@tests/sanity/run
 
-integration: venv ## Transfers against a real sshd on this machine
+integration: venv ## Transfers against a real sshd and a real S3 server on this machine; with TESTS= also against Azurite
 	@requirements/system $(FOR_INTEGRATION)
-	$(BIN)/python -m pytest -q -n 4 --dist worksteal tests/integration/transfer
+	@requirements/bucket-server s3
+	@$(if $(TESTS),true,requirements/bucket-server azure)
+	$(BIN)/python -m pytest -q -n 4 --dist worksteal $(TESTS) tests/integration/transfer
+	$(BIN)/python -m pytest -q $(TESTS) tests/integration/buckets
 
 bench-test: venv ## The bench itself
 	@requirements/system $(FOR_INTEGRATION)
@@ -178,6 +181,11 @@ guesses: $(LINK) ## Write docs/guesses.md
 
 bench: venv ## Shipping against scp, sftp, rsync, lftp and rclone on five links (ONLY=lan: one; root; see bench/README.md)
 	@bench/bench --only "$(ONLY)" $(ARGS)
+
+bench-store: venv ## Shipping from a bucket against rclone, and what plans and shipments cost in a large store
+	@requirements/system rclone
+	@requirements/bucket-server s3
+	@$(BIN)/python bench/store
 
 # The token is better given in the environment (AWX_TEST_TOKEN), where no list of processes shows it.
 awx-test: export AWX_TEST_URL = $(URL)

@@ -21,6 +21,13 @@ options:
     description: Whether to return every key of the manifests. V(false) is much faster.
     type: bool
     default: true
+  brief:
+    description:
+      - Whether to return the backups in RV(packed) only, for M(kmsops.fortanix_dsm.plan). RV(backups), RV(sites) and
+        RV(table) are then empty.
+    type: bool
+    default: false
+    version_added: 0.2.0
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.store_group
@@ -106,6 +113,11 @@ backups:
       description: Notes about the backup, each with the person, the time, and the text as C(why).
       type: list
       elements: dict
+    suspect:
+      description: Why the backup is suspect, each reason with code and message. Empty if it is not, or was cleared.
+      type: list
+      elements: dict
+      version_added: 0.2.0
     reasons:
       description: Problems of the backup.
       type: list
@@ -121,6 +133,11 @@ backups:
         impossible).
       type: list
       elements: dict
+packed:
+  description: What plans need to know about the backups. Its format is private, and can change at any time.
+  returned: brief is true
+  type: str
+  version_added: 0.2.0
 incoming:
   description: IDs of unfinished transfers. They do not count as backups.
   returned: success
@@ -180,7 +197,7 @@ table:
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.info import info
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.info import brief_info, info
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import ONE_NAME, chosen, store_spec
 
 
@@ -189,12 +206,15 @@ def argument_spec() -> dict[str, t.Any]:
     return {
         **store_spec("cluster", "parts"),
         "details": {"type": "bool", "default": True},
+        "brief": {"type": "bool", "default": False},
     }
 
 
 def body(shell: Shell) -> Outcome:
     """Read the catalogue."""
     params = shell.params
+    if params["brief"]:
+        return Outcome(False, **brief_info(params["store"], **chosen(params)))
     found = info(params["store"], **chosen(params), details=params["details"], require=params["require"])
     return Outcome(False, **found)
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_pin
-short_description: Pin a stored backup or add a note to it
+short_description: Pin a stored backup, clear a suspect one, or add a note
 version_added: 0.1.0
 description:
   - Records who pinned a backup and why. M(kmsops.fortanix_dsm.backup_prune) never deletes pinned backups.
@@ -26,8 +26,10 @@ options:
       - V(unpinned) removes the pin and the release.
       - V(released) removes the pin and allows deletion even if the backup was reserved for a DR node.
       - V(noted) only records O(why) as a note.
+      - V(cleared) says that a suspect backup is good. This also clears the backups in the store that are suspect for
+        the same reasons and have a similar size. It is recorded in the event log, and cannot be undone.
     type: str
-    choices: [pinned, unpinned, released, noted]
+    choices: [pinned, unpinned, released, noted, cleared]
     default: pinned
   who:
     description: Name of the person who requests this.
@@ -70,6 +72,12 @@ pinned:
   description: Whether the backup is pinned now.
   returned: success
   type: bool
+cleared:
+  description: IDs of the backups that are no longer suspect.
+  returned: state is cleared
+  type: list
+  elements: str
+  version_added: 0.2.0
 """
 
 import time
@@ -78,6 +86,7 @@ import typing as t
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_seconds, utc_text
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.clearing import clear
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
     chosen_store,
@@ -91,7 +100,11 @@ def argument_spec() -> dict[str, t.Any]:
     return {
         **store_spec("cluster"),
         "id": {"type": "str", "required": True},
-        "state": {"type": "str", "choices": ["pinned", "unpinned", "released", "noted"], "default": "pinned"},
+        "state": {
+            "type": "str",
+            "choices": ["pinned", "unpinned", "released", "noted", "cleared"],
+            "default": "pinned",
+        },
         "who": {"type": "str", "required": True},
         "why": {"type": "str", "required": True},
         "until": {"type": "str"},
@@ -111,6 +124,11 @@ def body(shell: Shell) -> Outcome:
     if not params["who"].strip() or not params["why"].strip():
         raise Refused("who or why is empty.", "BAD_OPTION", "Set who to the name of the person, and why to the reason.")
     store = chosen_store(params)
+    if params["state"] == "cleared":
+        cleared = clear(store, params["id"], params["who"], params["why"], not shell.check_mode)
+        pinned = store.entry(params["id"]).notes.pin is not None
+        told = {"cluster_id": store.identity.cluster_id, "pinned": pinned, "cleared": cleared}
+        return Outcome(bool(cleared), before={"suspect": cleared}, after={"suspect": []}, **told)
     saying = Saying(params["who"], utc_text(time.time()), params["why"], params["until"])
     before, after = store.note(params["id"], params["state"], saying, not shell.check_mode)
     return Outcome(

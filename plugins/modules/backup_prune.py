@@ -17,6 +17,9 @@ description:
     open, and every golden copy of a DR node, even if it failed verification, unless it was released.
   - Unless they were released, the backups that a recovery would try first on each machine and DSM release also stay,
     and so do those of a cluster that was never accepted as production.
+  - The newest backup that a rehearsal or a recovery has proved is never deleted.
+  - Suspect backups (see M(kmsops.fortanix_dsm.backup_ship)) do not count as copies. While the newest backup is suspect,
+    only failed and suspect ones are deleted for space.
   - Backups with the same content count as one, which is as old as its first publication. Names and file times do not
     matter. Pins and golden marks of either one apply.
   - Only verified copies count. Copies are ordered by their number in the store. The age of a backup is the time from
@@ -133,7 +136,7 @@ plan:
       description: Whether the backup is deleted.
       type: bool
     verdict:
-      description: V(ok), V(failed) or V(unverified).
+      description: V(ok), V(failed), V(unverified) or V(suspect).
       type: str
     bytes:
       description: Size of the backup.

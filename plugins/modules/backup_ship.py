@@ -11,8 +11,8 @@ short_description: Ship backups to the out-of-region store, or copy one to the n
 version_added: 0.1.0
 description:
   - Runs on the store. With O(state=published) it pulls every backup that is missing in the store from the sources, over
-    SFTP with pinned host keys or from a local drop box, and publishes each one after it was completely transferred and
-    checked.
+    SFTP with pinned host keys, from a bucket or from a local drop box, and publishes each one after it was completely
+    transferred and checked.
   - A backup is a file, a directory, several files or one directory a node. Names and formats do not matter. Backups
     that are empty, still growing, truncated, or that contain devices or links out of their directory are refused.
   - Data is written first, then synced and renamed, and the manifest is written last. The next run continues an
@@ -25,6 +25,14 @@ description:
     are stored with the backup, even if they arrive later. Signatures are not verified.
   - Backups smaller than 64 KiB and smaller than a hundredth of the largest one next to them are refused as
     V(TOO_SMALL), unless O(accept) contains that code.
+  - A delivery that is unlike the backups before it (another format, less than a third of their size, the name of an
+    earlier one with an ending added, or far more of them than O(cron_schedule) explains) is published as suspect, and
+    the module fails with the soft reason V(SUSPECT). Nothing relies on such a backup until a rehearsal has proved it or
+    M(kmsops.fortanix_dsm.backup_pin) has cleared it. If it does not fit, it stays at the source, and no space is
+    requested for it unless O(accept) contains V(SUSPECT_NO_ROOM).
+  - A backup that unpacks to more than 128 MiB plus a hundred times its size is refused as V(UNPACKS_TOO_LARGE).
+  - Deliveries with the word C(audit) in their name are taken for backups of the audit log, and are ignored unless
+    O(sources[].path) has that word in the same place.
   - After a recovery, a backup belongs to the cluster that delivers to its directory. In a directory that two clusters
     share, backups are told apart by their time, with a warning. While the other cluster is known to run, they are
     refused as V(SHARED_DIRECTORY), unless O(accept) contains that code or O(identify_argv) is set.
@@ -38,10 +46,13 @@ description:
     freed space for it.
 options:
   state:
-    description: V(published) pulls into the store. V(staged) copies the backup O(id) from the store to the host
-      O(push).
+    description:
+      - V(published) pulls into the store.
+      - V(staged) copies the backup O(id) from the store to the host O(push).
+      - V(listed) only checks that O(sources) can be listed and read, and returns RV(at_sources). The store does not
+        have to exist.
     type: str
-    choices: [published, staged]
+    choices: [published, staged, listed]
     default: published
   cluster:
     description:
@@ -78,11 +89,49 @@ options:
     type: list
     elements: dict
     default: []
-    suboptions:
+    suboptions: &source
       host:
-        description: Host name or address. If omitted, O(sources[].path) is a directory on the store itself (a drop
-          box).
+        description: Host name or address. Without it and O(sources[].bucket), O(sources[].path) is a directory on the
+          store itself (a drop box).
         type: str
+      bucket:
+        description: A bucket of S3 or a container of Azure Blob Storage. O(sources[].path) is a pattern for its keys.
+        type: dict
+        version_added: 0.2.0
+        suboptions:
+          type:
+            description: The kind of service.
+            type: str
+            choices: [s3, azure]
+            required: true
+          name:
+            description: Name of the bucket or container.
+            type: str
+            required: true
+          endpoint:
+            description: URL of the service. Required for Azure (C(https://ACCOUNT.blob.core.windows.net)). The default
+              for S3 is Amazon.
+            type: str
+          region:
+            description: Region of an S3 bucket.
+            type: str
+          ca_file:
+            description: File on the store with the CA of the endpoint. Defaults to the CAs of the system.
+            type: path
+          credentials_file:
+            description: JSON file on the store (mode C(0600)) in the format of O(bucket_credentials).
+            type: path
+          use_instance_role:
+            description: Whether to use the role or managed identity of the store's machine instead of credentials.
+            type: bool
+            default: false
+      audit_log:
+        description:
+          - Whether backups of the audit log are delivered to the same place. Then every delivery is suspect, unless
+            their names tell them apart or O(extend_exclude) is set.
+        type: bool
+        default: false
+        version_added: 0.2.0
       port: &port
         description: SSH port.
         type: int
@@ -135,6 +184,28 @@ options:
           - Known hosts file on the store, in OpenSSH format. As with C(ssh), an entry without a port also applies to
             other ports, unless the file has an entry for that port.
         type: path
+  skipped_sources:
+    description:
+      - Locations that only another cluster has delivered to, in the format of O(sources). Nothing is pulled from them.
+      - Deliveries there that the store lacks are reported. If they are newer than all backups of O(cluster), the module
+        fails with the soft reason V(SOURCE_SKIPPED). Locations that cannot be read are ignored.
+    type: list
+    elements: dict
+    default: []
+    version_added: 0.2.0
+    suboptions: *source
+  bucket_credentials:
+    description:
+      - Credentials by the name of the bucket, C(access_key_id), C(secret_access_key) and optionally C(session_token)
+        for S3, C(sas_token) for Azure. They take precedence over O(sources[].bucket.credentials_file).
+    type: dict
+    version_added: 0.2.0
+  brief:
+    description: Whether to leave the backups that the store has already out of RV(backups), and all of them out of
+      RV(at_sources). This is faster in a large store.
+    type: bool
+    default: false
+    version_added: 0.2.0
   exclude:
     description:
       - File names to ignore if a wildcard in O(sources[].path) matches them. Supports the same wildcards and ignores
@@ -318,6 +389,7 @@ options:
 requirements:
   - Python 3.9 or newer on the store
   - paramiko 3.5 or newer on the store, if a source or a target is another host
+  - rclone 1.60 or newer on the store, if a source is a bucket
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.accept
   - kmsops.fortanix_dsm.attributes
@@ -420,6 +492,12 @@ backups:
       description: Value of O(sealed_for).
       type: list
       elements: dict
+    suspect:
+      description: How it differed from the backups before it when it arrived, each with code and message.
+      returned: it did
+      type: list
+      elements: dict
+      version_added: 0.2.0
     provenance:
       description: How it is known that the backup belongs to this cluster.
       type: str
@@ -501,9 +579,9 @@ excluded:
 at_sources:
   description:
     - All deliveries at each source that could be read, including refused ones. Use it for O(there_before). Empty unless
-      in check mode.
+      in check mode or with O(state=listed).
     - If the module fails, the list is in C(details.at_sources).
-  returned: state is published
+  returned: state is not staged
   type: list
   elements: dict
   contains:
@@ -533,9 +611,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import fill_template
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.push import stage
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.ship import ship
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.ship import list_sources, ship
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.companions import EXCLUDE
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
+    bucket_spec,
     login_spec,
     store_spec,
     transfer_spec,
@@ -552,7 +631,10 @@ def argument_spec() -> dict[str, t.Any]:
         "members": {"type": "list", "elements": "dict", "default": []},
     }
     source = {
+        **login_spec(),
         "host": {"type": "str"},
+        "bucket": {"type": "dict", "options": bucket_spec()},
+        "audit_log": {"type": "bool", "default": False},
         "user": {"type": "str"},
         "path": {"type": "str", "required": True},
         "layout": {"type": "str", "choices": ["single", "per_node", "together"], "default": "single"},
@@ -577,12 +659,15 @@ def argument_spec() -> dict[str, t.Any]:
         "path": {"type": "str", "required": True},
     }
     return {
-        "state": {"type": "str", "choices": ["published", "staged"], "default": "published"},
+        "state": {"type": "str", "choices": ["published", "staged", "listed"], "default": "published"},
         **store_spec("new", "run"),
         **transfer_spec(),
         "cluster": {"type": "dict", "options": cluster},
         "cluster_id": {"type": "str"},
-        "sources": {"type": "list", "elements": "dict", "default": [], "options": {**login_spec(), **source}},
+        "sources": {"type": "list", "elements": "dict", "default": [], "options": source},
+        "skipped_sources": {"type": "list", "elements": "dict", "default": [], "options": source},
+        "bucket_credentials": {"type": "dict", "no_log": True},
+        "brief": {"type": "bool", "default": False},
         "exclude": {"type": "list", "elements": "str", "default": [*EXCLUDE]},
         "extend_exclude": {"type": "list", "elements": "str", "default": []},
         "sealed_for": {"type": "list", "elements": "dict", "default": [], "options": sealed},
@@ -608,6 +693,8 @@ def body(shell: Shell) -> Outcome:
         changed, returns = stage(shell.params, not shell.check_mode)
         there = {"staged": returns["staged"]["directory"]}
         return Outcome(changed, before={"staged": None} if changed else there, after=there, **returns)
+    if shell.params["state"] == "listed":
+        return Outcome(False, at_sources=list_sources(shell.params))
     changed, returns = ship(shell.params, not shell.check_mode, _identify(shell))
     for note in returns["notes"]:
         shell.warn(note)
@@ -630,7 +717,11 @@ def main() -> None:
     run_module(
         argument_spec(),
         body,
-        required_if=[("state", "published", ["cluster", "sources"]), ("state", "staged", ["id", "push"])],
+        required_if=[
+            ("state", "published", ["cluster", "sources"]),
+            ("state", "staged", ["id", "push"]),
+            ("state", "listed", ["sources"]),
+        ],
     )
 
 

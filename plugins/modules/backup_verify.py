@@ -15,6 +15,8 @@ description:
     of contents).
   - Fails closed. Backups that are unreadable, empty, foreign, invalid or written by a newer release count as failed.
     The module also fails if the store has no published backup.
+  - Unless O(ids) is set, it fails with the soft reason V(SUSPECT) while the newest backup is suspect (see
+    M(kmsops.fortanix_dsm.backup_ship)). Suspect backups do not count for O(max_age) and O(cron_schedule).
   - Each result is recorded in the event log. This is not reported as a change.
   - Each manifest is compared with the event log entry from the publication of the backup. If they differ, the backup is
     reported as C(TAMPERED), even if the checksum of the manifest is correct.

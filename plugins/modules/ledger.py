@@ -37,13 +37,20 @@ options:
     type: bool
     default: true
     version_added: 0.2.0
+  brief:
+    description:
+      - Whether to shorten RV(folded.backups), and to leave RV(folded.pruned) empty. Of backups in a row with the same
+        cluster, directory and verdict, only the first, the last and those that were restored are returned.
+    type: bool
+    default: false
+    version_added: 0.2.0
   kind:
     description:
       - Kind of the event. Required with O(state=appended).
       - V(observed_members) requires C(members) and C(fingerprint) in O(data). V(restored) requires C(backup),
         C(fingerprint) and C(drill). If C(drill) is false, the cluster has a new generation. V(proved) requires
         C(backup). V(fenced) and V(accepted) require C(fingerprint). V(no_room) refers to a delivery and not to a
-        backup.
+        backup. V(cleared) requires C(by); M(kmsops.fortanix_dsm.backup_pin) records it.
     type: str
     choices:
       - observed_members
@@ -62,6 +69,7 @@ options:
       - accepted
       - pruned
       - no_room
+      - cleared
   subject:
     description: The node, backup or cluster that the event refers to. Required with O(state=appended).
     type: str
@@ -277,6 +285,7 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.disk import unwritable
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.brief import shortened
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.events import KINDS, STATE_KINDS, Chain
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import fold
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger_repair import repair
@@ -295,6 +304,7 @@ def argument_spec() -> dict[str, t.Any]:
         **store_spec("cluster", "new", "run"),
         "state": {"type": "str", "choices": ["read", "appended", "verified", "repaired"], "default": "read"},
         "events": {"type": "bool", "default": True},
+        "brief": {"type": "bool", "default": False},
         "kind": {"type": "str", "choices": list(KINDS)},
         "subject": {"type": "str"},
         "data": {"type": "dict", "default": {}},
@@ -336,7 +346,7 @@ def _append(shell: Shell) -> Outcome:
         after=state,
         appended=new,
         event=event.as_dict(),
-        **_common(store, chain),
+        **_common(store, chain, shell),
     )
 
 
@@ -364,7 +374,7 @@ def _repair(shell: Shell) -> Outcome:
         unverified=list(repaired.unverified),
         gone=list(repaired.gone),
         damaged_file=damaged_file,
-        **_common(store, chain),
+        **_common(store, chain, shell),
     )
 
 
@@ -373,24 +383,25 @@ def _read(shell: Shell) -> Outcome:
     checked = params["state"] == "verified"
     store = chosen_store(params) if checked else ClusterStore.find(params["store"], **chosen(params))
     if store is None:
-        return Outcome(False, events=[], **_common(None, Chain()))
+        return Outcome(False, events=[], **_common(None, Chain(), shell))
     chain = store.ledger.trusted() if checked else store.ledger.chain()
     if chain.problems:
         shell.warn(f"The event log is damaged after {len(chain.events)} events. {store.ledger.remedy}")
     if params["events"]:
-        return Outcome(False, events=[event.as_dict() for event in chain.events], **_common(store, chain))
-    common = _common(store, chain)
+        return Outcome(False, events=[event.as_dict() for event in chain.events], **_common(store, chain, shell))
+    common = _common(store, chain, shell)
     common["folded"]["pruned"] = {}
     return Outcome(False, events=[], **common)
 
 
-def _common(store: ClusterStore | None, chain: Chain) -> dict[str, t.Any]:
+def _common(store: ClusterStore | None, chain: Chain, shell: Shell) -> dict[str, t.Any]:
+    folded = fold(chain.events).as_dict()
     return {
         "cluster_id": store.identity.cluster_id if store else None,
         "known": store is not None,
         "head": chain.head.as_dict() if chain.head else None,
         "problems": [{"code": item.code, "message": item.message} for item in chain.problems],
-        "folded": fold(chain.events).as_dict(),
+        "folded": shortened(folded) if shell.params["brief"] else folded,
         "unwritable": unwritable(store.root) if store else "",
     }
 

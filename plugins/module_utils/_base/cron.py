@@ -88,13 +88,27 @@ class Schedule(NamedTuple):
                 return past[-1]
         return None
 
+    def firings_between(self, start: datetime, end: datetime, enough: int) -> int:
+        """Return the number of firings after ``start`` and up to ``end``, or ``enough`` if there are more."""
+        if self.every is not None:
+            return max(0, min(enough, (end - start) // self.every + 1))
+        found, day, first = 0, end.astimezone(self.zone).date(), start.astimezone(self.zone).date()
+        while day >= first and found < enough:
+            found += sum(start < firing <= end for firing in self._firings(day))
+            day -= timedelta(days=1)
+        return min(found, enough)
+
     def _firings(self, day: date) -> list[datetime]:
-        """Return all firings on a day, in UTC and in order, without times that a clock change skips."""
+        """Return all firings on a day, in UTC and in order.
+
+        A time that a clock change skips does not fire, and one that it repeats fires twice.
+        """
         if not self.fires_on(day):
             return []
-        clock = [time(hour, minute) for hour in sorted(self.hours) for minute in sorted(self.minutes)]
+        folds = (0,) if self.zone is timezone.utc else (0, 1)
+        clock = [time(hour, minute, fold=fold) for hour in self.hours for minute in self.minutes for fold in folds]
         found = [datetime.combine(day, one, self.zone).astimezone(timezone.utc) for one in clock]
-        return [firing for firing, one in zip(found, clock) if firing.astimezone(self.zone).time() == one]
+        return sorted({firing for firing, one in zip(found, clock) if firing.astimezone(self.zone).time() == one})
 
 
 def parse(text: str) -> Schedule:

@@ -10,6 +10,7 @@ import contextlib
 import errno
 import hashlib
 import os
+import shlex
 import shutil
 import typing as t
 
@@ -20,6 +21,10 @@ from .files import sync_directory, write_atomic
 FULL = frozenset((errno.ENOSPC, errno.EDQUOT, errno.EFBIG))
 #: errno values for missing permissions and for read-only or failing disks
 UNWRITABLE = frozenset((errno.EROFS, errno.EACCES, errno.EPERM, errno.EIO))
+#: errno values of file systems that lack an operation, such as locks
+UNSUPPORTED = frozenset((errno.ENOLCK, errno.ENOSYS, errno.EOPNOTSUPP, errno.EINVAL, errno.EXDEV))
+#: Most bytes of a file that is read as a whole. No document of a store comes near this.
+LARGEST = 512 << 20
 #: Bytes per read
 PIECE = 4 << 20
 #: Bytes that the kernel is told to read ahead
@@ -38,19 +43,42 @@ def store_full(path: str, error: BaseException) -> Refused:
 
 def store_unwritable(path: str, error: OSError) -> Refused:
     """The error for a store that cannot be written although it has space (code STORE_UNWRITABLE)."""
+    directory = shlex.quote(os.path.dirname(path))
     return Refused(
         f"{path} cannot be written: {error.strerror or error}.",
         "STORE_UNWRITABLE",
-        f"Check whether its file system is mounted read-only ('findmnt -T {os.path.dirname(path)}'; the kernel does "
+        f"Check whether its file system is mounted read-only (findmnt -T {directory}; the kernel does "
         "that when a disk fails, see 'dmesg'), who owns it ('ls -ld') and whether it is immutable ('lsattr -d'). Fix "
         "this, then run this again. Backups that were published before are untouched.",
     )
+
+
+def unsupported(path: str, operation: str, error: OSError) -> Refused:
+    """The error for a file system that lacks an operation (code STORE_FILE_SYSTEM)."""
+    return Refused(
+        f"The file system of {path} ({_file_system(path)}) cannot {operation}: {error.strerror or error}.",
+        "STORE_FILE_SYSTEM",
+        "Put the store on a local file system, or on NFS with locking. SMB and mounted buckets do not work.",
+    )
+
+
+def _file_system(path: str) -> str:
+    """Return the type of the file system of a path."""
+    real, found = os.path.join(os.path.realpath(path), ""), ("", "of an unknown type")
+    with contextlib.suppress(OSError), open("/proc/self/mounts", encoding="utf-8", errors="replace") as mounts:
+        for _device, place, kind, *_options in map(str.split, mounts):
+            top = os.path.join(place.replace("\\040", " "), "")
+            if real.startswith(top) and len(top) >= len(found[0]):
+                found = top, kind
+    return found[1]
 
 
 def not_written(path: str, error: OSError) -> Exception:
     """Return the error that explains why a file was not written, or the original one if it has another cause."""
     if error.errno in FULL:
         return store_full(path, error)
+    if error.errno in UNSUPPORTED:
+        return unsupported(path, "set the mode of a file, rename it, or flush its directory", error)
     return store_unwritable(path, error) if error.errno in UNWRITABLE else error
 
 
@@ -77,6 +105,8 @@ def read_bytes(path: str) -> bytes:
         descriptor = os.open(path, os.O_RDONLY | os.O_CLOEXEC)
         try:
             size = os.fstat(descriptor).st_size
+            if size > LARGEST:
+                raise OSError(errno.EFBIG, f"it has {size} bytes, far more than such a file can have")
             pieces = [os.read(descriptor, size + 1)]
             while len(pieces[-1]) > 0 and sum(map(len, pieces)) != size:
                 pieces.append(os.read(descriptor, 1 << 20))

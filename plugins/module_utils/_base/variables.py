@@ -130,7 +130,14 @@ VARIABLES = (
         "dict",
         "from `dsm_backup.scp`",
         "Directory on this host that DSM delivers backups to: `path`, and `name` (of this host), `address`, `port`, "
-        "`user` and `layout`; also `host_key_file`, the public SSH host key, where it is not in `/etc/ssh`.",
+        "`user` and `layout`; also `host_key_file`, the public SSH host key, where it is not in `/etc/ssh`. For a "
+        "[bucket](buckets.md), `bucket` and `path`.",
+    ),
+    Variable(
+        "dsm_bucket_credentials",
+        "dict",
+        "",
+        "Credentials that can only read, by the name of the [bucket](buckets.md). Keep them in a vault.",
     ),
     Variable(
         "dsm_backup_schedule",
@@ -250,6 +257,9 @@ VARIABLES = (
         "dsm_cluster_id", "str", "", "ID of the cluster in the store. Required if the store holds several clusters."
     ),
     Variable("dsm_keep", "int", "`3`", "Number of newest verified copies that are always kept."),
+    Variable(
+        "dsm_keep_within", "int", "`0`", "`dsm_max_copies` deletes no backups that are younger than this, in seconds."
+    ),
     Variable("dsm_max_age", "int", "`0`", "Delete backups older than this, in seconds. No age limit when 0."),
     Variable(
         "dsm_max_copies", "int", "`0`", "Delete a backup once this many newer verified copies exist. No limit when 0."

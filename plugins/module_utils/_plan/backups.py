@@ -15,6 +15,9 @@ import typing as t
 from .site import NO_SEATS, Backup, Cluster, Node, Seat, Site
 from .steps import NEWEST, Wish
 
+#: Most backups of an unknown release that are kept for one seat. The oldest are the most likely to open.
+UNKNOWN_KEPT = 48
+
 
 def newest_first(site: Site) -> list[Backup]:
     """Return the backups of all clusters that were production. Those of a later one count as newer."""
@@ -25,7 +28,7 @@ def newest_first(site: Site) -> list[Backup]:
 
 def golden(backups: t.Iterable[Backup], node: Node, cluster: str) -> Backup | None:
     """Return the newest backup of a cluster that surely opens on a node, if none did not open there since."""
-    backups = tuple(backups)
+    backups = tuple(one for one in backups if not one.suspect)
     failed = max((one.number for one in backups if node.seat.among(one.failed)), default=0)
     sure = [one for one in backups if node.seat.among(one.sealed) and one.cluster == cluster and one.whole is not False]
     return next((one for one in reversed(sure) if not 0 < one.number <= failed), None)
@@ -50,7 +53,8 @@ def best(site: Site, node: Node, wish: Wish = NEWEST) -> Backup | None:
     """
     requested = _requested(site, wish)
     left = [one for one in requested if one.number not in wish.tried and untried(one, node)]
-    found = [one for one in left if node.seat.among(one.copies)]
+    # A person takes a suspect backup by its ID.
+    found = [one for one in left if node.seat.among(one.copies) and (wish.only or not one.suspect)]
     if _failed_since_preparation(requested, node, wish):
         found.sort(key=lambda one: not surely(one, node))
     return next(iter(found), None)
@@ -82,11 +86,12 @@ def may_try(backup: Backup, node: Node, tried: int, limit: int) -> bool:
 def doubtful(site: Site, node: Node, wish: Wish = NEWEST) -> Backup | None:
     """Return the newest backup that could open against all records. They can be wrong, so a person may try.
 
-    Those that did not open in an earlier run come last: the cause may have been an HSM that was not reachable.
+    Those that did not open in an earlier run come later: the cause may have been an HSM that was not reachable.
+    Suspect ones come last.
     """
     left = [one for one in _requested(site, wish) if one.number not in wish.tried]
     possible = [one for one in left if untried(one._replace(failed=NO_SEATS), node)]
-    return min(possible, key=lambda one: node.seat.among(one.failed), default=None)
+    return min(possible, key=lambda one: (bool(one.suspect), node.seat.among(one.failed)), default=None)
 
 
 def kind(backup: Backup, node: Node) -> str:
@@ -112,6 +117,8 @@ def passed_over(site: Site, node: Node, chosen: int, wish: Wish = NEWEST) -> t.I
         if one.number == chosen:
             return
         code, why = against(one, node) if wish.allows(one) else ("NOT_ASKED", "an older one was requested")
+        if one.suspect and not code:
+            code, why = "SUSPECT", f"it is suspect: {one.suspect}. To take it, add -e dsm_backup_id={one.name}"
         yield PassedOver(one, code or "KEY_DID_NOT_OPEN", why or "a newer one did not open, so a sure one comes first")
 
 
@@ -177,7 +184,7 @@ def newer_delivery(backup: Backup, wish: Wish, site: Site) -> Backup | None:
 
 def as_good(site: Site, node: Node, here: Cluster) -> bool:
     """Whether the store has a whole backup that is as new as a recovery, and surely opens on its node."""
-    sure = (one for one in newest_first(site) if surely(one, node) and untried(one, node))
+    sure = (one for one in newest_first(site) if surely(one, node) and untried(one, node) and not one.suspect)
     return any(one.whole and not newer_than(here.restored, one.content, site) for one in sure)
 
 
@@ -188,14 +195,28 @@ def worth_keeping(site: Site) -> list[Backup]:
 
 def needs(site: Site) -> t.Iterator[tuple[Backup, Seat | None]]:
     """Yield the newest backup, and for each seat the newest that may open and the newest that surely opens."""
-    known = newest_first(site)
+    known = [one for one in newest_first(site) if not one.suspect]
     # The newest one records who has a copy of the master key, even if it is damaged.
     yield from ((one, None) for one in known[:1] + _dependable(known))
     for seat in sorted(NO_SEATS.union(*(one.copies for one in known), *(one.sealed for one in known))):
         node = Node(seat.machine, seat.machine, seat.release)
-        may = (one for one in known if seat in one.copies and untried(one._replace(whole=None), node))
+        may = [one for one in known if seat in one.copies and untried(one._replace(whole=None), node)]
         sure = (one for one in known if surely(one, node))
-        yield from ((one, seat) for one in _dependable(may) + _dependable(sure))
+        yield from ((one, seat) for one in _dependable(may) + _dependable(sure) + _around_upgrade(may, seat))
+
+
+def _around_upgrade(may: t.Sequence[Backup], seat: Seat) -> list[Backup]:
+    """Return the last backup that is known to have the release of a seat, and those of an unknown release after it.
+
+    Backups that are shipped after an upgrade may have been made before or after it. Nobody knows which of them open.
+
+    :param may: the backups that may open there, newest first
+    """
+    certain = _dependable(one for one in may if one.release)
+    if not seat.release or not certain:
+        return []
+    unknown = may[: may.index(certain[0])]
+    return certain + [one for one in unknown if one.whole is not False][-UNKNOWN_KEPT:]
 
 
 def _dependable(candidates: t.Iterable[Backup]) -> list[Backup]:

@@ -77,6 +77,7 @@ def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, time
                 taken=f"{taken:%Y-%m-%dT%H:%M:%SZ}" if taken else "",
                 old=bool(taken and now and (now - taken).total_seconds() > times.max_age),
                 delivered=_delivered(one),
+                suspect=", and ".join(why["message"] for why in one.get("suspect") or ()),
             )
         )
     return tuple(found)
@@ -111,7 +112,7 @@ def waiting(result: Result, log: EventLog, known: Identities) -> tuple[Backup, .
 def undelivered(result: Result) -> tuple[Reason, ...]:
     """Return why the store cannot read the host that gets the backups. One without a finished backup is no problem."""
     told = passed_on(result, "the store says", "STORE_NOT_READY", "run ship_backups") if result.get("failed") else []
-    return tuple(one for one in told if one.code not in ("SOURCE_EMPTY", "GROWING", "SHARED_DIRECTORY"))
+    return tuple(one for one in told if one.code not in ("SOURCE_EMPTY", "GROWING", "SHARED_DIRECTORY", "SUSPECT"))
 
 
 def era_of(cluster: str, moment: datetime.datetime | None, log: EventLog, rotated: datetime.datetime | None) -> int:

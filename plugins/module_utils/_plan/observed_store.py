@@ -43,7 +43,13 @@ def _for_recovery(entries: t.Sequence[Entry], state: Folded, rotated_at: str) ->
     # Equal backups count as one, which arrived with the first of them.
     arrival = {one.content: one.first[0] for one in sorted(entries, key=lambda one: one.first, reverse=True)}
     catalogue = [
-        dict(describe(one.manifest, one.pairs), published=True, verdict=one.verdict, sequence=arrival[content])
+        dict(
+            describe(one.manifest, one.pairs),
+            published=True,
+            verdict=one.verdict,
+            sequence=arrival[content],
+            suspect=(),
+        )
         for content, one in {one.content: one for one in entries}.items()
         if content and one.manifest
     ]

@@ -17,7 +17,9 @@ from .._cluster import topology, versions
 from .._plan.backups import best, passed_over
 from .._plan.site import Node, Site
 from .._report.formatting import count
-from . import app, values
+from .._ship import bucket_settings
+from .._ship.plan import place_of
+from . import app, derived, values
 
 Known = t.Mapping[str, t.Any]
 
@@ -209,8 +211,8 @@ def directory_problems(production: t.Iterable[Known], recovery: t.Iterable[Known
     :param production: sources of its backups
     :param recovery: ``dsm_recovery_sources``
     """
-    used = {(str(one.get("address") or ""), str(one.get("path"))) for one in production}
-    shared = [one["path"] for one in recovery if (str(one.get("address") or ""), str(one.get("path"))) in used]
+    used = {place_of(one) for one in production}
+    shared = [one["path"] for one in recovery if place_of(one) in used]
     if not shared:
         return []
     return Reasons.of(
@@ -220,6 +222,59 @@ def directory_problems(production: t.Iterable[Known], recovery: t.Iterable[Known
         "change dsm_recovery_backup and dsm_recovery_sources to a directory of their own",
         hard=False,
     )
+
+
+def audit_problems(sources: t.Sequence[Known], given: Known, configs: t.Iterable[Known]) -> list[Reason]:
+    """Find sources that would take backups of the audit log for backups of the database.
+
+    :param sources: of production and of a recovery
+    :param given: the variables of the site
+    :param configs: results of ``backup_config`` in check mode, with the sections that production has now
+    """
+    if given.get("dsm_backup_exclude"):
+        return []
+    sections = [
+        (given.get("dsm_backup"), given.get("dsm_audit_backup")),
+        (given.get("dsm_recovery_backup") or given.get("dsm_backup"), given.get("dsm_recovery_audit_backup")),
+        *((one["before"].get("backup"), one["before"].get("auditBackup")) for one in configs if one.get("before")),
+    ]
+    shared = [one["path"] for one in sources if any(derived.takes_audit_logs(one, *both) for both in sections)]
+    if not shared:
+        return []
+    return Reasons.of(
+        "AUDIT_LOG_IN_BACKUPS",
+        f"backups of the database and of the audit log are both delivered to {', '.join(dict.fromkeys(shared))}, so "
+        "that a recovery could restore one that has no keys",
+        "give the audit log a directory of its own (dsm_audit_backup, then configure_backup), or name its files in "
+        "dsm_backup_exclude",
+    )
+
+
+def bucket_problems(sources: t.Iterable[Known], credentials: t.Any, listings: t.Iterable[Known]) -> list[Reason]:
+    """Find buckets with wrong settings or without credentials, and then those that the store cannot read.
+
+    :param credentials: ``dsm_bucket_credentials``
+    :param listings: results of ``backup_ship`` with the state ``listed``
+    """
+    reasons = Reasons()
+    for bucket in (one["bucket"] for one in sources if one.get("bucket")):
+        if not isinstance(bucket, t.Mapping):
+            reasons.add("BUCKET_INVALID", "bucket of a source is no dictionary", "write it as in docs/buckets.md")
+            continue
+        name, wrong = bucket_settings.place(bucket), "; ".join(bucket_settings.mistakes(bucket))
+        its = credentials.get(bucket.get("name")) if isinstance(credentials, t.Mapping) and not wrong else None
+        lacking = [] if bucket.get("credentials_file") else bucket_settings.lacking(bucket, its)
+        if wrong:
+            reasons.add("BUCKET_INVALID", f"bucket {name}: {wrong}", "write it as in docs/buckets.md")
+        elif lacking:
+            remedy = f"add credentials that can only read to dsm_bucket_credentials, below {bucket['name']}"
+            reasons.add("BUCKET_CREDENTIALS", f"bucket {name} has no {' and no '.join(lacking)}", remedy)
+    failed = [one for one in listings if one.get("error_code")]
+    # The first shipment installs rclone.
+    return reasons or [
+        Reason(one["error_code"], _said(one), str(one.get("remedy")).rstrip("."), hard=one["error_code"] != "NO_RCLONE")
+        for one in failed
+    ]
 
 
 def container_problems(given: Known) -> list[Reason]:

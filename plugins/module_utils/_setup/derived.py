@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import posixpath
 import typing as t
 
 from .._base import names
@@ -20,7 +21,30 @@ def address(host: str, known: Known) -> str:
 
 
 def source(host: str, known: Known) -> dict[str, t.Any]:
-    """Return ``dsm_backup_source``. The default is the destination in ``dsm_backup.scp``, if that has path and user."""
+    """Return ``dsm_backup_source``. The default is the destination in ``dsm_backup.scp``, if that has path and user.
+
+    ``audit_log`` says that the backups of the audit log are delivered there, too.
+    """
+    found = _source(host, known)
+    is_shared = takes_audit_logs(found, known.get("dsm_backup"), known.get("dsm_audit_backup"))
+    return {"audit_log": True, **found} if is_shared else found
+
+
+def takes_audit_logs(source: Known, backup: t.Any, audit_backup: t.Any) -> bool:
+    """Whether both kinds of backups have one destination, and a source takes every name in it."""
+    same_place = _destination(backup) == _destination(audit_backup) != ()
+    return same_place and str(source.get("path")).endswith(f"{_destination(backup)[-1]}/*")
+
+
+def _destination(section: t.Any) -> tuple[str, ...]:
+    """Return server and directory of a backup section of ``config.yaml``; empty if it has none."""
+    scp = section.get("scp") if isinstance(section, t.Mapping) and section.get("state") != "absent" else None
+    if not isinstance(scp, t.Mapping) or not scp.get("path"):
+        return ()
+    return names.spelling(str(scp.get("server_ip"))), posixpath.normpath(str(scp["path"]))
+
+
+def _source(host: str, known: Known) -> dict[str, t.Any]:
     if known.get("dsm_backup_source"):
         return dict(known["dsm_backup_source"])
     backup = known.get("dsm_backup")

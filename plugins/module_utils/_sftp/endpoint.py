@@ -28,6 +28,42 @@ class Item(t.NamedTuple):
     attributes: Attributes
 
 
+class Session(t.Protocol):
+    """Reads files at a source. Errors of a file are OSError, those of the connection :class:`DsmError`."""
+
+    def lstat(self, path: str) -> Attributes:
+        """Attributes without following a symbolic link."""
+
+    def listdir(self, path: str) -> list[tuple[str, Attributes]]:
+        """Names and attributes of the entries of a directory, sorted by name."""
+
+    def realpath(self, path: str) -> str:
+        """The canonical path."""
+
+    def read(self, path: str, limit: int) -> bytes:
+        """Read a file of at most so many bytes."""
+
+    def fetch(self, following: t.Callable[[int], Piece | None]) -> t.Iterator[tuple[Piece, bytes]]:
+        """Yield the pieces that ``following`` hands out with their bytes. A long one may come in parts, in order."""
+
+    def forget(self) -> None:
+        """Forget what was listed so far."""
+
+    def close(self) -> None:
+        """End the connection."""
+
+
+class Endpoint(t.Protocol):
+    """A source. ``place`` identifies its deliveries, ``label`` names it in messages, ``host`` is "" for this host."""
+
+    host: str
+    place: str
+    label: str
+
+    def connect(self) -> Session:
+        """Open a session."""
+
+
 class LocalSession:
     """Files of this host, with the methods of :class:`Sftp` that read.
 
@@ -68,6 +104,9 @@ class LocalSession:
                 raise EndOfFile(errno.ENODATA, "it ended early", piece.path)
             yield piece, data
 
+    def forget(self) -> None:
+        return
+
     def close(self) -> None:
         return
 
@@ -77,7 +116,7 @@ def _open(path: str) -> int:
 
 
 class LocalEndpoint:
-    """This host. ``place`` identifies the deliveries of an endpoint, ``label`` names it in messages."""
+    """This host."""
 
     host, place, label = "", "", "this host"
 
@@ -93,10 +132,6 @@ class SftpEndpoint:
 
     def connect(self) -> Sftp:
         return ssh.connect(self.target).open_sftp()
-
-
-Endpoint = t.Union[SftpEndpoint, LocalEndpoint]
-Session = t.Union[Sftp, LocalSession]
 
 
 class Link:

@@ -10,8 +10,10 @@ encrypted key, cryptography cannot tell damage from a wrong passphrase, so its l
 
 from __future__ import annotations
 
+import copy
 import io
 import os
+import shlex
 import typing as t
 
 from .._base import certificate, pem, texts
@@ -38,6 +40,8 @@ def load_key(library: t.Any, path: str, passphrase: str) -> t.Any:
     from cryptography.exceptions import UnsupportedAlgorithm
     from cryptography.hazmat.primitives import serialization
 
+    quoted = shlex.quote(path)
+
     def refusal(what: str, remedy: str, code: str = "KEY_UNREADABLE") -> Refused:
         return Refused(f"The key {path} {what}.", code, remedy)
 
@@ -45,7 +49,7 @@ def load_key(library: t.Any, path: str, passphrase: str) -> t.Any:
         with open(path, "rb") as file:
             mode, text = os.fstat(file.fileno()).st_mode & 0o7777, texts.decode(file.read())
         if mode & 0o077:
-            remedy = f"chmod 0600 {path}, and consider creating a new key."
+            remedy = f"chmod 0600 {quoted}, and consider creating a new key."
             raise refusal(f"has mode {mode:04o}: others may read it", remedy, "KEY_PERMISSIONS")
         found = next(pem.blocks(text, "PRIVATE KEY"))
     except OSError as error:
@@ -64,16 +68,16 @@ def load_key(library: t.Any, path: str, passphrase: str) -> t.Any:
         remedy = "Set passphrase, or load the key into an agent and omit key_file."
         raise refusal("is encrypted and no passphrase was given", remedy, "PASSPHRASE")
     if passphrase and not encrypted:
-        remedy = f"Omit passphrase, or check key_file. To encrypt this key: 'ssh-keygen -p -f {path}'."
+        remedy = f"Omit passphrase, or check key_file. To encrypt this key: `ssh-keygen -p -f {quoted}`."
         raise refusal("is not encrypted, but a passphrase was given", remedy, "PASSPHRASE")
     try:
         key: t.Any = load(found.text.encode("ascii"), passphrase.encode("utf-8") or None)
     except UnsupportedAlgorithm:
-        remedy = f"Encrypt it with a common cipher: 'ssh-keygen -p -Z aes256-ctr -f {path}'."
+        remedy = f"Encrypt it with a common cipher: `ssh-keygen -p -Z aes256-ctr -f {quoted}`."
         raise refusal("uses an algorithm that is not supported", remedy) from None
     except (ValueError, TypeError):
         if encrypted:
-            remedy = f"Check passphrase with 'ssh-keygen -y -f {path}'. If none works, copy the whole file again."
+            remedy = f"Check passphrase with `ssh-keygen -y -f {quoted}`. If none works, copy the whole file again."
             raise refusal("cannot be opened with the passphrase that was given", remedy, "PASSPHRASE") from None
         raise refusal("is damaged: its content is not a valid key", _AGAIN) from None
 
@@ -84,9 +88,17 @@ def load_key(library: t.Any, path: str, passphrase: str) -> t.Any:
         taken = kind.from_private_key(io.StringIO(key.private_bytes(*form).decode("ascii")))
     except (ValueError, KeyError, UnsupportedAlgorithm):
         raise refusal("is of a type that cannot be used for SSH", _USUAL) from None
-    if os.path.exists(f"{path}-cert.pub"):
-        taken.load_certificate(f"{path}-cert.pub")
     return taken
+
+
+def with_certificate(key: t.Any, path: str) -> list[t.Any]:
+    """What to offer at a login: the key with the certificate beside it, if that can be read, then the key alone."""
+    certified = copy.copy(key)
+    try:
+        certified.load_certificate(f"{path}-cert.pub")
+    except Exception:  # paramiko raises nearly anything for a damaged file
+        return [key]
+    return [certified, key]
 
 
 def _is_complete(key: pem.Block) -> bool:

@@ -40,12 +40,14 @@ class Attributes(t.NamedTuple):
 
     ``changed_ns``: ctime in ns; 0 over SFTP, which does not have it. It cannot be set, so it reveals a replaced file of
     the same size and mtime. The inode would not do: on some mounts the inode of a file may change at any time.
+    ``archived``: a bucket has it in a storage class that cannot be read at once.
     """
 
     size: int
     mode: int
     mtime: int
     changed_ns: int = 0
+    archived: bool = False
 
 
 class Piece(t.NamedTuple):
@@ -119,11 +121,16 @@ class Sftp:
         self._number = 0
         #: bytes that the server returns for one request: ``sftp-server`` before OpenSSH 8.6 has a limit of 64 KiB
         self._longest = LONGEST
+        #: whether the server has refused to open a file, which may be because another one was open
+        self._one_at_a_time = False
         channel.sendall(struct.pack(">IBI", 5, _INIT, 3))
         kind, body = self._packet()
         if kind != _VERSION or body.number() != 3:
             raise ProtocolError("the response is not from a server for SFTP version 3")
         self._extensions = bytes(body.rest)
+
+    def forget(self) -> None:
+        """Nothing that was listed is kept."""
 
     def close(self) -> None:
         """End the connection."""
@@ -296,6 +303,17 @@ class Sftp:
         have: dict[Piece, bytes] = {}
         waiting: dict[int, Piece] = {}
 
+        #: files that were asked for while no other one could be open
+        alone: set[str] = set()
+
+        def open_file(piece: Piece) -> None:
+            if piece.path in handles or (self._one_at_a_time and handles):
+                return
+            if self._one_at_a_time:
+                alone.add(piece.path)
+            handles[piece.path] = b""
+            waiting[self._send(_OPEN, text(piece.path) + struct.pack(">II", 1, 0))] = piece
+
         def ask(piece: Piece) -> None:
             at = piece.start + len(have[piece])
             waiting[self._send(_READ, handles[piece.path] + struct.pack(">QI", at, piece.end - at))] = piece
@@ -306,19 +324,28 @@ class Sftp:
                 if piece is None:
                     break
                 have[piece] = b""
-                if piece.path not in handles:
-                    handles[piece.path] = b""
-                    waiting[self._send(_OPEN, text(piece.path) + struct.pack(">II", 1, 0))] = piece
-                elif handles[piece.path]:
+                if handles.get(piece.path):
                     ask(piece)
+                else:
+                    open_file(piece)
             for path in handles.keys() - {one.path for one in have}:
                 self._send(_CLOSE, handles.pop(path))
+            if have and not handles:
+                open_file(next(iter(have)))
             if not waiting:
                 return
             number, kind, body = self._receive(waiting)
             piece = waiting.pop(number)
             if not handles[piece.path]:
-                handles[piece.path] = text(self._expect(_HANDLE, kind, body, piece.path).text())
+                try:
+                    handles[piece.path] = text(self._expect(_HANDLE, kind, body, piece.path).text())
+                except OSError as error:
+                    if piece.path in alone or error.errno == errno.ENOENT:
+                        raise
+                    # Some servers allow one open file in a session.
+                    self._one_at_a_time = True
+                    del handles[piece.path]
+                    continue
                 for one in [one for one in have if one.path == piece.path]:
                     ask(one)
                 continue

@@ -24,7 +24,7 @@ from ansible.module_utils.basic import missing_required_lib
 from .._base import texts
 from .._base.errors import Refused
 from .._base.names import host_pattern
-from .keys import load_key
+from .keys import load_key, with_certificate
 from .known_hosts import Pinned, named
 from .sftp import ConnectionLost, ProtocolError, Sftp, printed
 
@@ -35,6 +35,10 @@ WINDOW = 16 << 20
 #: Codes of connection errors that may be temporary.
 TRANSIENT = frozenset(("CONNECTION_LOST", "STALLED", "SSH_REFUSED", "SSH_UNREACHABLE"))
 _VENV = "Run role backup_store, and set ansible_python_interpreter to the virtual environment that it creates."
+_KEY_ALONE = (
+    "The store logs in with one key and nothing else. In sshd_config there, set PubkeyAuthentication yes and "
+    "AuthenticationMethods publickey, for example below 'Match User {user}', and reload sshd."
+)
 _AGAIN = "then run this again: transferred data is kept, and checked before it is used."
 
 
@@ -87,7 +91,10 @@ def connect(target: SshTarget) -> Connection:
     """Connect, check the pinned host key, and only then log in. Raises :class:`Refused` or :class:`ConnectionLost`."""
     library = load_paramiko()
     pinned = _pinned(library, target)
-    keys = [load_key(library, target.key_file, target.passphrase)] if target.key_file else _agent_keys(target)
+    if target.key_file:
+        keys = with_certificate(load_key(library, target.key_file, target.passphrase), target.key_file)
+    else:
+        keys = _agent_keys(target)
     connection = Connection(library, target)
     try:
         pinned.check(target.place, connection.negotiate(pinned))
@@ -147,6 +154,13 @@ class Connection:
             self.transport.start_client(timeout=self.target.connect_timeout)
             return self.transport.get_remote_server_key()
         except self.failures as error:
+            if isinstance(error, self.library.ssh_exception.IncompatiblePeer):
+                raise Refused(
+                    f"{self.target.place} and the store have no SSH algorithm in common: {error}.",
+                    "SSH_REFUSED",
+                    "Allow one more there, in KexAlgorithms, HostKeyAlgorithms, Ciphers or MACs of sshd. The store "
+                    "has ecdh-sha2-nistp256, ssh-ed25519, rsa-sha2-256, aes256-gcm@openssh.com and hmac-sha2-256.",
+                ) from None
             said = "" if self.socket.greeting.startswith(b"SSH-") else printed(self.socket.greeting)
             raise Refused(
                 f"{self.target.place} responds, but the SSH handshake failed: {said or str(error) or 'it hung up'}.",
@@ -159,14 +173,21 @@ class Connection:
     def log_in(self, keys: t.Sequence[t.Any]) -> None:
         """Offer the keys until one is accepted."""
         target, why, offered = self.target, "it refused every key", []
+        remedy = f"Put the public key into ~{target.user}/.ssh/authorized_keys there, and read sshd's log of that host."
         for key in keys:
-            offered.append(named(key))
+            is_certified = bool(target.key_file and key.public_blob)
+            offered.append(f"the certificate {target.key_file}-cert.pub" if is_certified else named(key))
             deadline = time.monotonic() + target.connect_timeout
             try:
-                if not self.transport.auth_publickey(target.user, key):
+                further = self.transport.auth_publickey(target.user, key)
+                if not further:
                     return
+                why = f"it accepts the key, and asks for a second factor as well ({', '.join(further)})"
+                remedy = _KEY_ALONE.format(user=target.user)
+                if "publickey" not in further:
+                    break
             except self.library.BadAuthenticationType as error:
-                why = f"it allows only {', '.join(error.allowed_types)}"
+                why, remedy = f"it allows only {', '.join(error.allowed_types)}", _KEY_ALONE.format(user=target.user)
                 break
             except self.failures as error:
                 late = time.monotonic() >= deadline
@@ -180,8 +201,7 @@ class Connection:
         raise Refused(
             f"The login at {target.label} failed: {why}. Offered: {', '.join(offered)}.",
             "AUTH_REFUSED",
-            f"Put the public key into ~{target.user}/.ssh/authorized_keys there, and read sshd's log of that host."
-            + ("" if target.key_file else " 'ssh-add -T' with the public key shows whether the agent signs."),
+            remedy + ("" if target.key_file else " 'ssh-add -T' with the public key shows whether the agent signs."),
             offered=offered,
         )
 
@@ -210,6 +230,10 @@ class Connection:
                     raise Refused(what, "SESSION_ENDED", "Correct that on that host, then run this again.") from None
                 if isinstance(error, socket.timeout) or not self.transport.is_active():
                     raise self._lost(socket.timeout() if time.monotonic() >= deadline else error) from None
+            if channel is None:
+                what = f"{target.label} accepts the login, but refuses to open a session."
+                remedy = "Allow this user a session there (MaxSessions of sshd), and read sshd's log of that host."
+                raise Refused(what, "SESSION_ENDED", remedy) from None
             why = f" ({error.message})" if isinstance(error, ProtocolError) else ""
             raise Refused(
                 f"{target.label} accepts the login, but has no working SFTP subsystem{why}.",

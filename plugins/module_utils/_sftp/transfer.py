@@ -23,7 +23,7 @@ from pathlib import Path
 
 from .endpoint import Item, Link, at_source
 from .meter import Meter
-from .sftp import Piece
+from .sftp import LONGEST, Piece
 from .ssh import TRANSIENT
 
 #: Bytes for which another connection is worth its login, and attempts without progress before one is given up
@@ -94,6 +94,16 @@ class _Copy:
                 os.fsync(file)
 
 
+def _strike(arrived: Piece, taken: set[Piece]) -> None:
+    """Remove a piece from those that are under way, or the beginning of a longer one."""
+    if arrived in taken:
+        taken.remove(arrived)
+        return
+    whole = next(one for one in taken if (one.copy, one.start) == (arrived.copy, arrived.start))
+    taken.remove(whole)
+    taken.add(whole._replace(start=arrived.end))
+
+
 class Transfer:
     """The transfer of files into ``place``/data. It continues the one that an earlier run has left there."""
 
@@ -118,6 +128,8 @@ class Transfer:
         self.noted = time.monotonic()
         self.unhashed: collections.deque[_Copy] = collections.deque()
         self.connected: set[Link] = set()
+        #: connections that take long pieces, and so keep to the rate limit while these arrive
+        self.streaming: set[Link] = set()
         self.ended = False
         self.error: Exception | None = None
 
@@ -163,7 +175,7 @@ class Transfer:
             session = link.session
             self.connected.add(link)
             try:
-                yield from session.fetch(lambda longest: self._take(longest, taken))
+                yield from session.fetch(lambda longest: self._take(longest, taken, link))
             except OSError as error:
                 raise at_source(error) from None
 
@@ -173,10 +185,13 @@ class Transfer:
                     return
                 self.copies[piece.copy].write(piece.start, data)
                 self.unhashed.append(self.copies[piece.copy])
-                taken.remove(piece)
+                _strike(piece, taken)
                 with self.lock:
                     self.missing -= len(data)
                     self.meter.count(len(data), len(self.connected))
+                    wait = self.meter.delay(len(data)) if link in self.streaming else 0.0
+                if wait:
+                    time.sleep(wait)
                 if hashes:
                     self._hash()
         finally:
@@ -184,14 +199,18 @@ class Transfer:
                 self.todo.extendleft(sorted(taken, reverse=True))
                 self.lock.notify()
 
-    def _take(self, longest: int, taken: set[Piece]) -> Piece | None:
+    def _take(self, longest: int, taken: set[Piece], link: Link) -> Piece | None:
         """The next piece, when the rate limit allows it."""
         with self.lock:
             if not self.todo or self.ended:
                 return None
             piece = self.todo.popleft()
-            length = min(longest, self.meter.longest, piece.end - piece.start)
-            wait = self.meter.delay(length)
+            if longest > LONGEST:
+                self.streaming.add(link)
+                length, wait = min(longest, piece.end - piece.start), 0.0
+            else:
+                length = min(longest, self.meter.longest, piece.end - piece.start)
+                wait = self.meter.delay(length)
             if piece.start + length < piece.end:
                 self.todo.appendleft(piece._replace(start=piece.start + length))
                 piece = piece._replace(end=piece.start + length)

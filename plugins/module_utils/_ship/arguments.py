@@ -18,6 +18,8 @@ from .._base.reasons import Reason
 from .._sftp.endpoint import Endpoint, LocalEndpoint, LocalSession, SftpEndpoint
 from .._sftp.ssh import SshTarget, require_python
 from .._store.manifest import path_problem
+from . import bucket_settings
+from .bucket import BucketEndpoint
 from .glob import Glob, split
 from .sources import Source
 
@@ -51,6 +53,11 @@ def check(options: Options, logins: t.Mapping[str, Options], more: t.Iterable[st
 def _shipping_mistakes(options: Options) -> t.Iterator[str]:
     if not options["sources"]:
         yield "sources is empty, so it is unknown where backups are delivered to"
+    for index, source in enumerate(options["sources"]):
+        if source["bucket"]:
+            yield from (f"sources[{index}].bucket: {one}" for one in bucket_settings.mistakes(source["bucket"]))
+            if source["host"]:
+                yield f"sources[{index}] has both a host and a bucket"
     for option, table in (("sources", "hashes"), ("there_before", "backups")):
         for index, item in enumerate(options[option] or ()):
             for path, value in (item[table] or {}).items():
@@ -62,7 +69,7 @@ def _shipping_mistakes(options: Options) -> t.Iterator[str]:
             utc_seconds(value or "1970-01-01T00:00:00Z")
         except ValueError as error:
             yield f"{name}: {error}"
-    for index, member in enumerate(options["cluster"]["members"]):
+    for index, member in enumerate((options["cluster"] or {}).get("members", ())):
         if not isinstance(member.get("name"), str) or not member["name"]:
             yield f"cluster.members[{index}] has no name"
 
@@ -73,7 +80,9 @@ def path_mistake(path: str) -> str | None:
 
 
 def endpoint(login: Options, options: Options) -> Endpoint:
-    """The host of a login, or this one if it names none."""
+    """The bucket or the host of a login, or this host if it names neither."""
+    if login.get("bucket"):
+        return BucketEndpoint(login["bucket"], options)
     given = {**options, **login}
     target: Options = {field.name: given[field.name] or "" for field in dataclasses.fields(SshTarget)}
     return SftpEndpoint(SshTarget(**target)) if login["host"] else LocalEndpoint()
@@ -85,8 +94,11 @@ def sources(options: Options) -> list[Source]:
     check(options, logins, _shipping_mistakes(options))
     found, exclude = [], (*options["exclude"], *options["extend_exclude"])
     for one in options["sources"]:
-        path, hashes, skew = one["path"], one["hashes"] or {}, one["clock_skew"] if one["host"] else 0
-        if not one["host"] and not path_mistake(path):
+        is_local = not (one["host"] or one["bucket"])
+        path, hashes, skew = one["path"], one["hashes"] or {}, 0 if is_local else one["clock_skew"]
+        if one["bucket"]:
+            path = f"/{path.lstrip('/')}"
+        if is_local and not path_mistake(path):
             # Links above the first wildcard are the operator's. Delivered ones are refused later, one by one.
             top, below = split(path)
             real = os.path.realpath(top)
@@ -95,7 +107,7 @@ def sources(options: Options) -> list[Source]:
             with contextlib.suppress(Refused):
                 matches = [match.path for match in Glob(LocalSession(), path, exclude).matches if not match.left]
             refuse_overlap(options["store"], path, *matches)
-        found.append(Source(endpoint(one, options), path, one["layout"], hashes, skew, exclude))
+        found.append(Source(endpoint(one, options), path, one["layout"], hashes, skew, exclude, one["audit_log"]))
     return found
 
 

@@ -15,6 +15,7 @@ from .._base.errors import DsmError, Refused
 from .._base.reasons import split
 from .._cluster.event_log import EventLog
 from .._sftp.ssh import TRANSIENT
+from .._store.archive_check import OVER_LIMIT
 from .._store.events import ORIGIN
 from .._store.freshness import MAX_SKEW
 from .._store.space import with_headroom
@@ -49,6 +50,11 @@ class Arrivals:
         self.places = {one: owners.Place(*known, mine, (one.endpoint.host, one.path), accept) for one in sources}
         restores = (one for one in log if one.kind == "restored" and one.data.get("fingerprint") == mine)
         self.created = next((one.data.get(ORIGIN, {}).get("time", one.time) for one in restores), "")
+        resets = [one for one in log if one.kind == "trial_reset" and one.data.get("called_off")]
+        #: when each recovery was called off
+        self.called_off = {
+            str(one.data.get("fingerprint")): one.data.get(ORIGIN, {}).get("time", one.time) for one in resets
+        }
         #: bytes of the largest backup, by host and directory
         self.largest: collections.Counter[tuple[str, str]] = collections.Counter()
         for one in history.manifests:
@@ -85,6 +91,7 @@ class Arrivals:
             remedy = "Use an absolute path such as /home/dsmbackup/backup/*; wildcards are * ? and [...]."
             raise Refused(f"The source path {source.path!r} cannot be used: it {why}.", "BAD_SOURCE", remedy)
         found = source.deliveries(*only)
+        self.history.look_up({one.name for one in found})
         members, capacity = len(self.options["cluster"]["members"]), self.run.store.capacity()
         for one in sorted(found, key=lambda one: -one.size):
             # Earlier releases counted checksum files for the key.
@@ -97,6 +104,8 @@ class Arrivals:
                 one.refuse("PARTS_MISSING", f"{one.name} has {one.parts} parts, the cluster has {members} members")
             if (need := with_headroom(one.size, self.options["headroom"])) > capacity:
                 one.refuse("TOO_LARGE", f"{one.name} needs {need} bytes with headroom; an empty store has {capacity}")
+            if self.history.unfit.get(one.key) == OVER_LIMIT:
+                one.refuse(OVER_LIMIT, f"{one.name} unpacks to far more than a backup does, as an earlier run found")
             if one.key in self.history.stored:
                 one.reasons.clear()
         return found
@@ -114,7 +123,16 @@ class Arrivals:
             found = odd + ([one for one in dated if one.newest <= time.time() + MAX_SKEW] or dated)[-1:]
         elif unused := sorted(set(source.hashes).difference(*(one.hashes for one in found))):
             self.run.notes.append(f"{len(unused)} hashes do not belong to any file at {source.label}: {unused[0]}.")
-        return [one for one in found if one.key not in self.history.gone]
+        return self._without_archived([one for one in found if one.key not in self.history.gone])
+
+    def _without_archived(self, found: list[Delivery]) -> list[Delivery]:
+        """Leave archived deliveries in their bucket if it has a newer one. They would count as the newest."""
+        newest = max((one.newest for one in found if not one.is_archived), default=0)
+        left = {one for one in found if one.is_archived and one.newest < newest and one.key not in self.history.stored}
+        if left:
+            last = max(left, key=lambda one: one.newest)
+            self.run.notes.append(f"ARCHIVED: {len(left)} older deliveries stay archived, the last is {last.name}.")
+        return [one for one in found if one not in left]
 
     # -- waiting ----------------------------------------------------------------------------------------------------
     def _await_backup(self) -> None:
@@ -228,5 +246,11 @@ class Arrivals:
             self.run.notes.append(
                 f"SHARED_DIRECTORY: {one.name} counts as a backup of this cluster by its time alone. Cluster "
                 f"{place.rival[:16]} has delivered there, too, and must stay switched off. {owners.REMEDY}"
+            )
+        if called_off := place.called_off(one.oldest - (one.source.clock_skew or 0), self.called_off):
+            self.run.notes.append(
+                f"SHARED_DIRECTORY: {one.name} counts as a backup of this cluster, but it was written before the "
+                f"recovery {called_off[:16]} was called off, which has delivered there, too. Take a new backup: "
+                "run ship_backups with -e dsm_backup_now=true."
             )
         return self.run.passes(doubts)

@@ -44,9 +44,12 @@ class Glob:
     """The ``matches`` of a pattern, and the links and unreadable directories on the way to them.
 
     Hidden names only match parts that start with a dot, and excluded names only parts that ask for them (``*.tmp``).
+
+    :param within: a path that may match. Wildcards only stand for its parts, so that nothing beside it is listed.
     """
 
-    def __init__(self, session: Session, pattern: str, exclude: tuple[str, ...]) -> None:
+    def __init__(self, session: Session, pattern: str, exclude: tuple[str, ...], within: str = "") -> None:
+        self._within = within
         self._session, self._exclude = session, exclude
         self._top, parts = split(pattern)
         self._seen: set[tuple[str, int]] = set()
@@ -60,7 +63,7 @@ class Glob:
         wild = bool(WILD & set(part))
         path = directory if wild else posixpath.join(directory, part)
         try:
-            entries = self._session.listdir(path) if wild else [(part, self._session.lstat(path))]
+            entries = self._entries(directory) if wild else [(part, self._session.lstat(path))]
         except OSError as error:
             missing = isinstance(error, (FileNotFoundError, NotADirectoryError))
             if directory == self._top and (wild or not missing):
@@ -85,6 +88,13 @@ class Glob:
                 yield from self._below(path, *rest)
             elif not rest or stat.S_IFMT(attributes.mode) in (stat.S_IFLNK, 0):
                 yield Match(path, len(rest), attributes)
+
+    def _entries(self, directory: str) -> list[tuple[str, Attributes]]:
+        above = posixpath.join(directory, "")
+        if not self._within.startswith(above):
+            return self._session.listdir(directory)
+        name = self._within[len(above) :].partition("/")[0]
+        return [(name, self._session.lstat(above + name))]
 
     def _is_alias(self, match: Match) -> bool:
         """Whether this is a link (``latest -> sdkms_backup_...``) to a path that matches itself."""

@@ -7,30 +7,75 @@
 from __future__ import annotations
 
 import json
+import typing as t
 from pathlib import Path
 
 from .._base.disk import write_atomically
 from .._store import ledger
+from .._store.backup_status import Entry
 from .._store.manifest import Manifest
 from .._store.store import ClusterStore
 from .intake import read_note
 
+#: Number of the newest backups whose manifests are read in any case
+_NEWEST = 48
+#: Number of refused deliveries that are remembered
+_MOST_UNFIT = 1000
+
 
 class History:
-    """The backups that came before this run."""
+    """The backups that came before this run.
 
-    def __init__(self, store: ClusterStore) -> None:
-        self._store, self._entries, log = store, store.entries(), store.ledger.chain().events
+    :param lazy: whether to read only the newest manifests, and those that :meth:`look_up` is asked for
+    """
+
+    def __init__(self, store: ClusterStore, lazy: bool = False) -> None:
+        self._store, self._log = store, store.ledger.chain().events
+        self._file = Path(store.path, "repeated.json")
+        note = read_note(self._file)
+        #: digests of deliveries that the store already had under another name or time. If lost, they are fetched again.
+        self._repeated = _texts(note.get("deliveries"))
+        #: deliveries whose content was refused, each with the code of the reason
+        self.unfit = _texts(note.get("unfit"))
+        self._noted = dict(self.unfit)
+        names, records = store.backup_names(), store.ledger.state().backups
+        older, repeated = names[:-_NEWEST] if lazy else [], set(self._repeated.values())
+        self._unread = {
+            name: records[name]
+            for name in older
+            if records.get(name, {}).get("source") and records[name].get("digest") not in repeated
+        }
+        self._entries: list[Entry] = []
+        self._read([name for name in names if name not in self._unread])
+
+    def look_up(self, paths: t.Container[str]) -> None:
+        """Read the manifests of the backups that had these paths at their source."""
+        wanted = [name for name, record in self._unread.items() if record["source"].get("path") in paths]
+        if wanted:
+            self._read(wanted)
+
+    def _read(self, names: t.Sequence[str]) -> None:
+        for name in names:
+            self._unread.pop(name, None)
+        self._entries = sorted([*self._entries, *(self._store.entries(names) if names else ())], key=lambda one: one.id)
         self.manifests = [entry.manifest for entry in self._entries if entry.manifest]
         usable = [entry.manifest for entry in self._entries if entry.manifest and entry.usable]
-        pruned = [event.data for event in log if event.kind == "pruned"]
+        #: backups that new deliveries are compared with
+        self.trusted = [one.manifest for one in self._entries if one.manifest and one.usable and not one.suspect]
+        #: contents of all backups, also of those that this run has published
+        self.contents = {one.content for one in self.manifests}
+        #: the last known difference of each host's clock
+        self.skews = {one.source["host"]: one.source["clock_skew"] for one in self.manifests}
+        self._verified: dict[str, list[Entry]] = {}
+        for entry in self._entries:
+            if entry.verdict == "ok":
+                self._verified.setdefault(entry.content, []).append(entry)
+
+        pruned = [event.data for event in self._log if event.kind == "pruned"]
         verdicts = {one.get("digest"): one.get("verdict") for one in pruned}
+        present = {one.digest for one in self.manifests} | {one.get("digest") for one in self._unread.values()}
         #: digests of backups whose last copy was good when retention deleted it
-        self.deleted = {one for one in verdicts if verdicts[one] != "failed"} - {one.digest for one in self.manifests}
-        #: digests of deliveries that the store already had under another name or time. If lost, they are fetched again.
-        self._file = Path(store.path, "repeated.json")
-        noted = read_note(self._file).get("deliveries")
-        self._repeated = {key: str(one) for key, one in noted.items()} if isinstance(noted, dict) else {}
+        self.deleted = {one for one in verdicts if verdicts[one] != "failed"} - present
         had = {str(one.get("key")): one.get("digest") for one in pruned if one.get("verdict") != "failed"}
         had, copies = {**self._repeated, **had}, {one.digest: one for one in usable}
         #: deliveries of which the store has a copy that is not known to be damaged
@@ -38,16 +83,35 @@ class History:
         self.stored.update((one.source["key"], one) for one in usable)
         #: deliveries that are never shipped (again): deleted by retention, or skipped for a newer one
         self.gone = {key for key, digest in had.items() if not digest or digest in self.deleted}
-        self.gone = (self.gone | ledger.passed_over(log, {*self.stored, *had})) - set(self.stored)
+        self.gone = (self.gone | ledger.passed_over(self._log, {*self.stored, *had})) - set(self.stored)
         #: deliveries that an earlier run has found complete
         self.complete = {*self.stored, *self.gone, *(one.source["key"] for one in self.manifests)}
 
     def same(self, content: str) -> Manifest | None:
         """The backup with this content, if its last verification succeeded and none of its files is missing."""
-        same = (entry for entry in self._entries if entry.manifest and entry.manifest.content == content)
-        return next((one.manifest for one in same if one.verdict == "ok" and not self._store.lacking(one)), None)
+        return next((one.manifest for one in self._verified.get(content, ()) if not self._store.lacking(one)), None)
+
+    def add(self, manifest: Manifest) -> None:
+        """Note a backup that this run has published."""
+        self.manifests.append(manifest)
+        self.contents.add(manifest.content)
+        self.skews[manifest.source["host"]] = manifest.source["clock_skew"]
 
     def remember(self, key: str, digest: str) -> None:
         """Remember that a delivery is the backup with this digest."""
         self._repeated[key] = digest
-        write_atomically(str(self._file), json.dumps({"deliveries": self._repeated}).encode("ascii"))
+        self._save()
+
+    def remember_unfit(self) -> None:
+        """Save :attr:`unfit`, unless the store has no backup yet."""
+        if self.manifests and self.unfit != self._noted:
+            self._save()
+
+    def _save(self) -> None:
+        self._noted = dict(list(self.unfit.items())[-_MOST_UNFIT:])
+        note = {"deliveries": self._repeated, "unfit": self._noted}
+        write_atomically(str(self._file), json.dumps(note).encode("ascii"))
+
+
+def _texts(table: object) -> dict[str, str]:
+    return {key: str(value) for key, value in table.items()} if isinstance(table, dict) else {}

@@ -23,7 +23,7 @@ from .._base.reasons import Reason, Reasons, split
 from .._sftp.endpoint import Item, Link
 from .._sftp.meter import Meter
 from .._sftp.transfer import Transfer
-from .._store import events, ledger
+from .._store import events, ledger, leftovers
 from .._store.options import follow
 from .._store.space import Room, fitting, with_headroom
 from .._store.store import ClusterStore
@@ -37,8 +37,8 @@ class Unfit(Refused):
 def read_note(path: Path) -> dict[str, t.Any]:
     """A document that only saves work; empty if it cannot be read."""
     try:
-        return load(path.read_bytes(), path.name)
-    except (OSError, Invalid):
+        return load(disk.read_bytes(str(path)), path.name)
+    except (OSError, Invalid, DsmError):
         return {}
 
 
@@ -62,6 +62,7 @@ class Intake:
         if self.write:
             with self.attempt():
                 self.store.take_back()
+            leftovers.sweep(self.store)
         for one in [self.store.entry(name).manifest for name in self.store.backup_names() if name not in known]:
             if one is not None:
                 self.record(("shipped", one.id, {**events.shipped_data(one), **copied(one.ledger["hash"])}))
@@ -89,6 +90,8 @@ class Intake:
             return disk.store_full(path, error)
         if error.errno == errno.EROFS:
             return disk.store_unwritable(path, error)
+        if error.errno in disk.UNSUPPORTED:
+            return disk.unsupported(path, "write, rename or flush a file", error)
         remedy = "Check the disk of the store, and whether this path is immutable ('lsattr -d'), then run this again."
         return Refused(f"{path}: {error.strerror or error}.", "TRANSFER_FAILED", remedy)
 

@@ -62,6 +62,10 @@ class Place:
             return "production delivers there, too, and this run is for the cluster that it replaced"
         return ""
 
+    def called_off(self, written: float, times: t.Mapping[str, str]) -> str:
+        """A recovery that has delivered here, and was not called off yet at a time. ``times``: when each one was."""
+        return next((one for one in self._others if one in times and written <= utc_seconds(times[one])), "")
+
     def doubt(self, name: str) -> list[Reason]:
         """A reason if the rival is known to run: it is an open recovery, or has delivered here after this cluster."""
         returned = self.is_used and self._users[-1] == self.rival

@@ -9,11 +9,13 @@ Several hosts may share an address, so one is named ``[address]:port`` if its po
 
 from __future__ import annotations
 
+import posixpath
 import typing as t
 
 from .._base.names import host_pattern, spellings
 from .._base.reasons import Reason, Reasons
 from .._cluster.event_log import EventLog, names_of
+from . import bucket_settings
 from .owners import Place
 
 Result = t.Mapping[str, t.Any]
@@ -93,6 +95,7 @@ def sources(
     folded: Result | None = None,
     fingerprint: str = "",
     accept: t.Container[str] = (),
+    former: t.Iterable[Result] = (),
 ) -> dict[str, t.Any]:
     """The sources of the cluster with ``fingerprint`` (by default production), without those of other clusters.
 
@@ -102,24 +105,27 @@ def sources(
     :param hashes: SHA-256 of files, by host and path
     :param skews: seconds by which clocks are ahead, by host
     :param folded: the state of the cluster according to the event log
-    :returns: ``options`` of ``backup_ship``, ``places`` for people, ``managed``: sources on hosts that can be asked
-        for hashes, each host once; those that the cluster has ``used`` before; ``reasons`` if no source is left
+    :param former: sources of a replaced production, which are skipped unless they are ``given`` as well
+    :returns: ``options`` of ``backup_ship`` and those that are ``skipped``, ``places`` for people, ``managed``: sources
+        on hosts that can be asked for hashes, each host once; those that the cluster has ``used`` before; ``reasons``
+        if no source is left
     """
     log, reasons = EventLog(folded), Reasons()
     shipped = [record for _id, record in sorted(log.folded.get("backups", {}).items())]
     options, places, foreign, used = [], [], [], []
     managed: dict[str, Result] = {}
+    skipped = [_option(source, login or {}) for source in former]
     for source in given:
-        host, at = _host(source), (str(source.get("address") or ""), str(source["path"]))
+        host, at = _host(source), place_of(source)
         place = Place(log, shipped, fingerprint or log.production or "", at, accept)
         if place.is_used:
             used.append(source)
+        option = _option(source, login or {})
         if place.is_foreign:
             foreign.append(":".join(filter(None, at)))
+            skipped.append(option)
             continue
-        option = {"path": source["path"], "layout": source.get("layout", "single")}
-        if "address" in source:
-            option.update(login or {}, host=source["address"], port=_port(source), user=source.get("user"))
+        skipped = [one for one in skipped if one != option]
         option.update((name, of[host]) for name, of in (("hashes", hashes), ("clock_skew", skews)) if of and host in of)
         if option not in options:
             options.append(option)
@@ -134,7 +140,30 @@ def sources(
             "corrects the timers of the store. If it has taken over that place, add -e dsm_accept=SHARED_DIRECTORY",
         )
     told = [reason.as_dict() for reason in reasons]
-    return {"options": options, "places": places, "managed": list(managed.values()), "used": used, "reasons": told}
+    found = {"options": options, "places": places, "managed": list(managed.values()), "used": used, "reasons": told}
+    return {**found, "skipped": skipped}
+
+
+def place_of(source: Result) -> tuple[str, str]:
+    """The host or bucket of a source as manifests name it, and its path."""
+    if isinstance(source.get("bucket"), t.Mapping):
+        return bucket_settings.place(source["bucket"]), f"/{str(source.get('path')).lstrip('/')}"
+    return str(source.get("address") or ""), str(source.get("path"))
+
+
+def _option(source: Result, login: Result) -> dict[str, t.Any]:
+    """A source of the inventory as an item of the option ``sources``."""
+    option = {"path": source["path"], "layout": source.get("layout", "single")}
+    if "address" in source:
+        option.update(login, host=source["address"], port=_port(source), user=source.get("user"))
+    if source.get("audit_log"):
+        option["audit_log"] = source["audit_log"]
+    if source.get("bucket"):
+        option["bucket"] = source["bucket"]
+    if isinstance(source.get("bucket"), t.Mapping) and login.get("known_hosts"):
+        default = posixpath.join(posixpath.dirname(login["known_hosts"]), bucket_settings.CREDENTIALS_FILE)
+        option["bucket"] = {**source["bucket"], "credentials_file": source["bucket"].get("credentials_file") or default}
+    return option
 
 
 def _host(source: Result) -> str:
@@ -209,8 +238,13 @@ def report(result: Result, node: str = "") -> dict[str, t.Any]:
     lines = [f"{len(new)} of {len(backups)} backups at the sources are new{moved}"]
     for one in new:
         opens = "".join(f", {pair['node']} {_OPENS[pair['kind']]}" for pair in one["pairs"])
-        lines.append(f"{one['id']}, {one['bytes']} bytes, {'' if one['published'] else 'to be '}published{opens}")
-    kinds = {one["id"]: pair["kind"] for one in backups for pair in one["pairs"] if pair["node"] == node}
+        suspect = ", but suspect" if one.get("suspect") else ""
+        lines.append(
+            f"{one['id']}, {one['bytes']} bytes, {'' if one['published'] else 'to be '}published{suspect}{opens}"
+        )
+    lines += [note for note in _returns(result).get("notes", ()) if note.startswith(("SOURCE_SKIPPED", "SUSPECT"))]
+    trusted = [one for one in backups if not one.get("suspect")]
+    kinds = {one["id"]: pair["kind"] for one in trusted for pair in one["pairs"] if pair["node"] == node}
     return {
         "cluster_id": _returns(result).get("cluster_id") or "",
         "published": [backup["id"] for backup in new if backup["published"]],

@@ -78,10 +78,10 @@ def items_of(backup: Remote, manifest: Manifest) -> list[Item]:
     return [Item(f"{backup.path}/data/{one.path}", one.path, Attributes(one.size, 0, 0)) for one in manifest.files]
 
 
-def companions_of(backup: Remote) -> t.Iterator[tuple[str, bytes]]:
-    """Checksum files and signatures of a backup. If they cannot be read, the backup is copied without."""
+def companions_of(backup: Remote, known: t.Container[str] = ()) -> t.Iterator[tuple[str, bytes]]:
+    """Checksum files and signatures of a backup, except ``known`` ones. What cannot be read is left out."""
     with contextlib.suppress(DsmError):
         for name in (backup / BESIDE).names()[: companions.MOST_COMPANIONS]:
-            text = backup.read(f"{BESIDE}/{name}", companions.LARGEST_SUMS)
+            text = b"" if name in known else backup.read(f"{BESIDE}/{name}", companions.LARGEST_SUMS)
             if text and companions.is_companion(name, len(text)):
                 yield name, text

@@ -28,7 +28,7 @@ from .._store import archive_check, bundles, events, ledger, replica_rules, site
 from .._store.backup_status import Entry
 from .._store.manifest import BACKUP_ID, Manifest
 from .._store.space import Room
-from .._store.store import ClusterStore, identities
+from .._store.store import ClusterStore, identities, names_in
 from .._store.verify import read_back
 from . import arguments, remote_store, sums
 from .glob import WILD
@@ -36,6 +36,8 @@ from .intake import Intake, Unfit
 from .remote_store import Remote
 
 State = t.Dict[str, t.Any]
+#: Number of the newest backups for which each run looks for more checksum files
+_WATCHED = 48
 _REMEDIES = {
     "BOTH_FAILED": "Run backup_verify there. If it is intact there, check the memory of both hosts, then run this "
     "again. If not, transfer it again while a source still has it; otherwise it is lost. Neither copy "
@@ -123,6 +125,8 @@ class Replication(Intake):
             if any(reason.code in TRANSIENT for reason in self.reasons[known:]):
                 break
         if self.write:
+            if not any(reason.code in TRANSIENT for reason in self.reasons):
+                self._take_late_companions(entries.values())
             self._close()
         returns = self.finish(
             "Replication", "REPLICATION_INCOMPLETE", kept=self.kept, sites=sites.sites(self.store), **taken
@@ -202,7 +206,7 @@ class Replication(Intake):
                     raise Unfit(
                         f"{name} was transferred, but cannot be read back: {problem.message}.", "DAMAGED", remedy
                     )
-                for problem in archive_check.check(str(place / "data"), list(sha256))[1]:
+                for problem in archive_check.check_published(str(place / "data"), list(sha256))[1]:
                     raise Unfit(f"{problem.message}.", "CORRUPT")
         except Refused as error:
             if error.code not in ("CORRUPT", "SOURCE_CHANGED"):
@@ -213,6 +217,8 @@ class Replication(Intake):
             self.notes.append(f"{name} was deleted from the other store in the meantime.")
             del self.there[name]
             return
+        # Checksum files come first, because the manifest ends the work on a backup.
+        sums.keep(Path(self.store.backups_path, name), dict(remote_store.companions_of(backup)))
         (self.store.exchange if repair else self.store.publish)(manifest)
         del self.lacking[name]
         came = {events.COPIED_FROM: self.site}
@@ -221,7 +227,17 @@ class Replication(Intake):
             self.record(("shipped", name, {**events.shipped_data(manifest), **({} if repair else came)}))
         verdict = {"verdict": "ok", "digest": manifest.digest, "bytes": manifest.bytes, "codes": []}
         self.record(("verified", name, {**verdict, **came}))
-        sums.keep(Path(self.store.backups_path, name), dict(remote_store.companions_of(backup)))
+
+    def _take_late_companions(self, entries: t.Iterable[Entry]) -> None:
+        """Copy checksum files and signatures that the newest backups have got there since they were copied."""
+        equal = [
+            one for one in entries if one.manifest and one.manifest.digest == self.there.get(one.id, {}).get("digest")
+        ]
+        for entry in equal[-_WATCHED:]:
+            backup = Path(self.store.backups_path, entry.id)
+            have = names_in(str(backup), sums.BESIDE)
+            with self.attempt():
+                sums.keep(backup, dict(remote_store.companions_of(self.other / "backups" / entry.id, have)))
 
     def _take_events(self) -> int:
         """Record new events, then copy the other event log. After a kill in between, nothing is recorded twice."""

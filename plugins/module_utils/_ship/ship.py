@@ -15,6 +15,7 @@ A run may be killed at any point: a directory without a manifest is not a backup
 from __future__ import annotations
 
 import contextlib
+import functools
 import os
 import time
 import typing as t
@@ -23,22 +24,24 @@ from pathlib import Path
 
 from .._base import cron
 from .._base.disk import landed_bytes, remove_tree
-from .._base.documents import utc_seconds, utc_text
+from .._base.documents import Problem, utc_seconds, utc_text
+from .._base.reasons import Reason, codes
 from .._cluster import versions
 from .._sftp.endpoint import changed
-from .._store import archive_check, companions, events
+from .._store import archive_check, companions, events, suspects
 from .._store.catalogue import next_id
 from .._store.compatibility import describe
 from .._store.formats import as_reasons
 from .._store.freshness import MAX_SKEW, scheduled_start
-from .._store.manifest import FileEntry, Manifest, Sealed
-from .._store.space import Room, with_headroom
+from .._store.manifest import BACKUP_ID, FileEntry, Manifest, Sealed
+from .._store.space import Room, fitting, with_headroom
 from .._store.store import ClusterStore, identities
-from . import arguments, owners, sums
+from . import arguments, owners, skipped, sums
 from .deliveries import Arrivals, shown
 from .history import History
 from .intake import Intake, Unfit, read_note
-from .sources import Delivery, Source
+from .screening import Screening
+from .sources import OVER_LIMIT_REMEDY, Delivery, Source
 
 #: Asks the operator's command which cluster the backup at a path belongs to.
 Identify = t.Optional[t.Callable[[str], str]]
@@ -62,6 +65,7 @@ def ship(options: arguments.Options, write: bool, identify: Identify) -> tuple[b
             links.callback(source.link.close)
         run = Shipment(options, store, write, sources, identify)
         run.go()
+        skipped.report(run, run.history, run.arrivals)
         if write and store.identity.cluster_id not in clusters and store.unmake():
             with contextlib.suppress(OSError):
                 os.rmdir(store.path)
@@ -73,12 +77,28 @@ def ship(options: arguments.Options, write: bool, identify: Identify) -> tuple[b
         for path, pattern in source.excluded.items()
     ]
     listed = [
-        {"place": source.endpoint.place, "path": source.path, "backups": {shown(one.name): one.key for one in found}}
+        {"place": source.endpoint.place, "path": source.path, "backups": {} if options["brief"] else _keys(found)}
         for source, found in run.arrivals.listed.items()
         if not write
     ]
     returns = run.finish("The transfer", "SHIP_INCOMPLETE", excluded=excluded, at_sources=listed, ahead_of_time=[])
     return run.changed, returns
+
+
+def list_sources(options: arguments.Options) -> list[dict[str, t.Any]]:
+    """List the deliveries at the sources, and read the beginning of the newest. This needs no store."""
+    listed = []
+    for source in arguments.sources(options):
+        with contextlib.closing(source.link):
+            found = source.deliveries()
+            for newest in [one for one in found if one.size][-1:]:
+                newest.head()
+        listed.append({"place": source.endpoint.place, "path": source.path, "backups": _keys(found)})
+    return listed
+
+
+def _keys(found: t.Iterable[Delivery]) -> dict[str, str]:
+    return {shown(one.name): one.key for one in found}
 
 
 class Shipment(Intake):
@@ -89,7 +109,7 @@ class Shipment(Intake):
     ) -> None:
         super().__init__("backup_ship", options, store, write)
         self.begin()
-        self.identify, self.changed, self.history = identify, False, History(store)
+        self.identify, self.changed, self.history = identify, False, History(store, lazy=options["brief"] and not write)
         self.arrivals = Arrivals(self, sources, self.history)
         self.cluster = {**options["cluster"], "members": [_member(one) for one in options["cluster"]["members"]]}
         self.observed = [event.data for event in store.ledger.chain().events if event.kind == "observed_members"]
@@ -97,14 +117,23 @@ class Shipment(Intake):
     def go(self) -> None:
         """Ship the new backups, oldest first, because the one that arrives last counts as the newest."""
         found = self.arrivals.collect()
-        ids = self._admit([one for one in found if one.key not in self.history.stored])
+        new = [one for one in found if one.key not in self.history.stored]
+        unasked = [one for one in new if one is not self.arrivals.requested]
+        self.screening = Screening(self.store, self.options, self.history, unasked)
+        self.suspect: list[Manifest] = []
+        ids = self._admit(self._worth_the_room(new))
         for one in found:
             with self.attempt(f"{one.source.label}: "):
                 if one in ids:
-                    self.bring(one, ids[one])
+                    with self._remembering_unfit(one):
+                        self.bring(one, ids[one])
                 elif one.key in self.history.stored:
                     self._report(one, self.history.stored[one.key], already=True)
                     self._check_late_sums(one, self.history.stored[one.key])
+        self._report_suspects()
+        if self.write:
+            with self.attempt():
+                self.history.remember_unfit()
         if self.cluster["members"] and self.history.manifests and self.observed[-1:] != [self.cluster]:
             self.record(("observed_members", self.store.identity.cluster_id, self.cluster))
 
@@ -115,7 +144,7 @@ class Shipment(Intake):
             return
         self.changed = True
         if not self.write:
-            self._report(one, expected, already=False)
+            self._report(one, replace(expected, suspect=tuple(self.screening.at_source(one))), already=False)
             return
 
         incoming = Path(self.store.incoming_path, backup_id)
@@ -125,22 +154,74 @@ class Shipment(Intake):
             contradictions, beside = sums.check(one, [*one.beside, *inside], incoming / "data", sha256)
             if contradictions:
                 raise Unfit(f"{one.name} does not match its checksum.", reasons=contradictions)
-            structure, problems = archive_check.check(str(incoming / "data"), list(sha256), remark=self.notes.append)
-            if problems:
-                remedy = "The backup job of the cluster was interrupted while it was writing. Start it again."
-                raise Unfit(f"{one.name} is not complete.", reasons=as_reasons(problems, remedy))
+            structure = self._check_structure(one, incoming / "data", list(sha256))
             manifest = replace(self._manifest(one, backup_id, sha256), structure=structure)
             self._check_cluster(manifest, incoming / "data")
         if self._is_repeated(one, manifest):
             remove_tree(str(incoming))
             return
 
+        manifest = replace(manifest, suspect=tuple(self.screening.landed(one, manifest, incoming / "data")))
         self.store.publish(manifest)
+        if not manifest.suspect:
+            self.screening.trust(one.source, manifest)
         self._report(one, manifest, already=False)
         self._check_clock(one)
-        self.history.manifests.append(manifest)
+        self.history.add(manifest)
         self.record(("shipped", backup_id, events.shipped_data(manifest)))
         sums.keep(Path(self.store.backups_path, backup_id), beside)
+
+    @contextlib.contextmanager
+    def _remembering_unfit(self, one: Delivery) -> t.Iterator[None]:
+        try:
+            yield
+        except Unfit as error:
+            self.history.unfit[one.key] = error.code
+            raise
+        self.history.unfit.pop(one.key, None)
+
+    def _worth_the_room(self, new: list[Delivery]) -> list[Delivery]:
+        """If not all deliveries fit, leave the suspect ones at the source. No backup gives way to them."""
+        if self._fit(new) or "SUSPECT_NO_ROOM" in codes(self.options["accept"]):
+            return new
+        left = []
+        for one in new:
+            problems = self.screening.at_source(one)
+            if self.screening.is_bloated(one) and not self._fit([one]):
+                problems.append(Problem("BLOATED", f"it has {one.size} bytes, far more than the backups before it"))
+            if problems:
+                left.append((one, problems))
+        if not left:
+            return new
+        last, problems = left[-1]
+        name = _and_others(last.name, len(left))
+        self.reasons.add(
+            "STORE_FULL",
+            f"{name} is suspect and does not fit into the store: {suspects.told(problems)}.",
+            "Check the delivery host for an intruder. No backup is deleted for a suspect one. If it is good, enlarge "
+            "the store, or run ship_backups once with -e dsm_accept=SUSPECT_NO_ROOM, and then prune_backups.",
+        )
+        suspect = dict(left)
+        return [one for one in new if one not in suspect]
+
+    def _fit(self, deliveries: t.Sequence[Delivery]) -> bool:
+        free, inodes = self.store.free()
+        sizes = [Room(one.size, len(one.items)) for one in deliveries]
+        room = free + landed_bytes(self.store.incoming_path)
+        return fitting(sizes, room, inodes, self.options["headroom"]) == len(sizes)
+
+    def _report_suspects(self) -> None:
+        """One reason for all backups that are suspect in the same way."""
+        kinds: dict[tuple[str, ...], list[Manifest]] = {}
+        for one in self.suspect:
+            kinds.setdefault(tuple(problem.code for problem in one.suspect), []).append(one)
+        for alike in kinds.values():
+            last = alike[-1]
+            name = _and_others(f"{last.id} ({last.source['path']})", len(alike))
+            what = f"{name} is kept, but suspect, so that nothing relies on it: {suspects.told(last.suspect)}."
+            remedy = suspects.remedy(self.store.root, self.store.identity.cluster_id, last.id)
+            if self.passes([Reason("SUSPECT", what, remedy, hard=False)]):
+                self.notes.append(f"SUSPECT: {what}")
 
     def _admit(self, new: list[Delivery]) -> dict[Delivery, str]:
         """Give ids to the newest backups that fit, and discard the unfinished transfers that are of no use."""
@@ -166,8 +247,9 @@ class Shipment(Intake):
                 f"After this run, {free - need} bytes are free in {self.store.path}: the next backup of {largest} "
                 "bytes will not fit. Delete expired backups (playbook prune_backups) or enlarge the file system."
             )
+        highest = max(filter(BACKUP_ID.match, used), default="")
         for one in coming:
-            used.append(ids.setdefault(one, next_id(used, one.newest)))
+            highest = max(highest, ids.setdefault(one, next_id([highest], one.newest)))
         return ids
 
     def _may_come(self, note: arguments.Options, coming: list[Delivery]) -> bool:
@@ -195,8 +277,22 @@ class Shipment(Intake):
     def _check_unchanged(self, one: Delivery) -> None:
         """List a backup again, a second after the last time at the earliest: a file may grow and keep its time."""
         time.sleep(max(0.0, one.listed + min(1.0, self.options["quiet"]) - time.monotonic()))
-        if [now.state for now in one.source.deliveries(one.name)] != [one.state]:
+        if not one.source.still_has(one):
             raise changed(one.name, "a second check had a different result")
+
+    def _check_structure(self, one: Delivery, data: Path, paths: list[str]) -> str:
+        """Refuse an archive that is cut off, or that unpacks to too much. Returns what could be checked."""
+        structure, problems = archive_check.check(str(data), paths, remark=self.notes.append)
+        if broken := [problem for problem in problems if problem.code != archive_check.OVER_LIMIT]:
+            remedy = "The backup job of the cluster was interrupted while it was writing. Start it again."
+            raise Unfit(f"{one.name} is not complete.", reasons=as_reasons(broken, remedy))
+        for code, message in problems:
+            too_large = Reason(code, f"{one.name}: {message}.", OVER_LIMIT_REMEDY, hard=False)
+            if code not in codes(self.options["accept"]):
+                raise Unfit(too_large.message, code, reasons=[too_large])
+            self.accepted.append(too_large)
+            one.reasons.append(too_large)
+        return structure
 
     def _check_cluster(self, manifest: Manifest, data: Path) -> None:
         """Refuse a backup if the operator's command does not recognise it, or if another cluster has the same one."""
@@ -206,10 +302,17 @@ class Shipment(Intake):
             if not any(mark and mark in said for mark in (self.cluster["fingerprint"], self.cluster["uid"])):
                 remedy = "Check sources, and run the command of identify_argv manually."
                 raise Unfit(f"{what}: identify_argv prints neither its fingerprint nor its uid.", "FOREIGN", remedy)
-        for name, identity in identities(self.store.root).items():
-            for entry in ClusterStore(self.store.root, identity).entries() if name != manifest.cluster_id else ():
-                if entry.manifest and entry.manifest.digest == manifest.digest:
-                    raise Unfit(f"{what}: it is backup {entry.id} of cluster {name}.", "FOREIGN", "Correct sources.")
+        if other := self._of_other_clusters.get(manifest.digest):
+            raise Unfit(
+                f"{what}: it is backup {other.id} of cluster {other.cluster_id}.", "FOREIGN", "Correct sources."
+            )
+
+    @functools.cached_property
+    def _of_other_clusters(self) -> dict[str, Manifest]:
+        """The backups of the other clusters in the store, by their digests."""
+        others = [one for name, one in identities(self.store.root).items() if name != self.store.identity.cluster_id]
+        entries = [entry for one in others for entry in ClusterStore(self.store.root, one).entries()]
+        return {entry.manifest.digest: entry.manifest for entry in reversed(entries) if entry.manifest}
 
     def _check_clock(self, one: Delivery) -> None:
         """Say if a new backup has an earlier time than the one that came from its source before it."""
@@ -240,7 +343,11 @@ class Shipment(Intake):
         # After an upgrade, a backup may be older than it. A wrong release would hide the backup to go back with.
         releases = [str(seen.get("version") or "") for seen in self.observed if seen.get("fingerprint") == fingerprint]
         unsure = releases and versions.same(releases[-1], version) is False and not observed
-        skews = [other.source["clock_skew"] for other in self.history.manifests if other.source["host"] == host]
+        skew = self.history.skews.get(host) if one.source.clock_skew is None else one.source.clock_skew
+        accepted = {reason.code for reason in one.reasons}
+        if suspects.is_audit_log(one.name):
+            # The path of the source has asked for such names.
+            accepted.add("AUDIT_LOG")
         manifest = Manifest(
             cluster_id=self.store.identity.cluster_id,
             fingerprint=fingerprint,
@@ -262,17 +369,21 @@ class Shipment(Intake):
                 "layout": one.source.layout,
                 "key": one.key,
                 "hash": "sha256" if all(item.source in one.hashes for item in one.core) else "none",
-                "clock_skew": skews[-1] if skews and one.source.clock_skew is None else one.source.clock_skew,
+                "clock_skew": skew,
             },
             files=tuple(FileEntry(path, its.size, its.mtime, sha256[path]) for _source, path, its in one.items),
-            accepted=tuple(sorted({reason.code for reason in one.reasons})),
+            accepted=tuple(sorted(accepted)),
             ledger={"sequence": head.sequence, "hash": head.hash} if head else {"sequence": 0, "hash": "0" * 64},
         )
-        if self.arrivals.is_later(one) or any(other.content == manifest.content for other in self.history.manifests):
+        if self.arrivals.is_later(one) or manifest.content in self.history.contents:
             return manifest
         return _scheduled(manifest, self.options["cron_schedule"], one.oldest - (manifest.source["clock_skew"] or 0))
 
     def _report(self, one: Delivery, manifest: Manifest, already: bool) -> None:
+        if already and self.options["brief"]:
+            return
+        if manifest.suspect and not already:
+            self.suspect.append(manifest)
         told, there = describe(manifest), {item.path: item.source for item in one.items}
         told["files"] = [{**file, "source_path": there.get(file["path"], one.name)} for file in told["files"]]
         told.update(published=already or self.write, already=already, place=one.source.endpoint.place)
@@ -297,6 +408,10 @@ def _scheduled(manifest: Manifest, schedule: str | None, written: float) -> Mani
         return manifest
     sealed_for = tuple(replace(node, member=False) for node in manifest.sealed_for)
     return replace(manifest, snapshot_started=started, snapshot_source="attested", sealed_for=sealed_for)
+
+
+def _and_others(name: str, count: int) -> str:
+    return f"{name}, like {count - 1} before it," if count > 1 else name
 
 
 def _member(node: arguments.Options) -> dict[str, t.Any]:

@@ -12,6 +12,7 @@ from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence
 
 from .._base.documents import SHA256, Problem
 from .._store.manifest import path_problem
+from . import bucket_settings
 
 #: The part of a source path behind the directory that deliveries arrive in.
 _BELOW = re.compile(r"/[^/]*([*?\[].*)?$")
@@ -31,11 +32,16 @@ def plan(options: Data, root: str, now: float) -> Iterator[tuple[Data, list[File
     """The backups that the options of ``source_clean`` select, oldest first, with files and reasons to keep them."""
     mine = [one for one in options["backups"] if isinstance(one.get("source"), dict)]
     mine = [one for one in mine if one["source"].get("host") == options["host"]]
-    for index, one in enumerate(sorted(mine, key=lambda one: int(one.get("sequence", 0)))):
+    newer = sum(not one.get("suspect") for one in mine)
+    for one in sorted(mine, key=lambda one: int(one.get("sequence", 0))):
         files, reasons = _files(one, root)
+        if one.get("suspect"):
+            reasons.append(Problem("SUSPECT", "it is suspect"))
+        else:
+            newer -= 1
         if one.get("verified") is not True or one.get("published") is not True:
             reasons.append(Problem("NOT_VERIFIED", "the store has not verified it"))
-        if len(mine) - index <= options["keep"]:
+        if newer < options["keep"]:
             reasons.append(Problem("NEWEST", f"one of the {options['keep']} newest from this source"))
         age = now - max((file.mtime for file in files), default=now)
         if age <= options["older_than"]:
@@ -67,8 +73,12 @@ def summary(sources: Iterable[Data], store: str, results: Sequence[Data] | None 
 
     A place has an inventory ``name`` (by default ``store``), an address ``host`` and the directory ``root``.
     """
-    places = [(one.get("name", store), one.get("address", ""), _BELOW.sub("", str(one["path"]))) for one in sources]
-    stays = [one for result in results or () for one in result.get("stays") or ()]
+    sources = list(sources)
+    hosts = [one for one in sources if not one.get("bucket")]
+    places = [(one.get("name", store), one.get("address", ""), _BELOW.sub("", str(one["path"]))) for one in hosts]
+    why = [{"message": "the store can only read a bucket, so let a lifecycle rule there delete old backups"}]
+    buckets = [{"name": bucket_settings.place(one["bucket"]), "reasons": why} for one in sources if one.get("bucket")]
+    stays = buckets + [one for result in results or () for one in result.get("stays") or ()]
     return {
         "places": [{"name": str(name), "host": str(host), "root": root} for name, host, root in dict.fromkeys(places)],
         "removed": sorted({name for result in results or () for name in result.get("removed") or ()}),

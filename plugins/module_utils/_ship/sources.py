@@ -18,15 +18,22 @@ import typing as t
 from dataclasses import dataclass, field
 
 from .._base.documents import digest
+from .._base.errors import Refused
 from .._base.reasons import Reason
-from .._sftp.endpoint import Endpoint, Item, Link, Session
-from .._sftp.sftp import Attributes
-from .._store import companions, sstable
+from .._sftp.endpoint import Endpoint, Item, Link, Session, at_source
+from .._sftp.sftp import Attributes, Piece
+from .._store import companions, sstable, suspects
 from .._store.manifest import path_problem
 from .glob import Glob, Match
 
 #: Limits for levels of directories and for entries of a backup: no delivery may keep the store busy forever.
 DEEPEST, MOST_ENTRIES = 64, 1_000_000
+#: Bytes at the beginning of a file that show its format
+HEAD = 512
+OVER_LIMIT_REMEDY = (
+    "DSM does not create such backups: find out where it comes from, and delete it at the source. To store it without "
+    "checking whether it is complete, accept UNPACKS_TOO_LARGE."
+)
 #: Remedies for defects that hide a part of a backup, for other defects, and for those that can be accepted.
 UNSEEN = {
     "BAD_NAME": "Rename it at the source.",
@@ -52,6 +59,7 @@ _SOFT = {
     "STRAY_FILE": "Exclude the others with the path of the source; accept STRAY_FILE if they belong to the backup.",
     "TOO_SMALL": "If it is not a backup, exclude its name (dsm_backup_exclude). If it is complete, accept TOO_SMALL.",
     "UNFINISHED_PART": "Have the delivery completed or repeated; accept UNFINISHED_PART if the name is intended.",
+    "UNPACKS_TOO_LARGE": OVER_LIMIT_REMEDY,
     "ZERO_LENGTH_PART": "If it is meant to be empty, accept ZERO_LENGTH_PART.",
 }
 
@@ -66,23 +74,47 @@ class Source:
     hashes: t.Mapping[str, str] = field(default_factory=dict)
     clock_skew: int | None = None
     exclude: tuple[str, ...] = companions.EXCLUDE
+    shared_with_audit_log: bool = False
 
     def __post_init__(self) -> None:
         self.link, self.label = Link(self.endpoint), f"{self.endpoint.label}:{self.path}"
         #: the paths that the last listing has excluded, each with its pattern
         self.excluded: dict[str, str] = {}
+        #: the backups of the audit log among them
+        self.audit_logs: list[str] = []
 
     def deliveries(self, *only: str) -> list[Delivery]:
         """The backups that are here now; with ``only``, just those of these names."""
-        return self.link.retry(lambda: discover(self.link.session, self, only))
+        return self._listed(only)
+
+    def still_has(self, one: Delivery) -> bool:
+        """Whether a delivery is as it was. Only if it seems to differ, the others beside it are listed as well."""
+        with contextlib.suppress(Refused):
+            alone = self._listed([one.name], within=one.name)
+            if [now.state for now in alone] == [one.state]:
+                return True
+        return [now.state for now in self.deliveries(one.name)] == [one.state]
+
+    def _listed(self, only: t.Collection[str], within: str = "") -> list[Delivery]:
+        def afresh() -> list[Delivery]:
+            self.link.session.forget()
+            return discover(self.link.session, self, only, within)
+
+        return self.link.retry(afresh)
 
 
-def discover(session: Session, source: Source, only: t.Collection[str] = ()) -> list[Delivery]:
-    """All backups of a source, oldest first; with ``only``, just those of these names."""
-    glob = Glob(session, source.path, source.exclude)
-    source.excluded = glob.excluded
+def discover(session: Session, source: Source, only: t.Collection[str] = (), within: str = "") -> list[Delivery]:
+    """All backups of a source, oldest first; with ``only``, just those of these names.
+
+    :param within: a path beside which nothing is listed
+    """
+    glob = Glob(session, source.path, source.exclude, "" if source.layout == "together" else within)
+    audit_logs = {match.path for match in glob.matches if _is_audit_log(match.path, source.path)}
+    if not within:
+        source.audit_logs = sorted(audit_logs)
+        source.excluded = {**glob.excluded, **dict.fromkeys(source.audit_logs, "*audit*")}
     groups, names = collections.defaultdict(list), collections.defaultdict(list)
-    for match in glob.matches:
+    for match in [match for match in glob.matches if match.path not in audit_logs]:
         directory, name = posixpath.split(match.path)
         if not _is_companion(match):
             names[directory].append(name)
@@ -97,8 +129,15 @@ def discover(session: Session, source: Source, only: t.Collection[str] = ()) -> 
         for directory, lying in glob.companions.items()
         for name, its in companions.beside(lying, names[directory]).items()
     }
-    found = [Delivery(session, source, name, groups[name], beside) for name in groups if not only or name in only]
+    wanted = set(only or groups)
+    found = [Delivery(session, source, name, groups[name], beside) for name in groups if name in wanted]
     return sorted(found, key=lambda one: (one.newest, one.name))
+
+
+def _is_audit_log(path: str, pattern: str) -> bool:
+    """Whether a wildcard has matched a backup of the audit log. A pattern with that word asks for such names."""
+    parts = zip(path.strip("/").split("/"), pattern.strip("/").split("/"))
+    return any(suspects.is_audit_log(name) and "audit" not in part.lower() for name, part in parts)
 
 
 def _is_companion(one: Match | Item) -> bool:
@@ -137,6 +176,20 @@ class Delivery:
         """The hash of its host and name, and of path, size and time of these files."""
         files = [[item.path, item.attributes.size, item.attributes.mtime] for item in items]
         return digest({"host": self.source.endpoint.place, "name": self.name, "files": files})
+
+    @property
+    def is_archived(self) -> bool:
+        """Whether a bucket has moved a part of it to a storage class that cannot be read at once."""
+        return any(item.attributes.archived for item in self.items)
+
+    def head(self) -> bytes:
+        """Read the beginning of its largest file."""
+        largest = max(self.items, key=lambda item: item.attributes.size)
+        pieces = iter([Piece(largest.source, 0, min(HEAD, largest.attributes.size))])
+        try:
+            return b"".join(data for _piece, data in self.source.link.session.fetch(lambda _most: next(pieces, None)))
+        except OSError as error:
+            raise at_source(error) from None
 
     def refuse(self, code: str, message: str) -> None:
         """Add a reason against this backup."""

@@ -73,7 +73,8 @@ def _hash(path: Path, algorithm: str) -> str:
 
 
 def keep(backup: Path, files: t.Mapping[str, bytes]) -> None:
-    """Store files beside a published backup, which is valid without them."""
+    """Store files beside a backup, which is valid without them."""
     for name, content in files.items():
-        make_directory(str(backup / BESIDE))
+        for directory in (backup.parent, backup, backup / BESIDE):
+            make_directory(str(directory))
         write_atomically(str(backup / BESIDE / name), content)

@@ -19,6 +19,7 @@ from .events import contradictions
 from .ledger import STRAY, Folded
 from .manifest import Manifest
 from .pins import NO_NOTES, Notes
+from .suspects import is_audit_log
 
 #: Codes of backups that are never changed: from another cluster, or from a newer release.
 FOREIGN = ("FOREIGN", "NEWER_SCHEMA", "UNKNOWN_SCHEMA")
@@ -39,6 +40,7 @@ class Entry:
     content: str = ""  # the same for equal backups; "" without a manifest that can be trusted
     rank: int = 0  # of its cluster, see :meth:`ledger.Folded.rank`
     first: tuple[int, str] = (0, "")  # number and time of the first publication of its content
+    suspect: t.Sequence[Problem] = ()  # why nothing relies on it until it is cleared
 
     @property
     def arrival(self) -> dict[str, t.Any]:
@@ -69,6 +71,7 @@ def judged(entry: Entry, state: Folded, log_damaged: bool) -> Entry:
         return entry
     if manifest:
         entry.pairs = pairs_of(copy_of(manifest), state.opened)
+        entry.suspect = _suspicion(manifest, state)
     differing = contradictions(manifest, record) if manifest else []
     if differing:
         facts = ", ".join(one for one in differing if one != "manifest") or "times, members or provenance"
@@ -88,6 +91,14 @@ def judged(entry: Entry, state: Folded, log_damaged: bool) -> Entry:
     return entry
 
 
+def _suspicion(manifest: Manifest, state: Folded) -> t.Sequence[Problem]:
+    """Why a backup is suspect now. Earlier releases have published backups of the audit log like any other."""
+    found = manifest.suspect
+    if is_audit_log(manifest.source["path"]) and "AUDIT_LOG" not in manifest.accepted:
+        found = (*found, Problem("AUDIT_LOG", "its name says that it has the audit log only"))
+    return () if found and state.is_cleared(manifest.id) else found
+
+
 def equals(entries: t.Iterable[Entry]) -> list[list[Entry]]:
     """Group backups by their content, oldest first. The first copy tells whose backup it is."""
     groups: dict[str, list[Entry]] = {}
@@ -97,9 +108,19 @@ def equals(entries: t.Iterable[Entry]) -> list[list[Entry]]:
 
 
 def published(entries: t.Iterable[Entry]) -> list[list[Entry]]:
-    """Like :func:`equals`, for published backups, without those that a replaced production went on delivering."""
-    groups = equals(one for one in entries if one.manifest and one.manifest.is_backup)
+    """Like :func:`equals`, for published backups that count.
+
+    Suspect ones do not, nor do those that a replaced production went on delivering.
+    """
+    groups = equals(one for one in entries if one.manifest and one.manifest.is_backup and not one.suspect)
     return [group for group in groups if group[0].rank != STRAY]
+
+
+def suspect_since_last_good(entries: t.Iterable[Entry]) -> list[Entry]:
+    """Return the suspect backups that arrived after the last one that is not, oldest first."""
+    arrived = sorted((one for one in entries if one.content and one.rank != STRAY), key=lambda one: one.first[0])
+    last_good = max((one.first[0] for one in arrived if not one.suspect), default=0)
+    return [one for one in arrived if one.first[0] > last_good]
 
 
 def distinct(entries: t.Iterable[Entry]) -> list[Entry]:

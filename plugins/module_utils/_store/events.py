@@ -71,6 +71,7 @@ KINDS = {
     "accepted": _Kind(_CLUSTER, needs=("fingerprint",)),
     "pruned": _Kind({"verdict": str, "key": str}, undone_by=("shipped",)),
     "no_room": _Kind({"newer": [str], "bytes": COUNT, "files": COUNT}),
+    "cleared": _Kind({"by": str, "why": str, "up_to": str}, needs=("by",)),
 }
 #: Kinds that describe a state. The others are evidence, which counts only for the run that recorded it.
 STATE_KINDS = frozenset(KINDS) - {"observed_members", "backup_started", "shipped", "verified", "proved"}
@@ -224,7 +225,9 @@ def shipped_data(manifest: Manifest) -> dict[str, Any]:
     """The data of the event ``shipped``: enough to judge the backup without its manifest, and to detect a changed
     manifest."""
     value = manifest.as_dict()
+    suspect = {"suspect": sorted(one.code for one in manifest.suspect)} if manifest.suspect else {}
     return {
+        **suspect,
         "fingerprint": manifest.fingerprint,
         "digest": manifest.digest,
         "manifest": digest(value),

@@ -106,6 +106,8 @@ class Document(t.NamedTuple):
 
     kind: str
     form: t.Mapping[str, t.Any]
+    #: keys that only some documents have
+    optional: t.Mapping[str, t.Any] = {}
 
     def dump(self, fields: t.Mapping[str, t.Any]) -> bytes:
         return with_checksum({"schema": SCHEMA, "kind": self.kind, **fields})
@@ -125,7 +127,8 @@ class Document(t.NamedTuple):
         elif schema > SCHEMA:
             found = [Problem("NEWER_SCHEMA", f"schema {schema} is newer than {SCHEMA}: update the collection")]
         else:
-            found = problems(value, self.form, "")
+            present = {key: form for key, form in self.optional.items() if key in value}
+            found = problems(value, {**self.form, **present}, "")
             if checksum != stated:
                 found.append(Problem("CHECKSUM", "its own checksum does not match: it was changed or damaged"))
             for key, wanted in place.items():

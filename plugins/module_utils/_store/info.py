@@ -7,10 +7,12 @@
 from __future__ import annotations
 
 import dataclasses
+import json
 import os
 import typing as t
 
 from .._base import tables
+from . import brief
 from .backup_status import Entry
 from .bundles import missing, states
 from .compatibility import describe
@@ -26,12 +28,8 @@ def info(
     root: str, cluster_id: str, fingerprint: str, details: bool = True, require: t.Sequence[str] = ()
 ) -> dict[str, t.Any]:
     """Return values of ``backup_info``. Raises ``Refused`` (STORE_MISSING, UNKNOWN_CLUSTER) or ``Unreadable``."""
-    if cluster_id or fingerprint:
-        stores = [ClusterStore.require(root, cluster_id=cluster_id, fingerprint=fingerprint)]
-    else:
-        stores = [ClusterStore(root, identity) for identity in identities(root).values()]
     found: dict[str, list[t.Any]] = {"clusters": [], "backups": [], "incoming": [], "sites": []}
-    for store in stores:
+    for store in _stores(root, cluster_id, fingerprint):
         entries, parts = store.entries(), states(store)
         for one in entries:
             its = parts[one.manifest.fingerprint] if one.manifest else {}
@@ -40,6 +38,24 @@ def info(
         found["incoming"] += store.incoming()
         found["sites"] += sites(store, entries)
     return {**found, "table": tables.lines(_HEADING, map(_row, found["backups"]))}
+
+
+def brief_info(root: str, cluster_id: str, fingerprint: str) -> dict[str, t.Any]:
+    """Like :func:`info`, with the backups in the form that only plans read."""
+    stores = _stores(root, cluster_id, fingerprint)
+    runs = [run for store in stores for run in brief.pack(store.identity.cluster_id, store.entries())]
+    return {
+        "clusters": [dataclasses.asdict(store.identity) for store in stores],
+        "incoming": [name for store in stores for name in store.incoming()],
+        "packed": json.dumps(runs, separators=(",", ":")),
+        **{name: [] for name in ("backups", "sites", "table")},
+    }
+
+
+def _stores(root: str, cluster_id: str, fingerprint: str) -> list[ClusterStore]:
+    if cluster_id or fingerprint:
+        return [ClusterStore.require(root, cluster_id=cluster_id, fingerprint=fingerprint)]
+    return [ClusterStore(root, identity) for identity in identities(root).values()]
 
 
 def _described(
@@ -55,6 +71,7 @@ def _described(
         "verdict": entry.verdict,
         "verified": entry.verdict == "ok",
         "pin": notes["pin"],
+        "suspect": [one._asdict() for one in entry.suspect],
         "reasons": [one._asdict() for one in entry.problems + lacks],
     }
     if details:
@@ -68,7 +85,7 @@ def _described(
     if details:
         data, archive = store.data_path(entry.id), manifest.archive
         item.update(describe(manifest, pairs), path=os.path.join(data, archive.path) if archive else data)
-        item["first_published"] = entry.arrival
+        item.update(first_published=entry.arrival, suspect=[one._asdict() for one in entry.suspect])
     else:
         item.update({name: getattr(manifest, name) for name in _LISTED})
         item["pairs"] = [{"node": one.node, "kind": one.kind} for one in pairs]
@@ -79,5 +96,7 @@ def _row(item: t.Mapping[str, t.Any]) -> tuple[str, ...]:
     state = "incomplete" if item["verdict"] != "failed" and not item["complete"] else item["state"]
     started, pin = item.get("snapshot_started") or "unknown", item["pin"]["who"] if item["pin"] else "-"
     worth = ", ".join(f"{pair['node']}: {pair['kind']}" for pair in item.get("pairs", ()))
-    remarks = "; ".join(filter(None, (worth, *(reason["message"] for reason in item["reasons"]))))
+    problems = [reason["message"] for reason in (*item["reasons"], *item["suspect"])]
+    remarks = "; ".join(filter(None, (worth, *problems)))
+    state = "suspect" if item["suspect"] else state
     return item["id"], str(item.get("bytes", "-")), state, item["verdict"], started, pin, remarks

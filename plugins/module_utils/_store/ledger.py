@@ -16,6 +16,7 @@ from .compatibility import classify, copy_of_record
 from .events import Event, adds_generation, is_recovery, make, read, understood
 from .manifest import BACKUP_ID
 from .space import Room
+from .suspects import are_alike
 
 __all__ = ("STRAY", "Event", "Folded", "fold", "make", "passed_over", "read", "wanted_room")
 
@@ -63,6 +64,9 @@ class Folded:
         self._guests: set[str] = set()
         self._out_here: set[str] = set()  # nodes whose removal this store recorded itself
         self._slices: dict[str, list[Any] | None] = {}
+        self._suspects: Table = {}  # backups that arrived as suspect, even if they were pruned
+        self._vouched: dict[str, str] = {}  # backup that was cleared or proved -> the newest backup at that time
+        self._newest = ""
 
     def apply(self, events: Iterable[Event]) -> Folded:
         """Apply more events. Each kind that changes the state has a method."""
@@ -83,6 +87,8 @@ class Folded:
         found = []
         # Sort by id, because a second store records the newest backup first.
         for name, backup in sorted(self.backups.items()):
+            if not any(one.get("member") for one in backup.get("sealed_for") or ()):
+                continue
             copy = copy_of_record(name, backup)
             facts = {key: backup.get(key) for key in ("snapshot_started", "verdict", "sequence")}
             for sealed in copy.sealed_for:
@@ -90,6 +96,14 @@ class Folded:
                     seat = {key: value for key, value in vars(sealed).items() if key != "member"}
                     found.append({"id": name, **seat, **facts})
         return found
+
+    def is_cleared(self, backup: str) -> bool:
+        """Whether a person or a restore has vouched for a backup, or since its arrival for one that is like it."""
+        if backup in self._vouched:
+            return True
+        vouched_since = (name for name, newest in self._vouched.items() if backup <= newest and name in self._suspects)
+        own = self._suspects.get(backup)
+        return own is not None and any(are_alike(own, self._suspects[name]) for name in vouched_since)
 
     def is_member(self, node: str) -> bool:
         """A removal outweighs a list of members, which may have been queried before it and recorded after it."""
@@ -243,6 +257,7 @@ class Folded:
     def _on_proved(self, event: Event) -> None:
         self.proved.append(_stamped(event, node=event.subject))
         self.opened.add((event.data["backup"], event.subject))
+        self._vouch(event.data["backup"], self._newest)
         self._since_join(event.subject)["opened"].append(str(event.data["backup"]))
         if event.data.get("fingerprint"):
             self._cluster(str(event.data["fingerprint"]))["proved"] = True
@@ -254,11 +269,17 @@ class Folded:
     def _on_shipped(self, event: Event) -> None:
         self.backups[event.subject] = _stamped(event, verdict="unverified")
         self._slices.pop(event.subject, None)
+        if event.data.get("suspect"):
+            self._suspects[event.subject] = dict(event.data)
         if BACKUP_ID.match(event.subject):
+            self._newest = max(self._newest, event.subject)
             digest, this = str(event.data.get("digest")), (int(event.subject[:8]), event.time)
             self.first_shipped[digest] = min(this, self.first_shipped.get(digest, this))
         # A second store may fetch a backup again that it pruned because it was damaged.
         self.pruned.pop(event.subject, None)
+
+    def _on_cleared(self, event: Event) -> None:
+        self._vouch(event.subject, event.data.get("up_to") or self._newest)
 
     def _on_verified(self, event: Event) -> None:
         """Releases up to 0.2 verified slices of a backup's files, which add up if none fails in between."""
@@ -289,6 +310,9 @@ class Folded:
         joined, now = self.joins.get(member, {}), event.data.get("version")
         if now and joined.get("version") and joined["version"] != now:
             joined["version"] = ""
+
+    def _vouch(self, backup: str, newest: str) -> None:
+        self._vouched[backup] = max(backup, newest, self._vouched.get(backup, ""))
 
     def _cluster(self, fingerprint: str) -> dict[str, Any]:
         empty = {"accepted": False, "called_off": False, "drill": None, "restored": "", "proved": False}

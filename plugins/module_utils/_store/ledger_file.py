@@ -12,15 +12,21 @@ import os
 import time
 import typing as t
 
-from .._base.disk import not_written, read_bytes
+from .._base.disk import LARGEST, not_written, read_bytes
 from .._base.documents import Invalid, utc_text
 from .._base.errors import Refused, Unreadable
 from .._base.files import sync_directory
 from . import events
+from .ad_hoc import on_store
 from .events import Chain, Event, Record
 from .formats import as_reasons
 from .ledger import Folded
 from .locks import flocked
+
+#: Bytes up to which the file is read at once, and bytes that no event has
+_AT_ONCE, _LONGEST_LINE = 64 << 20, 4 << 20
+#: Stands for a part of a large file that has no events.
+_DAMAGE = b"damaged\n"
 
 
 class LedgerFile:
@@ -29,9 +35,9 @@ class LedgerFile:
     def __init__(self, path: str) -> None:
         self.path = path
         root, cluster_id = os.path.split(os.path.dirname(path))
+        repair = on_store("ledger", state="repaired", store=root, cluster_id=cluster_id)
         self.remedy = (
-            f"Repair it: ansible dsm_store -b -m kmsops.fortanix_dsm.ledger -a 'state=repaired store={root} "
-            f"cluster_id={cluster_id}'. This keeps the damaged file and all intact events, and reports the lost ones."
+            f"Repair it: {repair}. This keeps the damaged file and all intact events, and reports the lost ones."
         )
         self._stamp: object = None
         self._data, self._chain, self._state = bytearray(), Chain(), Folded()
@@ -40,11 +46,32 @@ class LedgerFile:
         """Return the events up to the first damaged line."""
         stamp = self._stamp_now()
         if stamp != self._stamp or self._chain.torn:
-            data = read_bytes(self.path) if stamp else b""
+            data = self.content() if stamp else b""
             if self._chain.problems or self._chain.torn or not data.startswith(self._data):
                 self._data, self._chain, self._state = bytearray(), Chain(), Folded()
             self._take(data[len(self._data) :], stamp)
         return self._chain
+
+    def is_large(self) -> bool:
+        return self._stamp_now()[1:2] > (_AT_ONCE,)
+
+    def content(self, past_damage: bool = False) -> bytes:
+        """Read the file. Of a large one, only lines that may be events: up to the first other one, or all of them."""
+        if not self.is_large():
+            return read_bytes(self.path)
+        found = bytearray()
+        try:
+            with open(self.path, "rb", 1 << 20) as file:
+                while line := file.readline(_LONGEST_LINE):
+                    if line.startswith(b'{"data":') and len(line) < _LONGEST_LINE and len(found) < LARGEST:
+                        found += line
+                    elif not found.endswith(_DAMAGE):
+                        found += _DAMAGE
+                        if not past_damage:
+                            break
+        except OSError as error:
+            raise Unreadable(f"{self.path} cannot be read: {error.strerror}.", remedy="Check the disk.") from None
+        return bytes(found)
 
     def trusted(self) -> Chain:
         """Return all events. Raises :class:`Unreadable` (LEDGER_BROKEN) if the file is damaged."""

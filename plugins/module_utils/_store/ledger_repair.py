@@ -17,13 +17,14 @@ import os
 import time
 from typing import Any, Container, Mapping, NamedTuple, Sequence
 
-from .._base.disk import aside_of, read_bytes, write_atomically
+from .._base.disk import aside_of, write_atomically
 from .._base.documents import Invalid, Problem, digest, utc_text
 from .._base.errors import Unreadable
 from .catalogue import Generation, StoreIdentity
 from .events import COPIED_FROM, KINDS, READ_FROM, REPAIRED, Event, is_recovery, linked, read, shipped_data
 from .formats import as_reasons
 from .ledger import fold
+from .ledger_file import LedgerFile
 from .manifest import Manifest
 from .store import ClusterStore
 
@@ -69,7 +70,7 @@ def repair(store: ClusterStore, run_id: str, write: bool) -> tuple[Repair, str |
         chain = log.chain()
         if not (damaged and chain.problems):
             return Repair(chain.events, len(chain.events), (), (), ()), None
-        data, entries = read_bytes(log.path), store.entries()
+        data, entries = log.content(past_damage=True), store.entries()
         aside = aside_of(log.path, data, "damaged")
         known = Evidence(store.identity, [one.manifest for one in entries if one.manifest], {one.id for one in entries})
         try:
@@ -78,9 +79,18 @@ def repair(store: ClusterStore, run_id: str, write: bool) -> tuple[Repair, str |
             reasons = as_reasons(error.problems, "A newer release wrote into this store: update the collection.")
             raise Unreadable(f"The event log {log.path} was not repaired.", reasons[0].code, reasons=reasons) from None
         if write:
-            write_atomically(aside, data)
+            _keep(log, aside, data)
             write_atomically(log.path, b"".join(event.line() for event in found.events))
     return found, aside
+
+
+def _keep(log: LedgerFile, aside: str, data: bytes) -> None:
+    """Keep the damaged file. A large one gets a second name if it can, because ``data`` has only its lines."""
+    if log.is_large():
+        with contextlib.suppress(OSError):
+            os.link(log.path, aside)
+            return
+    write_atomically(aside, data)
 
 
 def rebuilt(data: bytes, evidence: Evidence, *, aside: str, time: str, run_id: str) -> Repair:

@@ -7,13 +7,14 @@
 from __future__ import annotations
 
 import contextlib
+import errno
 import fcntl
 import os
 import socket
 import time
 import typing as t
 
-from .._base.disk import read_bytes
+from .._base.disk import UNSUPPORTED, read_bytes, unsupported
 from .._base.documents import load, utc_seconds
 from .._base.errors import Refused
 from .._base.supervisor import boot_id, start_time
@@ -24,7 +25,10 @@ _ATTEMPTS = 5
 
 @contextlib.contextmanager
 def flocked(path: str, operation: int, flags: int = os.O_RDONLY, busy: Refused | None = None) -> t.Iterator[int]:
-    """Open and lock a file or a directory. Waits for other holders, or raises ``busy``."""
+    """Open and lock a file or a directory. Waits for other holders, or raises ``busy``.
+
+    On NFS, an exclusive lock of a file needs ``flags`` that allow writing. Raises STORE_FILE_SYSTEM without locks.
+    """
     attempts = 0
     while busy is None or attempts < _ATTEMPTS:
         descriptor = os.open(path, flags, 0o600)
@@ -35,6 +39,10 @@ def flocked(path: str, operation: int, flags: int = os.O_RDONLY, busy: Refused |
                 held = os.path.samestat(os.fstat(descriptor), os.stat(path))
             except (BlockingIOError, FileNotFoundError):
                 held = False
+            except OSError as error:
+                if error.errno in (*UNSUPPORTED, errno.EBADF):
+                    raise unsupported(path, "lock it", error) from None
+                raise
             if held:
                 yield descriptor
                 return
@@ -43,6 +51,16 @@ def flocked(path: str, operation: int, flags: int = os.O_RDONLY, busy: Refused |
         attempts += 1
         time.sleep(0.05)
     raise busy
+
+
+@contextlib.contextmanager
+def where_supported() -> t.Iterator[None]:
+    """Go on without a lock on a file system that has none: a recovery can still read a store there."""
+    try:
+        yield
+    except Refused as error:
+        if error.code != "STORE_FILE_SYSTEM":
+            raise
 
 
 def refuse_older_release(directory: str, code: str) -> None:

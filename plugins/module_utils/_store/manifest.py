@@ -16,6 +16,7 @@ import re
 from dataclasses import dataclass, field
 from typing import Any, Iterable, Mapping
 
+from .._base.documents import Problem
 from .companions import is_companion
 from .formats import COUNT, HASH, SCHEMA, TIME, Document, Rule, one_of, require
 
@@ -52,7 +53,9 @@ _FORM = {
     "accepted": [str],
     "ledger": {"sequence": int, "hash": HASH},
 }
-_DOCUMENT = Document("kmsops.fortanix_dsm/backup", _FORM)
+# Only suspect backups have this key. Releases that do not know it count them as failed, and so do not rely on them.
+_OPTIONAL = {"suspect": [{"code": str, "message": str}]}
+_DOCUMENT = Document("kmsops.fortanix_dsm/backup", _FORM, _OPTIONAL)
 
 
 @dataclass(frozen=True)
@@ -99,6 +102,8 @@ class Manifest:
     files: tuple[FileEntry, ...]
     accepted: tuple[str, ...] = ()
     ledger: Mapping[str, Any] = field(default_factory=lambda: {"sequence": 0, "hash": "0" * 64})
+    #: How it differed from the backups before it when it arrived.
+    suspect: tuple[Problem, ...] = ()
     #: Checksum of the document that was read; '' for a new manifest.
     checksum: str = field(default="", compare=False)
 
@@ -120,6 +125,8 @@ class Manifest:
         """The document without its checksum, as it is returned to playbooks and hashed."""
         value = {name: getattr(self, name) for name in _FORM}
         value.update({name: [dict(vars(item)) for item in value[name]] for name in ("sealed_for", "files")})
+        if self.suspect:
+            value["suspect"] = [one._asdict() for one in self.suspect]
         return dict(value, schema=SCHEMA, kind=_DOCUMENT.kind, members=list(self.members), accepted=list(self.accepted))
 
 
@@ -149,6 +156,7 @@ def parse(data: bytes, *, cluster_id: str, backup_id: str) -> Manifest:
     value["files"] = files = tuple(FileEntry(**item) for item in value["files"])
     value["sealed_for"] = tuple(Sealed(**item) for item in value["sealed_for"])
     value.update(members=tuple(value["members"]), accepted=tuple(value["accepted"]))
+    value["suspect"] = tuple(Problem(**item) for item in value.get("suspect", ()))
     found = Manifest(checksum=checksum, **value)
     dated = found.snapshot_source != "unknown"
     require(

@@ -12,7 +12,7 @@ import time
 from .._base.disk import read_bytes, write_atomically
 from .._base.documents import Invalid, canonical, load, utc_seconds
 from .._base.errors import DsmError, Refused
-from . import freshness
+from . import freshness, leftovers
 from .bundles import PARTS
 from .metrics_text import gauges
 from .prune import Needed, decide
@@ -28,6 +28,7 @@ _HELP = {
     "last_success_bytes": "Its size.",
     "verified_copies": "Published backups that passed their last verification. Identical backups count once.",
     "unverified_copies": "Published backups that are not yet verified, or are identical to a verified one.",
+    "suspect_copies": "Backups that are unlike the ones before them, and were not cleared.",
     "failed_copies": "Backups that failed verification or cannot be read.",
     "bytes": "Size of all backups.",
     "free_bytes": "Free space for backups.",
@@ -57,9 +58,11 @@ def write(store: ClusterStore, path: str, needed: Needed) -> None:
     now, entries, free, policy = time.time(), store.entries(), Room(*store.free()), _last_policy(store)
     plan = decide(store, entries, policy or Policy(keep=1), needed, free)
     good, failed = {one.content for one in plan.items if one.counts}, sum(one.verdict == "failed" for one in plan.items)
+    suspect = sum(one.suspect and one.verdict != "failed" for one in plan.items)
     found = {
         "verified_copies": len(good),
-        "unverified_copies": len(plan.items) - len(good) - failed,
+        "unverified_copies": len(plan.items) - len(good) - failed - suspect,
+        "suspect_copies": suspect,
         "failed_copies": failed,
         "bytes": sum(one.size.bytes for one in plan.items),
         "free_bytes": free.bytes,
@@ -77,6 +80,7 @@ def write(store: ClusterStore, path: str, needed: Needed) -> None:
         found["next_expiry_timestamp_seconds"] = plan.next_expiry
     if oldest := min((one.record.get("verified_at") or "" for one in entries if one.content), default=""):
         found["least_recent_read_timestamp_seconds"] = utc_seconds(oldest)
+    leftovers.sweep_beside(path)
     write_atomically(path, gauges(PREFIX, _HELP, {store.identity.cluster_id: found}).encode("ascii"), mode=0o644)
 
 

@@ -52,6 +52,19 @@ def login_spec() -> dict[str, t.Any]:
     }
 
 
+def bucket_spec() -> dict[str, t.Any]:
+    """Options of a bucket."""
+    return {
+        "type": {"type": "str", "choices": ["s3", "azure"], "required": True},
+        "name": {"type": "str", "required": True},
+        "endpoint": {"type": "str"},
+        "region": {"type": "str"},
+        "ca_file": {"type": "path"},
+        "credentials_file": {"type": "path"},
+        "use_instance_role": {"type": "bool", "default": False},
+    }
+
+
 def chosen(params: t.Mapping[str, t.Any]) -> dict[str, str]:
     """The cluster that the options name, as arguments of :class:`ClusterStore`."""
     return {name: params.get(name) or "" for name in ONE_NAME[0]}

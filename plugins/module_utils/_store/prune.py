@@ -17,12 +17,12 @@ import typing as t
 from dataclasses import replace
 
 from .._base import tables
-from .._base.disk import remove_tree
+from .._base.disk import UNSUPPORTED, remove_tree, unsupported
 from .._base.documents import Problem, utc_seconds, utc_text
-from .._base.errors import DsmError, Refused, refuse_unless_accepted
+from .._base.errors import DsmError, Refused, reasons_of, refuse_unless_accepted
 from .._base.files import sync_directory
 from .._base.reasons import Reason, Reasons
-from . import bundles, retention
+from . import bundles, leftovers, retention
 from .backup_status import FOREIGN, Entry, equals
 from .ledger import Folded, wanted_room
 from .manifest import BACKUP_ID
@@ -48,15 +48,24 @@ def decide(store: ClusterStore, entries: t.Iterable[Entry], policy: Policy, need
     ranks = {one.content: one.rank for one in sorted(ours.values(), key=lambda one: one.rank) if one.usable}
     places = {one.id: (ranks[one.content], group[0].first[0]) for group in groups for one in group if one.usable}
     items.sort(key=lambda one: places.get(one.id) or (ours[one.id].rank, int(one.id[:8])))
-    holds = needed([ours[one.id] for one in items], state, policy.rotated_at)
+    trusted = [ours[one.id] for one in items if not one.suspect]
+    holds = {**_proved(trusted, state), **needed(trusted, state, policy.rotated_at)}
     items = [one._replace(needed=holds[one.id]) if one.id in holds else one for one in items]
     return retention.plan(items, policy, time.time(), free)
+
+
+def _proved(oldest_first: t.Sequence[Entry], state: Folded) -> dict[str, t.Sequence[Problem]]:
+    """The reason to keep the newest backup that a rehearsal or a recovery has proved. Of equal ones, the best copy."""
+    opened = {backup for backup, _node in state.opened}
+    contents = {one.content for one in oldest_first if one.id in opened}
+    proved = [one.id for one in oldest_first if one.usable and one.content in contents]
+    return {name: [Problem("PROVED", "the newest that a rehearsal or a recovery has proved")] for name in proved[-1:]}
 
 
 def _items(store: ClusterStore, equal: list[Entry], state: Folded, incomplete: t.Container[str]) -> t.Iterator[Item]:
     """Of equal backups one verified copy counts, a pinned one if possible. It inherits the pins of failed copies."""
     pins = {one.id: _pins(one, state) for one in equal}
-    best = min(equal, key=lambda one: (one.verdict != "ok", not pins[one.id]))
+    best = min(equal, key=lambda one: (one.verdict != "ok", bool(one.suspect), not pins[one.id]))
     counted = best.id if best.verdict == "ok" else ""
     if counted:
         pins[counted] += [pin for one in equal if not one.usable for pin in pins[one.id]]
@@ -72,7 +81,9 @@ def _items(store: ClusterStore, equal: list[Entry], state: Folded, incomplete: t
         size, complete = Room(manifest.bytes, len(manifest.files)), manifest.fingerprint not in incomplete
         content, copy_of = (one.content, "" if one is best else counted) if one.usable else ("", "")
         holds += one.having("UNREADABLE")
-        yield Item(one.id, one.verdict, size, (at, at + skew), holds, content, copy_of, complete)
+        yield Item(
+            one.id, one.verdict, size, (at, at + skew), holds, content, copy_of, complete, suspect=bool(one.suspect)
+        )
 
 
 def _pins(entry: Entry, state: Folded) -> list[Problem]:
@@ -145,6 +156,9 @@ class Pruning:
         except DsmError as error:
             self.failures.add(error.code, f"{name}: {error.message}", error.remedy)
         except OSError as error:
+            if error.errno in UNSUPPORTED:
+                self.failures += reasons_of(unsupported(self.store.path, "rename a file or flush a directory", error))
+                return
             message = f"{name} could not be changed: {error.strerror or error} ({error.filename})."
             self.failures.add("REMOVE_FAILED", message, "Check for an immutable flag or a mount, then run this again.")
 
@@ -161,6 +175,7 @@ class Pruning:
         if self.write:
             with self.guarded("incoming"):
                 store.take_back()
+            leftovers.sweep(store)
         for name in [one.id for one in self._entries.values() if one.state == "removing"]:
             with self.guarded(name):
                 self._resume(store.entry(name, REMOVED))
@@ -194,7 +209,8 @@ class Pruning:
     def _estimate_need(self) -> None:
         """Ask for space for another backup like the newest, and for one that was skipped for lack of space."""
         size, files = wanted_room(self.store.ledger.chain().events)
-        for last in [one.manifest for one in self._entries.values() if one.manifest and one.manifest.is_backup][-1:]:
+        trusted = [one.manifest for one in self._entries.values() if one.manifest and not one.suspect]
+        for last in [manifest for manifest in trusted if manifest.is_backup][-1:]:
             size, files = max(size, int(last.bytes * (1 + self.policy.headroom))), max(files, len(last.files))
         self.policy = self.policy._replace(need=size, need_files=files)
 
@@ -286,6 +302,7 @@ def _described(plan: Plan) -> dict[str, t.Any]:
     for one in plan.items:
         verdict = "unverified" if one.verdict == "ok" and not one.complete else one.verdict
         remove, why, age = one.id in plan.going, plan.reasons[one.id], round(plan.ages[one.id]) if plan.ages else None
+        verdict = "suspect" if one.suspect and one.verdict != "failed" else verdict
         facts = {"id": one.id, "remove": remove, "verdict": verdict, "bytes": one.size.bytes, "age": age}
         items.append({**facts, "reasons": [reason._asdict() for reason in why]})
         said = (verdict, "delete" if remove else "keep", "; ".join(map(": ".join, why)))

@@ -30,10 +30,11 @@ class Item(NamedTuple):
     copy_of: str = ""  # the equal backup that counts instead
     complete: bool = True  # it has all required parts
     needed: Sequence[Problem] = ()  # why it stays although it has expired
+    suspect: bool = False
 
     @property
     def counts(self) -> bool:
-        return self.verdict == "ok" and self.complete and not self.copy_of
+        return self.verdict == "ok" and self.complete and not self.copy_of and not self.suspect
 
 
 class Policy(NamedTuple):
@@ -93,9 +94,12 @@ def plan(items: Sequence[Item], policy: Policy, now: float, free: Room) -> Plan:
             spare.append(item)
         newer += item.counts
     wanted = _less(Room((policy.need or 0) - free.bytes, policy.need_files - free.files), going.values())
-    missing = _less(wanted, spare)
+    # While suspect backups arrive, the next one is probably suspect, too. No good one gives way to it.
+    suspects_arrive = bool(items) and items[-1].suspect
+    for_room = [one for one in spare if not suspects_arrive or one.suspect or one.verdict == "failed"]
+    missing = _less(wanted, for_room)
     # If deleting all spare backups would not be enough, none is deleted in vain.
-    for item in () if any(missing) else _for_room(spare[::-1], wanted):
+    for item in () if any(missing) else _for_room(for_room[::-1], wanted):
         going[item.id] = item
         reasons[item.id] = [Problem("SPACE", f"the next backup needs {wanted} more than retention frees")]
     passing = [*spare, *(one for one in items if one.id in floor and not one.holds)]
@@ -108,8 +112,10 @@ def plan(items: Sequence[Item], policy: Policy, now: float, free: Room) -> Plan:
 def _floor(newest_first: Sequence[Item], keep: int) -> dict[str, list[Problem]]:
     """The newest backups of four classes never expire: a missing part can be created again, an unverified copy may be
     the best one, and a faulty verification must not empty the store."""
-    own = [one for one in newest_first if not one.copy_of]
+    own = [one for one in newest_first if not one.copy_of and not one.suspect]
     found: dict[str, list[Problem]] = {}
+    if newest_first and newest_first[0].suspect:
+        found[newest_first[0].id] = [Problem("SUSPECT", "the newest backup, although it is suspect")]
     for code, words, members in (
         ("FLOOR", "verified copies", [one for one in own if one.counts]),
         ("FLOOR", "with intact data, although a part is missing", [one for one in own if one.verdict == "ok"]),
@@ -137,6 +143,10 @@ def _ages(newest_first: Sequence[Item], policy: Policy, now: float) -> tuple[dic
     ages, before = {}, ""
     smallest: list[float] = []
     for item in newest_first:
+        if item.suspect:
+            # It has replaced nothing, so it makes no backup older.
+            ages[item.id] = reference - max(item.times)
+            continue
         if not item.content or item.content != before:
             smallest = sorted([*smallest, max(item.times)])[:2]
         ages[item.id], before = reference - max(smallest[-1], *item.times), item.content
@@ -160,6 +170,8 @@ def _staying(item: Item, policy: Policy, newer: int, frozen: str) -> list[Proble
     """Why an item has not expired."""
     if item.copy_of:
         return [Problem("COPY", f"identical to {item.copy_of}: they count as one")]
+    if item.suspect:
+        return [Problem("SUSPECT", "it does not count until it is cleared")]
     reasons = [Problem("FROZEN", f"age-based deletion is suspended: {frozen}")] if frozen else []
     if newer < policy.keep:
         reasons.append(Problem("FEW_VERIFIED", f"only {newer} verified copies are newer, {policy.keep} are required"))
@@ -167,9 +179,9 @@ def _staying(item: Item, policy: Policy, newer: int, frozen: str) -> list[Proble
 
 
 def _for_room(spare: Sequence[Item], wanted: Room) -> list[Item]:
-    """Choose items that free the wanted space: failed copies, then duplicates, then the oldest."""
+    """Choose items that free the wanted space: failed copies, then duplicates, then suspect ones, then the oldest."""
     chosen = []
-    for item in sorted(spare, key=lambda one: (one.verdict != "failed", not one.copy_of)):
+    for item in sorted(spare, key=lambda one: (one.verdict != "failed", not one.copy_of, not one.suspect)):
         if (wanted.bytes > 0 and item.size.bytes) or (wanted.files > 0 and item.size.files):
             chosen.append(item)
             wanted = Room(wanted.bytes - item.size.bytes, wanted.files - item.size.files)

@@ -14,6 +14,7 @@ import contextlib
 import fcntl
 import hashlib
 import os
+import shlex
 import stat
 import time
 import typing as t
@@ -28,7 +29,7 @@ from . import manifest as manifests
 from .backup_status import Entry, judged
 from .formats import as_reasons
 from .ledger_file import LedgerFile
-from .locks import flocked, refuse_older_release
+from .locks import flocked, refuse_older_release, where_supported
 from .manifest import BACKUP_ID, CLUSTER_ID, Manifest
 
 #: Names of a manifest: while its backup is published, and while it is being deleted.
@@ -351,7 +352,9 @@ class ClusterStore:
     @contextlib.contextmanager
     def locked(self, write: bool = True) -> t.Iterator[None]:
         """Be the only run that adds or deletes backups (LOCKED). Without ``write``, only check that none does."""
-        remedy = f"Wait for it to finish ('fuser -v {self.path}' on the store shows it), then run this again."
+        remedy = (
+            f"Wait for it to finish (`fuser -v {shlex.quote(self.path)}` on the store shows it), then run this again."
+        )
         busy = Refused("This part of the store is locked by another run.", "LOCKED", remedy)
         with contextlib.ExitStack() as held:
             try:
@@ -377,7 +380,7 @@ class ClusterStore:
     def _hold(self, backup_id: str, operation: int, busy: Refused | None) -> contextlib.ExitStack:
         held = contextlib.ExitStack()
         if BACKUP_ID.match(backup_id):
-            with contextlib.suppress(FileNotFoundError, NotADirectoryError):
+            with contextlib.suppress(FileNotFoundError, NotADirectoryError), where_supported():
                 held.enter_context(flocked(self.path_of(backup_id), operation, os.O_DIRECTORY, busy))
         return held
 
@@ -385,17 +388,20 @@ class ClusterStore:
     def staging(self, backup_id: str, place: str) -> t.Iterator[None]:
         """Be the only run that copies a backup to ``place`` (LOCKED); on a full or read-only store, to any place."""
         own = self.path_of(backup_id, f"staging.{hashlib.sha256(os.fsencode(place)).hexdigest()}")
+        holders = f"fuser -v {shlex.quote(self.path_of(backup_id))}/*"
         remedy = (
             "It may still be running although its Ansible run has ended. Wait until it has finished "
-            f"('fuser -v {self.path_of(backup_id)}/*' on the store shows it), or stop it, then run this again."
+            f"(`{holders}` on the store shows it), or stop it, then run this again."
         )
         busy = Refused(f"Another run is copying backup {backup_id} to {place}.", "LOCKED", remedy)
         with contextlib.ExitStack() as held:
             operation = fcntl.LOCK_EX
-            with contextlib.suppress(OSError):
-                held.enter_context(flocked(own, fcntl.LOCK_EX, os.O_CREAT, busy))
+            with contextlib.suppress(OSError), where_supported():
+                held.enter_context(flocked(own, fcntl.LOCK_EX, os.O_RDWR | os.O_CREAT, busy))
                 operation = fcntl.LOCK_SH
-            held.enter_context(flocked(self.path_of(backup_id, MANIFEST), operation, busy=busy))
+            # A directory, because NFS locks a file exclusively only if it can be written.
+            with contextlib.suppress(OSError), where_supported():
+                held.enter_context(flocked(self.data_path(backup_id), operation, os.O_DIRECTORY, busy))
             try:
                 yield
             finally:

@@ -12,6 +12,7 @@ from __future__ import annotations
 import base64
 import posixpath
 import re
+import shlex
 import typing as t
 
 from .._base.names import host_pattern
@@ -76,6 +77,7 @@ def plan(wish: Result, seen: Result) -> dict[str, t.Any]:
     needed = {
         "directories": any(map(_is_badly_kept, seen["directories"])),
         "python": _failed(seen["python"]),
+        "rclone": _uses_buckets(wish) and not seen.get("rclone"),
         "key": _failed(seen["key"]),
         "introduce": _is_stranger(wish, seen, known_hosts),
         "drop_box": _wants_box(wish) and not _has_box(wish, seen),
@@ -86,7 +88,8 @@ def plan(wish: Result, seen: Result) -> dict[str, t.Any]:
         "no_timers": bool(leftovers) and not wish["leave_timers"],
     }
     reasons = (
-        _own_key_reasons(seen)
+        _file_system_reasons(seen)
+        + _own_key_reasons(seen)
         + _key_reasons(seen)
         + _drop_reasons(wish, seen)
         + _timer_reasons(wish, seen, leftovers)
@@ -120,6 +123,27 @@ def _stat(result: Result) -> Result:
 def _is_badly_kept(directory: Result) -> bool:
     stat = _stat(directory)
     return not stat.get("exists") or stat["mode"] != "0700" or stat["uid"] != 0
+
+
+def _uses_buckets(wish: Result) -> bool:
+    """Whether production delivers to a bucket, or a recovery will: a disaster is no time to install anything."""
+    sources = [*wish["sources"], *wish.get("recovery_sources", ())]
+    return any(isinstance(source, t.Mapping) and source.get("bucket") for source in sources)
+
+
+def _file_system_reasons(seen: Result) -> list[Reason]:
+    """A reason if an operation that the store needs has failed when it was tried."""
+    failed = seen.get("file_system")
+    if not failed:
+        return []
+    return Reasons.of(
+        "STORE_FILE_SYSTEM",
+        f"the file system of {failed['path']} ({failed['type'] or 'of an unknown type'}) cannot "
+        f"{failed['operation']}: {failed['error']}",
+        "set dsm_store_path to a directory on a local file system, or on NFS with locking and without root_squash. "
+        "SMB and mounted buckets do not work",
+        hard=False,
+    )
 
 
 def _known_hosts(seen: Result) -> list[str]:
@@ -281,6 +305,13 @@ def _timer_reasons(wish: Result, seen: Result, leftovers: t.Container[str]) -> l
             "write times as in man systemd.time, in UTC and without a time zone, for example '*-*-* 02:30:00' "
             "(check them with systemd-analyze calendar)",
         )
+    ends = [re.search(r"Next elapse: never", told.get("stdout") or "") for told in seen["calendars"]]
+    if past := [timer["calendar"] for timer, never in zip(wish["timers"], ends) if never]:
+        found.add(
+            "TIMER_BAD_TIME",
+            f"these times never come, so their jobs would never run: {', '.join(past)}",
+            "write a time that repeats, for example '*-*-* 02:30:00' (systemd-analyze calendar shows the next one)",
+        )
     if len(jobs) != len(set(jobs)):
         found.add(
             "TIMER_TWICE",
@@ -324,10 +355,10 @@ def _wheel_reasons(wish: Result, seen: Result) -> list[Reason]:
     lacking = [name for name in needed if not any(wheel.startswith(f"{name}-") for wheel in wheels)]
     if not (directory and lacking and _failed(seen["python"])):
         return []
-    lists = " ".join(f"-r {name}" for name in wish["lists"])
+    lists = " ".join(f"-r {shlex.quote(name)}" for name in wish["lists"])
     return Reasons.of(
         "WHEELHOUSE_EMPTY",
         f"{directory} on the controller has no wheel of {' and '.join(lacking)}",
         "fill it on a host with internet access: pip download --require-hashes --only-binary :all: -d "
-        f"{directory} {lists} (lists of role backup_store), for the Python of the store",
+        f"{shlex.quote(directory)} {lists} (lists of role backup_store), for the Python of the store",
     )

@@ -21,8 +21,8 @@ from .._base.disk import pieces
 from .._base.documents import Problem, digest
 from .._base.errors import DsmError, Refused, Unreadable
 from .._base.reasons import Reason, Reasons, split
-from . import archive_check, bundles, events, freshness
-from .backup_status import Entry
+from . import archive_check, bundles, events, freshness, suspects
+from .backup_status import Entry, suspect_since_last_good
 from .manifest import Manifest
 from .sites import lag_problems, other_site, sites
 from .store import ClusterStore
@@ -151,8 +151,12 @@ class Verification:
         """Check the store as a whole, read the chosen backups, and record each verdict."""
         request, log = self.request, self.store.ledger
         entries = [one for one in self.store.entries() if one.state != "removing" and not one.having("CHECKSUM_FILE")]
+        suspect = suspect_since_last_good(entries)
         for code, message in self._problems(entries):
-            self._doubt(code, message)
+            if code != "NO_BACKUP" or not suspect:
+                self._doubt(code, message)
+        if suspect and not request.ids:
+            self._doubt_suspects(suspect)
         broken = [Reason("LEDGER_BROKEN", one.message, log.remedy, hard=False) for one in log.chain().problems]
         untrusted = broken or self.store.lost_history(entries)
         self.reasons += untrusted
@@ -179,6 +183,13 @@ class Verification:
 
     def _doubt(self, code: str, message: str, remedy: str = "") -> None:
         self.reasons.add(code, f"{message}.", remedy or _REMEDIES[code], hard=code == "NO_BACKUP")
+
+    def _doubt_suspects(self, suspect: t.Sequence[Entry]) -> None:
+        """The newest backups are suspect, so a failover would take an older one."""
+        newest = suspect[-1]
+        others = f" (so are {len(suspect) - 1} before it)" if len(suspect) > 1 else ""
+        message = f"the newest backup {newest.id} is suspect{others}: {suspects.told(newest.suspect)}"
+        self._doubt("SUSPECT", message, suspects.remedy(self.store.root, self.store.identity.cluster_id, newest.id))
 
     def _problems(self, entries: t.Sequence[Entry]) -> t.Iterator[Problem]:
         """Check age, size and provenance of the newest backup, the required parts, and the other site."""
@@ -260,7 +271,7 @@ class Verification:
         verdict.provenance, verdict.partial = self._provenance(manifest), not due and self.request.turns > 1
         verdict.reasons += _differences(data, manifest, verdict)
         if not verdict.reasons and not verdict.partial:
-            verdict.structure, verdict.reasons = archive_check.check(
+            verdict.structure, verdict.reasons = archive_check.check_published(
                 data, [one.path for one in manifest.files], lambda text: self.notes.append(f"{entry.id}: {text}")
             )
 
@@ -317,6 +328,8 @@ class Verification:
             intact = f"Read {read} of {stored} backups and found no damage"
         elif read == 1:
             intact, newest = "The backup is intact", "it"
+        if any(one.code == "SUSPECT" for one in standing):
+            return f"No backup has changed in the store ({read} read), but the newest one is suspect."
         if standing:
             old = all(one.code in ("STALE", "LATE") for one in standing)
             return f"{intact}, but {newest} is too old." if old else f"{intact}, but other checks failed."

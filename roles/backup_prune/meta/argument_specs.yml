@@ -24,7 +24,9 @@ argument_specs:
       backup_prune_max_copies: {type: int, description: Taken from C(dsm_max_copies).}
       backup_prune_max_age: {type: int, description: Taken from C(dsm_max_age).}
       backup_prune_keep_within:
-        description: Backups younger than this are not deleted because of C(backup_prune_max_copies), in seconds.
+        description:
+          - Backups younger than this are not deleted because of C(backup_prune_max_copies), in seconds.
+          - With C(0), C(dsm_keep_within) applies.
         type: int
         default: 0
       backup_prune_failed_grace:

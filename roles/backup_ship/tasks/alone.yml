@@ -8,6 +8,7 @@
     cluster_id: "{{ (backup_ship_cluster_id | length > 0) | ternary(backup_ship_cluster_id, omit) }}"
     state: read
     events: false
+    brief: true
   delegate_to: "{{ backup_ship_store }}"
   register: __backup_ship_book
 

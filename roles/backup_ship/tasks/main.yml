@@ -26,6 +26,7 @@
     store: "{{ backup_ship_store_path }}"
     state: read
     events: false
+    brief: true
   delegate_to: "{{ backup_ship_store }}"
   failed_when: false
   when:
@@ -84,6 +85,7 @@
         store: "{{ backup_ship_store_path }}"
         cluster: "{{ __backup_ship_whose.cluster }}"
         sources: "{{ __backup_ship_from.options }}"
+        skipped_sources: "{{ __backup_ship_from.skipped }}"
         sealed_for: "{{ __backup_ship_whose.sealed_for }}"
         snapshot_started: "{{ __backup_ship_started.snapshot_started | default(omit) }}"
         cron_schedule: "{{ (backup_ship_cron_schedule | length > 0) | ternary(backup_ship_cron_schedule, omit) }}"

@@ -55,6 +55,7 @@
     store: "{{ backup_ship_store_path }}"
     fingerprint: "{{ __backup_ship_whose.cluster.fingerprint }}"
     state: appended
+    brief: true
     kind: backup_started
     subject: "{{ witnesses_member }}"
     data:

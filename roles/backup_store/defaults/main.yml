@@ -11,6 +11,7 @@ backup_store_etc: /etc/kmsops
 backup_store_key_file: "{{ dsm_store_key_file | default('/etc/kmsops/pull_ed25519', true) }}"
 backup_store_known_hosts: "{{ dsm_store_known_hosts | default('/etc/kmsops/known_hosts', true) }}"
 backup_store_sources: []
+backup_store_bucket_credentials: "{{ dsm_bucket_credentials | default({}, true) }}"
 backup_store_authorize: true
 backup_store_datacenter: "{{ dsm_datacenter | default('', true) | string }}"
 backup_store_production_nodes: []

@@ -3,15 +3,26 @@
 """Prints the state of a store as JSON: directories, Python packages, key, pinned host keys and systemd units.
 
 Usage: look.py PYTHON PROGRAM KEY KNOWN_HOSTS DIRECTORY... where PYTHON runs PROGRAM to check the packages. Each result
-has the form that the module stat, command, slurp or find would return.
+has the form that the module stat, command, slurp or find would return. With --try as the last argument, it also tries
+what the store needs from the file system of the first directory, and leaves nothing behind.
 """
 
 import base64
+import contextlib
+import errno
+import fcntl
 import glob
 import json
 import os
+import shutil
 import subprocess
 import sys
+import tempfile
+import time
+
+TRIAL = ".kmsops-trial-"
+# Other checks report a store that is full or read-only.
+NO_FAULT_OF_ITS_TYPE = (errno.ENOSPC, errno.EDQUOT, errno.EROFS)
 
 
 def stat(path):
@@ -40,12 +51,71 @@ def run(*argv):
     return {"rc": done.returncode, "stdout": done.stdout.strip(), "stderr": done.stderr.strip()}
 
 
-python, probe, key_file, known_hosts, *directories = sys.argv[1:]
+def operations(place, held):
+    """Yield the name of each operation that a store needs, and then do it."""
+
+    def opened(path, flags):
+        descriptor = os.open(path, flags, 0o600)
+        held.callback(os.close, descriptor)
+        return descriptor
+
+    path, inner = os.path.join(place, "file"), os.path.join(place, "inner")
+    yield "write and flush a file"
+    file = opened(path, os.O_RDWR | os.O_CREAT)
+    os.write(file, b"trial")
+    os.fsync(file)
+    yield "set the mode of a file"
+    os.fchmod(file, 0o600)
+    if os.fstat(file).st_mode & 0o077:
+        raise OSError(errno.EPERM, "others may still read it")
+    yield "lock a file"
+    fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    yield "read a file that is locked"
+    os.read(opened(path, os.O_RDONLY), 1)
+    yield "lock a directory"
+    directory = opened(place, os.O_RDONLY | os.O_DIRECTORY)
+    fcntl.flock(directory, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    yield "flush a directory"
+    os.fsync(directory)
+    yield "replace a file by renaming another"
+    opened(path + "2", os.O_RDWR | os.O_CREAT)
+    os.replace(path + "2", path)
+    yield "rename a directory"
+    os.mkdir(inner)
+    os.rename(inner, inner + "2")
+
+
+def tried(store):
+    """Return the first operation that fails where the store is, or will be. Empty if none does."""
+    while not os.path.isdir(store) and store != os.path.dirname(store):
+        store = os.path.dirname(store)
+    operation = "create a directory"
+    try:
+        for left in glob.glob(os.path.join(glob.escape(store), TRIAL + "*")):
+            with contextlib.suppress(OSError):
+                if os.lstat(left).st_mtime < time.time() - 600:
+                    shutil.rmtree(left)
+        with contextlib.ExitStack() as held:
+            place = tempfile.mkdtemp(prefix=TRIAL, dir=store)
+            held.callback(shutil.rmtree, place, ignore_errors=True)
+            for following in operations(place, held):
+                operation = following
+    except OSError as error:
+        if error.errno not in NO_FAULT_OF_ITS_TYPE:
+            kind = run("stat", "--file-system", "--format=%T", store)["stdout"]
+            return {"path": store, "type": kind, "operation": operation, "error": error.strerror}
+    return {}
+
+
+tries = sys.argv[-1] == "--try"
+python, probe, key_file, known_hosts, *directories = sys.argv[1 : -1 if tries else None]
 found = {
     "directories": [stat(path) for path in directories],
     "python": run(python, "-c", probe),
     "key": run("ssh-keygen", "-y", "-f", key_file),
     "known_hosts": read(known_hosts),
+    "file_system": tried(directories[0]) if tries else {},
+    "rclone": shutil.which("rclone") is not None,
     "units": [
         {"path": path}
         for kind in ("service", "timer")

@@ -48,6 +48,12 @@ argument_specs:
             description: Directory or glob pattern of the backups.
             type: str
             required: true
+          bucket:
+            description: The bucket that C(path) is in, in place of a host. See C(docs/buckets.md).
+            type: dict
+          audit_log:
+            description: Whether backups of the audit log are delivered to the same place.
+            type: bool
           layout:
             description: C(single) for one archive for all nodes, C(per_node) for one archive for each node.
             type: str
@@ -60,6 +66,7 @@ argument_specs:
             type: str
             default: /etc/ssh/ssh_host_ed25519_key.pub
         default: []
+      backup_store_bucket_credentials: {type: dict, no_log: true, description: Taken from C(dsm_bucket_credentials).}
       backup_store_authorize:
         description: Whether to add the store's public key to C(authorized_keys) on the delivery hosts.
         type: bool

@@ -5,7 +5,7 @@
   ansible.builtin.command:
     argv: >-
       {{ [backup_store_system_python, '-', __backup_store_python, __backup_store_probe, backup_store_key_file,
-          backup_store_known_hosts] + __backup_store_directories }}
+          backup_store_known_hosts] + __backup_store_directories + ([] if ansible_check_mode else ['--try']) }}
     stdin: "{{ lookup('ansible.builtin.file', role_path ~ '/files/look.py') }}"
   changed_when: false
   failed_when: false

@@ -50,3 +50,17 @@
   loop_control:
     loop_var: __backup_store_step
   when: not ansible_check_mode
+
+# The timers need them, too. A second store pulls from no bucket.
+- name: Give the store the credentials of the buckets
+  ansible.builtin.copy:
+    content: "{{ backup_store_bucket_credentials | to_json(sort_keys=true, vault_to_text=true) }}\n"
+    dest: "{{ backup_store_known_hosts | dirname }}/bucket-credentials.json"
+    owner: root
+    group: root
+    mode: '0600'
+  no_log: true
+  diff: false
+  when:
+    - backup_store_bucket_credentials | length > 0
+    - not backup_store_second | bool

@@ -25,6 +25,7 @@ __backup_store_decided: "{{ __backup_store_looked | kmsops.fortanix_dsm.dsm_stor
 __backup_store_wish:
   path: "{{ backup_store_path }}"
   sources: "{{ backup_store_sources }}"
+  recovery_sources: "{{ [] if backup_store_second | bool else dsm_recovery_sources | default([], true) }}"
   authorize: "{{ backup_store_authorize | bool }}"
   second: "{{ backup_store_second | bool }}"
   wheelhouse: "{{ backup_store_wheelhouse }}"
@@ -44,6 +45,8 @@ __backup_store_looked:
   python: "{{ __backup_store_here.python | default({}) }}"
   wheels: "{{ query('ansible.builtin.fileglob', backup_store_wheelhouse ~ '/*.whl') }}"
   key: "{{ __backup_store_here.key | default({}) }}"
+  file_system: "{{ __backup_store_here.file_system | default({}) }}"
+  rclone: "{{ __backup_store_here.rclone | default(false) }}"
   key_line: "{{ __backup_store_line }}"
   host_keys: "{{ __backup_store_host_keys.results if __backup_store_remote else [] }}"
   known_hosts: "{{ __backup_store_here.known_hosts | default({}) }}"
@@ -82,6 +85,7 @@ __backup_store_timer_names:
   - dsm_backup_schedule
   - dsm_cluster_id
   - dsm_keep
+  - dsm_keep_within
   - dsm_master_key_rotated_at
   - dsm_max_age
   - dsm_max_copies

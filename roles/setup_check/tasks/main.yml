@@ -86,6 +86,32 @@
       when: "'dsm_store' in __setup_check_known.kinds"
       register: __setup_check_free
 
+    - name: Read the backup sections of config.yaml
+      kmsops.fortanix_dsm.backup_config:
+        path: "{{ __setup_check_known.dsm_config_path | default('/etc/dsm/config.yaml', true) }}"
+        apply: false
+        accept: [AUDIT_LOG_LOST, PASSWORD_EXPOSED]
+      check_mode: true
+      changed_when: false
+      failed_when: false
+      diff: false
+      when: "'dsm_nodes' in __setup_check_known.kinds"
+      register: __setup_check_sections
+
+    - name: Check that the store can read the buckets
+      kmsops.fortanix_dsm.backup_ship:
+        state: listed
+        store: "{{ __setup_check_store_path }}"
+        sources: ["{{ __setup_check_bucket }}"]
+        bucket_credentials: "{{ __setup_check_known.dsm_bucket_credentials | default(omit, true) }}"
+        connect_timeout: 10
+      loop: "{{ __setup_check_buckets if 'dsm_store' in __setup_check_known.kinds else [] }}"
+      loop_control:
+        loop_var: __setup_check_bucket
+        label: "{{ __setup_check_bucket.path }}"
+      failed_when: false
+      register: __setup_check_listings
+
     - name: Read the sizes of the stored backups
       kmsops.fortanix_dsm.backup_info:
         store: "{{ __setup_check_store_path }}"
@@ -98,6 +124,7 @@
         store: "{{ __setup_check_store_path }}"
         cluster_id: "{{ __setup_check_known.dsm_cluster_id | default(omit, true) }}"
         events: false
+        brief: true
       failed_when: false
       when: "'dsm_store' in __setup_check_known.kinds"
       register: __setup_check_events

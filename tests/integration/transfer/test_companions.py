@@ -185,7 +185,7 @@ def older(site: Site, monkeypatch: pytest.MonkeyPatch) -> Callable[[], None]:
         with monkeypatch.context() as patch:
             patch.setattr(companions, "is_companion", lambda _name, _size: False)
             patch.setattr(companions, "beside", lambda _lying, _names: {})
-            site.run(exclude=[], accept=["TOO_SMALL"])
+            site.run(exclude=[], accept=["SUSPECT", "TOO_SMALL"])
         for backup_id, manifest in site.published().items():
             data = {"verdict": "ok", "digest": manifest.digest, "bytes": manifest.bytes, "codes": []}
             event = {"kind": "verified", "subject": backup_id, "data": data, "state": "appended", "run_id": "old"}

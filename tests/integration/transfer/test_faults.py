@@ -319,7 +319,7 @@ def test_f13_what_is_refused_now_goes_on_where_it_was(site: Site, small_ranges: 
     content, times = path.read_bytes(), path.stat()
     interrupt(site, 44)
     path.write_bytes(b"")
-    site.deliver(age=900)
+    site.blob("earlier.bin", 300_000, age=900)
     assert site.ship().codes == ["ZERO_LENGTH"]
     assert len(site.published()) == 1 and len(site.incoming) == 1
     path.write_bytes(content)
@@ -400,7 +400,7 @@ def test_f13_a_node_that_is_full_keeps_nothing(site: Site, tiny: Callable[..., N
 @pytest.fixture
 def kept(site: Site) -> Site:
     """A store with three backups: a file, a directory, a file."""
-    site.deliver("one.tar.gz", age=900)
+    site.blob("one.tar.gz", 9000, 900)
     for name in ("a", "b"):
         site.blob(f"two/dc1-n1/{name}", 5000, 800)
     site.deliver("three.tar.gz", age=700)
@@ -547,7 +547,7 @@ def test_f28_what_a_dead_run_left_and_cannot_be_removed_stops_no_backup(
     for name in (published["id"], "00000009-20260101T000000Z"):
         (site.cluster / "incoming" / name).mkdir(parents=True)
         failing(monkeypatch, shutil, "rmtree", f"/incoming/{name}", errno.EPERM)
-    site.deliver("second.tar.gz", 9000)
+    site.deliver("second.tar.gz")
     assert site.refused() == ["CLEANUP_FAILED"] * 2 and len(site.published()) == 2
 
 

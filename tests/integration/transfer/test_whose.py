@@ -63,7 +63,9 @@ def test_a_directory_that_an_open_recovery_shares_is_refused_until_that_is_cance
     assert not ship(site, NEW, "home-2", now=True).failed
     assert ship(site, OLD, "home-3").codes == ["SHARED_DIRECTORY"] and of(site, OLD) == ["home-1"]
     record(site, "trial_reset", called_off=True, by="operator")
-    assert ship(site, OLD).notes == [] and of(site, OLD) == ["home-1", "home-3"]
+    (note,) = ship(site, OLD).notes
+    assert "home-3 counts as a backup of this cluster, but it was written before the recovery" in note
+    assert of(site, OLD) == ["home-1", "home-3"]
 
 
 def test_a_shared_directory_is_refused_once_the_replaced_production_is_known_to_run(site: Site) -> None:

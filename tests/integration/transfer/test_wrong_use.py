@@ -33,11 +33,15 @@ def kept(site: Site) -> Site:
     return site
 
 
+#: Where a store notes what it has refused
+NOTES = ("ledger.jsonl", "repeated.json")
+
+
 def refused(site: Site, expected: list[str], attempt: Callable[[], Result], error_code: str = "") -> Result:
     """Check that the run was refused for exactly these reasons, and that it changed only the event log of the store."""
-    before = {path: digest for path, digest in tree(site.store).items() if not path.endswith("ledger.jsonl")}
+    before = {path: digest for path, digest in tree(site.store).items() if not path.endswith(NOTES)}
     result = attempt()
-    after = {path: digest for path, digest in tree(site.store).items() if not path.endswith("ledger.jsonl")}
+    after = {path: digest for path, digest in tree(site.store).items() if not path.endswith(NOTES)}
     assert result.failed and "Traceback" not in result.output
     assert sorted(reason["code"] for reason in result.reasons) == sorted(expected), result.output
     assert result.error_code == (error_code or expected[0]), result.output

@@ -94,3 +94,9 @@ def test_of_a_distance_only_the_cluster_knows_the_next_firing(text: str, hours: 
     assert schedule.last_until(now) == now - timedelta(hours=hours)
     with pytest.raises(CronError, match="only the cluster knows"):
         schedule.next_after(now)
+
+
+def test_the_hour_that_comes_twice_fires_twice() -> None:
+    schedule = parse("CRON_TZ=Europe/Berlin 10 * * * *")
+    start, end = (datetime(2026, 10, 25, hour, 0, tzinfo=timezone.utc) for hour in (0, 3))
+    assert schedule.firings_between(start, end, enough=10) == 3

@@ -12,7 +12,7 @@ from typing import Callable
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.keys import load_key
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.keys import load_key, with_certificate
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.ssh import load_paramiko
 
 PHRASE = "a phrase"
@@ -105,8 +105,9 @@ def test_what_people_take_for_a_private_key_is_named(tmp_path: Path) -> None:
 def test_a_certificate_beside_the_key_is_shown_to_the_host(tmp_path: Path) -> None:
     authority, path = keygen(tmp_path / "ca", "-t", "ed25519"), keygen(tmp_path / "key", "-t", "ecdsa", "-m", "PKCS8")
     subprocess.run(["ssh-keygen", "-q", "-s", str(authority), "-I", "dsm", f"{path}.pub"], check=True)
-    key = load_key(load_paramiko(), str(path), "")
-    assert key.public_blob.key_type == "ecdsa-sha2-nistp256-cert-v01@openssh.com"
+    certified, alone = with_certificate(load_key(load_paramiko(), str(path), ""), str(path))
+    assert certified.public_blob.key_type == "ecdsa-sha2-nistp256-cert-v01@openssh.com"
+    assert alone.public_blob is None
 
 
 @pytest.mark.parametrize("phrase", ["", PHRASE])

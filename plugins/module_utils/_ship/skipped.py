@@ -1,0 +1,49 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Looks at the sources that only another cluster has delivered to. DSM may have been told to deliver there again."""
+
+from __future__ import annotations
+
+import contextlib
+
+from .._base.documents import utc_text
+from .._base.errors import DsmError
+from .._base.reasons import Reason
+from . import arguments
+from .deliveries import Arrivals
+from .history import History
+from .intake import Intake
+
+#: Seconds to wait for such a host, which may have been lost in the disaster
+_TIMEOUT = 5.0
+_REMEDY = (
+    "If this cluster delivers there now, run ship_backups once with -e dsm_accept=SHARED_DIRECTORY. Otherwise a "
+    "replaced cluster still runs: switch it off, and take a new backup with -e dsm_backup_now=true."
+)
+
+
+def report(run: Intake, history: History, arrivals: Arrivals) -> None:
+    """Name deliveries there that the store lacks. It is a reason if they are newer than all of this cluster's."""
+    if not run.options["skipped_sources"]:
+        return
+    own = [one for one in history.manifests if one.fingerprint == run.options["cluster"]["fingerprint"]]
+    times = [file.mtime for one in own for file in one.files]
+    times += [one.newest for found in arrivals.listed.values() for one in found]
+    timeout = min(run.options["connect_timeout"], _TIMEOUT)
+    options = {**run.options, "sources": run.options["skipped_sources"], "connect_timeout": timeout}
+    for source in arguments.sources(options):
+        with contextlib.suppress(DsmError), contextlib.closing(source.link):
+            found = [one for one in source.deliveries() if not one.reasons]
+            history.look_up({one.name for one in found})
+            new = [one for one in found if one.key not in history.complete]
+            if not new:
+                continue
+            what = (
+                f"{source.label} is skipped, because only another cluster has delivered there. It has {len(new)} "
+                f"deliveries that the store lacks, the last from {utc_text(new[-1].newest)}."
+            )
+            is_newest = new[-1].newest > max(times, default=0) and not run.options["snapshot_started"]
+            if not is_newest or run.passes([Reason("SOURCE_SKIPPED", what, _REMEDY, hard=False)]):
+                run.notes.append(f"SOURCE_SKIPPED: {what}")

@@ -1,0 +1,21 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Commands that run one module on the store, quoted so that people can paste them. Pure."""
+
+from __future__ import annotations
+
+import json
+import shlex
+
+
+def on_store(module: str, **options: str) -> str:
+    """Return the command that runs a module of this collection with these options."""
+    arguments = " ".join(f"{name}={_quoted(value)}" for name, value in options.items())
+    return f"ansible dsm_store -b -m kmsops.fortanix_dsm.{module} -a {shlex.quote(arguments)}"
+
+
+def _quoted(value: str) -> str:
+    """Quote a value for Ansible, which splits the arguments again after the shell."""
+    return value if shlex.quote(value) == value else json.dumps(value, ensure_ascii=False)

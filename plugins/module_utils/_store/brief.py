@@ -1,0 +1,108 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Short forms of the catalogue and of the state of the event log, for plans. Pure.
+
+Ansible copies and inspects every value of a result many times, which takes far longer than reading the store. So the
+catalogue travels as one text, in which facts that many backups share stand once. Its format is private.
+"""
+
+from __future__ import annotations
+
+import itertools
+import json
+import posixpath
+import typing as t
+
+from .backup_status import Entry
+from .manifest import Manifest
+
+Result = t.Mapping[str, t.Any]
+
+
+def pack(cluster_id: str, entries: t.Iterable[Entry]) -> list[t.Any]:
+    """Return the published backups of a cluster as runs: facts, and a row for each backup in a row that has them."""
+    published = [(one, one.manifest) for one in entries if one.manifest]
+    return [
+        [{**_facts(*run[0]), "cluster_id": cluster_id}, [_row(*one) for one in run]]
+        for run in (list(same) for _key, same in itertools.groupby(published, lambda one: _key_of(*one)))
+    ]
+
+
+def _key_of(entry: Entry, manifest: Manifest) -> tuple[object, ...]:
+    kinds = [pair.kind for pair in entry.pairs]
+    own = manifest.fingerprint, manifest.version, manifest.members, manifest.sealed_for, manifest.snapshot_source
+    return (*own, entry.verdict, entry.notes.pin, entry.suspect, kinds)
+
+
+def _facts(entry: Entry, manifest: Manifest) -> dict[str, t.Any]:
+    return {
+        "published": True,
+        "fingerprint": manifest.fingerprint,
+        "version": manifest.version,
+        "members": manifest.members,
+        "sealed_for": [vars(one) for one in manifest.sealed_for],
+        "snapshot_source": manifest.snapshot_source,
+        "verdict": entry.verdict,
+        "verified": entry.verdict == "ok",
+        "pin": entry.notes.as_dict()["pin"],
+        "suspect": [one._asdict() for one in entry.suspect],
+        # A changed manifest is followed by the pairs from the event log.
+        "pairs": [{"node": one.node, "kind": one.kind} for one in entry.pairs[: len(manifest.sealed_for)]],
+    }
+
+
+def _row(entry: Entry, manifest: Manifest) -> list[t.Any]:
+    times = [file.mtime for file in manifest.files]
+    source = [manifest.source[name] for name in ("host", "path", "clock_skew")]
+    own = [entry.id, manifest.digest, manifest.bytes, manifest.published_at, manifest.snapshot_started]
+    return [*own, *entry.first, min(times), max(times), *source]
+
+
+def unpacked(result: Result) -> Result:
+    """Return a result of ``backup_info`` with ``backups`` as far as plans read them, if it has them packed.
+
+    ``files`` only has the times of the oldest and the youngest file.
+    """
+    if not result.get("packed"):
+        return result
+    backups = [
+        {
+            **facts,
+            "id": name,
+            "sequence": int(name[:8]),
+            "digest": digest,
+            "bytes": size,
+            "published_at": published,
+            "snapshot_started": started,
+            "first_published": {"sequence": first, "published_at": first_at},
+            "files": [{"mtime": oldest}, {"mtime": youngest}],
+            "source": {"host": host, "path": path, "clock_skew": skew},
+        }
+        for facts, rows in json.loads(result["packed"])
+        for name, digest, size, published, started, first, first_at, oldest, youngest, host, path, skew in rows
+    ]
+    return {**result, "backups": backups, "packed": ""}
+
+
+def shortened(folded: Result) -> dict[str, t.Any]:
+    """Return the state of an event log without deleted backups, and without those that tell nothing new.
+
+    Of backups in a row with the same cluster, directory and verdict, the first and the last stay. So do those that
+    were restored.
+    """
+    kept = {one.get("backup") for one in folded["generations"]} | {
+        one["restored"] for one in folded["clusters"].values()
+    }
+    for _key, same in itertools.groupby(sorted(folded["backups"].items()), lambda item: _origin(item[1])):
+        names = [name for name, _record in same]
+        kept.update((names[0], names[-1]))
+    backups = {name: record for name, record in folded["backups"].items() if name in kept}
+    return {**folded, "backups": backups, "pruned": {}}
+
+
+def _origin(record: Result) -> tuple[object, ...]:
+    source = record.get("source") or {}
+    directory = posixpath.dirname(str(source.get("path")))
+    return record.get("fingerprint"), source.get("host"), directory, record.get("verdict"), record.get("suspect")

@@ -1,0 +1,32 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Records that a person has cleared a suspect backup."""
+
+from __future__ import annotations
+
+from .._base.errors import Refused
+from .._base.playbooks import YOUR_NAME, is_placeholder
+from .backup_status import Entry
+from .store import ClusterStore
+from .suspects import are_alike
+
+
+def clear(store: ClusterStore, backup_id: str, who: str, why: str, write: bool) -> list[str]:
+    """Clear a backup, and all that are like it. Returns the IDs of those that were suspect."""
+    if is_placeholder(who):
+        raise Refused(
+            f"who is {who}, which is no person.", "NAME_IS_PLACEHOLDER", f"Replace {YOUR_NAME} with your name."
+        )
+    store.published(backup_id)
+    named, entries = store.entry(backup_id), store.entries()
+    if not named.suspect:
+        return []
+    newest = max(one.id for one in entries if one.manifest)
+    store.ledger.append_all("", [("cleared", backup_id, {"by": who, "why": why, "up_to": newest})], write)
+    return [one.id for one in entries if one.suspect and (one.id == backup_id or _is_like(one, named))]
+
+
+def _is_like(one: Entry, named: Entry) -> bool:
+    return bool(named.record.get("suspect")) and are_alike(one.record, named.record)

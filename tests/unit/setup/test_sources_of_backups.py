@@ -1,0 +1,56 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What ``check_setup`` finds about buckets, and about backups of the audit log."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import check, derived
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import bucket_settings
+
+BACKUP = {"scp": {"server_ip": "192.0.2.50", "username": "dsm", "path": "/home/dsm/backup"}}
+SAME = {"scp": {**BACKUP["scp"], "path": "/home/dsm/backup/"}}
+S3 = {"type": "s3", "name": "backups"}
+CREDENTIALS = {"backups": {"access_key_id": "id", "secret_access_key": "canary"}}
+
+
+def test_audit_logs_in_the_same_directory_are_found_in_the_inventory_and_in_production() -> None:
+    given = {"dsm_backup": BACKUP, "dsm_audit_backup": SAME}
+    source = derived.source("landing", given)
+    assert source["audit_log"]
+    assert [one.code for one in check.audit_problems([source], given, [])] == ["AUDIT_LOG_IN_BACKUPS"]
+    assert check.audit_problems([source], {}, [{"before": {"backup": BACKUP, "auditBackup": SAME}}])
+
+
+def test_audit_logs_that_are_kept_apart_are_no_problem() -> None:
+    given, everything = {"dsm_backup": BACKUP, "dsm_audit_backup": SAME}, [{"path": "/home/dsm/backup/*"}]
+    assert check.audit_problems(everything, {**given, "dsm_backup_exclude": ["log_*"]}, []) == []
+    assert check.audit_problems([{"path": "/home/dsm/backup/db_*"}], given, []) == []
+    assert check.audit_problems(everything, {**given, "dsm_audit_backup": {"scp": {"path": "/audit"}}}, []) == []
+
+
+@pytest.mark.parametrize(
+    ("bucket", "codes"),
+    [
+        (S3, []),
+        ({**S3, "name": "other"}, ["BUCKET_CREDENTIALS"]),
+        ({**S3, "name": "other", "use_instance_role": True}, []),
+        ({**S3, "secret_access_key": "canary"}, ["BUCKET_INVALID"]),
+        ({**S3, "endpoint": "https://id:canary@s3.example.com"}, ["BUCKET_INVALID"]),
+        ({"type": "azure", "name": "backups"}, ["BUCKET_INVALID"]),
+        ("s3://backups", ["BUCKET_INVALID"]),
+    ],
+)
+def test_the_settings_of_a_bucket(bucket: Any, codes: list[str]) -> None:
+    found = check.bucket_problems([{"bucket": bucket, "path": "/*"}], CREDENTIALS, [])
+    assert [one.code for one in found] == codes
+    assert "canary" not in str(found)
+
+
+def test_the_role_of_the_instance_is_only_used_on_request() -> None:
+    usual = bucket_settings.environment(S3, CREDENTIALS["backups"])
+    assert (usual["RCLONE_CONFIG_SOURCE_ENV_AUTH"], usual["AWS_EC2_METADATA_DISABLED"]) == ("false", "true")
+    assert bucket_settings.environment({**S3, "use_instance_role": True}, {})["RCLONE_CONFIG_SOURCE_ENV_AUTH"] == "true"
