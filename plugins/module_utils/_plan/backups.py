@@ -177,7 +177,7 @@ def newer_delivery(backup: Backup, wish: Wish, site: Site) -> Backup | None:
     """Return the last delivery that the store lacks, if it came after a backup and people would want it."""
     if wish.only:
         return None
-    later = [one for one in site.waiting or () if one.delivered > backup.delivered]
+    later = [one for one in site.waiting or () if one.delivered > backup.delivered and not one.suspect]
     wanted = [one for one in later if not wish.until or one.delivered < wish.until]
     return max(wanted, key=lambda one: one.delivered, default=None)
 

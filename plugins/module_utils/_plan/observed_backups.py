@@ -77,7 +77,7 @@ def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, time
                 taken=f"{taken:%Y-%m-%dT%H:%M:%SZ}" if taken else "",
                 old=bool(taken and now and (now - taken).total_seconds() > times.max_age),
                 delivered=_delivered(one),
-                suspect=", and ".join(why["message"] for why in one.get("suspect") or ()),
+                suspect=_suspect(one),
             )
         )
     return tuple(found)
@@ -103,6 +103,7 @@ def waiting(result: Result, log: EventLog, known: Identities) -> tuple[Backup, .
             sealed=seats if since and since.timestamp() <= min(file["mtime"] for file in one["files"]) else NO_SEATS,
             size=int(one["bytes"]),
             delivered=_delivered(one),
+            suspect=_suspect(one),
         )
         for one in found.get("backups") or ()
         if not one["already"]
@@ -150,6 +151,10 @@ def _distinct(catalogue: t.Iterable[Result]) -> list[Result]:
 
 def _ids(backups: t.Iterable[Result]) -> list[str]:
     return [str(one["id"]) for one in backups]
+
+
+def _suspect(backup: Result) -> str:
+    return ", and ".join(why["message"] for why in backup.get("suspect") or ())
 
 
 def _delivered(backup: Result) -> str:

@@ -183,6 +183,7 @@ def test_an_archived_blob_is_named_and_does_not_hold_up_a_newer_one(azure: Azure
     assert place.stored() == {"backup_2": newer}
 
 
+@pytest.mark.nightly
 def test_a_backup_goes_from_a_bucket_to_a_passed_rehearsal(s3: S3, tmp_path: Path) -> None:
     site = Site(tmp_path)
     site.world.bucket = s3.url("site")
