@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import check, derived
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import check, derived, discovery
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import bucket_settings
 
 BACKUP = {"scp": {"server_ip": "192.0.2.50", "username": "dsm", "path": "/home/dsm/backup"}}
@@ -54,3 +54,17 @@ def test_the_role_of_the_instance_is_only_used_on_request() -> None:
     usual = bucket_settings.environment(S3, CREDENTIALS["backups"])
     assert (usual["RCLONE_CONFIG_SOURCE_ENV_AUTH"], usual["AWS_EC2_METADATA_DISABLED"]) == ("false", "true")
     assert bucket_settings.environment({**S3, "use_instance_role": True}, {})["RCLONE_CONFIG_SOURCE_ENV_AUTH"] == "true"
+
+
+def test_discover_lets_the_store_read_a_bucket_and_keeps_the_audit_section() -> None:
+    cluster = {"fingerprint": "ab" * 32, "nodes": [{"name": "dsm1", "addresses": ["192.0.2.11"]}]}
+    sections = {"backup": {"cron_schedule": "10 * * * *", "s3": {"key": "(hidden)"}}, "auditBackup": BACKUP}
+    node = discovery.Seen(
+        "dsm1", "", (), {"membership": "member", "cluster": cluster}, {"config": {}, "before": sections}
+    )
+    store = discovery.Seen("store1", cluster={"membership": "none"})
+    found = discovery.inventory([node, store], {group: group for group in discovery.GROUPS})
+    assert list(found.hosts["dsm_backup_sources"]) == list(found.hosts["dsm_store"]) == ["store1"]
+    text = discovery.variables_text(found, (), {}, "/etc/dsm/config.yaml")
+    assert "docs/buckets.md" in text
+    assert "\ndsm_audit_backup:" in text

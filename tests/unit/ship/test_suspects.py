@@ -24,7 +24,7 @@ from many_backups import FINGERPRINT, MEMBERS, disk
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import backups
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed import remembered
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Node
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Backup, Node, Seat, Site, Store
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Wish
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.endpoint import LocalSession
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import archive_check
@@ -273,3 +273,10 @@ def test_a_brief_look_knows_old_deliveries_and_returns_only_new_ones(empty: Plac
     empty.ship()
     empty.deliver(archive(100), name="new")
     assert [one["files"][0]["path"] for one in empty.ship(check=True, brief=True)["backups"]] == ["new"]
+
+
+def test_backups_that_may_be_from_before_an_upgrade_stay() -> None:
+    seats = frozenset([Seat("SN-1", "5.4")])
+    releases = enumerate(["5.4", "5.4", "", "", "5.5", "5.5"], 1)
+    stored = tuple(Backup(number, "c1", release, copies=seats, whole=True) for number, release in releases)
+    assert {one.number for one in backups.worth_keeping(Site({}, {}, Store(stored)))} == {2, 3, 4, 6}
