@@ -121,11 +121,11 @@ def sources(
         if place.is_used:
             used.append(source)
         option = _option(source, login or {})
+        skipped = [one for one in skipped if one != option]
         if place.is_foreign:
             foreign.append(":".join(filter(None, at)))
             skipped.append(option)
             continue
-        skipped = [one for one in skipped if one != option]
         option.update((name, of[host]) for name, of in (("hashes", hashes), ("clock_skew", skews)) if of and host in of)
         if option not in options:
             options.append(option)
