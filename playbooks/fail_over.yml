@@ -72,6 +72,7 @@
         store: "{{ hostvars[__dsm_store].dsm_store_path | default('/srv/dsm-store', true) }}"
         cluster_id: "{{ hostvars[__dsm_store].dsm_cluster_id | default(omit, true) }}"
         events: false
+        brief: true
       delegate_to: "{{ __dsm_store }}"
       ignore_unreachable: true
       failed_when: false

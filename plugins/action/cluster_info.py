@@ -79,6 +79,8 @@ class ActionModule(ActionBase):
             result.update(self._ask())
         elif self._module in CHANGING:
             result.update(self._change())
+        elif self._module == "backup_info" and self._task.args.get("brief"):
+            result.update(self._catalogue())
         else:
             result.update(self._call())
             self._keep(_kept(result))
@@ -123,6 +125,18 @@ class ActionModule(ActionBase):
             if responses.is_healthy_member(self._box.recall(self._module, other, None, seconds) or {}):
                 return {"skipped": True, "msg": f"{self._host} was not queried, because {other} has responded"}
         return {}
+
+    def _catalogue(self) -> Data:
+        """List the backups for a plan. If the task allows that, a list is reused while the event log is the same."""
+        head = self._box.last("ledger", self._host).get("head") or {}
+        asked = _question({**self._task.args, "head": head.get("hash")})
+        seconds = float(self._templar.template(self._vars.get(REUSE)) or 0)
+        if seconds and (known := self._box.recall("backup_info", self._host, asked, seconds)):
+            return known
+        result = self._call()
+        if not result.get("failed"):
+            self._box.put("backup_info", self._host, _kept(result), asked)
+        return result
 
     def _silence(self, why: str) -> Data:
         """Silence is expected in a disaster, so it is not printed as an error."""

@@ -26,6 +26,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules im
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import CANARY, CONFIG_PATH
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import BY_NAME
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import derived
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.brief import unpacked
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._role_options import Settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._testimony import Box
@@ -62,6 +63,7 @@ def seen(task_vars: t.Mapping[str, t.Any], settings: Settings, params: t.Mapping
     # A move tries so much before its first step that its own observation would expire meanwhile.
     told = Box().told(going_on or bool(move))
     store = params["store"] or next(iter(_hosts_of("dsm_store", task_vars, settings)), "")
+    told["backup_info"] = {host: unpacked(result) for host, result in told["backup_info"].items()}
     hosts = (told["cluster_info"].keys() | told["silent"].keys()) - {store}
     hostvars = task_vars["hostvars"]
     known = {host: settings.of_host(host, _READ) for host in hosts}

@@ -33,7 +33,19 @@ ByHost = t.Mapping[str, Known]
 #: Working directory of all execution environments that ansible-builder creates
 EXECUTION_ENVIRONMENT = "/runner"
 #: What role ``setup_check`` registers on each host, besides its searches for programs
-_RESULTS = ("user", "cluster", "config", "authority", "version", "free", "backups", "events", "canary")
+_RESULTS = (
+    "user",
+    "cluster",
+    "config",
+    "authority",
+    "version",
+    "free",
+    "backups",
+    "events",
+    "canary",
+    "sections",
+    "listings",
+)
 
 
 def report(
@@ -59,7 +71,11 @@ def report(
     reasons += check.standby_problems(members["dsm_dr_nodes"], members["dsm_spare_nodes"])
     given = {name: value for host in reversed(hosts) for name, value in known[host].items()}
     recovery = [one for one in given.get("dsm_recovery_sources") or () if isinstance(one, t.Mapping)]
-    reasons += check.directory_problems(_inventory.sources(members["dsm_backup_sources"], hostvars), recovery)
+    sources = _inventory.sources(members["dsm_backup_sources"], hostvars)
+    reasons += check.directory_problems(sources, recovery)
+    reasons += check.audit_problems(sources + recovery, given, [one["sections"] for one in seen.values()])
+    listings = store["listings"].get("results") or ()
+    reasons += check.bucket_problems(sources + recovery, given.get("dsm_bucket_credentials"), listings)
     if os.path.isdir(EXECUTION_ENVIRONMENT):
         reasons += check.container_problems(given)
     reasons += commands.problems(given, [look for host in hosts for look in _looked(hostvars[host], host)])

@@ -20,7 +20,7 @@ from jinja2.exceptions import TemplateError
 FAILURES = (AnsibleError, TemplateError)
 
 #: Variables from which others are derived
-SOURCES = ("ansible_host", "dsm_address", "dsm_backup", "dsm_backup_source")
+SOURCES = ("ansible_host", "dsm_address", "dsm_backup", "dsm_audit_backup", "dsm_backup_source")
 _OURS = re.compile("(?i)dsm[_-]")
 #: ansible-core 2.16 to 2.18 return a template as it is if it refers to an undefined variable.
 _LENIENT = tuple(int(part) for part in __version__.split(".")[:2]) < (2, 19)

@@ -224,6 +224,8 @@ class World:
     store_reaches_api: bool = True
     #: whether the file system of the store is mounted read-only
     store_read_only: bool = False
+    #: the URL of a directory in a real bucket, if DSM uploads the backups that a run starts there
+    bucket: str = ""
 
     def let_pass(self, seconds: float) -> None:
         """Let DSM go on starting. Only waiting counts, so that no story depends on the speed of this machine."""

@@ -490,7 +490,14 @@ def operate(world: World, here: Host, name: str, argv: Sequence[str]) -> None:
     elif name.startswith("backup-now"):
         cluster = world.clusters[here.cluster]
         drop = TOP / "hosts" / "store1" / DROP.strip("/")
-        deliver(cluster, here.release, drop / f"backup_{len(os.listdir(drop)) + 1}", world.now())
+        path = drop / f"backup_{len(os.listdir(drop)) + 1}"
+        deliver(cluster, here.release, path, world.now())
+        if world.bucket:
+            # Another process, because connections of this one lead to simulated hosts.
+            upload = "import sys, bucket_servers; bucket_servers.request('PUT', sys.argv[1], sys.stdin.buffer.read())"
+            argv = [sys.executable, "-c", upload, f"{world.bucket}/backup_{time.time_ns()}"]
+            subprocess.run(argv, input=path.read_bytes(), cwd=Path(__file__).parent, check=True)
+            path.unlink()
 
 
 def command(world: World, argv: Sequence[str]) -> str:

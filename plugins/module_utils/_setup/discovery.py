@@ -47,6 +47,15 @@ EXAMPLE = "# UNKNOWN, for example:  hosts: "
 #: Matches the output of :func:`_cluster_lines`.
 _CLUSTER_LINES = re.compile(r"^# \d+ nodes?, fingerprint of the Kubernetes CA: .*(\n# [A-Z_]+: .*)*", re.MULTILINE)
 _BACKUP_ARTICLE = "fortanix-dsm-backup-for-audit-log"
+#: Keys of a backup section that say nothing about its destination
+_SCHEDULE = ("cron_schedule", "backup_mode", "exclude_auditlog")
+_BUCKET_LINES = (
+    "# The bucket that DSM delivers to: UNKNOWN, see docs/buckets.md. Its settings in config.yaml stay as they are.",
+    "# dsm_backup_source:",
+    "#   bucket: {type: s3, name: dsm-backups, region: eu-west-1}",
+    "#   path: /backups/*",
+    '# dsm_bucket_credentials: "{{ vault_dsm_bucket_credentials }}"',
+)
 
 
 class Seen(t.NamedTuple):
@@ -118,6 +127,7 @@ class Inventory(t.NamedTuple):
     config_on: str = ""
     leftover: t.Sequence[str] = ()
     anew: t.Sequence[str] = ()
+    audit_backup: Result | None = None
 
 
 def hosts_to_read(groups: t.Mapping[str, t.Sequence[str]], production: str, others: t.Iterable[str]) -> list[str]:
@@ -167,9 +177,12 @@ def inventory(seen: t.Sequence[Seen], groups: t.Mapping[str, str], successor: Su
     backup = next((one.config["before"]["backup"] for one in configs if one.config["before"]["backup"]), None)
     target = str(((backup or {}).get("scp") or {}).get("server_ip") or "")
     leftover = []
+    in_bucket = _delivers_to_bucket(backup)
     # Before backups are configured, the first of two other hosts is the delivery host, the second the store.
     plain = [one.name for one in rest if not one.dsm and not one.groups and one.cluster.get("membership") == "none"]
     by_order = dict(zip(plain, ("dsm_backup_sources", "dsm_store"))) if not target and len(plain) == 2 else {}
+    if in_bucket:
+        by_order = dict.fromkeys(plain[:1], "dsm_store")
     for one in rest:
         mine = [ours for ours, theirs in groups.items() if theirs in one.groups]
         mine = mine or list(filter(None, [by_order.get(one.name) or _guess(one, target, hosts)]))
@@ -185,9 +198,14 @@ def inventory(seen: t.Sequence[Seen], groups: t.Mapping[str, str], successor: Su
         hosts["dsm_backup_sources"] = _delivery_hosts(successor.sources, seen, store)
     elif target and not hosts["dsm_backup_sources"]:
         hosts["dsm_backup_sources"][_landing(target)] = {"ansible_host": target}
+    elif in_bucket and not hosts["dsm_backup_sources"]:
+        # The store reads a bucket itself.
+        hosts["dsm_backup_sources"] = dict(hosts["dsm_store"])
+
     service, ca, signed_by = _certificates(first, [str(node["name"]) for node in first.production["nodes"]])
     config_on = configs[0].name if configs else ""
-    return Inventory(hosts, first.production, service, ca, signed_by, backup, config_on, leftover, anew)
+    audit = next(filter(None, (one.config["before"].get("auditBackup") for one in configs)), None)
+    return Inventory(hosts, first.production, service, ca, signed_by, backup, config_on, leftover, anew, audit)
 
 
 def hosts_text(found: Inventory) -> str:
@@ -224,6 +242,10 @@ def variables_text(found: Inventory, set_already: t.Container[str], connection: 
         lines.append(f"# dsm_api_ca: UNKNOWN, a file with the CA {_comment(found.signed_by)}")
     where = f"on {_comment(found.config_on)}" if found.config_on else "UNKNOWN: none of the nodes has it there"
     lines += [f"dsm_config_path: {scalar(config_path)}  # {where}", "", *_backup_lines(found.backup)]
+    if found.audit_backup:
+        lines += _backup_lines(found.audit_backup, "dsm_audit_backup")
+    if _delivers_to_bucket(found.backup):
+        lines += ["", *_BUCKET_LINES]
     for purpose, needed in variables.NEEDED.items():
         lines += ["", f"# For {purpose} (docs/first-day.md has examples):"]
         for name in needed:
@@ -524,8 +546,13 @@ def _certificates(first: Seen, nodes: t.Sequence[str]) -> tuple[str, str, str]:
     return (service or [""])[0], f"{pems[last]}\n" if rooted else "", f"of {certificate.read(ders[last]).issuer}"
 
 
-def _backup_lines(backup: Result | None) -> list[str]:
-    """Return the YAML of variable ``dsm_backup`` with the current values of ``config.yaml``."""
+def _delivers_to_bucket(backup: Result | None) -> bool:
+    """Whether a backup section has another destination than SCP. The vendor's keys for buckets are not public."""
+    return bool(backup) and "scp" not in (backup or {}) and any(key not in _SCHEDULE for key in backup or {})
+
+
+def _backup_lines(backup: Result | None, variable: str = "dsm_backup") -> list[str]:
+    """Return the YAML of a variable such as ``dsm_backup`` with the current values of ``config.yaml``."""
     if not backup:
         return [
             f"# When DSM makes backups, and where it delivers them: UNKNOWN, see {variables.ARTICLES}{_BACKUP_ARTICLE}",
@@ -539,9 +566,9 @@ def _backup_lines(backup: Result | None) -> list[str]:
             '#     password: "{{ vault_dsm_scp_password }}"',
             "#     path: /home/dsmbackup/backup",
         ]
-    lines = ["dsm_backup:  # as config.yaml has it; a password that is omitted here is not changed there"]
+    lines = [f"{variable}:  # as config.yaml has it; a password that is omitted here is not changed there"]
     for key, value in backup.items():
-        if key in ("cron_schedule", "backup_mode", "exclude_auditlog"):
+        if key in _SCHEDULE:
             lines.append(f"  {key}: {scalar(value)}")
     scp = backup.get("scp") or {}
     told = [f"    {key}: {scalar(scp[key])}" for key in ("server_ip", "authmode", "username", "path") if scp.get(key)]

@@ -44,6 +44,7 @@
         store: "{{ __carry_out_store_path }}"
         cluster_id: "{{ __carry_out_cluster_id | default(omit, true) }}"
         events: false
+        brief: true
       failed_when: false
       vars: *briefly
       register: __carry_out_ledger
@@ -52,8 +53,11 @@
       kmsops.fortanix_dsm.backup_info:
         store: "{{ __carry_out_store_path }}"
         cluster_id: "{{ __carry_out_ledger.cluster_id }}"
+        brief: true
       failed_when: false
       when: __carry_out_ledger.known | default(false)
+      vars:
+        __dsm_reuse_seconds: "{{ __carry_out_ask.reuse | default(0) }}"
       register: __carry_out_catalogue
 
     - name: Look for backups that the store lacks
@@ -65,6 +69,7 @@
         quiet: 0
         patience: 0
         connect_timeout: 5
+        brief: true
         extend_exclude: "{{ dsm_backup_exclude | default([], true) | kmsops.fortanix_dsm.dsm_items }}"
       check_mode: true
       diff: false

@@ -24,6 +24,7 @@
     cluster_id: "{{ carry_out_plan.log.cluster_id | default(omit) }}"
     fingerprint: "{{ carry_out_plan.log.fingerprint | default(omit) }}"
     state: appended
+    brief: true
     kind: "{{ __carry_out_event.kind }}"
     subject: "{{ __carry_out_event.subject | default(__carry_out_step.node) }}"
     data: "{{ __carry_out_event.data | default({}) }}"

@@ -62,6 +62,12 @@ argument_specs:
             description: Directory or glob pattern of the backups.
             type: str
             required: true
+          bucket:
+            description: The bucket that C(path) is in, in place of a host. See C(docs/buckets.md).
+            type: dict
+          audit_log:
+            description: Whether backups of the audit log are delivered to the same place.
+            type: bool
           layout:
             description: C(single) for one archive for all nodes, C(per_node) for one archive for each node.
             type: str

@@ -29,6 +29,7 @@
     fingerprint: "{{ (witnesses_cluster_id | length == 0) | ternary(__witnesses_summary.cluster.fingerprint | default(omit), omit) }}"
     state: read
     events: false
+    brief: true
   delegate_to: "{{ witnesses_store | default(inventory_hostname, true) }}"
   when:
     - witnesses_store | length > 0
