@@ -62,7 +62,7 @@ def seen(task_vars: t.Mapping[str, t.Any], settings: Settings, params: t.Mapping
     going_on, move = bool(params["after"]), params["move"]
     # A move tries so much before its first step that its own observation would expire meanwhile.
     told = Box().told(going_on or bool(move))
-    store = params["store"] or next(iter(_hosts_of("dsm_store", task_vars, settings)), "")
+    store = params["store"] or next(iter(_hosts_of("dsm_store_group", task_vars, settings)), "")
     told["backup_info"] = {host: unpacked(result) for host, result in told["backup_info"].items()}
     hosts = (told["cluster_info"].keys() | told["silent"].keys()) - {store}
     hostvars = task_vars["hostvars"]
@@ -79,7 +79,7 @@ def seen(task_vars: t.Mapping[str, t.Any], settings: Settings, params: t.Mapping
         one[AWAY_STEPS] = one.get(HOME_STEPS) or one.get(AWAY_STEPS)
     # A move takes the commands for all hosts from the one that it runs on.
     places = [known.get(task_vars["inventory_hostname"], {})] if move else list(known.values())
-    second_store = _group("dsm_second_store", task_vars, settings)
+    second_store = _group("dsm_second_store_group", task_vars, settings)
     has_second_store = second_store != "dsm_second_store" or bool(task_vars["groups"].get(second_store))
     age = _LOSS if move else _MAX_AGE
     return {
@@ -127,28 +127,28 @@ def seen(task_vars: t.Mapping[str, t.Any], settings: Settings, params: t.Mapping
 def _inventory(task_vars: t.Mapping[str, t.Any], settings: Settings) -> dict[str, t.Any]:
     """Return the fields of :class:`surroundings.Inventory`."""
 
-    def hosts(group: str) -> list[str]:
-        return _hosts_of(group, task_vars, settings)
+    def hosts(variable: str) -> list[str]:
+        return _hosts_of(variable, task_vars, settings)
 
-    stores = [*hosts("dsm_store")[:1], *hosts("dsm_second_store")]
+    stores = [*hosts("dsm_store_group")[:1], *hosts("dsm_second_store_group")]
     places = {host: settings.of_host(host, ["dsm_datacenter"]).get("dsm_datacenter") for host in stores}
     return {
-        "nodes": hosts("dsm_nodes"),
-        "dr_nodes": hosts("dsm_dr_nodes"),
-        "home_nodes": hosts("dsm_home_nodes"),
+        "nodes": hosts("dsm_nodes_group"),
+        "dr_nodes": hosts("dsm_dr_nodes_group"),
+        "home_nodes": hosts("dsm_home_nodes_group"),
         "stores": {host: str(place or "") for host, place in places.items()},
-        "watchers": hosts("dsm_watch") or hosts("dsm_store"),
+        "watchers": hosts("dsm_watch_group") or hosts("dsm_store_group"),
     }
 
 
-def _hosts_of(group: str, task_vars: t.Mapping[str, t.Any], settings: Settings) -> list[str]:
+def _hosts_of(variable: str, task_vars: t.Mapping[str, t.Any], settings: Settings) -> list[str]:
     """Return the hosts of a group, whatever name it has in this inventory."""
-    return [str(host) for host in task_vars["groups"].get(_group(group, task_vars, settings)) or ()]
+    return [str(host) for host in task_vars["groups"].get(_group(variable, task_vars, settings)) or ()]
 
 
-def _group(default: str, task_vars: t.Mapping[str, t.Any], settings: Settings) -> str:
-    """Return the name that a group has in this inventory."""
-    variable = f"{default}_group"
+def _group(variable: str, task_vars: t.Mapping[str, t.Any], settings: Settings) -> str:
+    """Return the name that a group has in this inventory, by the variable that can change it."""
+    default = variable[: -len("_group")]
     selection = task_vars["hostvars"]["localhost"].get("__dsm_selection") or {}
     return str(settings.of_play([variable]).get(variable) or selection.get(variable) or default)
 

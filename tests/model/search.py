@@ -13,7 +13,6 @@ from functools import lru_cache
 from model.answers import observe
 from model.events import EVENTS, TRAITS, happen
 from model.harm import Finding
-from model.limits import limit_of
 from model.protection import unprotected
 from model.story import COMMANDS, Command, Outcome, Told, run, tell
 from model.world import STANDBY, World, beginning
@@ -196,7 +195,6 @@ class Search:
     def __init__(self, seed: int) -> None:
         self.random = random.Random(seed)
         self.found: dict[str, tuple[Finding, Story]] = {}
-        self.limits: set[str] = set()
         self.stories = 0
         self.seen: set[int] = set()
         self.depth = 0
@@ -213,9 +211,7 @@ class Search:
             self.seen.add(hash(told.world))
             findings += go_on(told.world)
         for one in findings:
-            if limit := limit_of(one, "; ".join(story)):
-                self.limits.add(limit.name)
-            elif one.kind not in self.found or len(story) < len(self.found[one.kind][1]):
+            if one.kind not in self.found or len(story) < len(self.found[one.kind][1]):
                 self.found[one.kind] = one, story
 
     def short_stories(self, seconds: float, depth: int = 5) -> None:

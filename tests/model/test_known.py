@@ -13,9 +13,7 @@ import pytest
 from model import events, shipping, story
 from model.answers import Tried, observation, observe
 from model.harm import Finding
-from model.limits import LIMITS, Limit, limit_of
 from model.protection import unprotected
-from model.search import go_on
 from model.story import forget, tell
 from model.world import BALANCER, SELF_SIGNED, STANDBY, World, beginning
 
@@ -638,6 +636,8 @@ GROWN_AT_HOME = (
         # A node that was prepared long ago is a member with another machine, or with another release.
         ("prepare d1; d1 burns; d1 returns; lead to d1,d2,s1; move to a1,a2,d2", "done"),
         ("prepare d1; move to d1,d2,s1; production upgraded; upgrade A; move to a1,a2,a3", "done"),
+        # Backups that are shipped after an upgrade may be from before it.
+        ("prepare d1; write; backup of a1; production upgraded; backup of a1; ship; prune", "done"),
         # A second store has missed the failover.
         (
             (
@@ -670,13 +670,3 @@ def test_home_nodes_with_their_old_file_get_their_destination_applied() -> None:
     assert findings() == []
     with mock.patch.object(events, "has_to_be_applied", lambda changed, **_others: changed):
         assert "go elsewhere" in findings()[0].sentence
-
-
-@pytest.mark.parametrize("limit", LIMITS, ids=lambda limit: limit.name)
-def test_a_known_limit_is_still_there(limit: Limit) -> None:
-    now, found = beginning(), list[Finding]()
-    for text in limit.example.split("; "):
-        told = tell(now, text)
-        assert told.world
-        now, found = told.world, list(told.outcome.findings if told.outcome else ())
-    assert limit in {limit_of(one, limit.example) for one in (*found, *go_on(now))}

@@ -92,7 +92,8 @@ def waiting(result: Result, log: EventLog, known: Identities) -> tuple[Backup, .
     """
     found = result.get("details") or result
     if not found.get("at_sources"):
-        return None
+        # The host has responded if the store doubts whose backups it has.
+        return () if result.get("error_code") == "SHARED_DIRECTORY" else None
     started = log.folded.get("started") or {}
     since, members = utc(str(started.get("snapshot_started") or "")), known.names(started.get("members") or ())
     seats = frozenset(known.seat(name) for name in members)

@@ -30,7 +30,7 @@
       delegate_to: "{{ __dsm_options.dsm_open_service_host | default(dsm_open_service_host) | default(__carry_out_control_host, true) }}"
       become: "{{ __carry_out_command.become | default(false) }}"
       loop: >-
-        {{ (dsm_home_service_steps | default([]) if __carry_out_step.home_commands else [])
+        {{ (dsm_home_service_steps | default([], true) if __carry_out_step.home_commands else [])
            or __dsm_options.dsm_open_service_steps | default(dsm_open_service_steps) }}
       loop_control:
         loop_var: __carry_out_command
