@@ -6,6 +6,7 @@ requires_ansible: ">=2.16.0"
 action_groups:
   # Modules that run on a DSM node (a member, or a host that is set aside).
   dsm_node:
+    - kmsops.fortanix_dsm.appliance_info
     - kmsops.fortanix_dsm.backup_config
     - kmsops.fortanix_dsm.backup_run
     - kmsops.fortanix_dsm.cluster_copies
@@ -47,6 +48,7 @@ plugin_routing:
   modules:
     backup_config: &plain
       action_plugin: kmsops.fortanix_dsm.cluster_info
+    appliance_info: *plain
     backup_info: *plain
     backup_part: *plain
     backup_pin: *plain

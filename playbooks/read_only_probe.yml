@@ -25,7 +25,7 @@
         phase: "{{ dsm_probe_phase | default(omit, true) }}"
         endpoint:
           address: "{{ dsm_probe_address | default(dsm_service_name, true) | default(omit, true) }}"
-          port: "{{ dsm_probe_port | default('') | kmsops.fortanix_dsm.dsm_or(443) }}"
+          port: "{{ dsm_probe_port | default('') | kmsops.fortanix_dsm.dsm_or(dsm_appliance | default({}, true) | kmsops.fortanix_dsm._api_port) }}"
           host: "{{ dsm_service_name | default(omit, true) }}"
         ca_path: >-
           {{ dsm_api_ca | default('', true)

@@ -23,7 +23,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import p
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import codes
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import responses
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _controller_files
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _appliance_options, _controller_files
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._role_options import Settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._testimony import Box
 
@@ -35,7 +35,7 @@ GUARDED = ("cluster_create", "cluster_remove", "cluster_reset", "restore")
 #: Modules that change a cluster, or wait until it has changed. Earlier states are outdated afterwards.
 CHANGING = (*GUARDED, "cluster_join", "cluster_wait_for", "datacenter_label")
 #: Modules that query the API of the node on which they run
-ASKING = ("cluster_info", "cluster_reset", "cluster_wait_for", "restore")
+ASKING = ("appliance_info", "cluster_info", "cluster_reset", "cluster_wait_for", "restore")
 #: Options that tasks of this collection take from the variables of the host on which a module runs, and these modules
 _OF_HOST = {
     "kubeconfig": (
@@ -46,9 +46,10 @@ _OF_HOST = {
     "api_host": ("dsm_service_name", ASKING),
     "ca_path": ("dsm_node_api_ca", ASKING),
     "expected_serial": ("dsm_serial", (*GUARDED, "cluster_join")),
+    "appliance": ("dsm_appliance", _appliance_options.TAKING),
 }
 #: Those of these variables that a play may set for all hosts
-_OF_PLAY = ("dsm_kubeconfig", "dsm_service_name", "dsm_node_api_ca")
+_OF_PLAY = ("dsm_kubeconfig", "dsm_service_name", "dsm_node_api_ca", "dsm_appliance")
 _KUBECONFIG = "/etc/kubernetes/admin.conf"
 #: Task variable: reuse a result of the host that is at most this many seconds old, unless a cluster has changed since.
 #: A reused event log includes the events of this run. Hosts that did not respond within this time are skipped.
@@ -185,6 +186,9 @@ class ActionModule(ActionBase):
     def _call(self, **more: t.Any) -> Data:
         """Run the module on its host."""
         arguments = {**self._of_host(), **self._task.args, **more}
+        if self._module in _appliance_options.CALLING and self._is_own():
+            given = self._settings.of_play(["dsm_appliance"]).get("dsm_appliance")
+            arguments.update(_appliance_options.ports(self._module, arguments, given))
         answer: Data = self._execute_module(
             module_name=f"kmsops.fortanix_dsm.{self._module}",
             module_args={**arguments, **self._authority(arguments)},
@@ -197,8 +201,11 @@ class ActionModule(ActionBase):
         """Return options from the variables of the host, else of the play, for tasks of this collection."""
         wanted = {option: name for option, (name, modules) in _OF_HOST.items() if self._module in modules}
         hostvars = self._vars.get("hostvars") or {}
-        if not wanted or not self._is_own() or self._host not in hostvars:
+        if not wanted or not hostvars or not self._is_own():
             return {}
+        if self._host not in hostvars:
+            # A node that the inventory lacks is the same kind of appliance as the others.
+            wanted = {option: name for option, name in wanted.items() if option == "appliance"}
         known = self._settings.of_host(self._host, list(wanted.values()))
         known.update(self._settings.of_play([name for name in _OF_PLAY if not known.get(name)]))
         return {option: known[name] for option, name in wanted.items() if known.get(name)}

@@ -15,7 +15,9 @@ options:
   state_paths:
     description:
       - Directories with the state of Kubernetes and the database on this node.
-      - A node is clean if none of them contains a file.
+      - A node is clean if none of them contains a file that proves a cluster. In a directory called C(kubernetes), that
+        is a kubeconfig, the CA or a manifest. In one called C(etcd), it is a file below C(member). In all others, it is
+        any file that is not hidden.
     type: list
     elements: path
     default:

@@ -23,6 +23,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster impor
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import (
+    backup_job_rules,
     responses,
     wording,
 )
@@ -40,6 +41,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import p
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import source_cleanup
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import replica_rules, store_setup
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import (
+    _appliance_check,
+    _appliance_options,
     _controller_files,
     _inventory,
     _recovery_kit,
@@ -199,6 +202,10 @@ def witnesses(
 #: Those that begin with an underscore are private, and can change at any time.
 FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_advice": advice.advise,
+    "_api_port": _appliance_options.port,
+    "_appliance_read": _appliance_check.read,
+    "_appliance_tested": _appliance_check.tested,
+    "_audit_told_apart": backup_job_rules.told_apart,
     "_by_variable": _role_options.by_variable,
     "_named_endpoints": _inventory.named_endpoints,
     "_scenario": scenarios.understood,

@@ -108,6 +108,7 @@ options:
     type: path
     default: /var/lib/kmsops
 extends_documentation_fragment:
+  - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.accept
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
@@ -215,6 +216,7 @@ BLOCK = {
 ARTICLE = "Fortanix DSM Backup and Restore Using SCP (Password-Based or Passwordless), section on configuring backups"
 ARGUMENT_SPEC = dict(
     module.accept_spec(),
+    **module.appliance_spec(),
     path={"type": "path", "required": True},
     backup={"type": "dict", "options": BLOCK},
     audit_backup={"type": "dict", "options": BLOCK},
@@ -240,6 +242,8 @@ def body(shell: module.Shell) -> module.Outcome:
     apply = params["apply"] and backup_job_rules.has_to_be_applied(new != old, pending, inherited)
     argv, spoiled = _command(params) if apply else ([], [])
     reasons = emptied + backup_job_rules.lint(wanted, params["dsm_version"], exposed) + spoiled
+    if params["backup"] or params["audit_backup"]:
+        reasons += backup_job_rules.mixed_reasons(wanted)
     accepted = errors.refuse_unless_accepted(reasons, params["accept"], f"{params['path']} was not changed.")
     rewrite = new != old or exposed
     before = _shown(now, None, config.mode, not pending)

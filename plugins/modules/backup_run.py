@@ -66,6 +66,7 @@ notes:
     during the snapshots, also during those of the second backup). If the database cannot be queried, this is not a
     reason to refuse.
 extends_documentation_fragment:
+  - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.kubeconfig
   - kmsops.fortanix_dsm.accept
   - kmsops.fortanix_dsm.attributes
@@ -167,6 +168,7 @@ ARTICLE = "Fortanix DSM Backup and Restore Using SCP (Password-Based or Password
 ARGUMENT_SPEC = {
     **module.kubeconfig_spec(),
     **module.accept_spec(),
+    **module.appliance_spec(),
     "mode": {"type": "str", "choices": ["now", "cron"], "default": "now"},
     "argv": {"type": "list", "elements": "str"},
     "article": {"type": "str", "default": ARTICLE},

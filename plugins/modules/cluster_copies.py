@@ -15,6 +15,7 @@ description:
   - The percentage in C(nodetool status) is not used, because it can be 100 for a node that holds nothing.
   - A node with data may still lack rows. Only O(repair) makes sure that its copy is complete.
 extends_documentation_fragment:
+  - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
   - kmsops.fortanix_dsm.kubeconfig
@@ -59,6 +60,7 @@ options:
     description:
       - Run C(nodetool repair -full -pr) for each keyspace in each database pod, one at a time. This covers every
         token range once. All nodes must be up.
+      - A repair only counts if C(nodetool) has said that it is complete. Its exit code is not enough.
       - A repair continues if the connection is lost. A run that finds it still running goes on from there.
     type: bool
     default: false
@@ -94,6 +96,10 @@ copies:
           all of them, all are listed. Null if one of them does not respond.
       type: dict
       sample: {"public": {"replication": {"oor": 1, "dc1": 1}, "holders": ["dr1"]}}
+problem:
+  description: Why it is not known for each keyspace which nodes hold it. Empty if it is known.
+  returned: success
+  type: str
 repaired:
   description: Whether this run has repaired all keyspaces.
   returned: success
@@ -105,8 +111,11 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module, runner
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import nodetool
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_reader import ClusterReader
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import holders, nodetool, pod_roles
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cluster_reader import (
+    ClusterReader,
+    reader_of,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Cluster, Pod
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.node import local_fingerprint
 
@@ -124,43 +133,39 @@ def database_pods(cluster: Cluster) -> dict[str, list[Pod]]:
     return {member.name: [pod for pod in member.pods if pod.app == "cassandra"] for member in up}
 
 
-def read_keyspaces(reader: ClusterReader, cluster: Cluster) -> dict[str, t.Any] | None:
-    """Return the replication and the holders of each keyspace, or None if the database names no keyspace."""
+def read_keyspaces(reader: ClusterReader, cluster: Cluster) -> tuple[dict[str, t.Any] | None, list[str]]:
+    """Return replication and holders of each keyspace, or None if the database names none, and what went wrong."""
     pods = database_pods(cluster)
     anywhere = [pod for own in pods.values() for pod in own]
     ask = functools.partial(reader.ask_database, seconds=SECONDS)
-    named = ask(anywhere, ["describecluster"], lambda text: nodetool.parse_replication(text, LOGINS))[0]
+    named, problem = ask(anywhere, ["describecluster"], lambda text: nodetool.parse_replication(text, LOGINS))
 
-    def filled(node: str) -> dict[str, bool]:
-        command = ["tablestats", *sorted(named or ())]
-        return ask(pods[node], command, lambda text: nodetool.parse_filled(text, LOGINS))[0] or {}
+    def filled(node: str) -> tuple[dict[str, bool] | None, str | None]:
+        # All keyspaces are asked for, because the list of describecluster has no end that shows that it is whole.
+        return ask(pods[node], ["tablestats"], lambda text: nodetool.parse_filled(text, LOGINS))
 
     with ThreadPoolExecutor() as pool:
-        nodes = dict(zip(pods, pool.map(filled, pods)))
-    keyspaces = {}
-    for name in sorted(set(named or ()).union(*nodes.values())):
-        holders = [node for node, found in nodes.items() if found.get(name)] or list(nodes)
-        keyspaces[name] = {
-            "replication": {place or "*": number for place, number in (named or {}).get(name, {}).items()} or None,
-            "holders": sorted(holders) if all(name in found for found in nodes.values()) else None,
-        }
-    return keyspaces or None
+        answers = dict(zip(pods, pool.map(filled, pods)))
+    problems = [cluster.ring_problem or problem, *(why for _found, why in answers.values())]
+    keyspaces = holders.of_keyspaces(named or {}, {node: found for node, (found, _why) in answers.items()})
+    return keyspaces or None, [why for why in problems if why]
 
 
-def read_all(reader: ClusterReader) -> tuple[Cluster, dict[str, t.Any] | None]:
-    """Return the cluster and its keyspaces. They are read again while an answer is missing."""
+def read_all(shell: module.Shell) -> tuple[Cluster, dict[str, t.Any] | None, str]:
+    """Return the cluster, its keyspaces, and why some are unknown. They are read again while an answer is missing."""
+    reader = reader_of(shell)
     for _attempt in range(ATTEMPTS):
         try:
             cluster = reader.read()
         except errors.DsmError as error:
             cluster = Cluster((), False, ring_problem=error.message.rstrip("."))
-        keyspaces = read_keyspaces(reader, cluster)
+        keyspaces, problems = read_keyspaces(reader, cluster)
         if keyspaces and all(one["holders"] is not None for one in keyspaces.values()):
-            break
-    return cluster, keyspaces
+            return cluster, keyspaces, ""
+    return cluster, keyspaces, "; ".join(problems) or "the nodes do not list the same keyspaces"
 
 
-def repair_commands(cluster: Cluster, keyspaces: t.Collection[str], kubeconfig: str) -> list[list[str]]:
+def repair_commands(shell: module.Shell, cluster: Cluster, keyspaces: t.Collection[str]) -> list[list[str]]:
     """Return the commands that repair all token ranges. Each node repairs its own, so none may be missing."""
     pods = database_pods(cluster)
     missing = [member.name for member in cluster.members if not pods.get(member.name)]
@@ -171,9 +176,9 @@ def repair_commands(cluster: Cluster, keyspaces: t.Collection[str], kubeconfig: 
             "REPAIR_FAILED",
             "Run the playbook cluster_status. When all nodes are healthy, run this again.",
         )
-    enter = ["kubectl", f"--kubeconfig={kubeconfig}", "exec", "-n"]
+    kubectl = ["kubectl", f"--kubeconfig={shell.params['kubeconfig']}"]
     return [
-        [*enter, own[0].namespace, own[0].name, "--", "nodetool", "repair", "-full", "-pr", keyspace]
+        [*kubectl, *pod_roles.nodetool_in(own[0], shell.appliance), "repair", "-full", "-pr", keyspace]
         for keyspace in keyspaces
         for own in pods.values()
     ]
@@ -194,10 +199,13 @@ def run_all(shell: module.Shell, operation: str, steps: list[tuple[str, list[str
             excludes=("repair", "replicate"),
             note={"commands": commands, "done": done},
         )
-        if ended.rc != 0:
+        # kubectl exec can end with 0 when its connection is closed, while the command still runs.
+        is_cut_off = ended.rc == 0 and operation == "repair" and not nodetool.has_repaired(ended.output_tail)
+        if ended.rc != 0 or is_cut_off:
+            how = "without saying that it is complete" if is_cut_off else f"with exit code {ended.rc}"
             said = " ".join(line for line in ended.output_tail.splitlines() if not line.startswith("\tat "))
             raise errors.CommandFailed(
-                f"{name} ended with exit code {ended.rc}, so copies may lack data: {said[-300:] or 'no output'}",
+                f"{name} ended {how}, so copies may lack data: {said[-300:] or 'no output'}",
                 code,
                 f"Do not remove a node. Run this again when this command succeeds: {' '.join(argv)}",
                 rc=ended.rc,
@@ -220,20 +228,21 @@ def replicate(shell: module.Shell) -> None:
 def body(shell: module.Shell) -> module.Outcome:
     kubeconfig, wanted = shell.params["kubeconfig"], shell.params["repair"]
     replicate(shell)
-    reader = ClusterReader(shell.runner, kubeconfig)
-    cluster, keyspaces = read_all(reader)
-    commands = repair_commands(cluster, keyspaces or (), kubeconfig) if wanted else []
+    cluster, keyspaces, problem = read_all(shell)
+    commands = repair_commands(shell, cluster, keyspaces or ()) if wanted else []
     repairs = wanted and not shell.check_mode
     if repairs:
         run_all(shell, "repair", [(f"The repair of keyspace {argv[-1]}", argv) for argv in commands], "REPAIR_FAILED")
-        cluster, keyspaces = read_all(reader)
+        cluster, keyspaces, problem = read_all(shell)
+    if problem:
+        shell.warn(f"It is not known which nodes have copies of the data: {problem}")
     datacenters = {member.name: member.ring.datacenter if member.ring else None for member in cluster.members}
     copies = {
         "cluster": local_fingerprint(kubeconfig),
         "datacenters": datacenters if cluster.ring_known else None,
         "keyspaces": keyspaces,
     }
-    return module.Outcome(wanted or bool(shell.params["steps"]), copies=copies, repaired=repairs)
+    return module.Outcome(wanted or bool(shell.params["steps"]), copies=copies, repaired=repairs, problem=problem)
 
 
 def main() -> None:
@@ -245,6 +254,7 @@ def main() -> None:
         datacenter={"type": "str"},
         copies={"type": "int"},
         repair={"type": "bool", "default": False},
+        **module.appliance_spec(),
     )
     module.run_module(spec, body)
 

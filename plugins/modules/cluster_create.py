@@ -17,6 +17,7 @@ description:
   - First writes a marker, which identifies the cluster as created by this collection, so that it can be reset later.
   - The vendor's command runs as a detached operation, and a second run of this module attaches to it.
 extends_documentation_fragment:
+  - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
   - kmsops.fortanix_dsm.kubeconfig
@@ -35,6 +36,8 @@ options:
   config:
     description:
       - Path of the escrowed C(config.yaml) on this host.
+      - If O(appliance) has C(recovery_config_path), that file is used instead. For a V(recovery), it also replaces this
+        one, which is kept with the ending C(.previous).
     type: path
     required: true
   drop_directory:
@@ -92,6 +95,11 @@ fingerprint:
   description: SHA-256 of the public key of the new cluster's Kubernetes CA; null in check mode.
   returned: success
   type: str
+seconds:
+  description: Time until the cluster was complete, in seconds.
+  returned: success
+  type: float
+  version_added: 0.3.0
 derived_config:
   description: Path of the derived configuration that the cluster was created with.
   returned: success
@@ -132,6 +140,7 @@ def main() -> None:
         purpose={"type": "str", "choices": ["recovery", "drill"], "default": "recovery"},
         **module.confirmed_spec(),
         **module.accept_spec(),
+        **module.appliance_spec(),
         **node.state_paths_spec(),
         **isolation.isolation_spec(),
     )

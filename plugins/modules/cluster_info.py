@@ -17,6 +17,7 @@ description:
     M(kmsops.fortanix_dsm.restore)).
   - Does not fail if the node is not a member of a cluster.
 extends_documentation_fragment:
+  - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
   - kmsops.fortanix_dsm.kubeconfig
@@ -165,6 +166,27 @@ generation:
   returned: success
   type: int
   sample: 2
+misfits:
+  description:
+    - Signs that the cluster is not as O(appliance) says, each with C(code), C(message) and a C(remedy) that names the
+      key.
+  returned: success
+  type: list
+  elements: dict
+  version_added: 0.3.0
+state_files:
+  description: Some of the files in O(state_paths) that prove a cluster on this host.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.3.0
+create_config:
+  description:
+    - The file from which a cluster would be created on this host, with its C(path), whether it C(is_own) for a recovery
+      and C(readable), and the C(addresses) in it that the cluster might take.
+  returned: with O(config_path)
+  type: dict
+  version_added: 0.3.0
 schedule:
   description: Scheduled backups in O(config_path). Null if that file cannot be read.
   returned: when O(config_path) is set
@@ -190,6 +212,7 @@ free:
 """
 
 import os
+import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
@@ -197,14 +220,16 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.disk imp
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import Runner
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import node, schedule, versions
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import misfits, node, schedule, versions
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config_file import ConfigFile
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Party
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.own_membership import MEMBER
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.own_membership import MEMBER, NONE
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.virtual_address import addresses_in
 
 
 def body(shell: module.Shell) -> module.Outcome:
     host, config = shell.host_identity(), shell.params["config_path"]
-    reader = _cluster.ClusterReader(shell.runner, shell.params["kubeconfig"], shell.params["timeout"])
+    reader = _cluster.reader_of(shell, shell.params["timeout"])
     api = _cluster.api_of(shell.params, host.addresses)
     with ThreadPoolExecutor(3) as pool:
         # The API and the control plane are queried in parallel, because each may respond late or not at all.
@@ -213,12 +238,15 @@ def body(shell: module.Shell) -> module.Outcome:
         printed = pool.submit(_printed_release, shell.runner, shell.params["version_argv"])
         me = Party(host.name, tuple(host.addresses))
         membership, why, cluster = reader.own_standing(me, shell.params["state_paths"], api)
-        described = None
+        described, unfit = None, []
         if cluster is not None:
+            unfit = misfits.of_cluster(cluster, shell.appliance)
             described = _cluster.describe(reader.with_replication(cluster, host.name))
         if described is not None and health is not None and version is not None:
             described["health"] = {name: answer.as_dict() for name, answer in health.result().items()}
             described["version"], described["server_mode"] = version.result()
+            is_connected = any(answer.connected for answer in health.result().values())
+            unfit += misfits.of_api(cluster.member(*me.names), shell.params["api_port"], is_connected)
         # The API of a host that is no member may be that of another one, behind a load balancer.
         release = version.result()[0] if version is not None and membership == MEMBER else None
     return module.Outcome(
@@ -235,8 +263,26 @@ def body(shell: module.Shell) -> module.Outcome:
         release=release or printed.result(),
         generation=described["generation"] if described is not None else None,
         free=free_bytes(shell.params["staging"]),
-        **({"schedule": schedule.configured(config, os.path.dirname(node.TRIAL_MARKER))} if config else {}),
+        misfits=[reason.as_dict() for reason in unfit],
+        state_files=node.files_of(node.cluster_files(shell.params["state_paths"])),
+        **(_of_config(shell, config, membership) if config else {}),
     )
+
+
+def _of_config(shell: module.Shell, config: str, membership: str) -> dict[str, t.Any]:
+    """Return the results that come from ``config.yaml``. A host without a cluster may have one for a recovery."""
+    state_dir, for_recovery = os.path.dirname(node.TRIAL_MARKER), shell.appliance.recovery_config_path
+    found = schedule.configured(config, state_dir)
+    if found is None and for_recovery and membership == NONE:
+        found = schedule.configured(for_recovery, state_dir)
+    path = for_recovery or config
+    try:
+        text = ConfigFile(path, state_dir).read()
+    except DsmError:
+        text = None
+    addresses = addresses_in(text or "") if shell.appliance.virtual_address else []
+    create_config = {"path": path, "is_own": bool(for_recovery), "readable": text is not None, "addresses": addresses}
+    return {"schedule": found, "create_config": create_config}
 
 
 def _printed_release(runner: Runner, argv: list[str] | None) -> str | None:
@@ -250,6 +296,7 @@ def _printed_release(runner: Runner, argv: list[str] | None) -> str | None:
 def main() -> None:
     spec = dict(module.kubeconfig_spec(60.0), **node.state_paths_spec())
     spec.update(_cluster.api_spec())
+    spec.update(module.appliance_spec())
     spec.update(
         config_path={"type": "path"},
         staging={"type": "path", "default": "/var/lib/kmsops-staging"},

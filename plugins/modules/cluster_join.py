@@ -18,6 +18,7 @@ description:
     to continue.
   - The result is determined from the state of the cluster, not from the output of the command.
 extends_documentation_fragment:
+  - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
   - kmsops.fortanix_dsm.kubeconfig
@@ -104,6 +105,13 @@ options:
         started.
     type: bool
     default: true
+  watch:
+    description:
+      - Only look after the join that an earlier task has started with O(wait=false), and fail if its command has
+        failed. A join that has ended because it was not approved yet is started again.
+    type: bool
+    default: false
+    version_added: 0.3.0
   timeout:
     default: 3600
 """
@@ -191,8 +199,10 @@ def main() -> None:
         guest={"type": "bool", "default": False},
         extra_args={"type": "list", "elements": "str", "default": []},
         wait={"type": "bool", "default": True},
+        watch={"type": "bool", "default": False},
     )
     spec.update(module.accept_spec())
+    spec.update(module.appliance_spec())
     spec.update(node.state_paths_spec())
     module.run_module(spec, lambda shell: join.Joining(shell).run())
 

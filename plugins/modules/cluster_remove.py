@@ -19,6 +19,7 @@ description:
     other way round.
   - The result is determined from the state of the cluster, not from the output of the vendor's command.
 extends_documentation_fragment:
+  - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
   - kmsops.fortanix_dsm.kubeconfig
@@ -134,7 +135,14 @@ def act(shell, reader, name, target):
     """Run the vendor's command, or attach to it, and wait until the node has left Kubernetes and the database ring."""
     params = shell.params
     note = {"nodes": [*map(sorted, _cluster.removed_here(shell.operations)), sorted(target.known_as)]}
-    ended = vendor.run(shell, vendor.remove(name, params["extra_args"]), note=note)
+    is_down = not (target.ring.up if target.ring else target.ready)
+    # A removal that still runs is attached to with its own arguments, although the node has gone down meanwhile.
+    earlier = shell.operations.status("remove")
+    note["is_down"] = bool((earlier.note or {}).get("is_down")) if earlier and earlier.running else is_down
+    settings = [*shell.appliance.remove_args, *(shell.appliance.remove_dead_args if note["is_down"] else ())]
+    ended = vendor.run(shell, vendor.remove(name, [*vendor.filled(shell, settings), *params["extra_args"]]), note=note)
+    keys = ("remove_args", "remove_dead_args") if note["is_down"] else ("remove_args",)
+    remedy = f"{REPEAT} {vendor.settings_hint(*keys)}"
 
     def gone():
         seen = reader.read()
@@ -146,7 +154,7 @@ def act(shell, reader, name, target):
     except errors.TimedOut as error:
         still = error.details.get("last_state") or {}
         raise vendor.failed(
-            "remove", ended, f"but {name} still exists", "REMOVE_INCOMPLETE", REPEAT, node=still.get("node")
+            "remove", ended, f"but {name} still exists", "REMOVE_INCOMPLETE", remedy, node=still.get("node")
         ) from None
     vendor.warn_of_exit_code(shell, "remove", ended, f"{name} was removed")
     return seen["cluster"]
@@ -155,7 +163,7 @@ def act(shell, reader, name, target):
 def body(shell: module.Shell) -> module.Outcome:
     params = shell.params
     host = shell.host_identity()
-    reader = _cluster.ClusterReader(shell.runner, params["kubeconfig"])
+    reader = _cluster.reader_of(shell)
     cluster = reader.read(prefer_node=host.name)
     former = former_nodes(shell)
     target = _cluster.named_node(cluster, params["node"], former)
@@ -171,7 +179,7 @@ def body(shell: module.Shell) -> module.Outcome:
             f"{params['node']} is not a node of Kubernetes, and the database ring could not be read: "
             f"{cluster.ring_problem}. So it is unknown whether it was removed.",
             "RING_UNKNOWN",
-            REPEAT,
+            f"{REPEAT} {guards.IF_NODETOOL_FAILS}",
         )
     status = shell.operations.status("remove")
     under_way = status is not None and status.running
@@ -203,6 +211,7 @@ def main() -> None:
         testimony={"type": "dict"},
         **module.host_spec(),
         **module.accept_spec(),
+        **module.appliance_spec(),
     )
     module.run_module(spec, body)
 

@@ -25,6 +25,7 @@ description:
   - V(retired) requires O(approval) and an event log with a newer, accepted generation that has three healthy nodes and
     a verified backup.
 extends_documentation_fragment:
+  - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
   - kmsops.fortanix_dsm.kubeconfig
@@ -109,7 +110,7 @@ accepted:
   elements: dict
 """
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module, runner
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import appliance, errors, module, runner
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import node
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Party
@@ -120,14 +121,14 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle imp
 def holding(shell):
     """The cluster state and the markers that exist on this node."""
     markers = (node.TRIAL_MARKER, node.OPENED_MARKER)
-    return {"state": node.present_state(shell.params["state_paths"]), "markers": node.present_state(markers)}
+    return {"state": list(node.cluster_files(shell.params["state_paths"])), "markers": node.present_state(markers)}
 
 
 def decide(shell, host, heard):
     """Return the accepted reasons against the reset. Raises Refused if there are others."""
     params = shell.params
     me = Party(host.name, tuple(host.addresses), heard.log.joined(host.name).get("host_id"))
-    reader = _cluster.ClusterReader(shell.runner, params["kubeconfig"])
+    reader = _cluster.reader_of(shell)
     api = _cluster.api_of(params, host.addresses)
     standing, why, cluster = reader.own_standing(me, params["state_paths"], api)
     members = cluster.members if cluster else ()
@@ -157,13 +158,16 @@ def decide(shell, host, heard):
 
 def act(shell):
     """Run the vendor's command, or attach to it, and check that no cluster state is left."""
-    ended = vendor.run(shell, vendor.reset(shell.params["extra_args"]))
-    left = holding(shell)["state"]
+    arguments = [*vendor.filled(shell, shell.appliance.reset_args), *shell.params["extra_args"]]
+    ended = vendor.run(shell, vendor.reset(arguments))
+    left = node.cluster_files(shell.params["state_paths"])
     if left:
-        remedy = "Run the task again. If the error persists, check which process uses these files."
-        raise vendor.failed(
-            "reset", ended, f"but data remains in {', '.join(left)}", "RESET_INCOMPLETE", remedy, left=left
+        found = f"but data remains in {', '.join(left)} ({', '.join(node.files_of(left))})"
+        remedy = (
+            "Run the task again. If the error persists, check which process uses these files. If they are not of the "
+            f"cluster, narrow {appliance.named('state_paths', 'database_path')}. {vendor.settings_hint('reset_args')}"
         )
+        raise vendor.failed("reset", ended, found, "RESET_INCOMPLETE", remedy, left=list(left))
     vendor.warn_of_exit_code(shell, "reset", ended, "this node is clean")
 
 
@@ -208,6 +212,7 @@ def main() -> None:
     )
     for more in (module.confirmed_spec(), module.accept_spec(), node.state_paths_spec(), _cluster.api_spec()):
         spec.update(more)
+    spec.update(module.appliance_spec())
     module.run_module(spec, body)
 
 

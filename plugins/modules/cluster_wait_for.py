@@ -14,6 +14,7 @@ description:
     last state.
   - In check mode, the condition is only checked once, because earlier tasks may not have made the change to wait for.
 extends_documentation_fragment:
+  - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
   - kmsops.fortanix_dsm.kubeconfig
@@ -107,7 +108,7 @@ def look(shell: module.Shell, former: list[frozenset[str]]) -> tuple[bool, t.Any
         answer = api.ask_health(OF_THE_API[condition])
         is_hidden = condition == "started" and answer.failure in health.NOT_VERIFIED
         return answer.healthy or is_hidden, answer.as_dict()
-    reader = _cluster.ClusterReader(shell.runner, shell.params["kubeconfig"])
+    reader = _cluster.reader_of(shell)
     if condition == "node_object":
         found = _cluster.named_node(model.Cluster(tuple(reader.nodes()), False), node)
         return found is not None, {"nodes": [found.name] if found else []}
@@ -131,7 +132,7 @@ def look(shell: module.Shell, former: list[frozenset[str]]) -> tuple[bool, t.Any
 
 def warn_of_missing_copies(shell: module.Shell) -> None:
     """Warn if some nodes do not hold all data. After a restore or a join, all nodes may respond nevertheless."""
-    reader = _cluster.ClusterReader(shell.runner, shell.params["kubeconfig"], timeout=20)
+    reader = _cluster.reader_of(shell, timeout=20)
     try:
         found = replication.finding(reader.with_replication(reader.read()))
     except errors.DsmError:
@@ -169,6 +170,7 @@ def main() -> None:
         interval={"type": "float", "default": 3},
     )
     spec.update(module.accept_spec())
+    spec.update(module.appliance_spec())
     spec.update(_cluster.api_spec())
     needs_node = [("condition", name, ["node"]) for name in ("member_ready", "node_absent", "node_object")]
     module.run_module(spec, body, required_if=needs_node)

@@ -18,6 +18,7 @@ description:
     label a new node as soon as it appears in Kubernetes, before its database starts. Nodes that were labelled too late
     are returned in RV(late). For nodes that hold data already, use role P(kmsops.fortanix_dsm.label_datacenters#role).
 extends_documentation_fragment:
+  - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
   - kmsops.fortanix_dsm.kubeconfig
@@ -70,7 +71,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster impor
 
 
 def body(shell: module.Shell) -> module.Outcome:
-    reader = _cluster.ClusterReader(shell.runner, shell.params["kubeconfig"], shell.params["timeout"])
+    reader = _cluster.reader_of(shell, shell.params["timeout"])
     given = shell.params["labels"]
     wanted = {str(node): "" if datacenter is None else str(datacenter) for node, datacenter in given.items()}
     cluster = reader.read()
@@ -103,6 +104,7 @@ def body(shell: module.Shell) -> module.Outcome:
 def main() -> None:
     spec = dict(module.kubeconfig_spec(), labels={"type": "dict", "required": True})
     spec.update(module.accept_spec())
+    spec.update(module.appliance_spec())
     module.run_module(spec, body)
 
 

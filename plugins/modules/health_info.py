@@ -72,6 +72,7 @@ options:
     elements: str
     default: []
 extends_documentation_fragment:
+  - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.api
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.api_group
@@ -194,12 +195,18 @@ from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import Api, Endpoint, api_spec
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import (
+    Outcome,
+    Shell,
+    appliance_spec,
+    run_module,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.glance import cluster_seen
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.node import resolve
 
 ARGUMENT_SPEC = dict(
     api_spec(),
+    **appliance_spec(),
     endpoints={
         "type": "list",
         "elements": "dict",
@@ -236,7 +243,12 @@ def body(shell: Shell) -> Outcome:
 def _cluster_seen(shell: Shell) -> dict:
     params = shell.params
     return cluster_seen(
-        shell.runner, params["kubeconfig"], params["nodetool_argv"], params["timeout"], socket.gethostname()
+        shell.runner,
+        params["kubeconfig"],
+        params["nodetool_argv"],
+        params["timeout"],
+        socket.gethostname(),
+        shell.appliance,
     )
 
 

@@ -20,6 +20,8 @@ options:
     description:
       - V(prepare) - the host opens the backups of production.
       - V(rehearse) - the newest backup has opened on the host, which is empty again.
+      - V(test_node) - a cluster was created and looked at on the isolated host, which is empty again. New in
+        version 0.3.0.
       - V(fail_over) - the host has the newest data that it can open. Clients do not use it yet.
       - V(open) - the same, and clients use it as production.
       - V(abort) - no host has a recovery or a rehearsal. If the recovery on O(host) was accepted, the cluster that it
@@ -32,7 +34,8 @@ options:
       - V(ship) - the store has all backups.
       - V(status) - clients can use production.
     type: str
-    choices: [prepare, fail_over, open, rehearse, expand, move, replace, abort, salvage, ship, declare, status]
+    choices:
+      [prepare, fail_over, open, rehearse, test_node, expand, move, replace, abort, salvage, ship, declare, status]
     required: true
   host:
     description: The host that the goal is about, as in the inventory.
@@ -75,7 +78,7 @@ options:
     type: bool
     default: false
   ended:
-    description: With V(rehearse), whether the rehearsal is over, so that the host only has to be cleaned up.
+    description: With V(rehearse) and V(test_node), whether it is over, so that the host only has to be cleaned up.
     type: bool
     default: false
   keep:
@@ -353,7 +356,8 @@ def body(shell: Shell) -> Outcome:
     unread = [f"{name}: {one['msg']}" for name, one in told["silent"].items() if one.get("msg")]
     planned = planned._replace(notes=(*planned.notes, *unread, *asked_for(params["backup"])))
     log = told["ledger"].get(store) or {}
-    scene = Scene(goal, site, hosts, told, log, {**seen["people"], "store": store, "production": params["production"]})
+    given = {"store": store, "production": params["production"], "api_port": seen.get("api_port")}
+    scene = Scene(goal, site, hosts, told, log, {**seen["people"], **given})
     following: dict[str, t.Any] = {}
     if planned.steps and not planned.refusals:
         words = plan_wording.step(planned.steps[0], site)

@@ -129,6 +129,7 @@ options:
     type: path
     default: /var/lib/kmsops
 extends_documentation_fragment:
+  - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.kubeconfig
   - kmsops.fortanix_dsm.confirmed
   - kmsops.fortanix_dsm.confirmed.role
@@ -239,6 +240,7 @@ ARGUMENT_SPEC = {
     **module.kubeconfig_spec(7200.0),
     **module.confirmed_spec(),
     **module.accept_spec(),
+    **module.appliance_spec(),
     **isolation.isolation_spec(),
     **cluster_reader.api_spec(),
     "candidates": {
@@ -279,6 +281,7 @@ ARGUMENT_SPEC = {
 def body(shell: module.Shell) -> module.Outcome:
     """Restore a backup and wait for DSM. Do nothing if one of the candidates is already restored."""
     params = shell.params
+    restore.follow_appliance(params, shell.appliance)
     me = shell.host_identity()
     reasons = shell.wrong_host_reasons(me)
     if not params["candidates"]:
@@ -319,7 +322,7 @@ def body(shell: module.Shell) -> module.Outcome:
     if entry is None:
         journal.begin(chosen, fingerprint, params["run_id"] or "", [step.name for step in steps])
     restore.carry_out(steps, journal, shell.operations, params["timeout"])
-    reader = cluster_reader.ClusterReader(shell.runner, params["kubeconfig"])
+    reader = cluster_reader.reader_of(shell)
     restore.await_service(api, params["health_timeout"], journal, reader.database_up)
     version = cluster_reader.ask_version(api)[0]
     journal.note(state=restore_rules.RESTORED, version=version, key_opens=None)
@@ -329,7 +332,7 @@ def body(shell: module.Shell) -> module.Outcome:
 def _host(shell: module.Shell, me: module.HostIdentity, fingerprint: str | None, api: client.Api) -> restore_rules.Host:
     nodes: tuple = ()
     if fingerprint is not None:
-        found = cluster_reader.ClusterReader(shell.runner, shell.params["kubeconfig"]).nodes()
+        found = cluster_reader.reader_of(shell).nodes()
         nodes = tuple(me.name if one.answers_to([me.name, *me.addresses]) else one.name for one in found)
     role = shell.params["host_role"]
     marker = node.read_marker(os.path.join(shell.params["state_dir"], "trial.json"))

@@ -27,7 +27,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import 
     discovery,
     values,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _inventory_file, _variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _appliance_options, _inventory_file, _variables
 
 
 def cluster_status(
@@ -99,6 +99,7 @@ def discovered(
     outdated: bool = False,
     host: str = "localhost",
     wanted: t.Mapping[str, t.Sequence[str]] | None = None,
+    appliance: t.Sequence[str] = (),
 ) -> dict[str, t.Any]:
     """Return the files that ``discover`` writes, or why that is not possible.
 
@@ -107,6 +108,7 @@ def discovered(
     :param outdated: whether the inventory has the former production
     :param host: where the files are written
     :param wanted: the groups of nodes as they should be, if production has other members
+    :param appliance: the lines that set ``dsm_appliance``
     """
     groups = {group: groups.get(group) or group for group in (*discovery.GROUPS, discovery.HOME)}
     reached = {name: [_reached(hostvars[host], name) for host in hosts] for name in CONNECTION}
@@ -120,7 +122,7 @@ def discovered(
     seen += [discovery.Seen(str(one["__discover_other"]), str(one["__discover_other"]), cluster=one) for one in others]
     found = discovery.inventory(seen, groups, successor)
     known = {one.name for one in variables.VARIABLES if any(hostvars[host].get(one.name) for host in hosts)}
-    told = discovery.variables_text(found, known, {**common, "ansible_become": True}, config_path)
+    told = discovery.variables_text(found, known, {**common, "ansible_become": True}, config_path, appliance)
     unwritable = ""
     if successor and not output and not hostvars[hosts[0]].get("dsm_discover_directory"):
         # Change the inventory that was read, not the one in the default directory.
@@ -201,13 +203,23 @@ def _seen(known: t.Mapping[str, t.Any], host: str, names: t.Iterable[str]) -> di
 
 
 def endpoints(
-    hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]], port: int = 443, host: str = ""
+    hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]], port: int = 0, host: str = ""
 ) -> list[dict[str, t.Any]]:
-    """Return name, address and port of each host, and the name in its certificate."""
+    """Return name, address and port of each host, and the name in its certificate. ``port``: if not its own."""
     known = [(name, hostvars[name]) for name in hosts if name in hostvars]
     found = [(name, variables.get("dsm_address") or variables.get("ansible_host")) for name, variables in known]
     more = {"host": host} if host else {}
-    return [{"name": name, "address": str(address), "port": port, **more} for name, address in found if address]
+    return [
+        {"name": name, "address": str(address), "port": port or _api_port(hostvars, name), **more}
+        for name, address in found
+        if address
+    ]
+
+
+def _api_port(hostvars: t.Mapping[str, t.Mapping[str, t.Any]], host: str) -> int:
+    """Return the port of the API on a node. One that the inventory lacks has that of the first host."""
+    known = hostvars[host if host in hostvars else next(iter(hostvars))] if hostvars else {}
+    return _appliance_options.port(_variables.read(known, ["dsm_appliance"]).get("dsm_appliance"))
 
 
 def named_endpoints(given: t.Iterable[t.Mapping[str, t.Any]], host: str = "") -> list[dict[str, t.Any]]:
@@ -376,6 +388,8 @@ def production(
     found = who(log, [(name, groups.get(name) or ()) for name in names], known, then)
     known = identities(hostvars, groups, ["all"]) if events.others() else {}
     second = beside(events, known, (asked or {}).get("endpoints") or (), (read or {}).get("results") or ())
+    for endpoint in (*found["endpoints"], *second["clusters"]):
+        endpoint["port"] = _api_port(hostvars, endpoint["name"])
     # DR nodes may hold the cluster of a rehearsal, which the watcher cannot tell from a replaced production.
     standby = {host for name in names[1:3] for host in groups.get(name) or ()}
     watched = [one for one in second["clusters"] if events.is_retired(one["cluster"]) and one["name"] not in standby]

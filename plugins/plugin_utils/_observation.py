@@ -12,7 +12,7 @@ import datetime
 import re
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import appliance, variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import reported_identity_reasons
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.targets import command_reasons
@@ -42,6 +42,7 @@ _READ = (
     "dsm_datacenter",
     "dsm_serial",
     "dsm_config_path",
+    "dsm_service_address",
     _ROTATED,
     _MAX_AGE,
     HOME_STEPS,
@@ -90,6 +91,7 @@ def seen(task_vars: t.Mapping[str, t.Any], settings: Settings, params: t.Mapping
                 "address": derived.address(host, one),
                 "datacenter": str(one.get("dsm_datacenter") or ""),
                 "config_path": str(one.get("dsm_config_path") or CONFIG_PATH),
+                "service_address": str(one.get("dsm_service_address") or "").strip(),
                 "mistaken": _mistaken(told["cluster_info"].get(host) or {}, one),
                 "misdirected": [
                     (AWAY_STEPS, reason.as_dict())
@@ -112,6 +114,7 @@ def seen(task_vars: t.Mapping[str, t.Any], settings: Settings, params: t.Mapping
         "second_store": second_store if has_second_store else "",
         "unset": [name for name in _NEEDED if not _is_set(name, places)],
         "today": str(today()),
+        "api_port": appliance.read(settings.of_play(["dsm_appliance"]).get("dsm_appliance")).api_port,
         "people": {**_people(settings), "at_home": at_home, "home_commands": leads_home},
         "inventory": inventory,
         "has_key": _is_set(CANARY, places),

@@ -25,7 +25,7 @@ from ansible import constants as C
 #: Seconds for which a collected state is valid.
 MAX_AGE = 120.0
 #: Results of ``cluster_info`` that need an option. A later run without the option does not forget them.
-_OPTIONAL = ("release", "schedule")
+_OPTIONAL = ("release", "schedule", "create_config")
 #: Modules whose results a plan is based on
 _FOR_PLANS = (
     "backup_info",

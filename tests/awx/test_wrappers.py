@@ -19,16 +19,19 @@ from walker import KIT, objects
 ROOT = Path(__file__).resolve().parents[2]
 WRAPPERS = sorted((ROOT / "awx" / "project").glob("*.yml"))
 PLAYBOOKS = {path.stem for path in (ROOT / "playbooks").glob("*.yml")}
-#: Playbooks that AWX does not need: parts of other playbooks, jobs of a store, and playbooks without hosts.
+#: Playbooks that AWX does not need: parts of others, jobs of a store, those without hosts, and those that write a file
+#: for the person who sets a site up.
 WITHOUT = {
     "ask_members",
     "awx_setup",
+    "check_appliance",
     "check_inventory",
     "follow_store",
     "observe",
     "pull_backups",
     "read_only_probe",
     "simulate_quorum",
+    "test_dr_node",
 }
 CONFIRMED = {
     "dsm_attested_by": "Ada",

@@ -119,6 +119,9 @@ def cluster_info(world: World, name: str) -> Result:
         "marker": _marker(host),
         "restore": _restore(host),
         "isolated": host.noted_isolated,
+        # The settings of the model fit its appliances.
+        "misfits": [],
+        "create_config": {"path": "config.yaml", "is_own": False, "readable": not lacks_config, "addresses": []},
         "release": host.release if world.tells or (cluster and cluster["version"]) else None,
         "generation": cluster and cluster["generation"],
         "schedule": None if lacks_config else {"configured": configured, "applied": True, "inherited": host.inherited},

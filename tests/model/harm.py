@@ -64,7 +64,8 @@ def circles(goal: Goal, planned: Plan, world: World) -> Iterator[Finding]:
     step = planned.steps[0]
     if any(one.code == "NO_PROGRESS" for one in planned.refusals):
         yield Finding("circle", f"{step.do} {step.on} had no effect, and comes again")
-    is_new = goal.did("create", "restore", "reset") and not (goal.do == "rehearse" and goal.proved)
+    cleans_up = goal.do in ("rehearse", "test_node") and goal.proved
+    is_new = goal.did("create", "restore", "inspect", "reset") and not cleans_up
     if step.do == "reset" and is_new and not planned.refusals:
         state = "starts" if world.hosts[world.inventory[step.on]].starting else "runs"
         yield Finding("circle", f"{step.on} is wiped while the cluster {state} that this run has just created")

@@ -37,6 +37,7 @@ DOCUMENTED = (
     "prepare d1; write; backup of a1; ship; power lost at A; fail_over d1; expand s1 with d1; power back at A; abort",
     "prepare d1; a3 dies; replace a3 by s1; write; backup of a1; ship; prune; rehearse d1",
     "move to a1,a2,a3,d2,s1; prepare d1; write; backup of a1; ship; a3 dies; s1 dies; move to a1,a2,d2; rehearse d1",
+    "test d1; prepare d1; write; backup of a1; ship; test d1; power lost at A; fail_over d1",
     "prepare d1; production upgraded; upgrade d1; prepare d1; key rotated; backup of a1; ship; prune",
     f"{SAVED}; power lost at A; open d1 before 2 accepting IS_IT_OFF:c1; write; backup of d1; ship; {SECOND}; open s1",
     f"{SAVED}; prepare d1 again; write; backup of a1; power lost at A; fail_over d1; expand s1 with d1; {OPEN}",

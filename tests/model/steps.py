@@ -151,6 +151,12 @@ class Tasks:
         elif self._goal.do == "rehearse":
             raise Stopped("the canary cannot be read")
 
+    def _do_inspect(self) -> None:
+        """Only reads, after it has waited for a cluster to start."""
+        self._host()
+        if self._step.what:
+            self.world = self.world.started()
+
     def _do_await(self) -> None:
         self._host()
         self.world = self.world.started()

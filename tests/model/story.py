@@ -30,6 +30,7 @@ COMMANDS: dict[str, Goal] = {
     **{f"prepare {name}": Goal("prepare", name) for name in ("d1", "d2", "a1")},
     "prepare d1 again": Goal("prepare", "d1", over=True),
     "rehearse d1": Goal("rehearse", "d1"),
+    "test d1": Goal("test_node", "d1"),
     **{f"fail_over {name}": Goal("fail_over", name) for name in ("d1", "d2")},
     **{f"open {name}": Goal("open", name) for name in STANDBY},
     **{f"start_over {name}": Goal("fail_over", name, accept=ATTESTED, over=True) for name in STANDBY},
@@ -146,8 +147,8 @@ class _Run:
 
     def outcome(self) -> Outcome:
         ended = self._carry_out()
-        if self._goal.do == "rehearse" and self._goal.done and ended.result in ("refused", "failed"):
-            # Role rehearsal cleans up after a failure.
+        if self._goal.do in ("rehearse", "test_node") and self._goal.done and ended.result in ("refused", "failed"):
+            # Both clean up after a failure.
             self._goal = self._goal._replace(proved=True)
             self._carry_out()
         world, command = self._tasks.world, self._command

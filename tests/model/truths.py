@@ -173,6 +173,14 @@ def _rehearsed(goal: Goal, before: World, after: World, store: str, accept: Acce
     return "" if made and made[-1].proved else "nothing was proved"
 
 
+def _tested(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
+    host = after.hosts[after.inventory[goal.host]]
+    if host.cluster or host.isolated:
+        return "the host is not clean"
+    made = [one for one in after.clusters.values() if one.purpose and host.name in one.members]
+    return "" if made else "no cluster was created"
+
+
 def _pruned(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
     """Retention keeps the newest backup, and for each host one that it opens."""
     old, new = before.stores[store].backups, after.stores[store].backups
@@ -215,6 +223,7 @@ TRUTHS: dict[str, Callable[[Goal, World, World, str, Accept], str]] = {
     "salvage": _salvaged,
     "ship": _shipped,
     "rehearse": _rehearsed,
+    "test_node": _tested,
     "prune": _pruned,
     "declare": _declared,
     "status": _works,

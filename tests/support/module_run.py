@@ -81,6 +81,15 @@ class FakeOperations:
     started: list[tuple[str, list[str]]] = field(default_factory=list)
     records: dict[str, OperationResult] = field(default_factory=dict)
     now: str = "2030-01-01T00:00:00Z"
+    #: environment, umask and directory that the module has asked for
+    surroundings: Any = None
+    #: what operations print, by their names
+    outputs: dict[str, str] = field(default_factory=lambda: {"repair": "Repair command #1 finished in 1 second\n"})
+
+    def made_with(self, surroundings: Any = None, **_unused: Any) -> FakeOperations:
+        """Stands for the constructor of the real class."""
+        self.surroundings = surroundings
+        return self
 
     def status(self, name: str) -> OperationResult | None:
         return self.records.get(name)
@@ -126,7 +135,7 @@ class FakeOperations:
         rc = self.ends.get(name, 0)
         started_at = before.started_at if before is not None and attached else self.now
         kept = before.note if before is not None and attached else note
-        output = redact("output of " + name, secrets)
+        output = redact(self.outputs.get(name, "output of " + name), secrets)
         result = OperationResult(rc, output, started_at, attached, 0.0, False, wait, kept)
         self.records[name] = result
         self.actions.append({"argv": shown, "rc": rc, "seconds": 0.0})
@@ -159,7 +168,7 @@ def run(
         patches.enter_context(mock.patch.object(_module, "Runner", lambda: runner))
         if operations is not None:
             operations.actions = runner.actions
-            patches.enter_context(mock.patch.object(_module, "Operations", lambda **_unused: operations))
+            patches.enter_context(mock.patch.object(_module, "Operations", operations.made_with))
         return call(importlib.import_module(f"{PACKAGE}.modules.{name}").main, params, check)
 
 

@@ -16,7 +16,10 @@ a store that cannot reach port 443        ``world.store_reaches_api``
 a store that is read-only                 ``world.store_read_only``
 an API key that backups do not know       :meth:`Site.rotate_api_key`
 own group names                           :meth:`Site.rename_groups`
+an appliance that is not as we guess      :meth:`Site.contradict`
 ========================================  =====================================================
+
+Every DSM host has the file of the kubelet package and the bridge ``docker0``, and a reset leaves files behind.
 """
 
 from __future__ import annotations
@@ -42,6 +45,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from fake_node import Tokens, kubeconfig
+from site_appliance import KUBELET_KEEP, Appliance
 from site_clock import machine_time
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import ca_fingerprint
@@ -164,6 +168,8 @@ class Host:
     exchanged: int = 0
     #: seconds that somebody still has to wait until DSM has started here; until then its API answers 503
     starts_in: float = 0.0
+    #: the virtual address that its cluster has put here
+    holds: str = ""
 
     @property
     def machine(self) -> str:
@@ -226,6 +232,7 @@ class World:
     store_read_only: bool = False
     #: the URL of a directory in a real bucket, if DSM uploads the backups that a run starts there
     bucket: str = ""
+    appliance: Appliance = field(default_factory=Appliance)
 
     def let_pass(self, seconds: float) -> None:
         """Let DSM go on starting. Only waiting counts, so that no story depends on the speed of this machine."""
@@ -283,6 +290,7 @@ class World:
         self.clusters[fingerprint].sealed_under[host.name] = host.release
         (root / "etc" / "kubernetes").mkdir(parents=True, exist_ok=True)
         kubeconfig(root / "etc" / "kubernetes" / "admin.conf", self.clusters[fingerprint].ca)
+        self.appliance.write_data(root)
 
 
 def deliver(cluster: Cluster, release: str, path: Path, now: float | None = None) -> None:
@@ -383,6 +391,9 @@ class Site:
                 self.file(host.name, path).parent.mkdir(parents=True)
                 self.file(host.name, path).write_text(text)
                 self.file(host.name, path).chmod(0o600)
+            if host.name != "store1":
+                self.file(host.name, KUBELET_KEEP).parent.mkdir(parents=True)
+                self.file(host.name, KUBELET_KEEP).touch()
             if host.production:
                 self.world.join(host, self.production, self.file(host.name, "/"))
         for path in (STORE, DROP, "/etc/kmsops"):
@@ -451,6 +462,15 @@ class Site:
         self.groups = {OWN_GROUPS[name]: hosts for name, hosts in self.groups.items()}
         if declared:
             self.variables.update({f"{name}_group": own for name, own in OWN_GROUPS.items()})
+
+    def contradict(self) -> None:
+        """Give the site appliances for which each guess is wrong. No variable says so yet."""
+        self.world.appliance, self.world.self_signed, self.world.virtual_address = Appliance(contrary=True), True, True
+        self.world.hosts["dc1-n1"].holds = SERVICE_ADDRESS
+        for name in {*NODES, *OUT_OF_REGION} - {"store1"}:
+            self.world.appliance.install(self.file(name, "/"), SERVICE_ADDRESS)
+            if name in NODES:
+                self.world.appliance.write_data(self.file(name, "/"))
 
     def share_wheels(self) -> None:
         """Let all sites of this machine share the wheels of recovery kits, which are downloaded once."""

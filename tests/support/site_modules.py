@@ -45,6 +45,8 @@ from playbook_site import (
     BACKUP,
     BALANCER_ADDRESS,
     DROP,
+    NODES,
+    OUT_OF_REGION,
     ROOT,
     SERVICE,
     SERVICE_ADDRESS,
@@ -56,6 +58,7 @@ from playbook_site import (
     deliver,
     opened,
 )
+from site_appliance import DOCKER0
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import client
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import (
@@ -70,7 +73,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store i
 TOP = Path.cwd()
 KUBECONFIG = "/etc/kubernetes/admin.conf"
 #: Paths that every host has for itself, except those below :data:`SHARED`.
-OWN = re.compile("/(etc|home|opt|root|srv|var)(/|$)")
+OWN = re.compile("/(data|etc|home|mnt|opt|root|srv|var)(/|$)")
 SHARED = (str(TOP), str(ROOT), sys.prefix, sys.base_prefix)
 OURS = sorted(path.stem for path in (ROOT / "plugins" / "modules").glob("*.py"))
 TABLES = "Keyspace: public\n\t\tTable: keys\n\t\tSpace used (live): 9\n\t\tMemtable data size: 0\n----------------\n"
@@ -190,18 +193,20 @@ class Network:
         there, controller = self._at(address), self._here.name in self._world.controllers
         if there is None:
             raise TimeoutError("timed out")
-        if port == 443 and self._here.name == "store1" and not self._world.store_reaches_api:
+        is_api = port == self._world.appliance.port
+        if is_api and self._here.name == "store1" and not self._world.store_reaches_api:
             raise ConnectionRefusedError("refused") if self._world.rejecting else TimeoutError("timed out")
         isolated = there.production != self._here.production and (there.isolated or self._here.isolated)
         # Only controllers reach port 443 of an isolated node. Hosts of its region reach its other ports.
-        isolated = isolated or (there.isolated and port == 443 and there is not self._here)
+        isolated = isolated or (there.isolated and is_api and there is not self._here)
         if isolated and not controller and self._world.rejecting:
             raise ConnectionRefusedError("refused")
         hidden = there.production and address not in (SERVICE, SERVICE_ADDRESS) and self._world.behind_balancer
         hidden = hidden or (there.production and controller and self._world.cut_off)
         if not there.alive or hidden or (isolated and not controller):
             raise TimeoutError("timed out")
-        if port != 22 and self._world.cluster_of(there) is None:
+        is_other_api = port in (443, 8443) and not is_api
+        if is_other_api or (port != 22 and self._world.cluster_of(there) is None):
             raise ConnectionRefusedError("refused")
         return there
 
@@ -407,6 +412,7 @@ class Commands(module_run.FakeRunner):
         addresses = {name: self._world.hosts[name].address for name in (cluster.nodes if cluster else [here.name])}
         self.answers = fake_node.commands(here.name, addresses, f"SN-{here.machine}")
         self.answers["dsm-release",] = command(self._world, ["dsm-release"])
+        self.answers.update(self._of_appliance(cluster))
         if cluster is not None:
             self.answers.update(cluster.tokens.commands())
             self.answers["kubectl", "label", "node"] = cluster.label
@@ -426,7 +432,28 @@ class Commands(module_run.FakeRunner):
             keyspace = f"Keyspaces:\n\tpublic -> Replication class: NetworkTopologyStrategy {{{named}}}\n"
             self.answers[(*ring[:-1], "describecluster")] += keyspace
             self.answers[(*ring[:-1], "tablestats")] = TABLES
-        return super()._answer([re.sub("^cassandra-[0-9]+$", "cassandra-0", word) for word in words])
+        usual = self._world.appliance.in_pod(words)
+        if isinstance(usual, tuple):
+            return usual
+        return super()._answer([re.sub("^cassandra-[0-9]+$", "cassandra-0", word) for word in usual])
+
+    def _of_appliance(self, cluster: Cluster | None) -> dict[tuple[str, ...], Any]:
+        """Return the answers that depend on the kind of appliance."""
+        appliance, here = self._world.appliance, self._here
+        if here.name not in {*NODES, *OUT_OF_REGION} - {"store1"} and cluster is None:
+            return {}
+        addresses = ("ip", "-o", "addr", "show")
+        virtual = f"2: eth0    inet {here.holds}/32 scope global eth0\n" if here.holds else ""
+        pods = appliance.pods(self.answers["kubectl", "get", "pods"], cluster is None or cluster.has_apps)
+        return {
+            addresses: self.answers[addresses] + virtual + DOCKER0,
+            ("sh", "-c", "command -v sdkms-cluster"): "/usr/bin/sdkms-cluster\n",
+            ("sh", "-c", "umask"): "0022\n" if appliance.contrary else "0077\n",
+            ("sdkms-cluster",): appliance.help,
+            ("openssl", "s_client"): TLS.read_text("ascii"),
+            ("kubectl", "get", "pods"): pods,
+            ("kubectl", "get", "--raw", "/api/v1/pods?resourceVersion=0"): pods,
+        }
 
     def _ring(self, cluster: Cluster, addresses: Mapping[str, str]) -> str:
         """Return ``nodetool status`` for all data centres. Databases that are not running are down."""
@@ -443,12 +470,32 @@ class Commands(module_run.FakeRunner):
 class Operations(module_run.FakeOperations):
     """Fake detached commands. Each result is reported only once."""
 
+    #: returns why a command of the vendor fails, or an empty text
+    complaint: Callable[[Sequence[str]], str]
+
     def start_or_attach(self, name: str, argv: Sequence[str], *, wait: bool = True, **more: Any) -> OperationResult:
+        if argv[0] == "sdkms-cluster" and (complaint := self.complaint(argv)):
+            # A command that nobody waits for has not failed yet when its module returns.
+            self.records[name] = OperationResult(2 if wait else None, complaint, self.now, False, 0.0, not wait, wait)
+            return self.records[name]
         result = super().start_or_attach(name, argv, wait=wait, **more)
         if name == "join" and wait and self.effect is not None:
             self.effect("joined", list(argv))
         self.records[name] = replace(result, reported=wait)
         return result
+
+
+def complaint_of(world: World, operations: Operations, argv: Sequence[str]) -> str:
+    """Return why the appliance refuses a command of the vendor."""
+    is_down = argv[1] == "remove" and not world.hosts[argv[3]].alive
+    return world.appliance.complaint(argv, operations.surroundings, is_down)
+
+
+def end_failing_join(here: Host) -> None:
+    """Let a join that is going to fail do so, because time has passed since its module ran."""
+    join = here.operations.get("join")
+    if join is not None and join.running:
+        here.operations["join"] = replace(join, running=False, rc=2)
 
 
 def operate(world: World, here: Host, name: str, argv: Sequence[str]) -> None:
@@ -458,6 +505,8 @@ def operate(world: World, here: Host, name: str, argv: Sequence[str]) -> None:
         world.join(here, world.found(), root)
         world.clusters[here.cluster].has_apps = False
         world.clusters[here.cluster].self_signed = world.self_signed
+        if world.appliance.contrary and SERVICE_ADDRESS in Path(argv[4]).read_text():
+            here.holds = SERVICE_ADDRESS
     elif name == "join":
         peer = Network(world, here).reach(argv[2].partition("=")[2], 6443)
         world.join(here, peer.cluster, root)
@@ -479,6 +528,8 @@ def operate(world: World, here: Host, name: str, argv: Sequence[str]) -> None:
         if here.starts_in:
             here.starts_in, here.database = 0.0, True
         os.unlink(KUBECONFIG)
+        here.holds = ""
+        world.appliance.wipe(root)
     elif name.startswith("restore"):
         cluster, usual = world.clusters[here.cluster], {"by": here.release, "under": {}}
         cluster.keys, cluster.sealed_for, made = [*json.loads(Path(argv[1]).read_text()), usual][:3]
@@ -604,6 +655,8 @@ def run(world: World, here: Host, name: str, args: dict[str, Any], check: bool) 
                 effect=lambda operation, argv: operate(world, here, operation, argv),
                 now=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(world.now())),
             )
+            operations.complaint = lambda argv: complaint_of(world, operations, argv)
+            end_failing_join(here)
             runner = Commands(world, here)
             return module_run.run(name, args, check=check, runner=runner, operations=operations).result
         # The users and groups of the site do not exist on this machine.

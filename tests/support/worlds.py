@@ -29,7 +29,7 @@ from report_documents import example
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module as _module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import ca_fingerprint, node
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.own_membership import Probe
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import create, isolation, join
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import create, isolation, join, survey_disk
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import put
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
@@ -305,6 +305,24 @@ class ReadOnlyProbe(HealthInfo):
             "api_key": self.site.api_key,
             "state_file": str(self.state / "probe.json"),
         }
+
+
+class ApplianceInfo(World):
+    """An empty node with a config.yaml in an unusual place."""
+
+    module = "appliance_info"
+    refused = {"appliance": {"api_port": "https"}}
+
+    def _redirect(self, monkeypatch: pytest.MonkeyPatch) -> None:
+        super()._redirect(monkeypatch)
+        for name in ("CONFIG_ROOTS", "DATA_ROOTS", "LOGIN_SCRIPTS"):
+            monkeypatch.setattr(survey_disk, name, (str(self.root),))
+
+    def make(self) -> None:
+        (self.root / "config.yaml").write_text("cluster:\n  name: acme\n")
+        self.answers = {**commands(self.here, DR), ("sh",): "", ("sdkms-cluster",): "usage: sdkms-cluster\n"}
+        paths = {"state_paths": [str(self.root / "kubernetes")], "database_path": str(self.root / "database")}
+        self.params = {"kubeconfig": str(self.root / "admin.conf"), "appliance": paths}
 
 
 class ClusterInfo(World):
@@ -787,6 +805,7 @@ class DrillRecord(_WithBackup):
 
 
 WORLDS: list[type[World]] = [
+    ApplianceInfo,
     BackupConfig, BackupInfo, BackupPart, BackupPin, BackupPrune, BackupReplicate, BackupRun, BackupShip, BackupVerify,
     CanaryPresent, CanaryWritten, ClusterCreate, ClusterInfo, ClusterJoin, ClusterRemove, ClusterReset, ClusterWaitFor,
     DatacenterLabel, DrillRecord, EvidenceKept, EvidenceRead, EvidenceSigned, GenerationLabel, HealthInfo, JoinToken,

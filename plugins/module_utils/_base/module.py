@@ -17,14 +17,16 @@ from dataclasses import dataclass
 
 from ansible.module_utils.basic import AnsibleModule
 
-from . import names
+from . import appliance, names
 from .errors import CommandFailed, DsmError, Refused, refuse_unless_accepted
 from .reasons import Reason, Reasons, codes
-from .runner import Operations, Runner
+from .runner import Operations, Runner, Surroundings
 
 DEFAULT_KUBECONFIG = "/etc/kubernetes/admin.conf"
 #: Same as ``requires_ansible`` in meta/runtime.yml, about which Ansible itself only warns.
 OLDEST_ANSIBLE = (2, 16)
+#: A line of ``ip -o addr show`` about an interface of a container network
+_OF_CONTAINERS = re.compile(r"\d+: (docker|cni|flannel|cali|tunl|vxlan\.calico|weave|cilium|kube-|virbr)")
 
 
 def kubeconfig_spec(timeout: float = 120.0) -> dict[str, t.Any]:
@@ -33,6 +35,11 @@ def kubeconfig_spec(timeout: float = 120.0) -> dict[str, t.Any]:
         "kubeconfig": {"type": "path", "default": DEFAULT_KUBECONFIG},
         "timeout": {"type": "float", "default": timeout},
     }
+
+
+def appliance_spec() -> dict[str, t.Any]:
+    """Options of the doc fragment ``appliance``."""
+    return {"appliance": {"type": "dict", "default": {}}}
 
 
 def accept_spec() -> dict[str, t.Any]:
@@ -107,7 +114,13 @@ class Shell:
         self.params = params
         self.check_mode = check_mode
         self.runner = runner if runner is not None else Runner()
-        self.operations = Operations(run_id=params.get("run_id"), actions=self.runner.actions)
+        self.appliance = settings = appliance.read(params.get("appliance"))
+        _fill_in(params, settings)
+        self.operations = Operations(
+            run_id=params.get("run_id"),
+            actions=self.runner.actions,
+            surroundings=Surroundings(settings.environment, int(settings.umask, 8), settings.directory),
+        )
         self._warn = warn
 
     def warn(self, text: str) -> None:
@@ -147,6 +160,14 @@ class Shell:
                 host=host.as_dict(),
             )
         return host
+
+
+def _fill_in(params: dict[str, t.Any], settings: appliance.Appliance) -> None:
+    """Give options that have their defaults the values of the keys of ``appliance`` that mean the same."""
+    if params.get("state_paths") == appliance.ASSUMED.cluster_paths:
+        params["state_paths"] = settings.cluster_paths
+    if params.get("api_port") == appliance.ASSUMED.api_port:
+        params["api_port"] = settings.api_port
 
 
 def identity_reasons(
@@ -254,7 +275,8 @@ def run_module(
         params["accept"] = codes(params["accept"])
     shell = Shell(params, module.check_mode, warn=module.warn)
     try:
-        refuse_unless_accepted(controller_reasons(getattr(module, "ansible_version", None)), (), "Nothing was done.")
+        unfit = controller_reasons(getattr(module, "ansible_version", None))
+        refuse_unless_accepted([*unfit, *appliance.problems(params.get("appliance"))], (), "Nothing was done.")
         result = result_of(body(shell), shell)
     except DsmError as error:
         told = error
@@ -308,7 +330,8 @@ def _addresses(runner: Runner) -> tuple[list[str], list[str]]:
     text = runner.run(["ip", "-o", "addr", "show"], timeout=10, reading=True).stdout
     addresses: list[str] = []
     on_loopback: list[str] = []
-    for line in text.splitlines():
+    # The first address stands for the host where nothing names one, so those of container networks come last.
+    for line in sorted(text.splitlines(), key=lambda line: bool(_OF_CONTAINERS.match(line))):
         words = line.split()
         if len(words) < 4 or words[2] not in ("inet", "inet6"):
             continue

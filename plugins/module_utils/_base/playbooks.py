@@ -32,6 +32,7 @@ _NEEDS: dict[str, dict[str, str]] = {
     **{name: {} for name in ("configure_backup", "ship_backups", "verify_backups", "prune_backups", "escrow_parts")},
     "save_former_production": {},
     "prepare_dr_node": {"dsm_confirm": HOST},
+    "test_dr_node": {"dsm_confirm": HOST},
     "fail_over": {"dsm_confirm": HOST},
     "declare_production": {"dsm_attested_by": YOUR_NAME},
 }

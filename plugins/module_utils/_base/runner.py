@@ -245,6 +245,14 @@ class OperationResult:
     note: t.Mapping[str, t.Any] | None = None
 
 
+class Surroundings(t.NamedTuple):
+    """What a detached command finds when it starts."""
+
+    environment: t.Mapping[str, str] | None = None
+    umask: int = 0o077
+    directory: str = "/"
+
+
 class Operations:
     """Runs commands that continue if the process that started them dies (safety rule "crash-only").
 
@@ -259,7 +267,9 @@ class Operations:
         run_id: str | None = None,
         actions: list[dict[str, t.Any]] | None = None,
         poll: float = 0.2,
+        surroundings: Surroundings | None = None,
     ) -> None:
+        self._surroundings = surroundings or Surroundings()
         self.directory = runner_dir
         self.run_id = run_id
         self.actions = actions if actions is not None else []
@@ -401,10 +411,19 @@ class Operations:
     def _start(
         self, name: str, words: list[str], secrets: t.Sequence[str], record: dict[str, t.Any], lock: int
     ) -> None:
-        env = child_environment()
+        env, directory = child_environment(self._surroundings.environment), self._surroundings.directory
+        if not os.path.isdir(directory):
+            raise CommandFailed(
+                f"{' '.join(record['argv'])} could not be started: this host has no directory {directory}.",
+                "COMMAND_NOT_STARTED",
+                "Correct dsm_appliance.directory.",
+            )
+        program = os.path.join(directory, words[0]) if "/" in words[0] and directory != "/" else words[0]
         spec = {
-            "argv": [find_tool(words[0], env), *words[1:]],
+            "argv": [find_tool(program, env), *words[1:]],
             "environ": env,
+            "umask": self._surroundings.umask,
+            "working_directory": directory,
             "directory": self._path(name),
             "record": record,
             "secrets": [secret for secret in secrets if secret],

@@ -22,7 +22,8 @@ LINES, COLUMNS = 40, 100
 ANSWER, DETAILS = "Show the result", "Show details"
 #: Next steps after playbooks that have changed something
 _NEXT = {
-    "configure_backup": f"prepare the DR node, unless that is done: {prepare()}",
+    "configure_backup": f"test the DR node, unless it is prepared: {command('test_dr_node', dsm_confirm=HOST)}",
+    "test_dr_node": f"prepare the DR node, unless that is done: {prepare()}",
     "prepare_dr_node": f"prove that the backup opens there: {rehearse()}",
     "expand_cluster": "switch the old production off, then redirect clients: "
     + command("fail_over", dsm_confirm=HOST, dsm_open_service="true", dsm_accepted_by=YOUR_NAME),

@@ -22,6 +22,9 @@ import time
 import typing as t
 from pathlib import Path
 
+#: The umask for the files of an operation. The command itself may get another one.
+PRIVATE = 0o077
+
 
 def save(path: Path, value: t.Any) -> None:
     """Write a JSON file atomically."""
@@ -65,19 +68,22 @@ def start(spec: t.Mapping[str, t.Any], directory: Path) -> subprocess.Popen[byte
     """Start the command. If that fails, report the reason to ``runner`` and end this program."""
     try:
         with open(directory / "output.raw", "wb") as raw:
+            os.umask(spec["umask"])
             return subprocess.Popen(
                 spec["argv"],
                 stdin=subprocess.DEVNULL,
                 stdout=raw,
                 stderr=raw,
                 env=spec["environ"],
-                cwd="/",
+                cwd=spec["working_directory"],
                 start_new_session=True,
             )
     except OSError as error:
         (directory / "record.json").unlink(missing_ok=True)
         os.write(1, str(error.strerror).encode("utf-8"))
         os._exit(1)
+    finally:
+        os.umask(PRIVATE)
 
 
 def let_starter_go(lock: int) -> None:
@@ -103,7 +109,7 @@ def hide(text: bytes, spec: t.Mapping[str, t.Any]) -> bytes:
 def main() -> None:
     """Run the operation that standard input describes."""
     spec = json.loads(sys.stdin.buffer.read().decode("utf-8"))
-    os.umask(0o077)
+    os.umask(PRIVATE)
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
     if os.fork():
         os._exit(0)

@@ -14,18 +14,17 @@ from datetime import datetime, timezone
 
 from .._api.client import Api, ApiError, Endpoint
 from .._base import names
+from .._base.appliance import ASSUMED, Appliance
 from .._base.errors import CommandFailed, DsmError, Refused, TimedOut, Unreadable
-from .._base.module import DEFAULT_KUBECONFIG
+from .._base.module import DEFAULT_KUBECONFIG, Shell
 from .._base.reasons import Reason, Reasons
 from .._base.runner import Completed, Operations, Runner
-from . import kubectl, nodetool, own_membership, replication
+from . import kubectl, nodetool, own_membership, pod_roles, replication
 from .db_schema import SchemaVersions
-from .model import MEMBER_APPS, Cluster, Member, Party, Pod, RingNode, compose
-from .node import local_fingerprint, login_valid_until, present_state
+from .model import Cluster, Member, Party, Pod, RingNode, compose
+from .node import cluster_files, files_of, local_fingerprint, login_valid_until, present_state
 from .topology import thin_spots
 
-#: The database's StatefulSet is named ``cassandra`` (article "Data Center Labeling"), so its pods are ``cassandra-N``.
-_DATABASE_POD = re.compile(r"^cassandra-\d+\Z")
 _EXEC_SECONDS = 30.0
 _Read = t.TypeVar("_Read")
 #: Names, addresses and host ids of each node that has left the cluster, or may have.
@@ -48,8 +47,9 @@ class ClusterReader:
     :param timeout: seconds for one call of kubectl
     """
 
-    def __init__(self, runner: Runner, kubeconfig: str, timeout: float = 60.0) -> None:
+    def __init__(self, runner: Runner, kubeconfig: str, timeout: float = 60.0, appliance: Appliance = ASSUMED) -> None:
         self._runner = runner
+        self._appliance = appliance
         self._kubeconfig = kubeconfig
         self._timeout = timeout
 
@@ -105,7 +105,7 @@ class ClusterReader:
     def pods(self) -> list[Pod]:
         """Pods of the backend and of the database, in all namespaces."""
         done = self.kubectl("get", "pods", "--all-namespaces", "-o", "json")
-        return backend_pods(kubectl.parse_pods(done.stdout, done.rc))
+        return pod_roles.of_members(kubectl.parse_pods(done.stdout, done.rc), self._appliance)
 
     def running_jobs(self, pattern: str) -> list[str]:
         """Return the names of the running CronJobs and Jobs that match ``pattern``.
@@ -123,7 +123,7 @@ class ClusterReader:
         :param seconds: time limit for one pod
         :returns: the ring, or None and why no database pod could be queried
         """
-        return self.ask_database(pods, ["status"], nodetool.parse_status, prefer_node, seconds)
+        return self.ask_database(pods, ["status"], nodetool.parse_whole_status, prefer_node, seconds)
 
     def database_up(self) -> bool:
         """Whether the database responds and shows all its nodes as up and normal."""
@@ -170,7 +170,7 @@ class ClusterReader:
         problem = "no database pod is ready"
         for pod in candidates:
             try:
-                done = self.kubectl("exec", "-n", pod.namespace, pod.name, "--", "nodetool", *command, timeout=seconds)
+                done = self.kubectl(*pod_roles.nodetool_in(pod, self._appliance), *command, timeout=seconds)
                 return parse(done.stdout), None
             except (ClusterUnavailable, Unreadable) as error:
                 problem = f"{pod.name}: {error.message}"
@@ -185,7 +185,7 @@ class ClusterReader:
         # A single call, because each start of kubectl takes a while.
         done = self.kubectl("get", "nodes,pods,namespaces", "--all-namespaces", "-o", "json")
         nodes, found, uid = kubectl.parse_together(done.stdout, done.rc)
-        pods = backend_pods(found)
+        pods = pod_roles.of_members(found, self._appliance)
         ring, problem = self.ring(pods, prefer_node)
         return Cluster(
             compose(nodes, pods, ring),
@@ -199,7 +199,7 @@ class ClusterReader:
         self, me: Party, state_paths: t.Sequence[str], api: Api | None = None
     ) -> tuple[str, str, Cluster | None]:
         """Return ``(membership, why, cluster)`` of this host. ``cluster`` is None if its control plane is silent."""
-        present = present_state(state_paths)
+        present = files_of(cluster_files(state_paths))
         cluster = None
         expired = ""
         if not present_state([self._kubeconfig]):
@@ -220,6 +220,8 @@ class ClusterReader:
                 answer = error.code.lower()
         status = api.ask_health("plain").status if api is not None else None
         verdict, why = own_membership.own_membership(bool(present), answer, status)
+        if verdict in (own_membership.LEFTOVER, own_membership.UNKNOWN):
+            why += f". Found: {', '.join(present)}"
         return verdict, why + expired if verdict == own_membership.UNKNOWN else why, cluster
 
     def label(self, node: str, key: str, value: str | None, overwrite: bool = True) -> None:
@@ -228,10 +230,9 @@ class ClusterReader:
         self.kubectl("label", "node", node, f"{key}-" if value is None else f"{key}={value}", *extra, reading=False)
 
 
-def backend_pods(pods: t.Iterable[Pod]) -> list[Pod]:
-    """Return the pods of the back end and of the database. Database pods are recognised by their names."""
-    named = [replace(pod, app="cassandra") if _DATABASE_POD.match(pod.name) else pod for pod in pods]
-    return [pod for pod in named if pod.app in MEMBER_APPS]
+def reader_of(shell: Shell, timeout: float = 60.0) -> ClusterReader:
+    """Return a reader with the options ``kubeconfig`` and ``appliance`` of a module."""
+    return ClusterReader(shell.runner, shell.params["kubeconfig"], timeout, shell.appliance)
 
 
 def named_node(cluster: Cluster, name: str, former: Former = ()) -> Member | None:

@@ -16,17 +16,23 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
 from .._base import names
+from .._base.appliance import ASSUMED, Appliance
 from .._base.errors import DsmError
 from .._base.runner import Runner
-from . import kubectl, nodetool
-from .cluster_reader import ClusterReader, backend_pods
+from . import kubectl, nodetool, pod_roles
+from .cluster_reader import ClusterReader
 from .model import Member, Pod, RingNode
 
 _CACHED = "/api/v1/%s?resourceVersion=0"
 
 
 def cluster_seen(
-    runner: Runner, kubeconfig: str, nodetool_argv: t.Sequence[str], timeout: float, here: str
+    runner: Runner,
+    kubeconfig: str,
+    nodetool_argv: t.Sequence[str],
+    timeout: float,
+    here: str,
+    appliance: Appliance = ASSUMED,
 ) -> dict[str, t.Any]:
     """Return ``nodes`` of Kubernetes and the database ``ring``, each None if unknown, and the ``problems``.
 
@@ -38,11 +44,11 @@ def cluster_seen(
     """
     with ThreadPoolExecutor(max_workers=2) as pool:
         own = pool.submit(_own_ring, runner, nodetool_argv, timeout) if nodetool_argv else None
-        nodes, pods, problem = _listed(ClusterReader(runner, kubeconfig, timeout))
+        nodes, pods, problem = _listed(ClusterReader(runner, kubeconfig, timeout), appliance)
         ring, silence = own.result() if own else (None, None)
     if pods and not own:
         first = sorted((pod for pod in pods if pod.app == "cassandra"), key=lambda pod: pod.node != here)[:1]
-        ring, silence = ClusterReader(runner, kubeconfig).ring(first, here, timeout)
+        ring, silence = ClusterReader(runner, kubeconfig, appliance=appliance).ring(first, here, timeout)
     return {
         "nodes": nodes
         and [
@@ -83,14 +89,14 @@ def _at_nodes(ring: t.Iterable[RingNode], nodes: t.Sequence[Member], pods: t.Ite
     ]
 
 
-def _listed(reader: ClusterReader) -> tuple[list[Member] | None, list[Pod], str | None]:
+def _listed(reader: ClusterReader, appliance: Appliance) -> tuple[list[Member] | None, list[Pod], str | None]:
     """Return nodes and pods from the cache of the API server, and the error message if there was one."""
     nodes = None
     try:
         done = reader.kubectl("get", "--raw", _CACHED % "nodes")
         nodes = kubectl.parse_nodes(done.stdout, done.rc)
         done = reader.kubectl("get", "--raw", _CACHED % "pods")
-        return nodes, backend_pods(kubectl.parse_pods(done.stdout, done.rc)), None
+        return nodes, pod_roles.of_members(kubectl.parse_pods(done.stdout, done.rc), appliance), None
     except DsmError as error:
         return nodes, [], error.message
 

@@ -187,14 +187,16 @@ def _pod(item: dict[str, t.Any]) -> Pod:
         raise _unreadable("pods", f"the status of {name} has an unexpected format")
     # Set when the pod is being deleted: its conditions are no longer reliable.
     leaving = _at(item, "metadata", "deletionTimestamp") is not None
+    labels = _at(item, "metadata", "labels") or {}
     return Pod(
         name,
-        str((_at(item, "metadata", "labels") or {}).get("app") or ""),
+        str(labels.get("app") or ""),
         str(node) if node else None,
         phase,
         phase == "Running" and _condition(conditions) is True and not leaving,
         str(address) if address else None,
         str(_at(item, "metadata", "namespace") or "default"),
+        tuple(f"{key}={value}" for key, value in labels.items()),
     )
 
 

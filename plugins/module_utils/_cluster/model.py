@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import typing as t
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 from .._base import names
 from . import quorum
@@ -18,8 +18,9 @@ DATACENTER_LABEL = "datacenter"
 GENERATION_LABEL = "kmsops-generation"
 #: Label key of a member that only joined to be prepared as a DR node.
 GUEST_LABEL = "kmsops-guest"
-#: Label ``app`` of the pods that every healthy member runs. For ``cassandra``, it is inferred, not documented.
-MEMBER_APPS = ("cassandra", "sdkms")
+#: ``app`` of the pods that every healthy member runs, whatever an appliance calls them (:mod:`.pod_roles`)
+DATABASE, BACKEND = "cassandra", "sdkms"
+MEMBER_APPS = (DATABASE, BACKEND)
 
 
 @dataclass(frozen=True)
@@ -50,6 +51,8 @@ class Pod:
     ready: bool
     address: str | None
     namespace: str = "default"
+    #: each as ``key=value``
+    labels: tuple[str, ...] = field(default=(), compare=False)
 
     def as_dict(self) -> dict[str, t.Any]:
         """Return a dictionary for module results."""

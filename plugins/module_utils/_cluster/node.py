@@ -9,13 +9,15 @@ from __future__ import annotations
 import base64
 import binascii
 import datetime
+import itertools
 import json
 import os
+import re
 import socket
 import stat
 import typing as t
 
-from .._base import certificate, names, texts
+from .._base import appliance, certificate, names, texts
 from .._base.errors import Unreadable
 from .._base.files import remove, write_json
 from . import ca_fingerprint
@@ -33,8 +35,18 @@ RESTORE_JOURNAL = "/var/lib/kmsops/restore.json"
 RESTORE_NOTE = "/var/lib/kmsops/restore-note.json"
 #: The backup that a failover was asked for, from its first step until the isolation is lifted.
 REQUEST_NOTE = "/var/lib/kmsops/requested"
-#: Data directories of Kubernetes and the database (inferred). Other releases may need other paths.
-STATE_PATHS = ["/etc/kubernetes", "/var/lib/etcd", "/var/lib/cassandra"]
+STATE_PATHS = appliance.ASSUMED.cluster_paths
+#: Name of a directory -> its files that prove a cluster. Packages install others, and ``kubeadm reset`` leaves some.
+_PROOFS = {
+    "kubernetes": re.compile(
+        r"(admin|super-admin|kubelet|bootstrap-kubelet|controller-manager|scheduler)\.conf|pki/ca\.crt|manifests/[^.].*"
+    ),
+    "etcd": re.compile(r"member/.+"),
+}
+#: How another directory is laid out is unknown, so every file counts but hidden ones, which keep directories in place.
+_ANY_DATA = re.compile(r"(?!lost\+found/)(.*/)?[^./][^/]*", re.DOTALL)
+#: Number of files of one directory that messages name
+_NAMED = 3
 _KUBERNETES_CA = "/etc/kubernetes/pki/ca.crt"
 
 
@@ -46,6 +58,29 @@ def state_paths_spec() -> dict[str, t.Any]:
 def present_state(paths: t.Iterable[str]) -> list[str]:
     """Return the paths that are files or contain a file at any depth. Empty directories do not count."""
     return [path for path in paths if _holds_file(path)]
+
+
+def cluster_files(paths: t.Iterable[str]) -> dict[str, list[str]]:
+    """Return the paths that have the state of a cluster, each with the first few files that prove it."""
+    found = {path: list(itertools.islice(_proofs(path), _NAMED)) for path in present_state(paths)}
+    return {path: files for path, files in found.items() if files}
+
+
+def files_of(state: t.Mapping[str, t.Sequence[str]]) -> list[str]:
+    """Return all files in a result of :func:`cluster_files`."""
+    return [file for files in state.values() for file in files]
+
+
+def _proofs(path: str) -> t.Iterator[str]:
+    if not os.path.isdir(path):
+        yield path
+        return
+    proof = _PROOFS.get(os.path.basename(path.rstrip("/")), _ANY_DATA)
+    for root, directories, files in os.walk(path, onerror=_raise):
+        directories.sort()
+        for file in sorted(os.path.join(root, name) for name in files):
+            if proof.fullmatch(os.path.relpath(file, path)):
+                yield file
 
 
 def _holds_file(path: str) -> bool:

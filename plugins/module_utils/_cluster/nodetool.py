@@ -34,7 +34,12 @@ _KEYSPACE = re.compile(r"^\s+(?P<name>\w+) -> Replication class: \S+ \{(?P<copie
 _COPIES = re.compile(r"([^\s=,{}]+)=(\d+)")
 _STATS_KEYSPACE = re.compile(r"^Keyspace ?: (\w+)\s*$", re.MULTILINE)
 _STATS_TABLE = re.compile(r"^\s+Table(?: \(index\))?: ", re.MULTILINE)
-_STATS_SIZE = re.compile(r"^\s+(?:Space used \(live\)|Memtable data size): (\d+)", re.MULTILINE)
+_STATS_SIZES = ("Space used (live)", "Memtable data size")
+#: The last thing that ``nodetool repair`` says: it has ended, or there is only one copy or no range to compare.
+_REPAIR_ENDED = re.compile(
+    r"Repair command #\d+ finished in |[Rr]epair completed successfully|No repair is needed|Nothing to repair"
+)
+_REPAIR_FAILED = re.compile(r"Some repair failed|finished with error|Repair command #\d+ failed")
 _SCHEMA_HEADER = re.compile(r"^\s+Schema versions:\s*$")
 _SCHEMA = re.compile(rf"^\s+(?P<version>{_UUID}|UNREACHABLE): \[(?P<addresses>.+)\]\s*$")
 #: Heading of the section after the schema versions, which exists since Cassandra 4.0.
@@ -66,6 +71,23 @@ def parse_status(text: str) -> list[RingNode]:
     if len(set(host_ids)) != len(host_ids) or len({entry.address for entry in ring}) != len(ring):
         raise _unreadable("it lists a node twice")
     return ring
+
+
+def parse_whole_status(text: str) -> list[RingNode]:
+    """Like :func:`parse_status`, for output of ``kubectl exec``, which may be cut off and still end with exit code 0.
+
+    :raises Unreadable: also if the empty line after the last node is missing
+    """
+    ring, lines = parse_status(text), text.splitlines()
+    last = max(number for number, line in enumerate(lines) if _ring_node("", line))
+    if all(line.strip() for line in lines[last:]):
+        raise _unreadable("it is cut off")
+    return ring
+
+
+def has_repaired(text: str) -> bool:
+    """Whether the end of the output of ``nodetool repair`` says that the repair is complete."""
+    return bool(_REPAIR_ENDED.search(text)) and not _REPAIR_FAILED.search(text)
 
 
 def _ring_node(datacenter: str | None, line: str) -> RingNode | None:
@@ -138,18 +160,33 @@ def parse_replication(text: str, also: str = "") -> dict[str, dict[str, int]]:
 def parse_filled(text: str, also: str = "") -> dict[str, bool]:
     """Return whether a node has data of each DSM keyspace, on disk or in memtables, from ``nodetool tablestats``.
 
+    A keyspace without tables is missing in that output, and so it is here.
+
     :param also: a keyspace of Cassandra itself to include
     :raises Unreadable: the output is cut off, or has a table without sizes
     """
     parts = _STATS_KEYSPACE.split(text)
+    blocks = dict(zip(parts[1::2], parts[2::2]))
+    if not blocks:
+        raise _unreadable("it names no keyspace", "tablestats")
     found = {}
-    for name, block in zip(parts[1::2], parts[2::2]):
-        sizes = _STATS_SIZE.findall(block)
-        if "\n--------" not in block or len(sizes) != 2 * len(_STATS_TABLE.findall(block)):
-            raise _unreadable(f"sizes of keyspace {name} are missing", "tablestats")
+    for name, block in blocks.items():
+        if "\n--------" not in block:
+            raise _unreadable(f"it is cut off in keyspace {name}", "tablestats")
         if name == also or not name.startswith("system"):
-            found[name] = any(map(int, sizes))
+            # What comes before the first table is about the keyspace. Newer releases print sizes there, too.
+            sizes = [_size(name, table, kind) for table in _STATS_TABLE.split(block)[1:] for kind in _STATS_SIZES]
+            found[name] = any(sizes)
     return found
+
+
+def _size(keyspace: str, table: str, kind: str) -> float:
+    """Return a size from the lines of a table, which begin with its name. Its unit is ignored."""
+    size = re.search(rf"^\s+{re.escape(kind)}: (\d+(?:[.,]\d+)?)", table, re.MULTILINE)
+    if size is None:
+        name = table.partition("\n")[0].strip()
+        raise _unreadable(f"table {keyspace}.{name} has no line '{kind}'", "tablestats")
+    return float(size.group(1).replace(",", "."))
 
 
 def _schema_section(text: str) -> list[str]:

@@ -18,7 +18,7 @@ from .._base.module import Outcome, Shell
 from .._base.reasons import Reason
 from .._base.runner import fill_template
 from .._cluster import db_schema, schedule
-from .._cluster.cluster_reader import ClusterReader, wait_until
+from .._cluster.cluster_reader import reader_of, wait_until
 from .._cluster.db_schema import SchemaVersions
 from .._cluster.model import Cluster
 
@@ -68,7 +68,7 @@ class BackingUp:
     def __init__(self, shell: Shell) -> None:
         self._shell = shell
         self._params = shell.params
-        self._reader = ClusterReader(shell.runner, shell.params["kubeconfig"])
+        self._reader = reader_of(shell)
         self._silent = "an earlier call started the backup and did not record them"
         self._accepted: list[Reason] = []
         self._waited_for: set[str] = set()

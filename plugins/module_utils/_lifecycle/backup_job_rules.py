@@ -5,14 +5,17 @@
 
 from __future__ import annotations
 
+import posixpath
 import re
-from typing import Any, Mapping, Sequence
+from typing import Any, Iterable, Mapping, Sequence
 
-from .._base import cron
+from .._base import cron, names
 from .._base.reasons import Reason, Reasons
 
 #: Option -> key in config.yaml, from the article "Backup for Audit Log".
 BLOCKS = {"backup": "backup", "audit_backup": "auditBackup"}
+MIXED = "AUDIT_AMONG_BACKUPS"
+SEPARATE = "Give dsm_audit_backup a directory of its own, or name its files in dsm_backup_exclude."
 HIDDEN = "(hidden)"
 HIDDEN_NEW = "(hidden, new)"
 
@@ -88,6 +91,36 @@ def lint(
             hard=False,
         )
     return reasons
+
+
+def shared_directory(blocks: Mapping[str, Mapping[str, Any] | None]) -> str:
+    """The directory of the backups if those of the audit log are delivered into it, too, else an empty text."""
+    backup, audit = (_mapping(_mapping(blocks.get(key)).get("scp")) for key in BLOCKS.values())
+    if not backup.get("path") or not audit.get("path"):
+        return ""
+    outer, inner = (posixpath.normpath(str(scp["path"])).rstrip("/") + "/" for scp in (backup, audit))
+    is_same_server = names.spelling(str(backup.get("server_ip"))) == names.spelling(str(audit.get("server_ip")))
+    # A relative path begins in the home directory of the user.
+    is_same_start = outer.startswith("/") or backup.get("username") == audit.get("username")
+    return str(backup["path"]) if is_same_server and is_same_start and inner.startswith(outer) else ""
+
+
+def mixed_reasons(blocks: Mapping[str, Mapping[str, Any] | None]) -> list[Reason]:
+    """Reason if backups of the audit log would be taken for backups of the database."""
+    directory = shared_directory(blocks)
+    told = f"auditBackup delivers into {directory}, too, where its files would count as backups of the database"
+    return [Reason(MIXED, told, SEPARATE, hard=False)] if directory else []
+
+
+def told_apart(exclude: Any, sources: Iterable[Mapping[str, Any]]) -> list[str]:
+    """The code of :func:`mixed_reasons` if the store leaves some files of that directory alone, so that it is accepted.
+
+    :param exclude: ``dsm_backup_exclude``
+    :param sources: the backup sources, each with its ``path``
+    """
+    patterns = [posixpath.basename(str(source.get("path") or "*")) for source in sources]
+    is_narrow = bool(patterns) and "*" not in patterns
+    return [MIXED] if exclude or is_narrow else []
 
 
 def secrets(block: Mapping[str, Any] | None) -> list[str]:

@@ -13,22 +13,23 @@ import time
 import typing as t
 
 from .._base import texts
+from .._base.appliance import named
 from .._base.documents import utc_text
 from .._base.errors import Refused, TimedOut, Unreadable, reasons_of, refuse_unless_accepted
 from .._base.files import write_atomic
 from .._base.module import Outcome, Shell, prefix_of
 from .._base.reasons import Reason, Reasons
-from .._cluster import topology
-from .._cluster.cluster_reader import ClusterReader, wait_until
+from .._cluster import misfits, topology
+from .._cluster.cluster_reader import reader_of, wait_until
 from .._cluster.config_file import ConfigFile
 from .._cluster.config_yaml import ConfigTextError, settings_besides
-from .._cluster.model import Party
-from .._cluster.node import local_fingerprint, present_state, read_marker, write_marker
-from .._cluster.own_membership import MEMBER
+from .._cluster.model import Member, Party
+from .._cluster.node import cluster_files, files_of, local_fingerprint, read_marker, write_marker
+from .._cluster.own_membership import MEMBER, NONE
 from .._cluster.peers import required
-from . import backup_job_rules, drill_config, vendor
+from . import backup_job_rules, drill_config, vendor, virtual_address
 from .guards import CreateCase, create_reasons, version_reasons
-from .isolation import probe_isolation
+from .isolation import probe_isolation, service_addresses
 
 OPERATION = "create"
 RUNS = "/var/lib/kmsops/runs"
@@ -44,15 +45,19 @@ class Creating:
     def __init__(self, shell: Shell) -> None:
         self._shell = shell
         self._params = shell.params
+        self._begun = time.monotonic()
         self._host = shell.host_identity()
         if "/" not in self._params["self_address"]:
             prefix = prefix_of(shell.runner, self._params["self_address"])
             self._params["self_address"] += f"/{prefix}" if prefix is not None else ""
         self._me = Party(self._host.name, tuple(self._host.addresses))
-        self._reader = ClusterReader(shell.runner, self._params["kubeconfig"], timeout=20.0)
+        self._reader = reader_of(shell, timeout=20.0)
         self._heard = required(shell.params)
+        self._source = shell.appliance.recovery_config_path or self._params["config"]
         self._derived: drill_config.Derived | None = None
         self._accepted: list[Reason] = []
+        #: the settings that may explain why the cluster was not complete when it was last seen
+        self._hint = ""
         if not _RUN_ID.match(self._params["run_id"]):
             raise Refused(
                 f"run_id {self._params['run_id']!r} is not usable as a file name.",
@@ -70,7 +75,7 @@ class Creating:
         under_way = ours and status is not None and status.running
         before = {"cluster": fingerprint}
         member = cluster.member(*self._me.names) if cluster is not None else None
-        if ours and not under_way and standing == MEMBER and member is not None and topology.whole(member):
+        if ours and not under_way and standing == MEMBER and self._is_complete(member):
             return self._settle(marker or {}, before, fingerprint)
         if not under_way:
             self._check(standing, why, marker, fingerprint)
@@ -94,7 +99,7 @@ class Creating:
                 host_role=params["host_role"],
                 membership=standing,
                 membership_why=why,
-                state_paths=tuple(present_state(params["state_paths"])),
+                state_paths=tuple(files_of(cluster_files(params["state_paths"]))),
                 marker=marker,
                 run_id=params["run_id"],
                 fingerprint=fingerprint,
@@ -106,27 +111,44 @@ class Creating:
         reasons += self._config_reasons()
         reasons += probe_isolation(params["isolation"], self._host.every_address)
         reasons += vendor.conflict_reasons(self._shell, OPERATION)
+        if standing == NONE:
+            reasons += self._argument_reasons()
         self._accepted = refuse_unless_accepted(
             reasons, params["accept"], f"No cluster was created on {self._host.name}."
         )
 
+    def _argument_reasons(self) -> list[Reason]:
+        """Reasons from the help of the commands. A drill must also be wiped again, while a recovery must not wait."""
+        given = {OPERATION: self._shell.appliance.create_args}
+        if self._params["purpose"] == "drill":
+            given["reset"] = self._shell.appliance.reset_args
+        return vendor.argument_reasons(self._shell, given)
+
     def _config_reasons(self) -> list[Reason]:
-        params = self._params
+        params, path = self._params, self._source
         try:
-            text = "\n".join(texts.lines(ConfigFile(params["config"], "").read()))
+            text = "\n".join(texts.lines(ConfigFile(path, "").read()))
             self._derived = drill_config.derive(text, params["drop_directory"])
         except (Refused, Unreadable) as error:
+            if error.code == "CONFIG_MISSING" and path != params["config"]:
+                error.remedy = f"Put the config.yaml of the recovery there, or correct {named('recovery_config_path')}."
             return reasons_of(error)
         except ConfigTextError as error:
             return Reasons.of(
                 "CONFIG_INVALID",
-                f"{params['config']}, line {error.line}: {error.problem}.",
+                f"{path}, line {error.line}: {error.problem}.",
                 "Correct it. Use spaces for indentation, and each key only once.",
             )
-        emptied = backup_job_rules.emptied(params["config"], settings_besides(text, drill_config.BACKUP_BLOCKS))
-        return emptied + drill_config.derived_reasons(
-            self._derived, params["drop_directory"], params["forbidden_paths"]
-        )
+        reasons = backup_job_rules.emptied(path, settings_besides(text, drill_config.BACKUP_BLOCKS))
+        reasons += drill_config.derived_reasons(self._derived, params["drop_directory"], params["forbidden_paths"])
+        return reasons + self._address_reasons(self._derived.text)
+
+    def _address_reasons(self, text: str) -> list[Reason]:
+        in_config, isolation = virtual_address.addresses_in(text), self._params["isolation"]
+        if not in_config or not self._shell.appliance.virtual_address:
+            return []
+        nodes = [*self._host.addresses, *(one["address"] for one in isolation["production_endpoints"])]
+        return virtual_address.reasons(self._source, in_config, service_addresses(isolation), nodes)
 
     def _prepare(self) -> dict[str, t.Any]:
         """Write the derived configuration and then the marker, before anything starts."""
@@ -147,19 +169,34 @@ class Creating:
         if self._derived is not None:
             os.makedirs(os.path.dirname(self._path), mode=0o700, exist_ok=True)
             write_atomic(self._path, self._derived.text.encode())
+        if self._params["purpose"] == "recovery" and self._source != self._params["config"]:
+            self._adopt_config()
+
+    def _adopt_config(self) -> None:
+        """Make the file of the recovery the ``config.yaml`` of this node, which is applied when backups are enabled."""
+        wanted, config = ConfigFile(self._source, "").read(), ConfigFile(self._params["config"], "")
+        os.makedirs(os.path.dirname(config.path), mode=0o755, exist_ok=True)
+        try:
+            present = config.read()
+        except (Refused, Unreadable):
+            present = wanted
+        config.replace(present, wanted)
 
     def _start_and_wait(self) -> None:
-        ended = vendor.run(self._shell, vendor.create(self._params["self_address"], self._path))
+        address = self._params["self_address"]
+        arguments = vendor.filled(self._shell, self._shell.appliance.create_args, address)
+        ended = vendor.run(self._shell, vendor.create(address, self._path, arguments))
         try:
             patience = self._params["timeout"] if ended.rc == 0 else _LAST_CHANCE
             wait_until(self._look, patience, _POLL, "the new cluster is complete")
         except TimedOut as error:
+            hint = self._hint if ended.rc == 0 and self._hint else vendor.settings_hint("create_args")
             raise vendor.failed(
                 OPERATION,
                 ended,
                 "but the cluster is not complete",
                 "CREATE_INCOMPLETE",
-                "Run the task again with the same run_id. If the error persists, reset the node with because: "
+                f"{hint} Run the task again with the same run_id. If the error persists, reset the node with because: "
                 "own_trial, then create the cluster again.",
                 last_state=error.details.get("last_state"),
             ) from None
@@ -168,7 +205,17 @@ class Creating:
     def _look(self) -> tuple[bool, t.Any]:
         cluster = self._reader.read(prefer_node=self._host.name)
         member = cluster.member(*self._me.names)
-        return member is not None and topology.whole(member), member.as_dict() if member else None
+        found = misfits.of_cluster(cluster, self._shell.appliance)
+        self._hint = " ".join(f"{one.code}: {one.message}; {one.remedy}." for one in found)
+        if not found and member is not None and member.up(True):
+            self._hint = f"If its back end needs data to start, set {named('backend_starts_empty')} to false."
+            self._hint += f" If pods cannot read their files, set {named('umask')}."
+        return self._is_complete(member), member.as_dict() if member else None
+
+    def _is_complete(self, member: Member | None) -> bool:
+        if member is None:
+            return False
+        return topology.whole(member) if self._shell.appliance.backend_starts_empty else member.up(True)
 
     def _settle(self, marker: dict[str, t.Any], before: dict[str, t.Any], known: str | None) -> Outcome:
         """Add the fingerprint of the new cluster to the marker."""
@@ -200,6 +247,7 @@ class Creating:
             after,
             fingerprint=fingerprint,
             derived_config=self._path,
+            seconds=round(time.monotonic() - self._begun, 3),
             marker=marker,
             removed_blocks=list(self._derived.removed) if self._derived else [],
             host=self._host.as_dict(),

@@ -15,6 +15,7 @@ import re
 import typing as t
 from dataclasses import dataclass
 
+from .._base.appliance import named
 from .._base.names import alike, spellings
 from .._base.reasons import Reason, Reasons
 from .._cluster import quorum, versions
@@ -28,6 +29,9 @@ SET_ASIDE_ROLES = ("dr", "spare", "rollback", "retired")
 TRIAL_ROLES = ("dr", "spare", "rollback")
 
 #: etcd changes its members only while a majority of them works: https://etcd.io/docs/latest/op-guide/runtime-configuration
+IF_NODETOOL_FAILS = (
+    f"If the database is up, check {named('database_pods', 'database_container', 'nodetool', 'nodetool_login')}."
+)
 NO_REMOVAL_WITHOUT_QUORUM = (
     "Removing a node changes etcd, the database of Kubernetes, which needs more than half of its members for that. "
     "Start other nodes first: they rejoin on reboot. If they are permanently lost, leave the read-only data centre "
@@ -405,7 +409,7 @@ def removal_reasons(
         reasons.add(
             "RING_UNKNOWN",
             f"the database ring could not be read: {cluster.ring_problem or 'no pod could be queried'}.",
-            "Without it, the existing replicas are unknown.",
+            f"Without it, the existing replicas are unknown. {IF_NODETOOL_FAILS}",
         )
     lost = [one for one in others if one.answers_to(also_dead) or any(alike(one.name, name) for name in also_dead)]
     down = [member.name for member in others if not member.up(known) and member not in lost]

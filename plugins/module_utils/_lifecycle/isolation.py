@@ -10,6 +10,7 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from .._base import names
+from .._base.appliance import named
 from .._base.reasons import Reason, Reasons
 from .._cluster.node import resolve, try_connection
 
@@ -78,7 +79,8 @@ def probe_isolation(isolation: t.Mapping[str, t.Any], own_addresses: t.Iterable[
         reasons.add(
             "SERVICE_LEADS_HERE",
             f"the service {name or 'address'} points to this host ({', '.join(here)}).",
-            "Clients would reach a test cluster. Point the name to another address first.",
+            "Clients would reach a test cluster. Point the name to another address first. If the new cluster has taken "
+            f"the address from its config.yaml, give it another file with {named('recovery_config_path')}.",
         )
     if address and not declared:
         reasons.add(
@@ -95,6 +97,11 @@ def probe_isolation(isolation: t.Mapping[str, t.Any], own_addresses: t.Iterable[
             hard=False,
         )
     return reasons
+
+
+def service_addresses(isolation: t.Mapping[str, t.Any]) -> list[str]:
+    """The addresses that clients use, as far as this host can tell."""
+    return [one for key in ("service_name", "service_address") for one in _addresses_of(isolation.get(key) or "")]
 
 
 def _addresses_of(text: str) -> list[str]:

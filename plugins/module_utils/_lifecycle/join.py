@@ -18,7 +18,7 @@ from .._base.module import Outcome, Shell
 from .._base.reasons import Reason, Reasons
 from .._base.runner import OperationResult, argv_reasons
 from .._cluster import topology, versions
-from .._cluster.cluster_reader import ClusterReader, ClusterUnavailable, wait_until
+from .._cluster.cluster_reader import ClusterUnavailable, reader_of, wait_until
 from .._cluster.config_file import note_join
 from .._cluster.kubeadm import TOKEN_ANYWHERE
 from .._cluster.model import GUEST_LABEL, Cluster, Member, Party
@@ -43,7 +43,7 @@ class Joining:
         self._params["confirm"] = self._params["confirm"] or self._host.name
         name = self._params["node_name"] or self._host.name
         self._me = Party(name, (self._host.name, *self._host.addresses))
-        self._reader = ClusterReader(shell.runner, self._params["kubeconfig"], timeout=20.0)
+        self._reader = reader_of(shell, timeout=20.0)
         self._peer = names.spelling(self._params["peer"])
         self._accepted: list[Reason] = []
         self._half_done_since: float | None = None
@@ -55,6 +55,8 @@ class Joining:
         under_way = begun is not None and (begun.running or (begun.rc == 0 and not begun.reported))
         standing, why, cluster = self._reader.own_standing(self._me, self._params["state_paths"])
         self._before = "member" if standing == MEMBER else "joining" if under_way else "absent"
+        if self._params["watch"] and not self._has_to_begin_again(begun, standing):
+            return self._outcome("joining", words=begun.output_tail if begun else None)
         self._check(standing, why, cluster, under_way)
         member = self._mine(cluster)
         self._label(member)
@@ -72,8 +74,16 @@ class Joining:
         if not under_way or (begun and begun.running):
             self._start_or_attach()
         if not self._params["wait"]:
+            self._report_early_failure()
             return self._outcome("joining")
         return self._await()
+
+    def _has_to_begin_again(self, begun: OperationResult | None, standing: str) -> bool:
+        """Whether a join has ended because it was not approved yet. Raises an error if it has failed otherwise."""
+        if begun is None or not _has_failed(begun) or standing == MEMBER:
+            return False
+        self._failed(begun)
+        return True
 
     def _mine(self, cluster: Cluster | None) -> Member | None:
         return cluster.member(*self._me.names) if cluster is not None else None
@@ -128,6 +138,8 @@ class Joining:
                 f"this host is not clean, and may be a live member: {why}.",
                 "Do not reset the host until this is clear. Repair its control plane, then run the task again.",
             )
+        else:
+            reasons += self._argument_reasons()
         meant = known.isdisjoint({"PEER_MALFORMED", "PEER_IS_SELF"})
         if meant and not any(try_connection(self._peer, port).outcome == "open" for port in params["peer_ports"]):
             reasons.add(
@@ -136,6 +148,14 @@ class Joining:
                 "Check that it is a member, that it is up, and that this host can reach these ports.",
             )
         return reasons + vendor.conflict_reasons(self._shell, OPERATION)
+
+    def _argument_reasons(self) -> list[Reason]:
+        """Reasons from the help of the commands. A guest must also be able to leave again, and to be wiped."""
+        settings = self._shell.appliance
+        given = {OPERATION: [*settings.join_args, *self._params["extra_args"]]}
+        if self._params["guest"]:
+            given.update(remove=list(settings.remove_args), reset=list(settings.reset_args))
+        return vendor.argument_reasons(self._shell, given)
 
     def _prepare_marker(self) -> None:
         """Copy the marker of the trial that this host joins, or remove old markers if it joins production."""
@@ -148,8 +168,17 @@ class Joining:
 
     def _start_or_attach(self) -> None:
         token = self._params["token"] or ""
-        argv = vendor.join(self._peer, token, self._params["extra_args"])
+        settings = vendor.filled(self._shell, self._shell.appliance.join_args)
+        argv = vendor.join(self._peer, token, [*settings, *self._params["extra_args"]])
         vendor.run(self._shell, argv, timeout=5.0, secrets=[token], patterns=[TOKEN_ANYWHERE], wait=False)
+
+    def _report_early_failure(self) -> None:
+        """Raise an error if the command has failed already. Whoever waits for the node would wait in vain."""
+        status = self._shell.operations.status(OPERATION)
+        if status is not None and _has_failed(status):
+            standing, _why, _cluster = self._reader.own_standing(self._me, self._params["state_paths"])
+            if standing != MEMBER:
+                self._failed(status)
 
     def _await(self) -> Outcome:
         outcome: Outcome
@@ -220,7 +249,8 @@ class Joining:
             "JOIN_FAILED",
             "Read the output above. Check whether the token has expired (kubeadm token list on a member), whether "
             "the node has the release of the cluster, and whether attestation is reachable. Then reset the node if "
-            "needed, and join it again with a new token.",
+            f"needed, and join it again with a new token. {vendor.settings_hint('join_args')} dsm_join_extra_args adds "
+            "arguments, too.",
         )
 
     def _wants_approval(self, status: OperationResult) -> bool:
@@ -256,6 +286,11 @@ class Joining:
             host=self._host.as_dict(),
             accepted=[reason.as_dict() for reason in self._accepted],
         )
+
+
+def _has_failed(status: OperationResult) -> bool:
+    """Whether a command has ended, and not with exit code 0."""
+    return not status.running and status.rc != 0
 
 
 def _seconds(moment: str | None) -> float | None:

@@ -14,6 +14,7 @@ from typing import Any, Callable, Mapping, NamedTuple, Sequence
 
 from .._api import health
 from .._api.client import Api
+from .._base import appliance
 from .._base.disk import pieces
 from .._base.documents import utc_text
 from .._base.errors import CommandFailed, DsmError, Refused, TimedOut, reasons_of
@@ -149,6 +150,13 @@ def none_chosen(host: restore_rules.Host, passed_over: Sequence[Mapping[str, Any
     )
 
 
+def follow_appliance(params: dict[str, Any], settings: appliance.Appliance) -> None:
+    """Let the options ``config`` and ``data_path`` follow ``dsm_appliance``."""
+    params["config"] = settings.recovery_config_path or params["config"]
+    if params["data_path"] == "/var" and settings.database_path != appliance.ASSUMED.database_path:
+        params["data_path"] = settings.database_path
+
+
 def staged_reasons(candidate: Candidate, data_path: str, factor: float) -> list[Reason]:
     """Hard reasons if a staged backup differs from the verified one or does not fit; reads every byte."""
     if not os.path.exists(candidate.path):
@@ -169,13 +177,13 @@ def staged_reasons(candidate: Candidate, data_path: str, factor: float) -> list[
         what = f"the space on {data_path} cannot be read: {error.strerror}"
         return [
             *reasons,
-            Reason("NO_SPACE", what, "Set data_path to the directory in which the database keeps its files."),
+            Reason("NO_SPACE", what, f"Set data_path or {appliance.named('database_path')} to where the database is."),
         ]
     if free < factor * size:
         reasons.add(
             "NO_SPACE",
             f"{candidate.id} has {size} bytes and {data_path} {free} free; {factor:g} times the size is needed",
-            f"Free space on {data_path}.",
+            f"Free space on {data_path}. If the database is elsewhere, set {appliance.named('database_path')}.",
         )
     return reasons
 

@@ -12,10 +12,12 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.errors import CommandFailed
-from .._base.module import Shell
+from .._base import appliance
+from .._base.errors import CommandFailed, DsmError
+from .._base.module import Shell, prefix_of
 from .._base.reasons import Reason
 from .._base.runner import OperationResult
+from . import vendor_help
 
 #: Operations that must not run at the same time on one host.
 EXCLUDES = {
@@ -26,9 +28,9 @@ EXCLUDES = {
 }
 
 
-def create(self_address: str, config: str) -> list[str]:
+def create(self_address: str, config: str, extra_args: t.Sequence[str] = ()) -> list[str]:
     """Create a cluster on this host. ``self_address`` has a prefix length."""
-    return ["sdkms-cluster", "create", f"--self={self_address}", "--config", config]
+    return ["sdkms-cluster", "create", f"--self={self_address}", "--config", config, *extra_args]
 
 
 def join(peer: str, token: str, extra_args: t.Sequence[str]) -> list[str]:
@@ -44,6 +46,56 @@ def remove(node: str, extra_args: t.Sequence[str]) -> list[str]:
 def reset(extra_args: t.Sequence[str]) -> list[str]:
     """Wipe this host."""
     return ["sdkms-cluster", "reset", "--delete-data", *extra_args]
+
+
+def filled(shell: Shell, words: t.Sequence[str], address: str = "") -> list[str]:
+    """Return arguments from ``dsm_appliance`` with the values of this host. ``address``: by default its first one."""
+    if not any(map(appliance.PLACEHOLDER.search, words)):
+        return list(words)
+    host = shell.host_identity()
+    address = next(filter(None, (address, *shell.params["expected_addresses"], *host.addresses)), "").partition("/")[0]
+    values = {"address": address, "prefix": str(prefix_of(shell.runner, address) or ""), "node": host.name}
+    return [appliance.PLACEHOLDER.sub(lambda found: values[found.group(1)], word) for word in words]
+
+
+def help_of(shell: Shell, *command: str) -> str:
+    """Return the help of a command, or an empty text.
+
+    Only for a host without a cluster: it is not known that the commands do nothing else when they get ``--help``.
+    """
+    try:
+        argv = ["sdkms-cluster", *command, "--help"]
+        done = shell.runner.run(argv, timeout=20, check=False, environ=shell.appliance.environment, reading=True)
+    except DsmError:
+        return ""
+    return done.stdout + done.stderr
+
+
+def argument_reasons(shell: Shell, given: t.Mapping[str, t.Sequence[str]]) -> list[Reason]:
+    """Reasons for the commands that need more arguments than they would get. Only for a host without a cluster.
+
+    :param given: the further arguments of each command
+    """
+    lacking = {name: vendor_help.lacking(name, help_of(shell, name), words) for name, words in given.items()}
+    return [
+        Reason(
+            "ARGUMENT_MISSING",
+            f"by its help, sdkms-cluster {name} needs {', '.join(map(str, options))}.",
+            f"Add {' '.join(one.word or str(one) for one in options)} to {appliance.named(f'{name}_args')}.",
+            hard=False,
+        )
+        for name, options in lacking.items()
+        if options
+    ]
+
+
+def settings_hint(*keys: str) -> str:
+    """Return a sentence that names the keys which make a command fail if they are wrong."""
+    others = appliance.named("environment", "umask", "directory")
+    return (
+        f"If the command lacks an argument or asks a question, set {appliance.named(*keys)}. "
+        f"If it works by hand, set {others}."
+    )
 
 
 def run(shell: Shell, argv: t.Sequence[str], **options: t.Any) -> OperationResult:

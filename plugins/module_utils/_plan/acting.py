@@ -8,9 +8,10 @@ from __future__ import annotations
 
 import typing as t
 
+from .._base.appliance import ASSUMED
 from .._cluster.event_log import EventLog
 from .._lifecycle.responses import address_of, is_healthy_member
-from . import losses
+from . import losses, node_test
 from .effects import expected
 from .goals import is_given_up, recovery, sides
 from .identities import Host, Result
@@ -89,7 +90,7 @@ class Scene:
 
     def log(self) -> dict[str, str]:
         """Return which event log notes the steps. On the first day, there is none yet."""
-        if not self._log or self._log.get("unwritable"):
+        if not self._log or self._log.get("unwritable") or self._goal.do == node_test.GOAL:
             return {}
         if self._log["known"]:
             return {"cluster_id": self._log["cluster_id"]}
@@ -99,7 +100,7 @@ class Scene:
     def tries(self, planned: Plan, has_key: bool, has_secrets: bool) -> list[str]:
         """Return what has to be tried before the first step, because it could fail half-way."""
         steps = {one.do: one for one in (*planned.steps, *planned.later)}
-        proves = "back_up" in steps or ("create" in steps and steps["create"].what == REHEARSAL)
+        proves = "back_up" in steps or ("create" in steps and self._goal.do == "rehearse")
         here = self._site.on(self._goal.host) if self._goal.host in self._site.nodes else None
         # Production needs no proof, unless clients are led to it.
         other = here if here and (here.name != self._site.production().cluster or self._goal.do == "open") else None
@@ -321,7 +322,8 @@ class Scene:
         emptied = {one.name for one in self._site.nodes.values() if not one.cluster}
         members = members - emptied or members & {self._site.nodes[self._goal.host].name} or members
         found = (living.get(name) or recorded.get(name, "") for name in sorted(members))
-        known = [{"address": one.partition("/")[0], "port": 443} for one in found if one]
+        port = self._people.get("api_port") or ASSUMED.api_port
+        known = [{"address": one.partition("/")[0], "port": port} for one in found if one]
         listed = [{"address": one["address"], "port": one["port"]} for one in self._people["production"]]
         return known + [one for one in listed if one not in known]
 

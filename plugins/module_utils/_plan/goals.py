@@ -14,6 +14,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.names import alike
+from . import node_test
 from .backups import best, doubtful, golden, is_unwanted, newest_first, opens_golden_only, worth_keeping
 from .site import CANARY, CONFIG, NO_MAJORITY, NONE, RECOVERY, REHEARSAL, Backup, Cluster, Node, Site
 from .steps import SHORT, Goal, Step
@@ -128,6 +129,13 @@ def rehearse(goal: Goal, site: Site) -> Step | None:
     if goal.proved:
         return Step("connect", goal.host) if node.isolated else None
     return _chosen(goal, site, REHEARSAL) or _created(goal, site, REHEARSAL)
+
+
+def try_node(goal: Goal, site: Site) -> Step | None:
+    """This run has created a cluster on the isolated host, and looked at it. The host is empty again."""
+    if site.nodes[goal.host].cluster or node_test.is_over(goal):
+        return node_test.next_step(goal, site)
+    return _configured(goal.host, site) or _created(goal, site, REHEARSAL)
 
 
 def expand(goal: Goal, site: Site) -> Step | None:
@@ -274,6 +282,7 @@ GOALS: dict[str, t.Callable[[Goal, Site], Step | None]] = {
     "fail_over": fail_over,
     "open": open_service,
     "rehearse": rehearse,
+    node_test.GOAL: try_node,
     "expand": expand,
     "move": move,
     "replace": replace,

@@ -10,8 +10,9 @@ The inventory, Kubernetes, the database and the event log name nodes differently
 from __future__ import annotations
 
 import typing as t
+from collections import Counter
 
-from .._base.names import spelling
+from .._base.names import spelling, spellings
 from .._base.reasons import Reason
 from .._cluster.event_log import EventLog
 from .site import CONFIG_PATH, Seat
@@ -29,6 +30,7 @@ class Host(t.NamedTuple):
     mistaken: tuple[Reason, ...] = ()  # why the host that responds may be another one
     misdirected: tuple[tuple[str, Reason], ...] = ()  # see :class:`site.Node`
     config_path: str = CONFIG_PATH
+    service_address: str = ""
 
 
 class Identities:
@@ -45,8 +47,9 @@ class Identities:
         #: hosts that the inventory calls like a member, and that are another node -> that member
         self.confused: dict[str, str] = {}
         listed = [node for info in infos.values() for node in (info.get("cluster") or {}).get("nodes") or ()]
-        for node in (*listed, *log.members(), *log.members(log.newest)):
+        for node in listed:
             self._learn(str(node["name"]), *(node.get("addresses") or ()))
+        self._learn_recorded([*log.members(), *log.members(log.newest)], _shared(infos.values()))
         members = frozenset(self._names.values())
         machines: dict[str, str] = {}
         for host in hosts:
@@ -65,6 +68,15 @@ class Identities:
                 self._seats[name] = Seat(serial, reported_release(infos[host.name]))
             if serial:
                 machines[serial] = name
+
+    def _learn_recorded(self, nodes: t.Iterable[Result], shared: frozenset[str]) -> None:
+        """Learn nodes from the event log. Old entries have all addresses of a host, also those of its bridges."""
+        listed = set(self._names.values())
+        for node in nodes:
+            name = str(node["name"])
+            addresses = [one for one in node.get("addresses") or () if spelling(str(one)) not in shared]
+            is_superseded = name in listed and len(addresses) > 1
+            self._learn(name, *(() if is_superseded else addresses))
 
     def _learn(self, name: str, *aliases: str) -> None:
         for alias in filter(None, (name, *aliases)):
@@ -103,6 +115,13 @@ class Identities:
         """Return the seat that a node had as a member. If it has left, its machine may have been exchanged since."""
         left = self._log.left(node)
         return self.seat(node, str(left.get("platform_id") or f"former {node}") if left.get("out") else "", release)
+
+
+def _shared(infos: t.Iterable[Result]) -> frozenset[str]:
+    """Return the addresses that hosts with different names have."""
+    hosts = {str(info["host"].get("name")): info["host"] for info in infos if info.get("host")}
+    held = Counter(address for host in hosts.values() for address in spellings(host.get("addresses") or ()))
+    return frozenset(address for address, count in held.items() if count > 1)
 
 
 def reported_release(info: Result) -> str:

@@ -16,6 +16,7 @@ from .._base.names import spellings
 from .._base.reasons import Reason, passed_on
 from .._cluster.event_log import EventLog
 from .._lifecycle.responses import is_healthy_member, moving
+from . import observed_appliance
 from .copies import Copies, Keyspace
 from .identities import Host, Identities, Result
 from .observed_backups import NO_TIMES, Times, era_of, stored, undelivered, waiting
@@ -155,6 +156,8 @@ class _Observer:
             config_path=host.config_path,
             requested=str(info.get("requested") or ""),
             listed_as=self.known.confused.get(host.name, ""),
+            uncreatable=observed_appliance.uncreatable(host, self.infos, self.endpoints, self.known),
+            state_files=tuple(info.get("state_files") or ()),
         )
 
     # -- clusters -----------------------------------------------------------------------------------------------------
@@ -216,6 +219,7 @@ class _Observer:
             missing=expected - responding,
             chosen=bool(journal.get("chosen")),
             old=_is_old(marker, times),
+            misfits=observed_appliance.misfits(members.values()),
         )
 
     def _removed(self, cluster: str, infos: t.Mapping[str, Result]) -> frozenset[str]:

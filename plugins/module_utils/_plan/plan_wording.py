@@ -17,6 +17,7 @@ _STEPS = {
     "isolate": "isolate {on}",
     "connect": "lift the isolation of {on}",
     "create": "create a cluster on {on} for a {what}",
+    "inspect": "look at {on}",
     "await": "wait until DSM has started on {on}",
     "restore": "restore backup {what} on {on}",
     "prove": "check that production's keys decrypt on {on}",

@@ -9,7 +9,7 @@ The planner asks a goal for its next step, applies the expected effect of that s
 
 from __future__ import annotations
 
-from . import losses, unseen
+from . import losses, node_test, unseen
 from .effects import expected
 from .goals import holds_last_writes, is_tied, joined, next_step, serves, takes_backups
 from .plan_wording import remedy
@@ -87,7 +87,7 @@ def _plan(goal: Goal, site: Site, while_tied: bool = False) -> Plan:
     refusals, warning = _before(goal, site), _alive(goal, site)
     steps: list[Step] = []
     notes = [f"No response from {', '.join(sorted(site.silent))}: nothing changes there."] if site.silent else []
-    if site.store is None:
+    if site.store is None and goal.do != node_test.GOAL:
         notes.append("The store does not respond. It may have newer backups.")
     notes += losses.advice(site, goal.host) if goal.do in ("prepare", "rehearse") else []
     if goal.do in ("fail_over", "open"):

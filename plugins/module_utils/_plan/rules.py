@@ -17,6 +17,7 @@ from .._base.reasons import Reason
 from .._cluster import topology
 from .._lifecycle.guards import NO_REMOVAL_WITHOUT_QUORUM
 from . import losses
+from .appliance_rules import cluster_is_understood, config_fits, node_can_be_spared
 from .backups import against, as_good, best, is_unwanted, may_try, newer_delivery, newer_in_store, newer_than
 from .copies import ENOUGH
 from .goals import holds_last_writes, is_given_up, is_tied, joined, may_leave, reached, replaced_by, serves, sides
@@ -68,6 +69,7 @@ def a_person_allows_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
         yield Refusal("RETIRED_MEMBER", step.on, why, Way("say", what=f"to wipe it, add {ATTESTED}"), LOST)
     else:
         why = f"{step.on} has a cluster that neither the store nor its own nodes describe"
+        why += f" (it has {', '.join(node.state_files)})" if node.state_files else ""
         yield Refusal("NODE_UNKNOWN", step.on, why, Way("look", step.on), LOST)
 
 
@@ -816,7 +818,7 @@ def correction(site: Site) -> Way | None:
 
 
 #: Rules about what people set up. They hold whichever steps come before.
-SETUP = (is_set_up, arrival_is_checked, canary_works, backup_has_canary)
+SETUP = (is_set_up, arrival_is_checked, canary_works, backup_has_canary, cluster_is_understood, config_fits)
 RULES: dict[str, tuple[Rule, ...]] = {
     "reset": (
         is_the_right_host,
@@ -829,7 +831,7 @@ RULES: dict[str, tuple[Rule, ...]] = {
     "isolate": (is_the_right_host, commands_are_for_the_host, production_works),
     "connect": (commands_are_for_the_host, service_name_is_free),
     "configure": (config_is_of_production,),
-    "create": (production_works, canary_works),
+    "create": (production_works, canary_works, config_fits, node_can_be_spared, cluster_is_understood),
     "await": (can_start,),
     "restore": (
         production_works,
@@ -858,6 +860,7 @@ RULES: dict[str, tuple[Rule, ...]] = {
     "wait": (all_members_up, clients_arrive),
     "visit": (
         is_the_right_host,
+        cluster_is_understood,
         all_members_up,
         one_change_at_a_time,
         can_leave_again,
@@ -867,6 +870,7 @@ RULES: dict[str, tuple[Rule, ...]] = {
     ),
     "join": (
         is_the_right_host,
+        cluster_is_understood,
         all_members_up,
         one_change_at_a_time,
         is_ready,

@@ -62,6 +62,8 @@ class Node(t.NamedTuple):
     config_path: str = CONFIG_PATH
     requested: str = ""  # the backup that an unfinished failover was asked for, as people write it
     listed_as: str = ""  # the member whose name the inventory gives it, if that is another node
+    uncreatable: tuple[Reason, ...] = ()  # what speaks against the file that a cluster would be created from
+    state_files: tuple[str, ...] = ()  # some files that prove its cluster
 
     @property
     def seat(self) -> Seat:
@@ -97,6 +99,7 @@ class Cluster(t.NamedTuple):
     missing: frozenset[str] = NONE  # members that do not respond, if it has no majority to tell
     chosen: bool = False  # a person asked for its backup, and not for the newest one
     old: bool = False  # it was created more than a day ago
+    misfits: tuple[Reason, ...] = ()  # signs that it is not as dsm_appliance says
 
     @property
     def works(self) -> bool:

@@ -14,6 +14,7 @@ from .steps import Refusal, Step, Way
 
 _DISK = "check that /var/lib/kmsops on {on} can be written"
 _MEMBERS = "compare kubectl get nodes with nodetool status on a member"
+_LEFT = "check which files are left in dsm_appliance.state_paths and dsm_appliance.database_path there"
 _STORE = "check the disk and the event log of the store"
 _DELIVERY = "check that DSM delivers its backups to the place from which the store pulls them"
 _COPIES = "check that dsm_replication_steps change every keyspace"
@@ -23,9 +24,10 @@ _OUTCOMES = {
     "connect": ("{on} should no longer have a note that it is isolated", "it has one", _DISK),
     "configure": ("{on} should have a config.yaml", "it has none", "check dsm_config_path for {on}"),
     "create": ("{on} should have a cluster that can be filled", "it shows none", "check dsm_kubeconfig for {on}"),
+    "inspect": ("{on} should have been looked at", "the run has no note of that", "run test_dr_node again"),
     "restore": ("the journal on {on} should show the restore as complete", "it does not", _DISK),
     "prove": ("{on} should have a note that the canary was checked", "it has none", _DISK),
-    "reset": ("{on} should be empty", "it still has a cluster", "check which files are left in /etc/kubernetes there"),
+    "reset": ("{on} should be empty", "it still has a cluster", _LEFT),
     "visit": ("{on} should be a member", "the cluster does not list it", _MEMBERS),
     "join": ("{on} should be a member", "the cluster does not list it", _MEMBERS),
     "remove": ("{on} should have left the cluster", "the cluster still lists it", _MEMBERS),

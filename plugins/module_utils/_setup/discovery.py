@@ -13,6 +13,7 @@ import typing as t
 from .._base import certificate, names, variables
 from .._base.reasons import Reason, Reasons
 from .._cluster import ca_fingerprint, config_yaml
+from .._lifecycle import backup_job_rules
 from .._report.formatting import count
 from .check import merged, unreachable
 
@@ -223,11 +224,18 @@ def hosts_text(found: Inventory) -> str:
     return "\n".join(lines) + "\n"
 
 
-def variables_text(found: Inventory, set_already: t.Container[str], connection: Result, config_path: str) -> str:
+def variables_text(
+    found: Inventory,
+    set_already: t.Container[str],
+    connection: Result,
+    config_path: str,
+    appliance: t.Sequence[str] = (),
+) -> str:
     """Return the text of ``group_vars/all/dsm.yml``.
 
     :param set_already: variables that are set in the inventory that was read
     :param connection: connection variables that all hosts have in common
+    :param appliance: the lines that set ``dsm_appliance``
     """
     lines = [f"{_HEADER} Replace what is marked UNKNOWN.", "---"]
     lines += [f"{name}: {scalar(value)}" for name, value in connection.items()]
@@ -243,9 +251,11 @@ def variables_text(found: Inventory, set_already: t.Container[str], connection: 
     where = f"on {_comment(found.config_on)}" if found.config_on else "UNKNOWN: none of the nodes has it there"
     lines += [f"dsm_config_path: {scalar(config_path)}  # {where}", "", *_backup_lines(found.backup)]
     if found.audit_backup:
-        lines += _backup_lines(found.audit_backup, "dsm_audit_backup")
+        lines += _audit_lines(found.backup, found.audit_backup)
     if _delivers_to_bucket(found.backup):
         lines += ["", *_BUCKET_LINES]
+    if appliance:
+        lines += ["", "# What differs from the guesses of the collection (docs/appliance.md):", *appliance]
     for purpose, needed in variables.NEEDED.items():
         lines += ["", f"# For {purpose} (docs/first-day.md has examples):"]
         for name in needed:
@@ -551,8 +561,8 @@ def _delivers_to_bucket(backup: Result | None) -> bool:
     return bool(backup) and "scp" not in (backup or {}) and any(key not in _SCHEDULE for key in backup or {})
 
 
-def _backup_lines(backup: Result | None, variable: str = "dsm_backup") -> list[str]:
-    """Return the YAML of a variable such as ``dsm_backup`` with the current values of ``config.yaml``."""
+def _backup_lines(backup: Result | None) -> list[str]:
+    """Return the YAML of variable ``dsm_backup`` with the current values of ``config.yaml``."""
     if not backup:
         return [
             f"# When DSM makes backups, and where it delivers them: UNKNOWN, see {variables.ARTICLES}{_BACKUP_ARTICLE}",
@@ -566,6 +576,21 @@ def _backup_lines(backup: Result | None, variable: str = "dsm_backup") -> list[s
             '#     password: "{{ vault_dsm_scp_password }}"',
             "#     path: /home/dsmbackup/backup",
         ]
+    return _section_lines("dsm_backup", backup)
+
+
+def _audit_lines(backup: Result | None, audit: Result) -> list[str]:
+    """Return the YAML of variable ``dsm_audit_backup``, and what to do if both kinds of backups share a directory."""
+    lines = _section_lines("dsm_audit_backup", audit)
+    if directory := backup_job_rules.shared_directory({"backup": backup, "auditBackup": audit}):
+        lines += [
+            f"# UNKNOWN: how to tell these from the backups of the database, which are in {_comment(directory)}, too.",
+            f"# {backup_job_rules.SEPARATE}",
+        ]
+    return lines
+
+
+def _section_lines(variable: str, backup: Result) -> list[str]:
     lines = [f"{variable}:  # as config.yaml has it; a password that is omitted here is not changed there"]
     for key, value in backup.items():
         if key in _SCHEDULE:

@@ -11,7 +11,7 @@ import re
 import typing as t
 
 from .._api import canary_rules, watch_rules
-from .._base import names, variables
+from .._base import appliance, names, variables
 from .._base.reasons import Reason, Reasons
 from .._lifecycle import backup_job_rules
 from .._plan.requests import wish_problems
@@ -19,7 +19,7 @@ from .._readiness import scenarios
 
 Known = t.Mapping[str, t.Any]
 
-#: Variables that identify nodes, machines and data centres. Playbooks check them before they start.
+#: Variables that describe nodes, machines and data centres. Playbooks check them before they start.
 NAMES = (
     "dsm_datacenter",
     "dsm_node_name",
@@ -30,6 +30,7 @@ NAMES = (
     "dsm_layout",
     "dsm_also_dead",
     "dsm_store_path",
+    "dsm_appliance",
 )
 #: Variables that users set for one run. They are checked before any host is contacted.
 HOSTS = ("dsm_confirm", "dsm_rehearsal_host", "dsm_broken_node", "dsm_new_node")
@@ -108,6 +109,8 @@ def wrong(name: str, value: t.Any) -> list[Reason]:
     message, remedy = _wrong_type(name, kind, value)
     if message:
         return [Reason("VARIABLE_TYPE", f"{name} {message}", remedy)]
+    if name == appliance.VARIABLE:
+        return appliance.problems(value)
     if name == "dsm_scenario":
         return scenarios.problems(value)
     if name in _CHOICES and value not in _CHOICES[name]:

@@ -7,7 +7,7 @@
     backup: "{{ backup_config_backup }}"
     audit_backup: "{{ (backup_config_audit_backup | length > 0) | ternary(backup_config_audit_backup, omit) }}"
     apply: false
-    accept: "{{ backup_config_accept }}"
+    accept: "{{ __backup_config_accept }}"
   check_mode: true
   changed_when: false
   failed_when: false

@@ -21,7 +21,7 @@
     audit_backup: "{{ (backup_config_audit_backup | length > 0) | ternary(backup_config_audit_backup, omit) }}"
     apply: "{{ backup_config_apply }}"
     apply_argv: "{{ backup_config_apply_argv }}"
-    accept: "{{ backup_config_accept }}"
+    accept: "{{ __backup_config_accept }}"
   register: __backup_config_set
 
 - name: Show the result

@@ -76,7 +76,7 @@ __carry_out_deliveries: >-
 __carry_out_service:
   address: "{{ __carry_out_service_address | default(__carry_out_service_name, true) }}"
   host: "{{ __carry_out_service_name }}"
-  port: "{{ carry_out_port | int }}"
+  port: "{{ carry_out_port | int if carry_out_port | int != 443 else dsm_appliance | default({}, true) | kmsops.fortanix_dsm._api_port(of_service=true) }}"
 # The service of the cluster on the host itself
 __carry_out_endpoint:
   address: "{{ __carry_out_step.address }}"

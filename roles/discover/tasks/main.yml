@@ -9,9 +9,25 @@
       ansible_port: "{{ ansible_port | default('', true) }}"
       ansible_ssh_private_key_file: "{{ ansible_ssh_private_key_file | default('', true) }}"
 
+- name: Read how the host works, and search for config.yaml
+  kmsops.fortanix_dsm.appliance_info:
+    kubeconfig: "{{ discover_kubeconfig }}"
+    config_path: "{{ discover_config_path }}"
+    thorough: false
+    timeout: 20
+  ignore_unreachable: true
+  failed_when: false
+  register: __dsm_appliance_read  # noqa: var-naming[no-role-prefix]
+
+- name: Compare the answers with what the collection assumes
+  ansible.builtin.set_fact:
+    __discover_appliance: "{{ hostvars | kmsops.fortanix_dsm._appliance_read(ansible_play_hosts_all) }}"
+  run_once: true
+
 - name: Read the cluster state
   kmsops.fortanix_dsm.cluster_info:
     kubeconfig: "{{ discover_kubeconfig }}"
+    appliance: "{{ __discover_appliance.settings }}"
     ca_path: "{{ (discover_node_api_ca | length > 0) | ternary(discover_node_api_ca, omit) }}"
     api_host: "{{ (discover_service_name | length > 0) | ternary(discover_service_name, omit) }}"
   ignore_unreachable: true
@@ -30,7 +46,7 @@
 
 - name: Read the certificate of the DSM API and find its CA
   ansible.builtin.command:
-    argv: [sh, -c, "{{ __discover_tls_script }}", sh, "{{ __discover_cluster.host.addresses | first }}"]
+    argv: [sh, -c, "{{ __discover_tls_script }}", sh, "{{ __discover_cluster.host.addresses | first }}", "{{ __discover_port }}"]
     stdin: ''
   changed_when: false
   failed_when: false
@@ -41,7 +57,7 @@
 
 - name: Read the backup configuration
   kmsops.fortanix_dsm.backup_config:
-    path: "{{ discover_config_path }}"
+    path: "{{ __discover_config_path }}"
     apply: false
     accept: [AUDIT_LOG_LOST, PASSWORD_EXPOSED]
   check_mode: true
@@ -54,6 +70,7 @@
 - name: Read the cluster state on members that are not in the inventory
   kmsops.fortanix_dsm.cluster_info:
     kubeconfig: "{{ discover_kubeconfig }}"
+    appliance: "{{ __discover_appliance.settings }}"
   delegate_to: "{{ __discover_other }}"
   run_once: true
   loop: "{{ __discover_found.others }}"

@@ -16,9 +16,11 @@ __discover_commands: >-
   {{ __discover_given | kmsops.fortanix_dsm.dsm_commands(
        __discover_here, host=inventory_hostname, articles=discover_articles,
        looked=__discover_local.results | default([]) + __discover_controller.results | default([])) }}
+__discover_config_path: "{{ __discover_appliance.config_path | default(discover_config_path, true) }}"
+__discover_port: "{{ __discover_appliance.settings | kmsops.fortanix_dsm._api_port | string }}"
 # Servers often do not send their CA. If the system does not trust it, look for its certificate on the node.
 __discover_tls_script: |
-  said=$(timeout 10 openssl s_client -showcerts -port 443 -host "$1" </dev/null 2>/dev/null)
+  said=$(timeout 10 openssl s_client -showcerts -port "$2" -host "$1" </dev/null 2>/dev/null)
   printf '%s\n' "$said"
   case $said in *'Verify return code: 0 '*) exit ;; *'BEGIN CERTIFICATE'*) ;; *) exit ;; esac
   find /etc /usr/local/share/ca-certificates -xdev -type f -size -64k \
@@ -33,6 +35,7 @@ __discover_output: "{{ discover_output | kmsops.fortanix_dsm.dsm_path_on(discove
 # The results of all hosts, and the inventory that is generated from them.
 __discover_found: >-
   {{ hostvars | kmsops.fortanix_dsm.dsm_discovery(
-       ansible_play_hosts_all, discover_groups, discover_config_path, others=__discover_others.results | default([]),
+       ansible_play_hosts_all, discover_groups, __discover_config_path, others=__discover_others.results | default([]),
+       appliance=__discover_appliance.block,
        directory=__discover_directory, output=__discover_output, present=__discover_texts.results | default([]),
        production=__discover_production_hosts, outdated=discover_inventory_outdated, host=discover_files_host, wanted=discover_new_groups) }}

@@ -17,6 +17,7 @@
     expected_serial: "{{ (join_node_serial | length > 0) | ternary(join_node_serial, omit) }}"
     own_version: "{{ __join_node_release.stdout | default(omit, true) }}"
     cluster_version: "{{ (join_node_version | length > 0) | ternary(join_node_version, omit) }}"
+    guest: "{{ join_node_guest }}"
     accept: "{{ join_node_accept }}"
     extra_args: "{{ join_node_extra_args }}"
   delegate_to: "{{ join_node_host }}"

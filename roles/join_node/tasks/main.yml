@@ -9,6 +9,7 @@
   ansible.builtin.set_fact:
     __join_node_started: {}
     __join_node_joined: {}
+    __join_node_waited: 0
 
 - name: Join the node and delete the token
   block:
@@ -21,41 +22,11 @@
       register: __join_node_token
       no_log: true
 
-    - name: Start the join on the node
-      kmsops.fortanix_dsm.cluster_join:
-        peer: "{{ join_node_peer }}"
-        token: "{{ __join_node_token.token }}"
-        token_expires: "{{ __join_node_token.expires | default(omit, true) }}"
-        members: "{{ join_node_members }}"
-        node_name: "{{ join_node_name }}"
-        confirm: "{{ (join_node_confirm | length > 0) | ternary(join_node_confirm, omit) }}"
-        expected_addresses: "{{ [join_node_address] | select | list }}"
-        expected_serial: "{{ (join_node_serial | length > 0) | ternary(join_node_serial, omit) }}"
-        datacenter: "{{ (join_node_datacenter | length > 0) | ternary(join_node_datacenter, omit) }}"
-        own_version: "{{ __join_node_release.stdout | default(omit, true) }}"
-        cluster_version: "{{ (join_node_version | length > 0) | ternary(join_node_version, omit) }}"
-        trial: "{{ (join_node_trial | length > 0) | ternary(join_node_trial, omit) }}"
-        serving: "{{ join_node_serving }}"
-        guest: "{{ join_node_guest }}"
-        accept: "{{ join_node_accept }}"
-        extra_args: "{{ join_node_extra_args }}"
-        timeout: "{{ join_node_timeout }}"
-        wait: false
-      delegate_to: "{{ join_node_host }}"
-      register: __join_node_started
+    - name: Start the join
+      ansible.builtin.import_tasks: start.yml
 
-    - name: Wait until the node appears in Kubernetes
-      kmsops.fortanix_dsm.cluster_wait_for:
-        kubeconfig: "{{ join_node_kubeconfig }}"
-        api_address: "{{ join_node_peer }}"
-        ca_path: "{{ (join_node_node_api_ca | length > 0) | ternary(join_node_node_api_ca, omit) }}"
-        api_host: "{{ (join_node_service_name | length > 0) | ternary(join_node_service_name, omit) }}"
-        condition: node_object
-        node: "{{ join_node_name }}"
-        # Check often, because the label must be set before the database of the node starts.
-        interval: 1
-        timeout: "{{ join_node_object_timeout }}"
-      delegate_to: "{{ join_node_member }}"
+    - name: Wait for the node, and watch its join meanwhile
+      ansible.builtin.import_tasks: await_node.yml
 
     - name: Set the data centre label of the node
       kmsops.fortanix_dsm.datacenter_label:
@@ -122,4 +93,6 @@
       joined_at: "{{ __join_node_joined.joined_at }}"
       version: "{{ __join_node_joined.version }}"
       host: "{{ __join_node_joined.host }}"
+      # Unlike those of the host, these identify the node. A bridge such as docker0 has one address on all hosts.
+      addresses: "{{ (__join_node_joined.node | default({}, true)).addresses | default([]) }}"
       host_id: "{{ (__join_node_joined.node | default({}, true)).host_id | default('', true) }}"

@@ -161,3 +161,26 @@ def test_a_kubeconfig_may_have_any_encoding(tmp_path, pem, encoding):
     contexts = "contexts:\n- name: prod\n  context: {cluster: prod}\ncurrent-context: prod\n"
     (tmp_path / "conf").write_bytes((clusters + contexts).encode(encoding))
     assert node.local_fingerprint(str(tmp_path / "conf"), "/nonexistent") == ca_fingerprint.fingerprint(pem)
+
+
+@pytest.mark.parametrize(
+    ("file", "proves"),
+    [
+        ("kubernetes/manifests/.kubelet-keep", False),
+        ("kubernetes/tmp/kubeadm-backup-manifests/etcd.yaml", False),
+        ("kubernetes/audit-policy.yaml", False),
+        ("kubernetes/manifests/etcd.yaml", True),
+        ("kubernetes/kubelet.conf", True),
+        ("kubernetes/pki/ca.crt", True),
+        ("etcd/README", False),
+        ("etcd/member/wal/0.wal", True),
+        ("cassandra/.keep", False),
+        ("cassandra/lost+found/12", False),
+        ("cassandra/anything/at-all", True),
+    ],
+)
+def test_only_some_files_prove_a_cluster_and_they_are_named(tmp_path, file, proves):
+    (tmp_path / file).parent.mkdir(parents=True)
+    (tmp_path / file).touch()
+    top = str(tmp_path / file.partition("/")[0])
+    assert node.cluster_files([top]) == ({top: [str(tmp_path / file)]} if proves else {})

@@ -20,6 +20,7 @@ OTHER = "correct-horse-battery"
 SCP = BackupConfig.scp
 BACKUP = BackupConfig.backup
 REST = BackupConfig.rest
+AUDIT = {**BACKUP, "scp": {**BACKUP["scp"], "path": "/home/audit"}}
 
 
 class Node(BackupConfig):
@@ -113,14 +114,14 @@ def test_an_unknown_placeholder_is_refused(node: Node) -> None:
         ({"backup": {"backup_mode": "snapshot"}}, "CRON_INVALID"),
         ({"backup": {**BACKUP, "scp": {"server_ip": "192.0.2.50"}}}, "SCP_INCOMPLETE"),
         ({"backup": {**BACKUP, "exclude_auditlog": False}, "dsm_version": "3.26.1"}, "VERSION_TOO_OLD"),
-        ({"audit_backup": BACKUP, "dsm_version": "3.15"}, "VERSION_TOO_OLD"),
+        ({"audit_backup": AUDIT, "dsm_version": "3.15"}, "VERSION_TOO_OLD"),
         (
             {"backup": {**BACKUP, "scp": {**SCP, "authmode": "password"}}, "dsm_version": "4.5.9"},
             "VERSION_TOO_OLD",
         ),
         ({"backup": {**BACKUP, "settings": {"exclude_auditlog": "maybe"}}}, "EXCLUDE_INVALID"),
         ({"backup": {**BACKUP, "cron_schedule": "CRON_TZ=Europe/Paris 10 2 * * *"}}, "CRON_TIME_ZONE"),
-        ({"audit_backup": {**BACKUP, "cron_schedule": "TZ=UTC @daily"}, "dsm_version": "4.31.2"}, "CRON_TIME_ZONE"),
+        ({"audit_backup": {**AUDIT, "cron_schedule": "TZ=UTC @daily"}, "dsm_version": "4.31.2"}, "CRON_TIME_ZONE"),
     ],
 )
 def test_lint_refuses_and_changes_nothing(node: Node, options: dict[str, Any], code: str) -> None:
@@ -141,8 +142,8 @@ def test_all_reasons_come_at_once_and_soft_ones_can_be_accepted(node: Node) -> N
 
 def test_versions_that_are_new_enough_or_unknown_pass(node: Node) -> None:
     full = {**BACKUP, "exclude_auditlog": True, "scp": {**SCP, "authmode": "password"}}
-    assert not node.call(check=True, backup=full, audit_backup=BACKUP, dsm_version="5.4.2031-standin").failed
-    assert not node.call(check=True, backup=full, audit_backup=BACKUP).failed
+    assert not node.call(check=True, backup=full, audit_backup=AUDIT, dsm_version="5.4.2031-standin").failed
+    assert not node.call(check=True, backup=full, audit_backup=AUDIT).failed
 
 
 def test_a_password_that_others_can_read_is_refused_and_put_right_when_accepted(node: Node) -> None:
@@ -271,3 +272,11 @@ def test_a_file_that_was_written_and_not_applied_is_told_also_where_nothing_is_a
     node.call()
     seen = node.call(apply=False, check=True).result
     assert (seen["before"]["applied"], seen["changed"]) == (False, False)
+
+
+@pytest.mark.parametrize(("below", "refused"), [("", True), ("/", True), ("/audit", True), ("-audit", False)])
+def test_audit_backups_among_the_backups_are_refused(node: Node, below: str, refused: bool) -> None:
+    audit = {**BACKUP, "scp": {**BACKUP["scp"], "path": BACKUP["scp"]["path"] + below}}
+    answer = node.call(check=True, audit_backup=audit)
+    assert answer.result.get("error_code") == ("AUDIT_AMONG_BACKUPS" if refused else None)
+    assert not node.call(check=True, audit_backup=audit, accept=["AUDIT_AMONG_BACKUPS"]).failed

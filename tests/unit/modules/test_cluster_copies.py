@@ -8,6 +8,7 @@ from dataclasses import replace
 
 import pytest
 from copies_world import KEYSPACES, ClusterCopies, in_pod, tablestats
+from fake_node import commands
 from worlds import MEMBERS
 
 
@@ -96,3 +97,44 @@ def test_steps_run_before_the_copies_are_read(world):
     assert [argv for _name, argv in world.operations.started] == [["alter", "dc1=0"], ["on", "n 3"]]
     world.operations.ends["replicate"] = 1
     assert world.call().result["error_code"] == "REPLICATION_FAILED" and len(world.operations.started) == 3
+
+
+@pytest.mark.parametrize(
+    ("output", "repaired"),
+    [
+        ("Starting repair command #1 (0b7e), repairing keyspace dsm\n", False),
+        ("Some repair failed\nRepair command #1 finished in 2 seconds\n", False),
+        ("Repair completed successfully\nRepair command #1 finished in 2 seconds\n", True),
+        ("Replication factor is 1. No repair is needed for keyspace 'system_auth'\n", True),
+    ],
+)
+def test_a_repair_counts_only_if_nodetool_says_that_it_has_ended(world, output, repaired):
+    world.operations.outputs["repair"] = output
+    result = world.call(repair=True).result
+    assert result.get("repaired", False) is repaired
+    assert result.get("error_code") == (None if repaired else "REPAIR_FAILED")
+
+
+def test_a_keyspace_without_tables_is_empty_unless_some_node_has_tables_of_it(world):
+    world.answers[in_pod(0, "describecluster")] += "\tscratch -> Replication class: NetworkTopologyStrategy {dc1=3}\n"
+    assert world.call().result["copies"]["keyspaces"]["scratch"]["holders"] == list(MEMBERS)
+    world.answers[in_pod(1, "tablestats")] += tablestats(1, 1).replace("dsm", "scratch")
+    assert world.call().result["copies"]["keyspaces"]["scratch"]["holders"] is None
+
+
+def test_sizes_of_a_whole_keyspace_are_not_those_of_a_table(world):
+    newer = tablestats(0, 0).replace("\t\tTable:", "\tSpace used (live): 9\n\t\tTable:")
+    world.answers[in_pod(2, "tablestats")] = newer
+    assert world.call().result["copies"]["keyspaces"]["dsm"]["holders"] == ["dc1-n1", "dc2-n1"]
+
+
+def test_what_is_not_understood_says_why(world):
+    world.answers[in_pod(1, "tablestats")] = tablestats(0, 7).replace("Memtable data", "Memory")
+    assert "table dsm.one has no line 'Memtable data size'" in world.call().result["problem"]
+
+
+def test_a_ring_that_is_cut_off_after_a_node_is_not_the_ring(world):
+    for pod in range(3):
+        whole = commands(world.here, MEMBERS)[in_pod(0, "status")]
+        world.answers[in_pod(pod, "status")] = whole[: whole.index("UN  203")]
+    assert world.call().result["copies"]["datacenters"] is None

@@ -433,7 +433,8 @@ def test_wrong_use_backup_without_audit_backup(make: Make) -> None:
     world = make(BackupConfig)
     answer = refused(world, ["AUDIT_LOG_LOST"], backup={**BackupConfig.backup, "exclude_auditlog": True})
     assert "audit_backup" in answer.result["remedy"]
-    both = {"backup": {**BackupConfig.backup, "exclude_auditlog": True}, "audit_backup": BackupConfig.backup}
+    audit = {**BackupConfig.backup, "scp": {**BackupConfig.backup["scp"], "path": "/home/audit"}}
+    both = {"backup": {**BackupConfig.backup, "exclude_auditlog": True}, "audit_backup": audit}
     assert not world.call(check=True, **both).failed
 
 

@@ -21,7 +21,7 @@ WITHOUT_INVENTORY = {"awx_setup.yml", "read_only_probe.yml", "simulate_quorum.ym
 #: starts with cluster_status, which checks the inventory
 REPORT = "report_failover.yml"
 #: for an inventory that is not complete yet
-FIRST_DAY = {"check_setup.yml", "discover.yml"}
+FIRST_DAY = {"check_appliance.yml", "check_setup.yml", "discover.yml"}
 #: imported by playbooks that have checked the inventory or need none
 IMPORTED = {"ask_members.yml", "observe.yml"}
 #: run on hosts of any group, and refuse every --limit

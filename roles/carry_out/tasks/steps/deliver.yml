@@ -14,6 +14,8 @@
     backup: "{{ __carry_out_recovery_backup }}"
     audit_backup: "{{ __dsm_options.dsm_recovery_audit_backup | default(dsm_recovery_audit_backup) | default({'state': 'absent'}, true) }}"
     apply: false
+    # The task before has judged these settings.
+    accept: [AUDIT_AMONG_BACKUPS]
   delegate_to: "{{ __carry_out_member }}"
   loop: "{{ __carry_out_step.others }}"
   loop_control:

@@ -36,5 +36,5 @@
         joined_at: "{{ join_node_result.joined_at }}"
         version: "{{ join_node_result.version | default('', true) }}"
         platform_id: "{{ __carry_out_step.machine }}"
-        addresses: "{{ join_node_result.host.addresses }}"
+        addresses: "{{ join_node_result.addresses }}"
         host_id: "{{ join_node_result.host_id }}"

@@ -1,0 +1,66 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Without an inventory: ansible-playbook -i dsm1.example.com,dr1.example.com, --become kmsops.fortanix_dsm.check_appliance
+- name: Check the inventory
+  ansible.builtin.import_playbook: check_inventory.yml
+  vars:
+    dsm_needed_groups: ["{{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(__dsm_nodes_group, []) | first }}"]
+    dsm_runs_on: "{{ dsm_needed_groups }}"
+
+- name: Compare the appliances with what the collection assumes
+  hosts: "{{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(__dsm_nodes_group, __dsm_groups.values() | list + [__dsm_home_nodes_group]) | join(':') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  vars_files: [vars/hosts.yml, vars/setup.yml]
+  vars:
+    __dsm_answers_name: appliance-answers.json
+  tasks:
+    - name: Read how the host works
+      kmsops.fortanix_dsm.appliance_info:
+        config_path: "{{ dsm_config_path | default(omit, true) }}"
+        store_path: "{{ dsm_store_path | default(omit, true) }}"
+      ignore_unreachable: true
+      failed_when: false
+      register: __dsm_appliance_read
+
+    - name: Find out where DSM delivers its backups
+      ansible.builtin.set_fact:
+        __dsm_delivery_paths: "{{ (hostvars | kmsops.fortanix_dsm._appliance_read(ansible_play_hosts_all)).delivery_paths }}"
+      run_once: true
+
+    - name: List the deliveries
+      kmsops.fortanix_dsm.appliance_info:
+        deliveries: "{{ __dsm_delivery_paths }}"
+        store_path: "{{ dsm_store_path | default(omit, true) }}"
+      ignore_unreachable: true
+      failed_when: false
+      when:
+        - __dsm_delivery_paths | length > 0
+        - not __dsm_appliance_read.answers.installed | default(true)
+      register: __dsm_deliveries_read
+
+    - name: Report
+      run_once: true
+      block:
+        - name: Compare the answers with the guesses
+          ansible.builtin.set_fact:
+            __dsm_appliance_report: "{{ hostvars | kmsops.fortanix_dsm._appliance_read(ansible_play_hosts_all) }}"
+
+        - name: Fail if no appliance has answered
+          ansible.builtin.fail:
+            msg: >-
+              NO_APPLIANCE: no host that has sdkms-cluster was read. {{ __dsm_appliance_report.unread | join('; ') }}
+              What to do: name a member of the cluster and the DR node, and add --become.
+          when: not __dsm_appliance_report.has_nodes
+
+        - name: Write the answers to a file
+          ansible.builtin.import_tasks: private/write_answers.yml
+
+        - name: Show the result
+          ansible.builtin.debug:
+            msg: "{{ __dsm_appliance_report.summary }}"
+
+        - name: Show the settings
+          ansible.builtin.debug:
+            msg: "{{ __dsm_appliance_report.to_paste + __dsm_answers_told }}"

@@ -1,0 +1,28 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Tasks for the report in __dsm_appliance_report.
+- name: Show details of each guess
+  ansible.builtin.debug:
+    msg: "{{ __dsm_appliance_report.details }}"
+
+- name: Write the file with the answers
+  when: not ansible_check_mode
+  delegate_to: "{{ __dsm_answers_host }}"
+  become: false
+  vars:
+    ansible_become: false
+  block:
+    - name: Create the directory for reports
+      ansible.builtin.file:
+        path: "{{ __dsm_answers_path | dirname }}"
+        state: directory
+        mode: '0755'
+      when: dsm_report_directory | default('', true) | length > 0
+
+    - name: Write the answers
+      ansible.builtin.copy:
+        content: "{{ __dsm_appliance_report.file }}"
+        dest: "{{ __dsm_answers_path }}"
+        mode: '0600'
+      diff: false

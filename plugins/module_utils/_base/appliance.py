@@ -1,0 +1,173 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The variable ``dsm_appliance``: its values with their defaults, and what is wrong with them. Pure."""
+
+from __future__ import annotations
+
+import difflib
+import re
+import typing as t
+
+from . import guesses
+from .reasons import Reason
+
+VARIABLE = "dsm_appliance"
+#: Placeholders in the arguments of ``sdkms-cluster``, for the host on which it runs
+PLACEHOLDERS = ("address", "prefix", "node")
+PLACEHOLDER = re.compile(r"\{([a-z][a-z0-9_]*)\}")
+_PASSWORD_OPTION = re.compile(r"(-pw|--password)(=|$)")
+_SECRET_NAME = re.compile(r"(PASS(WORD|PHRASE)?|SECRET|TOKEN|CREDENTIALS?|(^|_)(API_?)?KEY|(^|_)PIN)$", re.IGNORECASE)
+_LOGIN_IN_URL = re.compile(r"://[^/@]*:[^/@]*@")
+_NAME = re.compile(r"([a-z0-9]([-a-z0-9]*[a-z0-9])?)?")
+_LABEL = re.compile(r"[\w./-]+=[\w.-]+", re.ASCII)
+_ENVIRONMENT_NAME = re.compile(r"[A-Za-z_]\w*", re.ASCII)
+
+
+class Appliance(t.NamedTuple):
+    """How the appliances of a site work. :mod:`.guesses` explains each field."""
+
+    state_paths: tuple[str, ...]
+    database_path: str
+    namespace: str
+    database_pods: str
+    backend_label: str
+    database_container: str
+    nodetool: tuple[str, ...]
+    nodetool_login: tuple[str, ...]
+    api_port: int
+    service_port: int
+    create_args: tuple[str, ...]
+    join_args: tuple[str, ...]
+    remove_args: tuple[str, ...]
+    remove_dead_args: tuple[str, ...]
+    reset_args: tuple[str, ...]
+    environment: t.Mapping[str, str]
+    umask: str
+    directory: str
+    recovery_config_path: str
+    virtual_address: bool
+    backend_starts_empty: bool
+
+    @property
+    def cluster_paths(self) -> list[str]:
+        """All directories that have the state of a cluster."""
+        return list(dict.fromkeys([*self.state_paths, self.database_path]))
+
+    @property
+    def port_of_service(self) -> int:
+        """The port of the API under the service name."""
+        return self.service_port or self.api_port
+
+    def changes(self) -> dict[str, t.Any]:
+        """Return the keys that differ from their defaults, as plain values."""
+        changed = {key: value for key, value in self._asdict().items() if value != guesses.KEYS[key].default}
+        return {key: list(value) if isinstance(value, tuple) else value for key, value in changed.items()}
+
+
+ASSUMED = Appliance(**{key: guess.default for key, guess in guesses.KEYS.items()})
+
+
+def read(given: t.Any) -> Appliance:
+    """Return the settings. Keys that are missing, or that :func:`problems` refuses, have their defaults."""
+    if not isinstance(given, t.Mapping):
+        return ASSUMED
+    known = {key: value for key, value in given.items() if key in guesses.KEYS and value is not None}
+    return ASSUMED._replace(**{key: _value(key, value) for key, value in known.items() if not _mistake(key, value)})
+
+
+def problems(given: t.Any) -> list[Reason]:
+    """Return what is wrong with the keys of the variable. Messages contain no values."""
+    found = []
+    for key, value in given.items() if isinstance(given, t.Mapping) else ():
+        if key not in guesses.KEYS:
+            near = difflib.get_close_matches(str(key), guesses.KEYS, 1, 0.6)
+            remedy = f"Did you mean {near[0]}?" if near else "use the keys in docs/guesses.md"
+            found.append(Reason("VARIABLE_UNKNOWN", f"{VARIABLE} has no key {key}", remedy))
+        elif value is not None and (mistake := _mistake(key, value)):
+            found.append(Reason("VARIABLE_TYPE", f"{named(key)} {mistake}", "correct it as docs/guesses.md shows"))
+    return found
+
+
+def named(*keys: str) -> str:
+    """Return keys as messages name them, such as ``dsm_appliance.umask or dsm_appliance.directory``."""
+    *others, last = (f"{VARIABLE}.{key}" for key in keys)
+    return f"{', '.join(others)} or {last}" if others else last
+
+
+def _value(key: str, value: t.Any) -> t.Any:
+    kind = guesses.KEYS[key].kind
+    if kind in (guesses.PATHS, guesses.WORDS):
+        return tuple(str(word) for word in value)
+    if kind == guesses.MAPPING:
+        return {str(name): str(text) for name, text in value.items()}
+    if kind == guesses.PORT:
+        return int(value)
+    return value if kind == guesses.FLAG else str(value)
+
+
+def _mistake(key: str, value: t.Any) -> str:
+    """Return why a key cannot have a value, or an empty text."""
+    guess = guesses.KEYS[key]
+    if guess.kind == guesses.FLAG:
+        return "" if isinstance(value, bool) else "must be true or false"
+    if guess.kind == guesses.PORT:
+        is_number = bool(re.fullmatch(r"[0-9]{1,5}", str(value)))
+        is_port = is_number and (0 < int(value) < 65536 or int(value) == guess.default)
+        return "" if is_port else "must be the number of a port"
+    if guess.kind == guesses.MAPPING:
+        return _mistake_in_environment(value)
+    if guess.kind in (guesses.PATHS, guesses.WORDS):
+        return _mistake_in_list(guess, value)
+    if not isinstance(value, str):
+        return "must be a text: put it in quotes"
+    if guess.kind == guesses.PATH:
+        return "" if _is_path(value) or value == guess.default else "must be an absolute path"
+    return _mistake_in_text(key, value)
+
+
+def _mistake_in_environment(value: t.Any) -> str:
+    if not isinstance(value, t.Mapping) or not all(_ENVIRONMENT_NAME.fullmatch(str(name)) for name in value):
+        return "must be a dictionary with the names of variables"
+    if any(_SECRET_NAME.search(str(name)) or _LOGIN_IN_URL.search(str(text)) for name, text in value.items()):
+        return "has a secret, which would show in logs: let a script on the node read it from a file"
+    return "" if all(map(_is_word, value.values())) else "must have one line of plain ASCII for each variable"
+
+
+def _mistake_in_list(guess: guesses.Guess, value: t.Any) -> str:
+    if not isinstance(value, (list, tuple)) or not all(map(_is_word, value)):
+        return "must be a list, with one line of plain ASCII in each entry"
+    words = [str(word) for word in value]
+    if guess.default and not words:
+        return "must not be empty"
+    if guess.kind == guesses.PATHS:
+        return "" if all(map(_is_path, words)) else "must be a list of absolute paths"
+    if guess.name.startswith("nodetool"):
+        has_password = any(map(_PASSWORD_OPTION.match, words))
+        return "has a password, which would show in logs: name its file with -pwf" if has_password else ""
+    used = {name for word in words for name in PLACEHOLDER.findall(word)}
+    return "" if used <= set(PLACEHOLDERS) else "knows only the placeholders {address}, {prefix} and {node}"
+
+
+def _mistake_in_text(key: str, value: str) -> str:
+    if key == "umask":
+        return "" if re.fullmatch(r"0?[0-7]{3}", value) else 'must have octal digits, such as "0022"'
+    if key == "backend_label":
+        return "" if _LABEL.fullmatch(value) else "must be written as key=value"
+    if key != "database_pods":
+        return "" if _NAME.fullmatch(value) else "must be a name in Kubernetes"
+    try:
+        re.compile(value)
+    except re.error:
+        return "must be a regular expression"
+    return "" if value else "must not be empty"
+
+
+def _is_word(value: t.Any) -> bool:
+    is_plain = isinstance(value, (str, int)) and not isinstance(value, bool)
+    return is_plain and str(value).isascii() and str(value).isprintable()
+
+
+def _is_path(value: str) -> bool:
+    return value.startswith("/") and value.isprintable()

@@ -1,0 +1,35 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Concludes from the answers of all database nodes which of them hold each keyspace. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+#: Whether a node has data of each keyspace with tables, or None if its answer is missing
+Filled = t.Optional[t.Mapping[str, bool]]
+
+
+def of_keyspaces(
+    replication: t.Mapping[str, t.Mapping[str, int]], nodes: t.Mapping[str, Filled]
+) -> dict[str, dict[str, t.Any]]:
+    """Return the ``replication`` and the ``holders`` of each keyspace, each None if it is unknown."""
+    listed = {name for filled in nodes.values() for name in filled or ()}
+    return {
+        name: {
+            "replication": {place or "*": number for place, number in replication.get(name, {}).items()} or None,
+            "holders": _holders(name, nodes),
+        }
+        for name in sorted(listed | set(replication))
+    }
+
+
+def _holders(keyspace: str, nodes: t.Mapping[str, Filled]) -> list[str] | None:
+    """Return the nodes with data of a keyspace. If it is empty or has no tables, every node has all of it."""
+    answers = {node: filled for node, filled in nodes.items() if filled is not None}
+    agree_on_tables = len({keyspace in filled for filled in answers.values()}) == 1
+    if len(answers) < len(nodes) or not agree_on_tables:
+        return None
+    return sorted(node for node, filled in answers.items() if filled.get(keyspace)) or sorted(nodes)

@@ -1,0 +1,205 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Asks a host everything that shows whether the guesses about appliances hold. Changes nothing.
+
+The answers stay as the tools printed them, so that they can be replayed through the parsers. They have no secrets.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import typing as t
+
+from .._api import health
+from .._api.client import Api, Endpoint
+from .._base import certificate, names
+from .._base.appliance import ASSUMED, Appliance
+from .._base.errors import DsmError
+from .._base.module import Shell
+from .._cluster import ca_fingerprint, kubectl, node, pod_roles
+from .._cluster.model import BACKEND, DATABASE, Pod
+from . import survey_disk, vendor, vendor_help
+from .workloads import Workloads, without_secrets
+
+Answer = t.Dict[str, t.Any]
+
+#: Runs in a container. Of a file with logins, it prints the name of the first user, and never a password.
+SEARCH = "; ".join(
+    (
+        'for file in "$CASSANDRA_HOME"/bin/nodetool /opt/*/bin/nodetool /opt/*/*/bin/nodetool /usr/*/*/bin/nodetool',
+        'do [ -x "$file" ] && echo "program $file"; done',
+        'for place in "$CASSANDRA_CONF" /etc/cassandra* /etc/cassandra*/* /opt/*/conf',
+        "do file=$place/jmxremote.password",
+        '[ -r "$file" ] && while read -r user password || [ -n "$password" ]',
+        'do case $user in ""|"#"*) password=;; *) [ -n "$password" ] && echo "login $file $user"; break;; esac',
+        'done <"$file"; done; true',
+    )
+)
+_USUAL_PORTS = (443, 8443)
+_PEM = re.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")
+_LONGEST = 500_000
+
+
+class Survey:
+    """Body of ``appliance_info``."""
+
+    def __init__(self, shell: Shell) -> None:
+        self._shell, self._params, self._settings = shell, shell.params, shell.appliance
+        self._host = shell.host_identity()
+
+    def answers(self) -> Answer:
+        """Return all answers of this host."""
+        system = re.search(r'^PRETTY_NAME="?([^"\n]*)', survey_disk.text_of("/etc/os-release"), re.MULTILINE)
+        found = {
+            "host": self._host.name,
+            "system": system.group(1) if system else "",
+            "python": self._host.python,
+            "root": os.geteuid() == 0,
+            "umask": self._run("sh", "-c", "umask")["stdout"].strip(),
+            "addresses": self._host.every_address,
+            "interfaces": self._run("ip", "-o", "addr", "show")["stdout"],
+            "file_systems": survey_disk.file_systems(),
+            "installed": self._run("sh", "-c", "command -v sdkms-cluster")["rc"] == 0,
+            "is_store": os.path.isdir(self._params["store_path"]),
+            "deliveries": {path: survey_disk.deliveries(path) for path in self._params["deliveries"]},
+        }
+        return {**found, **self._of_node()} if found["installed"] else found
+
+    def _of_node(self) -> Answer:
+        paths = self._settings.cluster_paths
+        found: Answer = {
+            "state": node.files_of(node.cluster_files(paths)),
+            "files": sorted({path for top in (*paths, *survey_disk.DATA_ROOTS[:1]) for path in survey_disk.below(top)}),
+            "data": survey_disk.data_directories(paths),
+            "vendor_programs": survey_disk.names_in(survey_disk.VENDOR_DIRECTORY),
+            "login_variables": survey_disk.login_variables(),
+            "configs": survey_disk.configs([self._params["config_path"], self._settings.recovery_config_path]),
+        }
+        if node.present_state([self._params["kubeconfig"]]):
+            return {**found, **self._of_member()}
+        if not found["state"] and not any(found["data"].values()):
+            found["help"] = {name: vendor.help_of(self._shell, name) for name in vendor_help.ALWAYS}
+            found["help"]["sdkms-cluster"] = vendor.help_of(self._shell)
+        return found
+
+    def _of_member(self) -> Answer:
+        found: Answer = {"kubectl": {"nodes": self._get("nodes")}}
+        if found["kubectl"]["nodes"]["rc"] != 0:
+            return found
+        found["kubectl"]["pods"] = self._get("pods")
+        if self._params["thorough"]:
+            found["kubectl"]["cronjobs"] = self._get("cronjobs")
+            columns = "custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name"
+            found["secret_names"] = self._kubectl("get", "secrets", "--all-namespaces", "-o", columns)["stdout"]
+        try:
+            workloads = Workloads(found["kubectl"]["pods"]["stdout"])
+            members = kubectl.parse_nodes(found["kubectl"]["nodes"]["stdout"])
+        except DsmError:
+            return found
+        settings = workloads.recognised(self._settings)
+        me = next((one for one in members if one.answers_to([self._host.name, *self._host.addresses])), members[0])
+        database = [pod for pod in workloads.of(DATABASE, settings) if pod.ready]
+        if database:
+            found.update(self._of_database(min(database, key=lambda pod: pod.node != me.name), workloads))
+        ports = [port for pod in workloads.of(BACKEND, settings) for port in workloads.api_ports(pod)]
+        address = self._params["api_address"] or next(iter(me.addresses), me.name)
+        return {**found, **self._of_api(address, ports, [one.name for one in members])}
+
+    # -- the database -------------------------------------------------------------------------------------------------
+
+    def _of_database(self, pod: Pod, workloads: Workloads) -> Answer:
+        """Try ways to run nodetool until one works, and ask it."""
+        attempts: list[Answer] = []
+        for settings in self._ways(pod, workloads, attempts):
+            way = {key: getattr(settings, key) for key in ("database_container", "nodetool", "nodetool_login")}
+            words = pod_roles.nodetool_in(pod, settings)
+            attempts.append({**way, **self._kubectl(*words, "status")})
+            if attempts[-1]["rc"] == 0:
+                others = ("version", "describecluster", "tablestats") if self._params["thorough"] else ()
+                return {"attempts": attempts, "nodetool": {name: self._kubectl(*words, name) for name in others}}
+        return {"attempts": attempts}
+
+    def _ways(self, pod: Pod, workloads: Workloads, attempts: t.Sequence[Answer]) -> t.Iterator[Appliance]:
+        """Yield settings to try. Each depends on the error of the last of the ``attempts``."""
+        for container in dict.fromkeys([self._settings.database_container, *workloads.containers(pod)]):
+            given = self._settings._replace(database_container=container)
+            yield given
+            is_likely = container or len(workloads.containers(pod)) < 2
+            searched = self._kubectl(*pod_roles.in_container(pod, container), "sh", "-c", SEARCH) if is_likely else {}
+            lines = [line.split() for line in searched.get("stdout", "").splitlines()]
+            programs = [(words[1],) for words in lines if len(words) == 2 and words[0] == "program"]
+            logins = [("-u", words[2], "-pwf", words[1]) for words in lines if len(words) == 3 and words[0] == "login"]
+            for program in dict.fromkeys([given.nodetool, ASSUMED.nodetool, *programs]):
+                if program != given.nodetool:
+                    yield given._replace(nodetool=program)
+                if "nodetool_login" in pod_roles.causes(attempts[-1]["stderr"] + attempts[-1]["stdout"]):
+                    yield from (given._replace(nodetool=program, nodetool_login=login) for login in logins)
+
+    # -- the API ------------------------------------------------------------------------------------------------------
+
+    def _of_api(self, address: str, of_pods: t.Iterable[int], nodes: t.Sequence[str]) -> Answer:
+        """Find the port of the API, and read its certificates and where its name leads."""
+        ports: list[Answer] = []
+        for port in dict.fromkeys([self._settings.api_port, *_USUAL_PORTS, *of_pods]):
+            endpoint = Endpoint(address, port, self._params["api_host"])
+            answer = Api(endpoint, self._params["ca_path"], 5.0, self._params["ca_pem"]).ask_health("plain")
+            is_api = answer.status in (204, 503) or answer.failure in health.NOT_VERIFIED
+            ports.append({"port": port, "status": answer.status, "failure": answer.failure, "is_api": is_api})
+            if is_api:
+                return {"ports": ports, **self._of_service(address, port, nodes)}
+        return {"ports": ports}
+
+    def _of_service(self, address: str, port: int, nodes: t.Sequence[str]) -> Answer:
+        unnamed = self._certificates(address, port, "-noservername")
+        shown = (name for name in certified_names(unnamed) if "." in name and "*" not in name)
+        others = (one for one in shown if not names.address(one) and not names.matching(one, nodes))
+        name = self._params["api_host"] or next(others, "")
+        if not name:
+            return {"certificates": {"": unnamed}}
+        addresses = node.resolve(name)
+        tried = dict.fromkeys([self._settings.port_of_service, port, ASSUMED.api_port] if addresses else ())
+        open_port = next((one for one in tried if node.try_connection(name, one).outcome == "open"), None)
+        return {
+            "certificates": {"": unnamed, name: self._certificates(address, port, "-servername", name)},
+            "service": {"name": name, "addresses": addresses, "port": open_port},
+        }
+
+    def _certificates(self, address: str, port: int, *options: str) -> list[str]:
+        """Return the certificates that a server shows. The rest of the output has the keys of the session."""
+        place = f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
+        return _PEM.findall(self._run("openssl", "s_client", "-showcerts", "-connect", place, *options)["stdout"])
+
+    # -- commands -----------------------------------------------------------------------------------------------------
+
+    def _get(self, kind: str) -> Answer:
+        answer = self._kubectl("get", kind, "--all-namespaces", "-o", "json", cut=False)
+        return {**answer, "stdout": without_secrets(answer["stdout"])}
+
+    def _kubectl(self, *arguments: str, cut: bool = True) -> Answer:
+        answer = self._run("kubectl", *arguments, environ={"KUBECONFIG": self._params["kubeconfig"]})
+        return {**answer, "stdout": answer["stdout"][:_LONGEST]} if cut else answer
+
+    def _run(self, *argv: str, environ: t.Mapping[str, str] | None = None) -> Answer:
+        """Return ``rc``, ``stdout`` and ``stderr`` of a command. ``rc`` is None if it did not start, or did not end."""
+        try:
+            done = self._shell.runner.run(
+                argv,
+                timeout=self._params["timeout"],
+                check=False,
+                environ=environ or self._settings.environment,
+                reading=True,
+            )
+        except DsmError as error:
+            return {"rc": None, "stdout": "", "stderr": error.message}
+        return {"rc": done.rc, "stdout": done.stdout, "stderr": done.stderr[:2000]}
+
+
+def certified_names(pems: t.Sequence[str]) -> tuple[str, ...]:
+    """Return the names in the first of these certificates."""
+    try:
+        return certificate.read(ca_fingerprint.der_of(pems[0])).names
+    except (IndexError, ValueError):
+        return ()

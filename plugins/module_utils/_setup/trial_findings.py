@@ -1,0 +1,79 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Says what a cluster that was created on the DR node, and wiped again, has shown about the guesses. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._base import names
+from .._base.appliance import ASSUMED
+from .._cluster.model import BACKEND
+from . import appliance_findings, site_findings
+from .appliance_answers import DIFFERS, EXPECTED, UNKNOWN, Answers, Data, Finding
+
+#: Keys that are right if ``create`` and ``reset`` have worked
+_TRIED = ("create_args", "reset_args", "environment", "umask", "directory")
+#: Guesses that only production, or a backup of it, can show
+_UNTRIED = ("join_args", "remove_args", "remove_dead_args", "other_subnet", "labels", "restored_certificate")
+
+
+def findings(answers: Answers) -> t.Iterator[Finding]:
+    """Yield the findings. The ``test`` of the answers has the host ``after`` its reset, and times in seconds."""
+    test = answers.content["test"]
+    for finding in (*appliance_findings.of_cluster(answers), *site_findings.of_cluster(answers)):
+        needs_data = finding.name == "api_port" and not answers.settings.backend_starts_empty
+        yield finding._replace(verdict=UNKNOWN) if needs_data and answers.api_port is None else finding
+    yield from (Finding(key, EXPECTED, "create and reset have worked") for key in _TRIED)
+    yield _addresses(answers, test["after"])
+    yield _backend(answers)
+    yield _new_cluster(answers, test)
+    yield _empty_again(test["after"])
+    yield from (Finding(name, UNKNOWN, "it takes production to show that") for name in _UNTRIED)
+
+
+def _addresses(answers: Answers, after: Data) -> Finding:
+    held = names.spellings(address for node in answers.nodes for address in node["addresses"])
+    of_nodes = names.spellings(address for node in answers.listed for address in node.addresses)
+    taken = sorted((held - of_nodes) & answers.service_addresses)
+    if taken:
+        seen = f"the new cluster has taken {', '.join(taken)}: give it a file without that address (docs/appliance.md)"
+        return Finding("recovery_config_path", DIFFERS, seen)
+    added = sorted(held - names.spellings(after["addresses"]))
+    return Finding("recovery_config_path", EXPECTED, f"the cluster has added {', '.join(added) or 'no address'}")
+
+
+def _backend(answers: Answers) -> Finding:
+    pods = answers.workloads.of(BACKEND, answers.recognised) if answers.workloads else []
+    if any(pod.ready for pod in pods):
+        return Finding("backend_starts_empty", EXPECTED, "the back end became ready")
+    seen = "the back end was not ready"
+    is_known = answers.settings.backend_starts_empty != ASSUMED.backend_starts_empty
+    return (
+        Finding("backend_starts_empty", EXPECTED, seen)
+        if is_known
+        else Finding("backend_starts_empty", DIFFERS, seen, False)
+    )
+
+
+def _new_cluster(answers: Answers, test: Data) -> Finding:
+    health: Data = next((one for one in answers.member.get("ports", ()) if one["is_api"]), {})
+    shown = site_findings.read_certificate(answers.member.get("certificates", {}).get("", ()))
+    seen = f"the cluster was complete after {test['created_in']:.0f} s"
+    if not health:
+        return Finding("new_cluster", UNKNOWN, f"{seen}, and its API did not answer")
+    if test["started_in"] is not None:
+        seen += f", and DSM answered {test['started_in']:.0f} s later"
+    seen += f". Its certificate is from {shown.issuer}" if shown else ". Its certificate"
+    if health["failure"]:
+        return Finding("new_cluster", EXPECTED, f"{seen} and is not trusted, which is enough until a restore")
+    return Finding("new_cluster", EXPECTED, f"{seen} and is trusted, and its health is {health['status']}")
+
+
+def _empty_again(after: Data) -> Finding:
+    left = [*after["state"], *after["data"]["database"], *after["data"]["etcd"]]
+    if left:
+        return Finding("empty_node", DIFFERS, f"the reset has left {', '.join(left)}: check dsm_appliance.reset_args")
+    return Finding("empty_node", EXPECTED, "the reset has left no data")

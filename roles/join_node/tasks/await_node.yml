@@ -1,0 +1,24 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Only a member sees the node appear, and only the node sees its command fail. So they are asked in turn.
+- name: Wait until the node appears in Kubernetes
+  kmsops.fortanix_dsm.cluster_wait_for:
+    kubeconfig: "{{ join_node_kubeconfig }}"
+    api_address: "{{ join_node_peer }}"
+    ca_path: "{{ (join_node_node_api_ca | length > 0) | ternary(join_node_node_api_ca, omit) }}"
+    api_host: "{{ (join_node_service_name | length > 0) | ternary(join_node_service_name, omit) }}"
+    condition: node_object
+    node: "{{ join_node_name }}"
+    # Check often, because the label must be set before the database of the node starts.
+    interval: 1
+    timeout: "{{ __join_node_turn }}"
+  delegate_to: "{{ join_node_member }}"
+  register: __join_node_appeared
+  failed_when:
+    - __join_node_appeared is failed
+    - __join_node_appeared.error_code | default('') != 'TIMED_OUT'
+
+- name: Look after the join
+  ansible.builtin.include_tasks: watch.yml
+  when: __join_node_appeared.error_code is defined

@@ -1,0 +1,26 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Start the join on the node
+  kmsops.fortanix_dsm.cluster_join:
+    peer: "{{ join_node_peer }}"
+    token: "{{ __join_node_token.token }}"
+    token_expires: "{{ __join_node_token.expires | default(omit, true) }}"
+    members: "{{ join_node_members }}"
+    node_name: "{{ join_node_name }}"
+    confirm: "{{ (join_node_confirm | length > 0) | ternary(join_node_confirm, omit) }}"
+    expected_addresses: "{{ [join_node_address] | select | list }}"
+    expected_serial: "{{ (join_node_serial | length > 0) | ternary(join_node_serial, omit) }}"
+    datacenter: "{{ (join_node_datacenter | length > 0) | ternary(join_node_datacenter, omit) }}"
+    own_version: "{{ __join_node_release.stdout | default(omit, true) }}"
+    cluster_version: "{{ (join_node_version | length > 0) | ternary(join_node_version, omit) }}"
+    trial: "{{ (join_node_trial | length > 0) | ternary(join_node_trial, omit) }}"
+    serving: "{{ join_node_serving }}"
+    guest: "{{ join_node_guest }}"
+    accept: "{{ join_node_accept }}"
+    extra_args: "{{ join_node_extra_args }}"
+    timeout: "{{ join_node_timeout }}"
+    wait: false
+    watch: "{{ __join_node_waited | int > 0 }}"
+  delegate_to: "{{ join_node_host }}"
+  register: __join_node_started

@@ -1,0 +1,129 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verdicts about recorded answers of appliances, and the page of guesses."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import appliance, guesses
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import appliance_answers, appliance_report
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup.appliance_answers import (
+    DIFFERS,
+    EXPECTED,
+    Finding,
+)
+
+ROOT = Path(__file__).resolve().parents[3]
+RECORDED = ROOT / "tests/unit/fixtures/recorded/appliance"
+SIMULATED = RECORDED / "simulated_contrary.json"
+
+
+@pytest.fixture
+def content() -> dict[str, Any]:
+    return dict(json.loads(SIMULATED.read_text("utf-8")))
+
+
+def finding(content: dict[str, Any], name: str) -> Finding:
+    return next(one for one in appliance_report.findings(content) if one.name == name)
+
+
+def production_config(content: dict[str, Any]) -> dict[str, Any]:
+    return next(one for one in content["hosts"]["dc1-n1"]["configs"] if one["backups"])
+
+
+def test_the_page_is_current() -> None:
+    assert (ROOT / "docs/guesses.md").read_text("utf-8") == appliance_report.page(), "run make guesses"
+
+
+@pytest.mark.parametrize("path", sorted(RECORDED.glob("*.json")), ids=lambda path: path.stem)
+def test_all_of_a_recording_is_understood(path: Path) -> None:
+    recorded = json.loads(path.read_text("utf-8"))
+    results = appliance_answers.replayed(recorded["hosts"])
+    assert results
+    assert [result for result in results if result[2]] == []
+    block = yaml.safe_load("\n".join(appliance_report.block(recorded, appliance_report.findings(recorded)))) or {}
+    assert appliance.problems(block.get("dsm_appliance")) == []
+
+
+def test_each_guess_gets_a_verdict_even_without_answers(content: dict[str, Any]) -> None:
+    assert [one.name for one in appliance_report.findings({**content, "hosts": {}})] == list(guesses.BY_NAME)
+
+
+def test_the_replay_fails_at_an_output_that_is_not_understood(content: dict[str, Any], tmp_path: Path) -> None:
+    content["hosts"]["dc1-n1"]["nodetool"]["tablestats"]["stdout"] = (
+        "Keyspace: dsm\n\t\tTable: keys\n----------------\n"
+    )
+    (tmp_path / "answers.json").write_text(json.dumps(content))
+    argv = [sys.executable, ROOT / "tests/replay-appliance", tmp_path / "answers.json"]
+    done = subprocess.run(argv, capture_output=True, text=True, check=False)
+    assert done.returncode == 1, done.stderr
+    assert "dc1-n1: nodetool status: understood" in done.stdout
+    assert "table dsm.keys has no line 'Space used (live)'" in done.stdout
+
+
+def test_a_value_that_only_a_person_knows_is_marked_as_unknown(content: dict[str, Any]) -> None:
+    content["hosts"]["dr1"]["help"]["create"] = "usage: sdkms-cluster create --self IP --config FILE --site NAME\n"
+    found = appliance_report.findings(content)
+    assert "--site NAME" in finding(content, "create_args").seen
+    assert "  # create_args: UNKNOWN, see docs/guesses.md" in appliance_report.block(content, found)
+
+
+def test_a_login_that_was_not_found_leaves_the_container_known(content: dict[str, Any]) -> None:
+    content["hosts"]["dc1-n1"]["attempts"].pop()
+    assert finding(content, "database_container").value == "database"
+    assert finding(content, "nodetool_login")[1::2] == (DIFFERS, None)
+
+
+def test_a_path_from_a_host_stays_text(content: dict[str, Any]) -> None:
+    content["hosts"]["dc1-n1"]["data"]["database"] = ["/data/{{ 7 * 7 }}"]
+    lines = appliance_report.block(content, appliance_report.findings(content))
+    assert '  database_path: !unsafe "/data/{{ 7 * 7 }}"' in lines
+
+
+def test_of_two_files_that_look_alike_none_is_chosen(content: dict[str, Any]) -> None:
+    content["hosts"]["dc1-n1"]["configs"].append({**production_config(content), "path": "/root/config.yaml"})
+    assert finding(content, "config_path").value is None
+    assert "/root/config.yaml" in finding(content, "config_path").seen
+
+
+def test_an_address_that_no_member_holds_is_not_virtual(content: dict[str, Any]) -> None:
+    member = content["hosts"]["dc1-n1"]
+    member["addresses"].remove("192.0.2.60")
+    content["service_address"] = "192.0.2.60"
+    assert finding(content, "recovery_config_path").verdict == DIFFERS
+    content["hosts"].update({name: {**member, "host": name} for name in ("dc2-n1", "dc3-n1")})
+    assert finding(content, "virtual_address").value is False
+    assert finding(content, "recovery_config_path").verdict == EXPECTED
+
+
+def test_audit_backups_in_the_same_directory_are_found(content: dict[str, Any]) -> None:
+    backups = production_config(content)["backups"]
+    backups["auditBackup"] = backups["backup"]
+    assert finding(content, "audit_backups").verdict == DIFFERS
+    assert finding({**content, "backup_exclude": ["audit*"]}, "audit_backups").verdict == EXPECTED
+
+
+@pytest.mark.parametrize(("times", "verdict"), [((0, 3600, 7200), EXPECTED), ((0, 5, 9, 3600, 3604, 3611), DIFFERS)])
+def test_parts_that_arrive_together_are_noticed(content: dict[str, Any], times: tuple[int, ...], verdict: str) -> None:
+    entries = [{"name": f"backup-{time}", "bytes": 1, "time": time, "parts": None} for time in times]
+    content["hosts"]["store1"]["deliveries"] = {"/srv/dsm-drop": entries}
+    assert finding(content, "delivery_layout").verdict == verdict
+
+
+@pytest.mark.parametrize(("kind", "verdict"), [("ext4", EXPECTED), ("cifs", DIFFERS)])
+def test_the_file_system_of_the_store_is_that_of_its_mount(content: dict[str, Any], kind: str, verdict: str) -> None:
+    content["hosts"]["store1"]["file_systems"] = {"/": "ext4", "/srv": kind, "/srv/dsm": "cifs"}
+    assert finding(content, "store_file_system").verdict == verdict
+
+
+def test_a_service_on_another_port_than_its_nodes_gets_its_key(content: dict[str, Any]) -> None:
+    content["hosts"]["dc1-n1"]["service"] = {"name": "dsm.example.test", "addresses": [], "port": 443}
+    assert finding(content, "service_port").value == 443
