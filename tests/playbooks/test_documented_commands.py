@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import re
 import shlex
+import shutil
 import signal
 import subprocess
 import sys
@@ -13,7 +14,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from playbook_site import API_KEY, BACKUP, NODES, Host, Site, opened
+from playbook_site import API_KEY, BACKUP, DROP, NODES, Host, Site, opened
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
 
@@ -57,8 +58,9 @@ def succeeded(site: Site, found: list[list[str]]) -> str:
 @pytest.mark.nightly
 def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(site: Site) -> None:
     page, usual = (ROOT / "docs/first-day.md").read_text("utf-8"), site._variables()
-    discover, check, *others = commands("docs/first-day.md")
+    appliance, discover, check, *others = commands("docs/first-day.md")
     site.world.hosts["fra-landing"] = Host("fra-landing", BACKUP["scp"]["server_ip"], production=True)
+    shutil.copytree(site.file("store1", "/etc/ssh"), site.file("fra-landing", "/etc/ssh"))
     for name in ("fra-landing", "store1"):
         site.fail("sh", name, "DSM_NOT_INSTALLED")
     for name in {"dr1", *NODES} - {"dc2-n1"}:
@@ -67,9 +69,11 @@ def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(site: Site) -
     simulated = {name: value for name, value in usual.items() if not name.startswith("dsm_")}
     (site.top / "simulated.yml").write_text(yaml.safe_dump({**simulated, "ansible_become": False}))
     site.inventory, reach = "inventory", ["-e", "@simulated.yml"]
+    assert "other members may: set dsm_config_path" in succeeded(site, [appliance + reach])
     assert "marked UNKNOWN" in succeeded(site, [discover + reach])
 
-    examples = re.findall(r"(?m)^\| `(dsm_\w+)` \| `(.*?)` \|", page.replace("/opt/site/", ""))
+    simulated_page = page.replace("/opt/site/", "").replace("/home/dsmbackup/backup", DROP)
+    examples = re.findall(r"(?m)^\| `(dsm_\w+)` \| `(.*?)` \|", simulated_page)
     filled = {name: yaml.safe_load(value) for name, value in examples}
     assert set(filled) == {"dsm_backup", *variables.NEEDED["a DR node"], *variables.NEEDED["a rehearsal"]}
     filled |= {"vault_dsm_api_key": API_KEY, "vault_dsm_scp_password": "hunter2"}
@@ -78,9 +82,10 @@ def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(site: Site) -
     assert set(findings) == set(re.findall(r"\(`([A-Z_]+)`\)", page))
 
     told = {words[3].split(".")[2]: succeeded(site, [words + reach]) for words in others}
+    assert told["test_dr_node"].startswith("Passed on dr1")
     assert told["rehearse"].startswith("Passed on dr1")
     assert site.file("dr1", "/etc/dsm/config.yaml").stat().st_mode & 0o777 == 0o600
-    for playbook in ("configure_backup", "prepare_dr_node"):
+    for playbook in ("configure_backup", "test_dr_node", "prepare_dr_node"):
         assert [word.replace("dr1", "oor-dsm1") for word in printed(told[playbook])[-1]] in others
 
 
