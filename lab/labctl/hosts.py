@@ -15,7 +15,7 @@ from typing import Any
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ed25519
 
-from labctl import disks, inventory, namespaces, paths, tls
+from labctl import contrary, disks, inventory, namespaces, paths, tls
 from labctl.errors import LabError
 from labctl.podman import LABEL, containers, in_container, podman
 from labctl.process import await_condition, each, run
@@ -27,6 +27,8 @@ STANDIN_CODE = paths.LAB / "standin" / "standin"
 #: Lets systemd confine units with mount namespaces. It could also mount the control groups of the whole machine then,
 #: so it does not get to know them.
 _CONFINING = ("--cap-add=SYS_ADMIN", "--security-opt=mask=/proc/cgroups")
+#: Lets a host add a bridge and a virtual address in its own network namespace.
+_OWN_ADDRESSES = ("--cap-add=NET_ADMIN",)
 
 
 @dataclass(frozen=True)
@@ -82,7 +84,6 @@ def config_yaml(host: Host) -> str:
 # that they do not know.
 cluster:
   service_name: {SERVICE_NAME}   # what clients use
-  service_address: {SERVICE_ADDRESS}
   ntp: [10.66.9.5]
 attestation:
   mode: offlineWithTrustedNodeIdentity
@@ -108,14 +109,36 @@ def prepare(topology: Topology, host: Host, authority: tls.Authority, material: 
         names = [host.name, SERVICE_NAME, host.site.service_name]
         addresses = [host.address, SERVICE_ADDRESS, host.site.service_address]
         authority.issue(host.name, names, addresses, standin / "tls" / "api.crt", standin / "tls" / "api.key")
-        write(files / inventory.CONFIG_PATH.lstrip("/"), config_yaml(host), 0o600)
+        write(files / inventory.config_path(host).lstrip("/"), config_yaml(host), 0o600)
         write(files / "etc/dsm/delivery_ed25519", material["delivery_key"], 0o600)
+    if host.contrary:
+        _contradict(topology, host, standin)
     if host.role == "landing":
         write(seed / "setup", _landing_setup(material), 0o700)
     if host.role == "store":
         # The store is also a landing host, for the backups of a restored cluster.
         directory_setup = f"install -d -o administrator -g administrator -m 0750 {inventory.STORE_PATH}\n"
         write(seed / "setup", _landing_setup(material) + directory_setup, 0o700)
+
+
+def _contradict(topology: Topology, host: Host, standin: Path) -> None:
+    """Make a host a contrary appliance. ``standin``: the directory that it has as /etc/standin."""
+    destination = {
+        "server_ip": topology.landing.address,
+        "authmode": "private key",
+        "username": inventory.LANDING_USER,
+        "path": inventory.LANDING_PATH,
+    }
+    sections = contrary.config_sections(SERVICE_ADDRESS, "".join(f"    {k}: {v}\n" for k, v in destination.items()))
+    texts = {
+        **contrary.FILES,
+        contrary.CONFIG_PATH: config_yaml(host) + sections,
+        contrary.RECOVERY_CONFIG_PATH: config_yaml(host),
+    }
+    for path, text in texts.items():
+        write(standin / "seed/files" / path.lstrip("/"), text, 0o644 if "/profile.d/" in path else 0o600)
+    write(standin / "seed/setup", contrary.SETUP, 0o700)
+    write(standin / "contrary", "")
 
 
 def _host_key_file(host: Host) -> Path:
@@ -189,7 +212,7 @@ def start(host: Host, caches: Caches, image: str = "") -> None:
     podman(
         "run", "--detach", "--pull=never", "--name", host.container, "--hostname", host.name, "--label", LABEL,
         "--network", f"ns:{paths.namespace(host.namespace)}", "--no-hosts", "--systemd=always", "--restart=always",
-        *(_CONFINING if host.role == "store" else ()), *volumes,
+        *(_CONFINING if host.role == "store" else ()), *(_OWN_ADDRESSES if host.contrary else ()), *volumes,
         image or caches.image, "/sbin/init", "systemd.legacy_systemd_cgroup_controller",
         timeout=120,
     )  # fmt: skip

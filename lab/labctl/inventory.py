@@ -14,7 +14,8 @@ from typing import Any
 
 import yaml
 
-from labctl.topology import GROUPS, SERVICE_ADDRESS, SERVICE_NAME, Topology
+from labctl import contrary
+from labctl.topology import GROUPS, SERVICE_ADDRESS, SERVICE_NAME, Host, Topology
 
 CONFIG_PATH = "/etc/dsm/config.yaml"
 LANDING_USER = "dsmbackup"
@@ -66,7 +67,7 @@ def render(
         "ansible_ssh_private_key_file": str(state / "id_ed25519"),
         "ansible_python_interpreter": "/usr/bin/python3",
         "ansible_ssh_common_args": f"-F {state}/ssh_config",
-        "dsm_config_path": CONFIG_PATH,
+        "dsm_config_path": config_path(topology.members[0]),
         "dsm_api_ca": str(state / "tls" / "ca.crt"),
         "dsm_node_api_ca": "/etc/standin/tls/ca.crt",
         "dsm_service_name": SERVICE_NAME,
@@ -90,6 +91,9 @@ def render(
         "dsm_rehearsal_allowed": True,
         "dsm_rehearsal_host": rehearsal_host,
     }
+    if topology.members[0].contrary:
+        everywhere["dsm_appliance"] = contrary.SETTINGS
+        everywhere["dsm_backup_exclude"] = ["*audit*"]
     for landing in topology.by_role("landing"):
         scp = {"server_ip": landing.address, "username": LANDING_USER, "path": LANDING_PATH}
         scp.update(DELIVERIES[topology.delivery])
@@ -127,6 +131,11 @@ def render(
     note = f"# Inventory of the lab, profile {topology.profile}. Run Ansible by `lab/lab exec`.\n"
     document = {"all": {"vars": everywhere, "children": children}}
     return note + "---\n" + yaml.safe_dump(document, sort_keys=False, width=200)
+
+
+def config_path(host: Host) -> str:
+    """Where a DSM host has its config.yaml."""
+    return contrary.CONFIG_PATH if host.contrary else CONFIG_PATH
 
 
 def ssh_config(topology: Topology, state: Path) -> str:

@@ -11,7 +11,7 @@ from __future__ import annotations
 import http.client
 import ssl
 
-from labctl import balancer, faults, inventory, namespaces, network, paths
+from labctl import balancer, contrary, faults, inventory, namespaces, network, paths
 from labctl.errors import LabError
 from labctl.podman import in_container
 from labctl.process import await_condition, each
@@ -39,8 +39,8 @@ def _form(topology: Topology, openers: list[Host], progress: Progress) -> None:
     """``openers``: the first member of each data centre. They join in parallel, all others one by one."""
     first = topology.members[0]
     progress.say(f"{first.name}: sdkms-cluster create")
-    create = ["sdkms-cluster", "create", f"--self={first.address}/{PREFIX}", "--config", inventory.CONFIG_PATH]
-    in_container(first.container, create, timeout=180)
+    create = ["sdkms-cluster", "create", f"--self={first.address}/{PREFIX}", "--config", inventory.config_path(first)]
+    in_container(first.container, _as_run_on(first, create), timeout=180)
     await_health([first], "plain", timeout=60)
     others = topology.members[1:]
     progress.say(f"{first.name} serves; {', '.join(host.name for host in others)}: sdkms-cluster join")
@@ -75,10 +75,15 @@ def join(first: Host, host: Host, *, alone: bool = True) -> None:
     if alone:
         faults.set_fault([host], BORN_LABELLED, {"datacenter": host.site.name})
     try:
-        in_container(host.container, argv, timeout=300, secrets=[token])
+        in_container(host.container, _as_run_on(host, argv), timeout=300, secrets=[token])
     finally:
         if alone:
             faults.clear([host], BORN_LABELLED)
+
+
+def _as_run_on(host: Host, argv: list[str]) -> list[str]:
+    """Return a command line of ``sdkms-cluster`` with what the appliance of a host needs."""
+    return contrary.command(argv, host.address, PREFIX) if host.contrary else argv
 
 
 def standin(host: Host, module: str, *argv: str, timeout: float = 60.0) -> str:
@@ -102,16 +107,16 @@ def healthy_member(topology: Topology) -> Host:
 
 def health(host: Host, question: str, *, timeout: float = 3.0) -> int | None:
     """The status code of a health check (plain, quorum or all) from the controller, or None without a response."""
-    return health_at(host.address, question, timeout=timeout)
+    return health_at(host.address, question, timeout=timeout, port=contrary.API_PORT if host.contrary else 443)
 
 
-def health_at(address: str, question: str, *, timeout: float = 3.0) -> int | None:
+def health_at(address: str, question: str, *, timeout: float = 3.0, port: int = 443) -> int | None:
     """The same for any address of the lab."""
     query = "" if question == "plain" else f"?consistency={question}"
 
     def ask() -> int | None:
         context = ssl.create_default_context(cafile=str(paths.STATE / "tls" / "ca.crt"))
-        connection = http.client.HTTPSConnection(address, 443, timeout=timeout, context=context)
+        connection = http.client.HTTPSConnection(address, port, timeout=timeout, context=context)
         try:
             connection.request("GET", f"/sys/v1/health{query}")
             return connection.getresponse().status

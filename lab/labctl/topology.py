@@ -38,6 +38,8 @@ DSM_ROLES = frozenset({"member", "dr", "spare", "rollback"})
 VERSIONS = ("5.4.2031-standin", "5.6.2919-standin")
 RESTORES = ("script", "steps")
 DELIVERIES = ("password", "key")
+#: Whether the inside of the appliances is as the collection guesses
+APPLIANCES = ("usual", "contrary")
 _NAME = re.compile(r"[a-z][a-z0-9-]{0,11}[a-z0-9]")
 
 
@@ -79,6 +81,8 @@ class Host:
     role: str
     site: Site
     address: str
+    #: whether it is a DSM host whose inside contradicts the guesses of the collection
+    contrary: bool = False
 
     @property
     def namespace(self) -> str:
@@ -207,7 +211,7 @@ def parse(profile: str, data: Mapping[str, Any]) -> Topology:
             continue
         if ipaddress.ip_address(address) not in ipaddress.ip_network(site.subnet):
             wrong.append(f"{name}: {address} is not in {site.subnet} of site {site.name}")
-        hosts.append(Host(name, role, site, address))
+        hosts.append(Host(name, role, site, address, role in DSM_ROLES and data.get("appliance") == "contrary"))
     reserved = {CONTROLLER_ADDRESS, SERVICE_ADDRESS, *(site.gateway for site in sites)}
     for what, values in (("name", [h.name for h in hosts]), ("address", [h.address for h in hosts])):
         wrong += [f"{what} {value} is given twice" for value in sorted({v for v in values if values.count(v) > 1})]
@@ -228,6 +232,8 @@ def parse(profile: str, data: Mapping[str, Any]) -> Topology:
     ways = {"version": VERSIONS, "restore": RESTORES, "delivery": DELIVERIES}
     chosen = {name: str(data.get(name, known[0])) for name, known in ways.items()}
     wrong += [f"{n}: {chosen[n]} is none of {', '.join(known)}" for n, known in ways.items() if chosen[n] not in known]
+    if data.get("appliance", APPLIANCES[0]) not in APPLIANCES:
+        wrong.append(f"appliance: {data['appliance']} is none of {', '.join(APPLIANCES)}")
     if wrong:
         raise UsageError(f"profile {profile} is wrong: {'; '.join(wrong)}", f"correct lab/topology/{profile}.yml")
     return Topology(profile, str(data.get("description", "")), sites, tuple(hosts), balancer=balancer, **chosen)

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 description: >-
-  As small, but everything that differs by release or by site is the other way: backups are directories with a part per
-  node, they are delivered with a key, and a restore takes four commands
+  As later, and the inside of its appliances contradicts every guess of the collection that a setting can put right
+appliance: contrary
 version: 5.6.2919-standin
 restore: steps
 delivery: key

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Runs the commands of docs/first-day.md like a new user who has only host names and SSH access. It ends with a passed
-# rehearsal.
+# Runs the commands of docs/first-day.md like a new user who has only host names and SSH access. The appliances
+# contradict the guesses of the collection. After a passed rehearsal, it ends with a failover.
 scenario:
   test_sequence:
     - syntax

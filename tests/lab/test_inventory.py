@@ -9,6 +9,8 @@ from pathlib import Path
 import yaml
 from labctl import inventory, paths, topology
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import appliance
+
 
 def rendered(profile: str = "small") -> dict:
     site = topology.load(paths.LAB / "topology", profile)
@@ -107,3 +109,11 @@ def test_clients_are_led_by_the_load_balancer_where_there_is_one() -> None:
 
     assert commands("small") == [["service-address", "dr1"], ["service-address", "dc1-n1"]]
     assert commands("balanced") == [["balancer", "dr1", "spare1", "spare2"], ["balancer", "dc1-n1", "dc2-n1", "dc3-n1"]]
+
+
+def test_only_the_contrary_appliances_need_settings() -> None:
+    assert "dsm_appliance" not in rendered("later")["vars"]
+    newer = rendered("newer")["vars"]
+    assert appliance.problems(newer["dsm_appliance"]) == []
+    assert appliance.read(newer["dsm_appliance"]).changes() == newer["dsm_appliance"]
+    assert newer["dsm_config_path"] != rendered()["vars"]["dsm_config_path"]

@@ -15,7 +15,7 @@ import sys
 import time
 from typing import Any
 
-from standin import backup, cassandra, cron, kube, membership, node
+from standin import appliance, backup, cassandra, cron, kube, membership, node
 
 HEARTBEAT_S = 10.0
 PROBE_S = 5.0
@@ -56,12 +56,14 @@ class Agent:
         state = node.read_state()
         pods = {f"sdkms-{self.cfg.name}": self._backend_healthy()}
         if "ordinal" in state:
-            pods[f"cassandra-{state['ordinal']}"] = cassandra.serves(self.cfg.address)
+            pods[kube.database_pod(state["ordinal"])] = cassandra.serves(self.cfg.address)
         return pods
 
     def _backend_healthy(self) -> bool:
         try:
-            answer = kube.Http(self.cfg.address, 443, ca=None, timeout=3.0).open("GET", "/sys/v1/health")
+            answer = kube.Http(self.cfg.address, appliance.THIS.api_port, ca=None, timeout=3.0).open(
+                "GET", "/sys/v1/health"
+            )
         except (kube.ApiError, OSError):
             return False
         answer.close()
@@ -237,7 +239,7 @@ def set_replication(
     from standin import db
 
     counted: set[str] = set()
-    for pod in cluster.pods("app=cassandra"):
+    for pod in cluster.pods(appliance.THIS.database_label):
         name = pod["spec"].get("nodeName")
         held = "stand-in/holds-data" in (pod["metadata"].get("annotations") or {})
         if name != leaving and (held or name == joining):

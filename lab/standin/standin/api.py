@@ -27,7 +27,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
-from standin import sealing
+from standin import appliance, sealing
 from standin.administration import Administration
 from standin.crypto import BadRequest
 from standin.db import StoreUnavailable
@@ -35,7 +35,7 @@ from standin.key_life import KeyLife
 from standin.routes import CLUSTER_ROUTES, ROUTES, NotServing, Request, respond
 from standin.vault import Caller
 
-API_PORT = 443
+API_PORT = appliance.THIS.api_port
 CLUSTER_PORT = 4444
 API_VERSION = "v1"
 TLS_DIRECTORY = Path("/etc/standin/tls")

@@ -26,7 +26,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from standin import agent, cassandra, faults, kube, membership, node, replication
+from standin import agent, appliance, cassandra, faults, kube, membership, node, replication
 
 WIDE_DASHES = "‐‑‒–—―−"  # noqa: RUF001 - the very characters that articles put in place of ASCII dashes
 TOKEN = re.compile(r"^[a-z0-9]{6}\.[a-z0-9]{16}$")
@@ -152,6 +152,7 @@ def create(cfg: node.NodeConfig, self_address: str, config_path: str) -> int:
     mark_data_held(cluster, cfg)
 
     command.at("backend")
+    take_virtual_address(config_text)
     finish(cluster, cfg, "create")
     command.at("done")
     command.say("created", name=cfg.name)
@@ -184,6 +185,21 @@ def read_config(path: Path) -> str:
     return text
 
 
+def take_virtual_address(config_text: str) -> None:
+    """Put the address of the built-in load balancer on this machine, if the settings have one."""
+    import yaml
+
+    address = ((yaml.safe_load(config_text) or {}).get("keepalived") or {}).get("virtual_ip")
+    if address:
+        node.write_state({"virtual_address": str(address)})
+        change_address("replace", str(address))
+
+
+def change_address(verb: str, address: str) -> None:
+    """Add or delete an address on the loopback interface, where the lab keeps service addresses, too."""
+    subprocess.run(["ip", "addr", verb, f"{address}/32", "dev", "lo"], stdin=subprocess.DEVNULL, check=False)
+
+
 def await_apiserver(cfg: node.NodeConfig) -> None:
     """Wait until this member's apiserver is ready."""
     node.wait_until(lambda: kube.apiserver_ready(cfg.address), 90, "the start of the apiserver", 0.2)
@@ -198,6 +214,7 @@ def populate(cluster: kube.Cluster, cfg: node.NodeConfig, datacenter: str | None
     now = dt.datetime.now(dt.timezone.utc)
     cluster.create("/api/v1/namespaces/kube-system/secrets", kube.token_secret(kube.new_token(), now))
     cluster.publish_config(config_text)
+    kube.make_namespaces(cluster, cfg)
     kube.retry(
         lambda: cluster.create(kube.STATEFUL_SET_PATH.rpartition("/")[0], kube.stateful_set(1)), 20, "the database set"
     )
@@ -214,13 +231,13 @@ def make_pods(cluster: kube.Cluster, cfg: node.NodeConfig) -> None:
 def mark_data_held(cluster: kube.Cluster, cfg: node.NodeConfig) -> None:
     """Annotate this host's database pod when it holds its share of the data."""
     annotation = {"metadata": {"annotations": {"stand-in/holds-data": node.utc_now()}}}
-    cluster.merge(f"{kube.POD_PATH}/cassandra-{node.read_state()['ordinal']}", annotation)
+    cluster.merge(f"{kube.POD_PATH}/{kube.database_pod(node.read_state()['ordinal'])}", annotation)
 
 
 def finish(cluster: kube.Cluster, cfg: node.NodeConfig, command: str) -> None:
     """Start the backend, wait until it listens, and mark this host as a member, so that it rejoins after a reboot."""
     node.start_units("standin-api")
-    node.wait_until(lambda: node.port_open(cfg.address, 443), 60, "the start of the backend", 0.2)
+    node.wait_until(lambda: node.port_open(cfg.address, appliance.THIS.api_port), 60, "the start of the backend", 0.2)
     kube.set_replicas(cluster)
     node.write_state({"phase": "member", "database_joined": True, "member_since": node.utc_now()})
     node.write_file(node.MARKER, f"{command}\n".encode())
@@ -375,8 +392,8 @@ def await_label(peers: kube.Cluster, cfg: node.NodeConfig, appeared: float) -> s
 
 
 # -- remove -----------------------------------------------------------------------------------------------------------
-def remove(cfg: node.NodeConfig, name: str) -> int:
-    """Remove another member from this cluster."""
+def remove(cfg: node.NodeConfig, name: str, force: bool = True) -> int:
+    """Remove another member from this cluster. Without ``force``, it has to respond."""
     command = Command("remove", cfg)
     if not node.is_member():
         raise node.StandinError("stand-in: this machine is not a member of a cluster")
@@ -386,6 +403,8 @@ def remove(cfg: node.NodeConfig, name: str) -> int:
     address = address_of(cluster, name)
     if address is None:
         raise node.StandinError(f"stand-in: this cluster has no node {name}")
+    if not force and not node.port_open(address, membership.PORT, 3.0):
+        raise node.StandinError(f"stand-in: {name} does not respond, and --force was not given")
     command.at("checked")
     with cluster.lock("membership", cfg.name):
         with cluster.lock("database", cfg.name):
@@ -418,7 +437,7 @@ def remove(cfg: node.NodeConfig, name: str) -> int:
 
 def still_serves(address: str) -> bool:
     """Whether any service of a member still listens at an address."""
-    return any(node.port_open(address, port, 2.0) for port in (443, 6443, membership.PORT, 7000))
+    return any(node.port_open(address, port, 2.0) for port in (appliance.THIS.api_port, 6443, membership.PORT, 7000))
 
 
 def address_of(cluster: kube.Cluster, name: str) -> str | None:
@@ -498,6 +517,11 @@ def reset(cfg: node.NodeConfig) -> int:
     command.at("stopped")
     for directory in (node.CASSANDRA_DIR, node.ETCD_DIR, node.KUBERNETES_DIR):
         wipe(directory)
+    if appliance.THIS.contrary:
+        # kubeadm leaves what it does not know, too.
+        node.write_file(node.KUBERNETES_DIR / "tmp/kubeadm-backup-manifests/etcd.yaml", b"left behind\n")
+    if address := node.read_state().get("virtual_address"):
+        change_address("del", address)
     command.at("wiped")
     wipe(node.STATE_DIR)
     command.at("done")
@@ -530,6 +554,7 @@ def wipe(directory: Path) -> None:
 # -- arguments --------------------------------------------------------------------------------------------------------
 def parser() -> argparse.ArgumentParser:
     """Return the parser of the command line."""
+    contrary = appliance.THIS.contrary
     top = argparse.ArgumentParser(
         prog="sdkms-cluster", description="cluster administration of the stand-in for DSM", allow_abbrev=False
     )
@@ -537,13 +562,24 @@ def parser() -> argparse.ArgumentParser:
     one = commands.add_parser("create", allow_abbrev=False)
     one.add_argument("--self", dest="self_address", required=True, metavar="IP/MASK")
     one.add_argument("--config", required=True, metavar="FILE")
+    if contrary:
+        one.add_argument("--accept-eula", action="store_true", required=True)
     one = commands.add_parser("join", allow_abbrev=False)
     one.add_argument("--peer", required=True, metavar="ADDRESS")
     one.add_argument("--token", required=True, metavar="TOKEN")
+    if contrary:
+        one.add_argument("--self", dest="self_address", required=True, metavar="IP/MASK")
     one = commands.add_parser("remove", allow_abbrev=False)
     one.add_argument("--node", required=True, metavar="NAME")
+    if contrary:
+        one.add_argument("--yes", action="store_true", help="do not ask")
+        one.add_argument("--force", action="store_true", help="remove a node that does not respond")
+    else:
+        one.set_defaults(yes=True, force=True)
     one = commands.add_parser("reset", allow_abbrev=False)
     one.add_argument("--delete-data", action="store_true", required=True)
+    if contrary:
+        one.add_argument("--reset-iptables", action="store_true", required=True)
     return top
 
 
@@ -554,20 +590,32 @@ def refuse_wide_dashes(arguments: Sequence[str]) -> None:
             raise SystemExit(f"sdkms-cluster (stand-in): unrecognized argument: {argument}")
 
 
+def is_confirmed(question: str) -> bool:
+    """Ask on the terminal."""
+    print(f"{question} (yes/no) ", end="", flush=True)
+    return sys.stdin.readline().strip() == "yes"
+
+
 def run(arguments: Sequence[str]) -> int:
     """Run a command line, and return the exit code."""
     refuse_wide_dashes(arguments)
     options = parser().parse_args(arguments)
     if os.geteuid() != 0:
         raise node.StandinError("stand-in: must be run as root")
+    if appliance.THIS.contrary and (complaint := appliance.complaint_about_surroundings()):
+        raise node.StandinError(f"stand-in: {complaint}")
     cfg = node.load()
     node.note_command(options.command)
     if options.command == "create":
         return create(cfg, options.self_address, options.config)
     if options.command == "join":
+        if appliance.THIS.contrary:
+            check_self(cfg, options.self_address)
         return join(cfg, options.peer, options.token)
     if options.command == "remove":
-        return remove(cfg, options.node)
+        if not options.yes and not is_confirmed(f"Remove {options.node}?"):
+            raise node.StandinError("stand-in: not confirmed, nothing done")
+        return remove(cfg, options.node, options.force)
     return reset(cfg)
 
 
@@ -582,6 +630,8 @@ def main(arguments: Sequence[str]) -> int:
             print(text if text.startswith("stand-in") else f"stand-in: {error}", file=sys.stderr)
             return 1
 
+    if "--help" in arguments:
+        return body()  # Faults are meant for the command itself.
     command = arguments[0] if arguments and arguments[0] in STEPS else "sdkms-cluster"
     return faults.around(command, body)
 

@@ -173,7 +173,10 @@ def lie(text: str, parameters: dict[str, Any]) -> str:
     except ValueError:
         lines = [line for line in text.splitlines() if not hidden.intersection(line.split())]
         if invented and like:
-            lines += [line.replace(like, invented) for line in lines if like in line.split()]
+            copies = [line.replace(like, invented) for line in lines if like in line.split()]
+            # nodetool ends with an empty line.
+            end = len(lines) - (lines[-1:] == [""])
+            lines[end:end] = copies
         return "".join(line + "\n" for line in lines)
     if isinstance(document, dict) and isinstance(document.get("items"), list):
         items = [item for item in document["items"] if not hidden.intersection(_names(item))]

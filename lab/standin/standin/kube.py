@@ -25,9 +25,9 @@ import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit
+from urllib.parse import quote, urlsplit
 
-from standin import node
+from standin import appliance, node
 
 LABKUBE = "/opt/kube/labkube"
 KUBEADM = "/opt/kube/kubeadm"
@@ -177,9 +177,9 @@ class Cluster:
         return list(self.http.request("GET", "/api/v1/nodes")["items"])
 
     def pods(self, selector: str = "") -> list[dict[str, Any]]:
-        """Return the Pod objects of the default namespace, e.g. of ``app=cassandra``."""
-        query = f"?labelSelector={selector.replace('=', '%3D')}" if selector else ""
-        return list(self.http.request("GET", f"/api/v1/namespaces/default/pods{query}")["items"])
+        """Return the Pod objects of the namespace of DSM, e.g. of ``app=cassandra``."""
+        query = f"?labelSelector={quote(selector, safe='')}" if selector else ""
+        return list(self.http.request("GET", f"{POD_PATH}{query}")["items"])
 
     def datacenters(self) -> dict[str, str | None]:
         """Return the label ``datacenter`` of all nodes by name, with None for unlabelled ones."""
@@ -710,19 +710,38 @@ def node_object(cfg: node.NodeConfig, datacenter: str | None) -> dict[str, Any]:
 
 
 def pod_object(cfg: node.NodeConfig, name: str, app: str, image: str) -> dict[str, Any]:
-    """Return a Pod object bound to this host."""
-    return {
-        "apiVersion": "v1",
-        "kind": "Pod",
-        "metadata": {"name": name, "namespace": "default", "labels": {"app": app}},
-        "spec": {
-            "nodeName": cfg.name,
-            "hostNetwork": True,
-            "terminationGracePeriodSeconds": 0,
-            "containers": [{"name": app, "image": image}],
-            "tolerations": [{"operator": "Exists"}],
-        },
+    """Return a Pod object bound to this host. ``app`` is ``cassandra`` or ``sdkms``."""
+    kind = appliance.THIS
+    key, _, value = (kind.database_label if app == "cassandra" else kind.backend_label).partition("=")
+    spec: dict[str, Any] = {
+        "nodeName": cfg.name,
+        "hostNetwork": True,
+        "terminationGracePeriodSeconds": 0,
+        "containers": [{"name": app, "image": image}],
+        "tolerations": [{"operator": "Exists"}],
     }
+    if kind.contrary and app == "cassandra":
+        database = {"name": "database", "image": image, "env": [{"name": "JMX_PASSWORD", "value": JMX_PASSWORD}]}
+        spec["containers"] = [{"name": "exporter", "image": "stand-in/exporter"}, database]
+        spec["volumes"] = [{"name": "data", "hostPath": {"path": str(kind.database_directory)}}]
+    metadata = {"name": name, "namespace": kind.namespace, "labels": {key: value}}
+    return {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec}
+
+
+def make_namespaces(cluster: Cluster, cfg: node.NodeConfig) -> None:
+    """Create the namespace of a contrary appliance, and that of a monitoring whose pod looks like the database."""
+    if not appliance.THIS.contrary:
+        return
+    for name in (appliance.THIS.namespace, "monitoring"):
+        cluster.create("/api/v1/namespaces", {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}})
+    other = pod_object(cfg, database_pod(0), "cassandra", CASSANDRA_IMAGE)
+    other["metadata"]["namespace"] = "monitoring"
+    retry(lambda: cluster.create("/api/v1/namespaces/monitoring/pods", other), 20, "the pod of the monitoring")
+
+
+def database_pod(ordinal: int) -> str:
+    """Return the name of a database pod."""
+    return f"{appliance.THIS.database}-{ordinal}"
 
 
 def pod_status(cfg: node.NodeConfig, pod: dict[str, Any], ready: bool, restarts: int) -> dict[str, Any]:
@@ -766,7 +785,11 @@ def stateful_set(replicas: int) -> dict[str, Any]:
     return {
         "apiVersion": "apps/v1",
         "kind": "StatefulSet",
-        "metadata": {"name": "cassandra", "namespace": "default", "labels": {"app": "cassandra"}},
+        "metadata": {
+            "name": appliance.THIS.database,
+            "namespace": appliance.THIS.namespace,
+            "labels": {"app": "cassandra"},
+        },
         "spec": {
             "replicas": replicas,
             "serviceName": "cassandra",
@@ -788,8 +811,10 @@ def stateful_set(replicas: int) -> dict[str, Any]:
 
 
 CASSANDRA_IMAGE = "stand-in/cassandra:5.0.6"
-STATEFUL_SET_PATH = "/apis/apps/v1/namespaces/default/statefulsets/cassandra"
-POD_PATH = "/api/v1/namespaces/default/pods"
+STATEFUL_SET_PATH = f"/apis/apps/v1/namespaces/{appliance.THIS.namespace}/statefulsets/{appliance.THIS.database}"
+POD_PATH = f"/api/v1/namespaces/{appliance.THIS.namespace}/pods"
+#: In the pods of a contrary appliance, so that a story can search what the collection has written for it
+JMX_PASSWORD = "stand-in-jmx-password"
 
 
 def sdkms_image(cfg: node.NodeConfig) -> str:
@@ -803,14 +828,14 @@ def claim_ordinal(cluster: Cluster, cfg: node.NodeConfig) -> int:
     If several hosts join at the same time, the apiserver decides which one gets a number.
     """
     taken = {}
-    for pod in cluster.pods("app=cassandra"):
+    for pod in cluster.pods(appliance.THIS.database_label):
         taken[pod["metadata"]["name"]] = pod["spec"].get("nodeName")
     for name, owner in taken.items():
         if owner == cfg.name:
             return int(name.rsplit("-", 1)[1])
     number = 0
     while True:
-        name = f"cassandra-{number}"
+        name = database_pod(number)
         if name not in taken and cluster.create(POD_PATH, pod_object(cfg, name, "cassandra", CASSANDRA_IMAGE)):
             return number
         number += 1
@@ -818,7 +843,7 @@ def claim_ordinal(cluster: Cluster, cfg: node.NodeConfig) -> int:
 
 def set_replicas(cluster: Cluster) -> None:
     """Set the replica count of the StatefulSet to the number of database pods."""
-    cluster.merge(STATEFUL_SET_PATH, {"spec": {"replicas": len(cluster.pods("app=cassandra"))}})
+    cluster.merge(STATEFUL_SET_PATH, {"spec": {"replicas": len(cluster.pods(appliance.THIS.database_label))}})
 
 
 def retry(action: Callable[[], Any], timeout: float, what: str, interval: float = 0.2) -> Any:

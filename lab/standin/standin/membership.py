@@ -25,7 +25,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any, BinaryIO
 from urllib.parse import parse_qs, quote, urlsplit
 
-from standin import cassandra, faults, kube, node
+from standin import appliance, cassandra, faults, kube, node
 
 PORT = 7443
 REQUESTS_PATH = "/api/v1/namespaces/kube-system/configmaps/standin-join-requests"
@@ -237,7 +237,9 @@ class Service:
     def restart_api(self) -> dict[str, Any]:
         """Restart this member's backend and wait until it listens again."""
         node.systemctl("restart", "standin-api")
-        node.wait_until(lambda: node.port_open(self.cfg.address, 443), 60, "the restart of the backend", 0.2)
+        node.wait_until(
+            lambda: node.port_open(self.cfg.address, appliance.THIS.api_port), 60, "the restart of the backend", 0.2
+        )
         return {"state": "restarted"}
 
     def snapshot(self, tag: str, write: Callable[[BinaryIO], None]) -> None:
@@ -465,7 +467,9 @@ def check_health(cfg: node.NodeConfig) -> int:
         print(f"node {item['metadata']['name']}: {'Ready' if ready else 'NotReady'}")
     for question in ("", "?consistency=quorum", "?consistency=all"):
         try:
-            answer = kube.Http(cfg.address, 443, ca=None, timeout=15.0).open("GET", f"/sys/v1/health{question}")
+            answer = kube.Http(cfg.address, appliance.THIS.api_port, ca=None, timeout=15.0).open(
+                "GET", f"/sys/v1/health{question}"
+            )
             status = str(answer.status)
             answer.close()
         except kube.ApiError as error:

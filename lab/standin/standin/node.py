@@ -19,12 +19,14 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from standin import appliance
+
 ETC = Path("/etc/standin")
 STATE_DIR = Path("/var/lib/standin")
 PLATFORM_DIR = Path("/var/lib/standin-platform")
 KUBERNETES_DIR = Path("/etc/kubernetes")
-ETCD_DIR = Path("/var/lib/etcd")
-CASSANDRA_DIR = Path("/var/lib/cassandra")
+ETCD_DIR = appliance.THIS.etcd_directory
+CASSANDRA_DIR = appliance.THIS.database_directory
 
 MARKER = STATE_DIR / "member"
 """Exists while this host is a member: ``standin-boot.service`` starts the services after a reboot only then."""

@@ -24,7 +24,7 @@ import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-from standin import db, faults, node, replication
+from standin import appliance, db, faults, node, replication
 
 WORK = node.CASSANDRA_DIR / "restore"
 STEPS = ("unpack", "stop", "schema", "import", "start")
@@ -125,7 +125,7 @@ def start_backend(cfg: node.NodeConfig, timeout: float = 60.0) -> bool:
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     deadline = time.monotonic() + node.patience(timeout)
     while time.monotonic() < deadline:
-        connection = http.client.HTTPSConnection(cfg.address, 443, timeout=10, context=context)
+        connection = http.client.HTTPSConnection(cfg.address, appliance.THIS.api_port, timeout=10, context=context)
         with contextlib.suppress(OSError, http.client.HTTPException):
             connection.request("GET", "/sys/v1/health")
             answer = connection.getresponse()

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import sys
 
-from standin import db, kube, membership, node, sealing
+from standin import appliance, db, kube, membership, node, sealing
 
 READERS = ("standin-membership", "standin-agent", "standin-api")
 
@@ -35,7 +35,7 @@ def start_again(cfg: node.NodeConfig) -> None:
     containers[0]["image"] = kube.sdkms_image(cfg)
     cluster.merge(pod, {"spec": {"containers": containers}})
     node.systemctl("restart", *READERS)
-    node.wait_until(lambda: node.port_open(cfg.address, 443), 60, "the restart of the backend", 0.2)
+    node.wait_until(lambda: node.port_open(cfg.address, appliance.THIS.api_port), 60, "the restart of the backend", 0.2)
 
 
 def main(arguments: list[str]) -> int:

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""After the first day the DR node is wiped again, and the store has the record of a passed rehearsal."""
+"""After the first day the store has the record of a passed rehearsal, and after the failover the DR node serves."""
 
 from __future__ import annotations
 
@@ -10,11 +10,19 @@ import json
 def test_the_rehearsal_passed(host, of):
     of("store")
     with host.sudo():
-        (path,) = host.run("ls /srv/dsm-store/*/drills/*.json").stdout.split()
+        (path,) = host.run("ls /srv/dsm-store/*/drills/drill-*.json").stdout.split()
         drill = json.loads(host.file(path).content_string)
     assert drill["result"] == "passed" and drill["proved"] and drill["differences"] == []
 
 
 def test_every_command_ran_as_often_as_it_had_to_and_no_more(commands):
-    """The page prepares the node, and then rehearses the recovery."""
-    assert commands("dr1") == ["join", "reset", "create", "restore-all", "reset"]
+    """The page tests the node, prepares it and rehearses. Then comes the failover."""
+    ran = [name for name in commands("dr1") if name in ("create", "join", "reset")]
+    assert ran == ["create", "reset", "join", "reset", "create", "reset", "create"]
+
+
+def test_the_recovery_serves_with_a_config_yaml_of_its_own(host, of):
+    of("dr1")
+    assert host.run("curl -ks -o /dev/null -w '%{http_code}' https://127.0.0.1:8443/sys/v1/health").stdout == "204"
+    with host.sudo():
+        assert "virtual_ip: 10.66.9.100" in host.file("/home/administrator/config.yaml").content_string
