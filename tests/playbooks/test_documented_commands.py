@@ -86,7 +86,8 @@ def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(site: Site) -
     assert told["rehearse"].startswith("Passed on dr1")
     assert site.file("dr1", "/etc/dsm/config.yaml").stat().st_mode & 0o777 == 0o600
     for playbook in ("configure_backup", "test_dr_node", "prepare_dr_node"):
-        assert [word.replace("dr1", "oor-dsm1") for word in printed(told[playbook])[-1]] in others
+        following = shlex.join(printed(told[playbook])[-1]).replace(f" {shlex.join(reach)}", "")
+        assert shlex.split(following.replace("dr1", "oor-dsm1")) in others
 
 
 @pytest.mark.nightly
