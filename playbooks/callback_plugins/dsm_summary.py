@@ -144,6 +144,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         self._note_response(result)
         if result._task.action.endswith(".plan") and not self._run.check:
             self._run.alarm = str(found.get("alarm") or "")
+            members = found.get("around", {}).get("facts", {}).get("members", ())
+            self._run.is_in_production = self._run.is_in_production or result._host.name in members
         self._selection = found.get("ansible_facts", {}).get("__dsm_selection", self._selection)
         if (found.get("marker") or {}).get("purpose") == "recovery" and not self._run.changes:
             self._recoveries.add(host)

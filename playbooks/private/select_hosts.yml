@@ -14,11 +14,12 @@
   run_once: true
   tags: always
   tasks:
-    - name: Read the variables that name groups and hosts
+    - name: Read the variables that name groups and hosts  # noqa: var-naming[read-only]
       ansible.builtin.set_fact:
         __dsm_selection: "{{ hostvars | kmsops.fortanix_dsm._selection(groups['all'], ansible_play_hosts_all) }}"
         # Variables such as dsm_api_ca are written with it, and a controller that is not in the inventory lacks it.
-        inventory_dir: "{{ hostvars.localhost.inventory_dir | default(hostvars[(groups['all'] + ['localhost'])[0]].inventory_dir) | default(omit, true) }}"
+        inventory_dir: >-
+          {{ hostvars.localhost.inventory_dir | default(hostvars[(groups['all'] + ['localhost'])[0]].inventory_dir) | default(omit, true) }}
       # An inventory may have the controller as 127.0.0.1.
       delegate_to: "{{ hostvars.localhost.inventory_hostname }}"
       delegate_facts: true

@@ -132,7 +132,14 @@ class Box:
         """
         since = 0.0 if going_on else max(self._clock() - MAX_AGE, self._changed())
         found: dict[str, dict[str, t.Any]] = {kind: {} for kind in (*_FOR_PLANS, "silent")}
-        for entry in (one for one in self._entries() if one["at"] > since):
+        # No change of a cluster starts a host.
+        still_silent = 0.0 if going_on else self._clock() - MAX_AGE
+        for entry in self._entries():
+            if entry["at"] <= (still_silent if entry["kind"] == "silent" else since):
+                # A host that has responded since is not silent any more.
+                if entry["kind"] == "cluster_info":
+                    found["silent"].pop(entry["host"], None)
+                continue
             host, kind = entry["host"], "silent" if entry["kind"] == "failed" else entry["kind"]
             if kind in ("silent", "cluster_info"):
                 found["silent"].pop(host, None)

@@ -150,7 +150,7 @@ def obey(world: World, way: Way, tries: int) -> World:
     if way.do == "switch_off":
         named = (one for one in world.hosts.values() if one.name in way.on.split(","))
         return world.with_hosts(*(one._replace(up=False) for one in named))
-    if way.do in ("lead", "lead_away"):
+    if way.do in ("lead", "lead_away", "go_on_or_lead_away"):
         return world._replace(service=_others(world, way.on))
     if way.do == "isolate":
         return world.with_hosts(*(one._replace(isolated=True) for one in hosts))

@@ -25,6 +25,7 @@ PLAYBOOKS: dict[str, dict[str, Any]] = {
     "abort_recovery": {**CONFIRMED, "dsm_attested_by": "Ada"},
     "build_recovery_kit": {},
     "awx_setup": {},
+    "check_appliance": {},
     "check_setup": {},
     "check_templates": {},
     "clean_sources": {},
@@ -50,6 +51,7 @@ PLAYBOOKS: dict[str, dict[str, Any]] = {
     "save_former_production": {},
     "ship_backups": {},
     "simulate_quorum": {},
+    "test_dr_node": CONFIRMED,
     "verify_backups": {},
 }
 #: Patterns of text that differs in each run, with a fixed replacement.

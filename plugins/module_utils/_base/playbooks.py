@@ -13,10 +13,12 @@ import typing as t
 
 #: An option that sets variables, without the punctuation after it
 OPTION = r"""-e (?:"(?:\\.|[^"\\])*"|'[^']*'(?:"'"'[^']*')*|\S*[^\s.,;])"""
+#: A module of the collection that runs on a group, with its arguments
+_MODULE = r"""\w+ -b -m kmsops\.fortanix_dsm\.\w+ -a '[^']*'(?:"'"'[^']*')*"""
 #: A command with its inventory, its playbook and its options, and the punctuation after it
 COMMAND = re.compile(
     r"ansible(?:-playbook)? -i (\S+) (?:kmsops\.fortanix_dsm\.(\w+))?"
-    rf"((?: ?{OPTION}| ?-m ping \S*[^\s.,;]| --check)*)[.,;]?"
+    rf"((?: ?{OPTION}| ?-m ping \S*[^\s.,;]|{_MODULE}| --check)*)[.,;]?"
 )
 #: Stands for the playbook of this run with all its options. Only the summary writes it, and replaces it.
 THIS_RUN = "THIS_RUN"

@@ -29,6 +29,10 @@ _NEXT = {
     + command("fail_over", dsm_confirm=HOST, dsm_open_service="true", dsm_accepted_by=YOUR_NAME),
     "abort_recovery": f"see whether the node has to be prepared again: {command('cluster_status')}",
 }
+_AFTER_GROWTH = f"see what is left until production is protected again: {command('report_readiness')}"
+_STARTED_OVER = (
+    f"It has started over. Go on without dsm_start_over, which would wipe the new recovery: {command(THIS_RUN)}"
+)
 #: Parts of SSH's error messages, and their meaning
 _SSH = (
     ("connection refused", "SSH refused"),
@@ -61,6 +65,8 @@ class Run(Start):
     goes_on: bool = False
     #: whether any task has changed something, also one that ``changes`` omits
     touched: bool = False
+    #: whether the last plan was about a member of production
+    is_in_production: bool = False
     #: what the last plan wants people to know first, however the run ends
     alarm: str = ""
     #: host that does not respond -> reason
@@ -123,7 +129,10 @@ def lines(run: Run, failed: t.Collection[str]) -> list[str]:
         told.append(f"{'Would change' if run.check else 'Changed'} on {', '.join(hosts)}: {tasks}")
     told += _silence(run, failed)
     if run.changes and run.playbook in _NEXT and not (failed or run.check or run.goes_on):
-        told.append(f"Next: {_NEXT[run.playbook]}")
+        has_grown_production = run.playbook == "expand_cluster" and run.is_in_production
+        told.append(f"Next: {_AFTER_GROWTH if has_grown_production else _NEXT[run.playbook]}")
+    if failed and run.has_started_over:
+        told.append(_STARTED_OVER)
     printed: set[str] = set()
     found = [line for text in told for line in _wrapped(run, text, printed)]
     return found + (_wrapped(run, left_out(run), printed) if printed else [])
@@ -148,8 +157,7 @@ def interruption(run: Run, task: str) -> list[str]:
         return [*told, *_wrapped(run, run.alarm, set()), *_wrapped(run, left_out(run), set())]
     if not run.has_started_over:
         return [*told, "Run the same command again: it continues."]
-    again = f"It has started over. Go on without dsm_start_over, which would wipe the new recovery: {command(THIS_RUN)}"
-    return [*told, *_wrapped(run, again, set()), *_wrapped(run, left_out(run), set())]
+    return [*told, *_wrapped(run, _STARTED_OVER, set()), *_wrapped(run, left_out(run), set())]
 
 
 def _headline(run: Run, failed: t.Collection[str]) -> str:

@@ -78,7 +78,8 @@ VARIABLES = (
         "dsm_appliance",
         "dict",
         "",
-        "What differs on your appliances from what the collection assumes. `check_appliance` prints it.",
+        "What differs on your appliances from what the collection assumes. "
+        "`check_appliance` prints it. See [its keys](guesses.md).",
     ),
     Variable("dsm_nodetool_argv", COMMAND, "", "Runs `nodetool` on a node without Kubernetes."),
     Variable("dsm_relabel_steps", STEPS, "", "Commands that move the database of `{node}` to `{datacenter}`."),
@@ -541,7 +542,8 @@ VARIABLES = (
         "dsm_report_directory",
         "str",
         "",
-        "Directory on `dsm_control_host` for the HTML pages of `rehearse`, `fail_over` and `report_readiness`.",
+        "Directory on `dsm_control_host` for the HTML pages of `rehearse`, `fail_over` and `report_readiness`, "
+        "and for the files of `check_appliance` and `test_dr_node`.",
     ),
     Variable(
         "dsm_evidence_key",
@@ -557,7 +559,7 @@ VARIABLES = (
     Variable(
         "dsm_probe_address", "str", "`dsm_service_name`", "Address of the node that `read_only_probe` connects to."
     ),
-    Variable("dsm_probe_port", "int", "`443`", "Port of the DSM API at `dsm_probe_address`."),
+    Variable("dsm_probe_port", "int", "`api_port` of `dsm_appliance`", "Port of the DSM API at `dsm_probe_address`."),
     Variable("dsm_probe_timeout", "float", "`30`", "Time that `read_only_probe` waits for each response, in seconds."),
     Variable("dsm_probe_api_key", "str", "`dsm_api_key`", "API key of a crypto app. Keep it in a vault."),
     Variable("dsm_probe_user", "str", "", "An administrator of the account who logs in without SAML."),

@@ -38,7 +38,10 @@ NO_REMOVAL_WITHOUT_QUORUM = (
     "serving, and fail over (docs/disaster-runbook.md) or call the vendor (Installation Guide, section 8)."
 )
 
-_REMOVE_THERE = "Remove it on another member of that cluster first. If this is the wrong host, correct the inventory."
+_REMOVE_THERE = (
+    "Remove it on another member of that cluster first, or switch that cluster off if it was replaced. If this is the "
+    "wrong host, correct the inventory."
+)
 
 
 # -- reset (safety rule "never reset a member") ------------------------------------------------------------------------

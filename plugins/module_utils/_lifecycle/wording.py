@@ -52,4 +52,5 @@ def shortfall(hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.
     if size >= target or not problems:
         return []
     told = [f"The restored cluster has {size} of {target} nodes."] if size else []
-    return told + list(dict.fromkeys(problems))
+    meanwhile = ["Clients can be redirected with fewer nodes, and the others added afterwards."] if size else []
+    return [*told, *dict.fromkeys(problems), *meanwhile]

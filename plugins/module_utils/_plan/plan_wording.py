@@ -70,6 +70,9 @@ _WAYS = {
     "says. A move does that with dsm_replication_steps",
     "finish": "let that run finish, or run the same playbook for {on}",
     "free": "repair the disk of {on}, or free space there",
+    "go_on_or_lead_away": "to go on with that cluster, leave dsm_start_over out. Starting over loses all that clients "
+    "have written there. For that, take clients off the cluster on {on} first: point the service name to another "
+    "address, or take its nodes out of the load balancer",
     "install": "install DSM {what} on {on}",
     "lead": "lead the service name to another member than {on}",
     "lead_away": "take clients off the cluster on {on} first: point the service name to another address, or take its "

@@ -37,16 +37,17 @@ def serves_nobody(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         return
     code = "NODE_SERVES" if here.name == site.production().cluster else "SERVICE_LEADS_HERE"
     why = f"clients use the cluster on {step.on}"
+    lead_away = "go_on_or_lead_away" if goal.over else "lead_away"
     if not here.recovers and not is_given_up(goal, here, site):
         if reached(here, site):
             yield Refusal(code, step.on, why, Way("other_host", step.on))
     # Isolation can be lifted at any time, so that giving up a recovery depends on the service name alone.
     elif site.service & here.members and _clients_may_have_left(here, site):
         why = f"clients were redirected to the cluster on {goal.host}, and nothing shows that they have left it"
-        yield Refusal(code, here.name, why, Way("lead_away", goal.host), LOST)
+        yield Refusal(code, here.name, why, Way(lead_away, goal.host), LOST)
     elif site.service & here.members:
         why = f"the service name leads to the cluster on {goal.host or step.on}"
-        yield Refusal(code, here.name, why, Way("lead_away", goal.host or step.on))
+        yield Refusal(code, here.name, why, Way(lead_away, goal.host or step.on))
 
 
 def _clients_may_have_left(here: Cluster, site: Site) -> bool:

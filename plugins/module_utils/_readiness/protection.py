@@ -10,6 +10,7 @@ import typing as t
 
 from .._base.playbooks import command, rehearse
 from .._cluster.event_log import EventLog
+from .._plan.copies import ENOUGH
 from .situation import AT_RISK, GOOD, OBSERVED, Fact, Situation
 
 
@@ -43,6 +44,7 @@ class Protection:
         no_kit = self._done("RECOVERY_KIT", "there is no recovery kit that would have to be built again")
         return [
             *self._former_production(),
+            *self._size(),
             self._inventory(),
             self._destination(),
             self._shipping(),
@@ -58,6 +60,11 @@ class Protection:
         if hosts := ", ".join(self._around["unsaved"]):
             message = f"the former production has no last backup: only {hosts} have what clients wrote there last"
             yield self._left("LAST_BACKUP", message, command("save_former_production"))
+
+    def _size(self) -> t.Iterator[Fact]:
+        if (size := len(self._around["members"])) < ENOUGH:
+            message = f"production has {size} of {ENOUGH} nodes: it stops if one of them fails"
+            yield self._left("TOO_FEW_NODES", message, command("expand_cluster"))
 
     def _inventory(self) -> Fact:
         members = ", ".join(self._around["members"])

@@ -10,6 +10,7 @@ import contextlib
 import posixpath
 import time
 import typing as t
+from dataclasses import replace
 from datetime import datetime, timezone
 from pathlib import Path
 
@@ -27,6 +28,8 @@ from .history import History
 from .sources import HEAD, Delivery, Source
 
 _DAY, _HOUR = 86400, 3600
+#: Files of one backup whose format is looked at
+_MOST_READ = 32
 _MAY_BE_AUDIT_LOG = Problem(
     "MAY_BE_AUDIT_LOG",
     "backups of the audit log are delivered to the same directory, and dsm_backup_exclude does not name them",
@@ -45,15 +48,22 @@ class Screening:
         self._floods: dict[Delivery, list[Problem]] = {}
         for source in dict.fromkeys(one.source for one in new):
             arrived = [one for one in new if one.source is source]
-            self._floods.update(dict.fromkeys(arrived, self._flood(source, arrived)))
+            if self._flood(source, arrived):
+                # Files that are suspect anyway may stay at the source for long. They make no good backup suspect.
+                usual = [one for one in arrived if not self._differences(one, _peek(one))]
+                self._floods.update(dict.fromkeys(usual, self._flood(source, usual)))
 
     def at_source(self, one: Delivery) -> list[Problem]:
         """Return why a delivery is suspect, as far as that shows without transferring it."""
-        return self._judged(one, _peek(one) if self._before(one.source) else None)
+        return self._judged(one, _peek(one) if self._before(one.source) else [])
 
-    def landed(self, one: Delivery, manifest: Manifest, data: Path) -> list[Problem]:
-        """Return why a delivery that was transferred to ``data`` is suspect. Another copy of a good backup is not."""
-        return [] if manifest.content in self._contents else self._judged(one, _head(data, manifest))
+    def landed(self, one: Delivery, manifest: Manifest, data: Path) -> Manifest:
+        """Add why a delivery that was transferred to ``data`` is suspect. Another copy of a good backup is not."""
+        heads = _heads(data, manifest)
+        problems = [] if manifest.content in self._contents else self._judged(one, heads)
+        return (
+            replace(manifest, suspect=tuple(problems), begins=_of_delivery(one, heads).begins) if problems else manifest
+        )
 
     def is_bloated(self, one: Delivery) -> bool:
         return suspects.is_bloated(one.size, self._before(one.source))
@@ -64,16 +74,18 @@ class Screening:
         self._names.add(manifest.source["path"])
         self._contents.add(manifest.content)
 
-    def _judged(self, one: Delivery, head: bytes | None) -> list[Problem]:
+    def _judged(self, one: Delivery, heads: t.Sequence[bytes]) -> list[Problem]:
         if any(reason.code == "TOO_SMALL" for reason in one.reasons):
             # It was refused for its size, and a person has accepted that.
             return []
-        shape = _shape(one.name, one.size, [item.path for item in one.core], head)
-        found = [*suspects.differences(shape, self._before(one.source), self._names), *self._floods.get(one, ())]
+        found = [*self._differences(one, heads), *self._floods.get(one, ())]
         is_told_apart = bool(self._options["extend_exclude"] or one.source.audit_logs)
         if one.source.shared_with_audit_log and not is_told_apart:
             found.append(_MAY_BE_AUDIT_LOG)
         return found
+
+    def _differences(self, one: Delivery, heads: t.Sequence[bytes]) -> list[Problem]:
+        return list(suspects.differences(_of_delivery(one, heads), self._before(one.source), self._names))
 
     def _of(self, source: Source) -> list[Manifest]:
         """The trusted backups that this cluster has delivered to a source, oldest first."""
@@ -87,8 +99,8 @@ class Screening:
         last = self._of(source)[-suspects.COMPARED :]
         for one in last:
             if one.id not in self._shapes:
-                head = _head(Path(self._store.data_path(one.id)), one)
-                self._shapes[one.id] = _shape(one.source["path"], one.bytes, [file.path for file in one.files], head)
+                heads = _heads(Path(self._store.data_path(one.id)), one)
+                self._shapes[one.id] = _shape(one.source["path"], one.bytes, [file.path for file in one.files], heads)
         return [self._shapes[one.id] for one in last]
 
     def _flood(self, source: Source, arrived: t.Sequence[Delivery]) -> list[Problem]:
@@ -117,29 +129,35 @@ class Screening:
         return []
 
 
-def _shape(name: str, size: int, paths: t.Sequence[str], head: bytes | None) -> Shape:
-    """``head``: the beginning of the largest file, None if it was not read."""
+def _of_delivery(one: Delivery, heads: t.Sequence[bytes]) -> Shape:
+    return _shape(one.name, one.size, [item.path for item in one.core], heads)
+
+
+def _shape(name: str, size: int, paths: t.Sequence[str], heads: t.Sequence[bytes]) -> Shape:
+    """``heads``: the beginnings of those large files that were read."""
     if any(path.endswith(f"-{sstable.CONTENTS}") for path in paths):
-        return Shape(name, size, "snapshot")
-    if head is None:
-        return Shape(name, size)
-    return Shape(name, size, archive_check.format_of(head), head[:2] if len(paths) == 1 else b"")
+        return Shape(name, size, frozenset({"snapshot"}))
+    is_single = len(paths) == 1 and bool(heads)
+    return Shape(name, size, frozenset(map(archive_check.format_of, heads)), heads[0][:8] if is_single else b"")
 
 
-def _head(data: Path, manifest: Manifest) -> bytes | None:
-    largest = max(manifest.files, key=lambda file: file.size)
-    with contextlib.suppress(OSError), open(data / largest.path, "rb") as file:
-        return file.read(HEAD)
-    return None
+def _heads(data: Path, manifest: Manifest) -> list[bytes]:
+    """The beginnings of the largest file of a backup, and of those that are not much smaller."""
+    files = sorted(manifest.files, key=lambda file: file.size, reverse=True)[:_MOST_READ]
+    heads = []
+    for one in (file for file in files if file.size * suspects.BLOATED >= files[0].size):
+        with contextlib.suppress(OSError), open(data / one.path, "rb") as file:
+            heads.append(file.read(HEAD))
+    return heads
 
 
-def _peek(one: Delivery) -> bytes | None:
+def _peek(one: Delivery) -> list[bytes]:
     """The beginning of the largest file at the source. If it cannot be read, the transfer says why."""
     try:
-        return one.head()
+        return [one.head()]
     except DsmError:
         one.source.link.close()
-        return None
+        return []
 
 
 def _schedule(text: str | None) -> cron.Schedule | None:

@@ -161,7 +161,7 @@ class Shipment(Intake):
             remove_tree(str(incoming))
             return
 
-        manifest = replace(manifest, suspect=tuple(self.screening.landed(one, manifest, incoming / "data")))
+        manifest = self.screening.landed(one, manifest, incoming / "data")
         self.store.publish(manifest)
         if not manifest.suspect:
             self.screening.trust(one.source, manifest)

@@ -13,7 +13,7 @@ import shlex
 def on_store(module: str, **options: str) -> str:
     """Return the command that runs a module of this collection with these options."""
     arguments = " ".join(f"{name}={_quoted(value)}" for name, value in options.items())
-    return f"ansible dsm_store -b -m kmsops.fortanix_dsm.{module} -a {shlex.quote(arguments)}"
+    return f"ansible -i inventory dsm_store -b -m kmsops.fortanix_dsm.{module} -a {shlex.quote(arguments)}"
 
 
 def _quoted(value: str) -> str:

@@ -10,7 +10,7 @@ from .._base.errors import Refused
 from .._base.playbooks import YOUR_NAME, is_placeholder
 from .backup_status import Entry
 from .store import ClusterStore
-from .suspects import are_alike
+from .suspects import is_cleared_with
 
 
 def clear(store: ClusterStore, backup_id: str, who: str, why: str, write: bool) -> list[str]:
@@ -29,4 +29,4 @@ def clear(store: ClusterStore, backup_id: str, who: str, why: str, write: bool) 
 
 
 def _is_like(one: Entry, named: Entry) -> bool:
-    return bool(named.record.get("suspect")) and are_alike(one.record, named.record)
+    return bool(named.record.get("suspect")) and is_cleared_with(one.record, named.record, one.id < named.id)

@@ -228,6 +228,7 @@ def shipped_data(manifest: Manifest) -> dict[str, Any]:
     suspect = {"suspect": sorted(one.code for one in manifest.suspect)} if manifest.suspect else {}
     return {
         **suspect,
+        **({"begins": manifest.begins} if manifest.begins else {}),
         "fingerprint": manifest.fingerprint,
         "digest": manifest.digest,
         "manifest": digest(value),

@@ -16,7 +16,7 @@ from .compatibility import classify, copy_of_record
 from .events import Event, adds_generation, is_recovery, make, read, understood
 from .manifest import BACKUP_ID
 from .space import Room
-from .suspects import are_alike
+from .suspects import is_cleared_with
 
 __all__ = ("STRAY", "Event", "Folded", "fold", "make", "passed_over", "read", "wanted_room")
 
@@ -103,7 +103,9 @@ class Folded:
             return True
         vouched_since = (name for name, newest in self._vouched.items() if backup <= newest and name in self._suspects)
         own = self._suspects.get(backup)
-        return own is not None and any(are_alike(own, self._suspects[name]) for name in vouched_since)
+        return own is not None and any(
+            is_cleared_with(own, self._suspects[name], backup < name) for name in vouched_since
+        )
 
     def is_member(self, node: str) -> bool:
         """A removal outweighs a list of members, which may have been queried before it and recorded after it."""

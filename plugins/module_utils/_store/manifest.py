@@ -53,8 +53,8 @@ _FORM = {
     "accepted": [str],
     "ledger": {"sequence": int, "hash": HASH},
 }
-# Only suspect backups have this key. Releases that do not know it count them as failed, and so do not rely on them.
-_OPTIONAL = {"suspect": [{"code": str, "message": str}]}
+# Only suspect backups have these keys. Releases that do not know them count them as failed, and so do not rely on them.
+_OPTIONAL = {"suspect": [{"code": str, "message": str}], "begins": str}
 _DOCUMENT = Document("kmsops.fortanix_dsm/backup", _FORM, _OPTIONAL)
 
 
@@ -104,6 +104,8 @@ class Manifest:
     ledger: Mapping[str, Any] = field(default_factory=lambda: {"sequence": 0, "hash": "0" * 64})
     #: How it differed from the backups before it when it arrived.
     suspect: tuple[Problem, ...] = ()
+    #: The first bytes of a suspect file, in hexadecimal.
+    begins: str = ""
     #: Checksum of the document that was read; '' for a new manifest.
     checksum: str = field(default="", compare=False)
 
@@ -127,6 +129,8 @@ class Manifest:
         value.update({name: [dict(vars(item)) for item in value[name]] for name in ("sealed_for", "files")})
         if self.suspect:
             value["suspect"] = [one._asdict() for one in self.suspect]
+        if self.begins:
+            value["begins"] = self.begins
         return dict(value, schema=SCHEMA, kind=_DOCUMENT.kind, members=list(self.members), accepted=list(self.accepted))
 
 

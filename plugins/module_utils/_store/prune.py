@@ -49,9 +49,30 @@ def decide(store: ClusterStore, entries: t.Iterable[Entry], policy: Policy, need
     places = {one.id: (ranks[one.content], group[0].first[0]) for group in groups for one in group if one.usable}
     items.sort(key=lambda one: places.get(one.id) or (ours[one.id].rank, int(one.id[:8])))
     trusted = [ours[one.id] for one in items if not one.suspect]
-    holds = {**_proved(trusted, state), **needed(trusted, state, policy.rotated_at)}
+    holds = {**_written_last(trusted), **_proved(trusted, state), **needed(trusted, state, policy.rotated_at)}
     items = [one._replace(needed=holds[one.id]) if one.id in holds else one for one in items]
     return retention.plan(items, policy, time.time(), free)
+
+
+def _written_last(oldest_first: t.Sequence[Entry]) -> dict[str, t.Sequence[Problem]]:
+    """The reason to keep the backup with the latest file, if old ones were delivered again after it.
+
+    A time after its own arrival comes from a wrong clock, and does not count.
+    """
+    written = {
+        one.id: min(max(file.mtime for file in one.manifest.files), utc_seconds(one.manifest.published_at))
+        for one in oldest_first
+        if one.manifest and one.verdict == "ok" and one.rank == oldest_first[-1].rank
+    }
+    if not written:
+        return {}
+    latest, newest = max(written, key=written.__getitem__), list(written)[-1]
+    is_overtaken = written[latest] > written[newest] + 86400
+    return (
+        {latest: [Problem("WRITTEN_LAST", "later deliveries have files that are older by days")]}
+        if is_overtaken
+        else {}
+    )
 
 
 def _proved(oldest_first: t.Sequence[Entry], state: Folded) -> dict[str, t.Sequence[Problem]]:

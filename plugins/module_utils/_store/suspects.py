@@ -13,9 +13,10 @@ from __future__ import annotations
 import posixpath
 import re
 import typing as t
+from collections import Counter
 
 from .._base.documents import Problem
-from .._base.playbooks import YOUR_NAME
+from .._base.playbooks import YOUR_NAME, command
 from .ad_hoc import on_store
 
 Record = t.Mapping[str, t.Any]
@@ -33,6 +34,7 @@ BLOATED = 10
 #: Backups beyond twice the scheduled ones that people may have made by hand: between two shipments, and in a day.
 BY_HAND_AT_ONCE, BY_HAND_IN_A_DAY = 8, 24
 
+_ARCHIVE_ENDINGS = (".gz", ".tar", ".tgz", ".xz", ".zip", ".zst")
 #: Names of backups of the audit log. The vendor does not publish them.
 _AUDIT = re.compile("audit(s|logs?|backups?)?(?![a-z])", re.IGNORECASE)
 #: Names that say whether a backup of the database includes the audit log.
@@ -42,14 +44,19 @@ _ABOUT_AUDIT = re.compile(r"(no|with|without|and|excl(ude)?|incl(ude)?)[-_.]?aud
 class Shape(t.NamedTuple):
     """What a backup looks like from outside.
 
-    ``form``: the kind of archive, ``snapshot`` for tables of Cassandra, "" for anything else, None if it was not read.
-    ``magic``: the first bytes of a single file.
+    ``forms``: for each large file the kind of archive, ``snapshot`` for tables of Cassandra, or "" for anything else.
+    There are none if it was not read. ``head``: the first bytes of a single file.
     """
 
     name: str
     size: int
-    form: str | None = None
-    magic: bytes = b""
+    forms: frozenset[str] = frozenset()
+    head: bytes = b""
+
+    @property
+    def begins(self) -> str:
+        """What a single file has in common with others of its format."""
+        return self.head[:2].hex()
 
 
 def differences(new: Shape, before: t.Sequence[Shape], names: t.Container[str]) -> t.Iterator[Problem]:
@@ -58,30 +65,45 @@ def differences(new: Shape, before: t.Sequence[Shape], names: t.Container[str]) 
     :param before: the last ones
     :param names: the names of all of them at the source
     """
-    if change := _change_of_form(new, [one for one in before if one.form is not None]):
+    read = [one for one in before if one.forms]
+    if change := _change_of_form(new, read) or _change_of_beginning(new, read):
         yield Problem("OTHER_FORMAT", change)
     smallest = min((one.size for one in before), default=0)
     if smallest >= SMALLEST_TELLING and new.size * ALIKE < smallest:
         yield Problem("SHRUNK", f"it has {new.size} bytes, and the backups before it have at least {smallest}")
     stem, ending = posixpath.splitext(new.name)
-    if stem in names and not new.form and ending[1:].isalpha():
+    is_strange = ending[1:].isalpha() and ending not in _ARCHIVE_ENDINGS
+    endings = {posixpath.splitext(one.name)[1] for one in before}
+    if is_strange and stem in names:
         yield Problem("RENAMED", f"it has the name of an earlier backup with {ending} added, and other content")
+    elif is_strange and ending not in endings and posixpath.splitext(stem)[1] in endings:
+        yield Problem("RENAMED", f"it is named like the backups before it with {ending} added")
 
 
 def _change_of_form(new: Shape, before: t.Sequence[Shape]) -> str:
-    """Say how the format of a delivery has changed; empty if it has not."""
-    forms, magics = {str(one.form) for one in before}, {one.magic for one in before}
-    if new.form is None or not before:
+    """Say which format a delivery has that no backup before it had; empty if there is none."""
+    usual = frozenset[str]().union(*(one.forms for one in before))
+    unusual = new.forms - usual
+    is_other_archive = bool(unusual) and "" not in usual and len(before) >= HABIT
+    if not before or not ("" in unusual or is_other_archive):
         return ""
-    is_habit = len(before) >= HABIT
-    all_are_known = "" not in forms
-    if all_are_known and new.form not in forms and (is_habit or not new.form):
-        what = new.form or "in no known format, as after encryption"
-        return f"it is {what}, and the backups before it are {' or '.join(sorted(forms))}"
-    all_begin_alike = forms == {""} and len(magics) == 1 and b"" not in magics
-    if is_habit and all_begin_alike and new.magic not in magics and new.size >= SMALLEST_TELLING:
-        return "it begins with other bytes than all backups before it, as after encryption"
-    return ""
+    what = "in no known format, as after encryption" if "" in unusual else " and ".join(sorted(unusual))
+    subject = "it" if unusual == new.forms else "a part of it"
+    return f"{subject} is {what}, and the backups before it are {' or '.join(sorted(usual))}"
+
+
+def _change_of_beginning(new: Shape, before: t.Sequence[Shape]) -> str:
+    """Say that a file of no known format lacks the header of those before it. A format may have none."""
+    unknown = [one for one in before if one.head and not any(one.forms)]
+    if any(new.forms) or not new.head or not unknown or new.size < SMALLEST_TELLING:
+        return ""
+    counted = Counter(one.begins for one in unknown)
+    have_no_header = sum(count == 1 for count in counted.values()) > 1
+    # A single backup only shows a header if that is text.
+    may_have_no_header = len(before) == 1 and not unknown[0].head.isascii()
+    if new.begins in counted or have_no_header or may_have_no_header:
+        return ""
+    return "it begins with other bytes than all backups before it, as after encryption"
 
 
 def is_bloated(size: int, before: t.Sequence[Shape]) -> bool:
@@ -102,11 +124,14 @@ def is_audit_log(path: str) -> bool:
     return bool(_AUDIT.search(name)) and not _ABOUT_AUDIT.search(name)
 
 
-def are_alike(one: Record, other: Record) -> bool:
-    """Whether two backups are suspect in the same way, by their records in the event log."""
-    small, large = sorted(int(record.get("bytes") or 0) for record in (one, other))
-    same_facts = all(one.get(name) == other.get(name) for name in ("fingerprint", "suspect"))
-    return same_facts and large <= ALIKE * small
+def is_cleared_with(one: Record, cleared: Record, is_older: bool) -> bool:
+    """Whether a suspect backup is like one that was cleared, by their records in the event log.
+
+    A later one has to begin with the same bytes, because it may have been encrypted after a good one had arrived.
+    """
+    small, large = sorted(int(record.get("bytes") or 0) for record in (one, cleared))
+    facts = ("fingerprint", "suspect") if is_older else ("fingerprint", "suspect", "begins")
+    return all(one.get(name) == cleared.get(name) for name in facts) and large <= ALIKE * small
 
 
 def told(problems: t.Iterable[Problem]) -> str:
@@ -121,5 +146,5 @@ def remedy(root: str, cluster_id: str, backup_id: str) -> str:
     )
     return (
         "Check the delivery host for an intruder, and the backup settings of DSM for a change. If the backup is good, "
-        f"rehearse with -e dsm_backup_id={backup_id}, or clear it and all that are like it: {clear}"
+        f"rehearse it: {command('rehearse', dsm_backup_id=backup_id)}. Or clear it and all that are like it: {clear}"
     )

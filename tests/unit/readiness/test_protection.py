@@ -12,7 +12,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.pro
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.situation import GOOD, Situation
 
 BEFORE, MOVED, AFTER = (f"2026-12-2{day}T10:00:00Z" for day in "123")
-NODES = ["a1", "a2"]
+NODES = ["a1", "a2", "a3"]
 AROUND = {
     "members": NODES,
     "listed": NODES,
@@ -46,6 +46,7 @@ def test_nothing_is_left_once_everything_has_followed() -> None:
     ("change", "code", "playbook"),
     [
         ({"listed": ["a1", "d1"]}, "INVENTORY", "discover"),
+        ({"members": ["a1"], "listed": ["a1"], "watchers": {}}, "TOO_FEW_NODES", "expand_cluster"),
         ({"is_configured": False}, "BACKUP_DESTINATION", "configure_backup"),
         ({"shipped": BEFORE}, "SHIPPING", "ship_backups"),
         ({"watchers": {"store1": ["d1"]}}, "WATCHER", "quorum_watch"),

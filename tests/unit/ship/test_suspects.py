@@ -22,6 +22,7 @@ import pytest
 from ansible.parsing.splitter import parse_kv
 from many_backups import FINGERPRINT, MEMBERS, disk
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import backups
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed import remembered
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Backup, Node, Seat, Site, Store
@@ -120,6 +121,57 @@ def test_backups_of_an_unknown_format_are_compared_by_their_beginning(empty: Pla
     assert empty.suspicions() == ["", "", "", "", "OTHER_FORMAT"]
 
 
+def salted() -> bytes:
+    return b"Salted__" + os.urandom(SIZE)
+
+
+@pytest.mark.parametrize("before", [[salted()], [salted(), salted()], [archive(), archive(), archive(), salted()]])
+def test_a_young_store_and_a_mixed_one_notice_encryption(empty: Place, before: list[bytes]) -> None:
+    empty.deliver(*before)
+    empty.ship()
+    empty.run("backup_pin", state="cleared", id=empty.listed()[-1]["id"], who="Ada", why="upgrade")
+    empty.deliver(encrypted(), encrypted())
+    empty.ship()
+    assert empty.suspicions()[len(before) :] == ["OTHER_FORMAT"] * 2
+
+
+def test_backups_without_a_header_are_only_suspect_for_a_new_ending(empty: Place) -> None:
+    for number in range(3):
+        empty.deliver(bytes([200 + number]) + os.urandom(SIZE), name=f"{number}.enc")
+    empty.deliver(os.urandom(SIZE), name="9.enc.locked")
+    empty.ship()
+    assert empty.suspicions() == ["", "", "", "RENAMED"]
+
+
+def test_one_encrypted_archive_among_several_is_noticed(empty: Place) -> None:
+    for number, second in enumerate((archive(), encrypted(SIZE // 2))):
+        (empty.drop / str(number)).mkdir()
+        empty.deliver(archive(), name=f"{number}/node1")
+        empty.deliver(second, name=f"{number}/node2")
+        empty.ship()
+    assert empty.suspicions() == ["", "OTHER_FORMAT"]
+
+
+def test_clearing_a_good_backup_clears_no_encrypted_one_after_it(place: Place) -> None:
+    place.deliver(salted(), salted(), salted(), encrypted())
+    place.ship()
+    place.run("backup_pin", state="cleared", id=place.listed()[4]["id"], who="Ada", why="upgrade")
+    assert place.suspicions()[3:] == ["", "", "", "OTHER_FORMAT"]
+
+
+def test_encrypted_files_at_the_source_make_no_flood_of_a_good_backup(place: Place) -> None:
+    place.deliver(*(encrypted() for _number in range(20)), archive())
+    place.ship(cron_schedule=HOURLY)
+    assert place.suspicions()[-2:] == ["OTHER_FORMAT", ""]
+
+
+def test_old_backups_that_are_copied_back_leave_the_latest_one(place: Place) -> None:
+    place.deliver(archive(), archive(), hours_ago=700)
+    place.ship()
+    place.run("backup_prune", keep=1, max_copies=2)
+    assert place.numbers() == [3, 4, 5]
+
+
 def test_a_backlog_growth_and_backups_by_hand_are_not_suspect(empty: Place) -> None:
     empty.deliver(*(archive() for _number in range(30)), hours_ago=20)
     assert not empty.ship(cron_schedule=HOURLY).get("failed")
@@ -165,7 +217,9 @@ def test_a_failover_takes_a_suspect_backup_only_by_its_id(place: Place, brief: b
 def test_the_printed_command_clears_all_that_are_alike_once(place: Place) -> None:
     place.deliver(archive(SIZE // 10), encrypted(), encrypted())
     remedy = place.ship()["reasons"][-1]["remedy"]
-    options = parse_kv(shlex.split(remedy[remedy.index("ansible ") :])[-1])
+    options = parse_kv(shlex.split(remedy[remedy.index("ansible -i") :])[-1])
+    printed = summary.lines(summary.Run("ship_backups", failures={"store": remedy}), ["store"])
+    assert f"    {remedy[remedy.index('ansible -i') :]}" in printed
     assert place.run("backup_pin", **options)["error_code"] == "NAME_IS_PLACEHOLDER"
     assert len(place.run("backup_pin", **{**options, "who": "Ada"})["cleared"]) == 2
     assert not place.run("backup_pin", **{**options, "who": "Ada"})["changed"]
@@ -181,7 +235,7 @@ def test_a_rehearsal_clears_them_in_the_second_store_too(place: Place, tmp_path:
     second = Place(tmp_path / "second")
     second.run("backup_replicate", other={"path": str(place.store)})
     assert second.suspicions()[3:] == ["OTHER_FORMAT"] * 2
-    place.prove(3)
+    place.prove(4)
     second.run("backup_replicate", other={"path": str(place.store)})
     assert place.suspicions() == second.suspicions() == [""] * 5
 
