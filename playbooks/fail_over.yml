@@ -64,8 +64,14 @@
       when:
         - not ansible_check_mode
         - not (__dsm_opens | bool)
+        - carry_out_plan.answer | length == 0
         # A workflow in AWX goes on by itself.
         - awx_workflow_job_id is not defined
+
+    - name: Show what to do with the data of a former production
+      ansible.builtin.debug:
+        msg: "{{ carry_out_plan.answer }}"
+      when: carry_out_plan.answer | length > 0
 
     - name: Read the event log of the store
       kmsops.fortanix_dsm.ledger:

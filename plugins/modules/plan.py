@@ -260,7 +260,8 @@ state:
   returned: if O(goal=status)
   type: dict
 answer:
-  description: With V(move), where production is now, and the next command. With V(salvage), the last backups.
+  description: With V(move), where production is now, and the next command. With V(salvage) and V(fail_over), what to do
+    with the last backup of a former production.
   returned: success
   type: list
   elements: str

@@ -540,7 +540,7 @@ KNOWN = (
     Known(
         "the first DR node at home wipes the majority of the former production without its last backup",
         f"prepare d1; write; {LOST}; power back at A; a3 dies; prepare a1 accepting RETIRED_MEMBER:a1; salvage",
-        [*without(rules.last_writes_are_saved), *instead("holds_last_writes", lambda *_unused: False)],
+        [*without(rules.last_writes_are_saved), *instead("is_former_member", lambda *_unused: False)],
         "done",
     ),
     Known(

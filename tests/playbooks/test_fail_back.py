@@ -52,7 +52,7 @@ def test_the_printed_commands_lead_from_the_last_stage_to_ready(replaced: Site) 
     saved = replaced.play("save_former_production")
     assert saved.code == 0 and "as the last backup" in saved.summary, saved.output
     moved = replaced.play("fail_back", **HOME, **WHOLE)
-    assert moved.code == 0 and not moved.ran("backup_pin"), moved.output
+    assert moved.code == 0, moved.output
     pasted = []
     for _run in range(6):
         report = replaced.play("report_readiness")

@@ -296,10 +296,13 @@ GOALS: dict[str, t.Callable[[Goal, Site], Step | None]] = {
 
 
 def next_step(goal: Goal, site: Site) -> Step | None:
-    """Return the next step to a goal. Whatever the goal, a last backup comes before a former production is wiped."""
+    """Return the next step to a goal. Whatever the goal, a last backup comes before a former production is wiped.
+
+    One from an earlier run is not enough while another can be taken, because clients may have reached that cluster.
+    """
     step = GOALS[goal.do](goal, site)
     here = site.on(step.on) if step and step.do == "reset" else None
-    if not step or not here or not holds_last_writes(step.on, goal, site):
+    if not step or not here or not is_former_member(step.on, goal, site):
         return step
     last_backup = Step("salvage", what=here.name)
     is_waived = not goal.accept.isdisjoint(("WRITES_MISSING", f"WRITES_MISSING:{here.name[:SHORT]}"))
@@ -595,11 +598,16 @@ def is_former(here: Cluster, site: Site) -> bool:
     return 0 < here.generation < site.production().generation
 
 
-def holds_last_writes(host: str, goal: Goal, site: Site) -> bool:
-    """Whether a host is a member of a former production whose last writes nobody has saved or given up."""
+def is_former_member(host: str, goal: Goal, site: Site) -> bool:
+    """Whether a host is a member of a former production that nobody has given up."""
     here = site.on(host)
     is_member = here is not None and site.nodes[host].name in here.members
-    return here is not None and is_member and unsaved(here, site) and not is_given_up(goal, here, site)
+    return here is not None and is_member and is_former(here, site) and not is_given_up(goal, here, site)
+
+
+def holds_last_writes(host: str, goal: Goal, site: Site) -> bool:
+    """Whether a host is such a member, and the store has no last backup of that cluster."""
+    return is_former_member(host, goal, site) and unsaved(site.clusters[site.nodes[host].cluster], site)
 
 
 def unsaved(here: Cluster, site: Site) -> bool:

@@ -18,6 +18,8 @@ def answer(goal: Goal, site: Site, planned: Plan, target: str) -> list[str]:
 
     :param target: the value of ``dsm_move_to``, empty on the way home
     """
+    if goal.do == "fail_over":
+        return _replaced_data(goal.host, site)
     if goal.do != "move":
         return _last_backups(site) if goal.do == "salvage" and not planned.steps else []
     staying, leaving = sides(goal, site)
@@ -45,11 +47,26 @@ def answer(goal: Goal, site: Site, planned: Plan, target: str) -> list[str]:
     return [f"{runs} {clients} This run has not redirected them.", f"To redirect them: {run(1)}"]
 
 
+def _replaced_data(host: str, site: Site) -> list[str]:
+    """Say what follows if a host has the last backup of a former production, while the present one works."""
+    here, production = site.on(host) if host in site.nodes else None, site.clusters.get(site.production().cluster)
+    backup = site.backup(here.restored) if here else None
+    if not backup or not backup.last or not production or not production.works:
+        return []
+    wipe = command("abort_recovery", dsm_confirm=host, dsm_attested_by=YOUR_NAME)
+    return [
+        f"{host} has the last backup of a former production, in isolation. Use its keys there, then wipe it: {wipe}"
+    ]
+
+
 def _last_backups(site: Site) -> list[str]:
     saved = [
         f"The store keeps {one.name} as the last backup of the former production." for one in site.backups if one.last
     ]
-    return [*saved, "To reach the keys that only it has, restore it on an isolated node (docs/after-the-disaster.md)."]
+    return [
+        *saved[-1:],
+        "To reach the keys that only it has, restore it on an isolated node (docs/after-the-disaster.md).",
+    ]
 
 
 def _clients(site: Site, staying: frozenset[str]) -> str:

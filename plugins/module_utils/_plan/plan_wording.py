@@ -94,6 +94,8 @@ _WAYS = {
     "start_former": "start {on} where no client reaches the old site, then run this again",
     "start_over": "to wipe it and restore that backup, add " + _START_OVER,
     "start_or_give_up": "start {on}: nodes that are only down rejoin on reboot" + _GIVE_UP,
+    "start_or_open": "start {on}. Or go on with the other nodes of the recovery: "
+    + (_RUN + "fail_over -e dsm_dr_host={what} -e dsm_confirm={what} -e dsm_open_service=true " + ACCEPTED),
     "start_or_lose": "start {on}: it rejoins on reboot. If it never comes back, add -e dsm_also_dead={on}",
     "store": "start the store, or mount its disk",
     "switch_off_behind": "find the nodes behind the service name, and switch them off",

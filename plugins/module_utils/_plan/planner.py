@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from . import losses, node_test, unseen
 from .effects import expected
-from .goals import holds_last_writes, is_tied, joined, next_step, serves, takes_backups
+from .goals import holds_last_writes, is_tied, joined, next_step, recovery, serves, takes_backups
 from .plan_wording import remedy
 from .rules import (
     RULES,
@@ -47,7 +47,8 @@ def plan(goal: Goal, site: Site) -> Plan:
 
 def _unsaved(goal: Goal, site: Site) -> str:
     """Warn people whom a refusal may send to reinstall a host, and so to wipe it without this collection."""
-    hosts = [name for name in (goal.host, *goal.hosts) if name in site.nodes and holds_last_writes(name, goal, site)]
+    named = dict.fromkeys((goal.host, *goal.hosts))
+    hosts = [name for name in named if name in site.nodes and holds_last_writes(name, goal, site)]
     if not hosts:
         return ""
     return (
@@ -167,8 +168,7 @@ def _before(goal: Goal, site: Site) -> list[Refusal]:
     named = {goal.host, goal.peer, *goal.hosts} - goal.lost - {""}
     silent = sorted(named - site.nodes.keys())
     if silent:
-        start = "start_or_lose" if goal.do == "move" else "start"
-        return [Refusal(SILENT, name, f"{name} does not respond", Way(start, name)) for name in silent]
+        return [Refusal(SILENT, name, f"{name} does not respond", _without_host(name, goal, site)) for name in silent]
     if refusals := [*can_be_called_off(goal, site), *recovery_is_current(goal, site)]:
         return refusals
     way = correction(site) if goal.do in RELY_ON_PRODUCTION or goal.peer else None
@@ -179,3 +179,11 @@ def _before(goal: Goal, site: Site) -> list[Refusal]:
     if way:
         return [Refusal("CLIENTS_ELSEWHERE", "service", why, way)]
     return list(names_are_free(goal, site)) or list(move_is_meant(goal, site))
+
+
+def _without_host(host: str, goal: Goal, site: Site) -> Way:
+    """Return how to go on while a host of the goal is silent. A recovery may have a majority on other hosts."""
+    grown = recovery(site) if goal.do == "open" else None
+    if grown and grown.works and host in grown.members:
+        return Way("start_or_open", host, next(name for name in site.nodes if site.on(name) == grown))
+    return Way("start_or_lose" if goal.do == "move" else "start", host)

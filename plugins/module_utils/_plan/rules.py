@@ -151,7 +151,7 @@ def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
         yield Refusal("WRITES_MISSING", here.name, why, _against_a_last_backup(site), LOST)
     else:
         why = f"the former production has no majority for a last backup: {lost} would be lost"
-        yield Refusal("WRITES_MISSING", here.name, why, _revival_of_former(here), LOST)
+        yield Refusal("WRITES_MISSING", here.name, why, _revival_of_former(here, site), LOST)
 
 
 def _against_a_last_backup(site: Site) -> Way:
@@ -165,8 +165,14 @@ def _against_a_last_backup(site: Site) -> Way:
     return Way("say", what="check that the store can read dsm_former_sources, where that cluster delivers")
 
 
-def _revival_of_former(here: Cluster) -> Way:
-    return Way("trust") if here.distrusted else Way("start_former", joined(here.missing) or "its other nodes")
+def _revival_of_former(here: Cluster, site: Site) -> Way:
+    """Return what brings a former production back, if enough of its nodes still have its data."""
+    members = next((one.members for one in site.accepted() if one.cluster == here.name), here.members) | here.members
+    emptied = members & site.reused(here.name)
+    if 2 * len(emptied) >= len(members):
+        return Way("say", what=f"{joined(emptied)} have lost its data, so only the vendor could still save it")
+    silent = joined(members - emptied - here.up)
+    return Way("trust") if here.distrusted else Way("start_former", silent or "its other nodes")
 
 
 def leaves_nothing_behind(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -618,7 +624,7 @@ def former_production_works(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
         yield Refusal("NO_FORMER_PRODUCTION", "", why, Way("start_former", "its nodes"))
     elif not former.works:
         why = f"the former production has no majority for a last backup: {former.why}"
-        yield Refusal("NO_HEALTHY_MEMBER", former.name, why, _revival_of_former(former))
+        yield Refusal("NO_HEALTHY_MEMBER", former.name, why, _revival_of_former(former, site))
 
 
 def store_takes(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:

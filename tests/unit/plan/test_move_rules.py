@@ -115,3 +115,17 @@ def test_the_site_of_a_node(goal: str, home_nodes: tuple[str, ...], production: 
 def test_commands_for_the_dr_site_only_lead_home_if_they_depend_on_the_host() -> None:
     assert places.against_away_steps("a1", {"a1": ["lead", "a1"], "d1": ["lead", "d1"]}) == []
     assert places.against_away_steps("a1", {"a1": ["to-madrid"], "d1": ["to-madrid"]})[0].code == "REDIRECTS_AWAY"
+
+
+def test_an_earlier_last_backup_is_renewed_and_is_enough_if_that_fails() -> None:
+    site = away(HOME - {"a3"})
+    site = site._replace(store=site.store._replace(backups=(*site.backups, Backup(2, "old", whole=True, last=True))))
+    assert plan(WIPING[0], site).steps[0] == SALVAGE
+    assert codes(plan(after(WIPING[0], SALVAGE), site)) == set()
+
+
+def test_clients_can_be_redirected_without_the_dr_node() -> None:
+    site = away(frozenset())
+    del site.nodes["d1"]
+    (refusal,) = plan(Goal("open", "d1"), site).refusals
+    assert refusal.way == ("start_or_open", "d1", "d2")
