@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from model.world import Host, Store, World
+from model.world import BALANCER, Host, Store, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import REHEARSAL
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import LOST, OLDER, Goal, Plan, Step
@@ -100,7 +100,8 @@ def half_done(goal: Goal, before: World, after: World) -> Iterator[Finding]:
     """A run that ends with an error leaves production as strong as it was."""
     used = before.used()
     # If a host cannot tell its release, a person had to accept that it may not fit.
-    if used and before.clusters[used] != after.clusters[used] and after.tells:
+    # A node that brings the copy which production lacked is rightly kept.
+    if used and before.clusters[used] != after.clusters[used] and after.tells and before.has_copies(used):
         old, new = before.clusters[used], after.clusters[used]
         size = len(old.members - old.guests - goal.lost)
         if len(new.members - new.guests) < min(size, len(goal.hosts) or size):
@@ -128,7 +129,9 @@ def harmful(goal: Goal, step: Step, before: World, after: World, accepted: set[t
     given_up = before.given_up if step.do == "prune" else frozenset[int]()
     if deletes and (gone := saved(before) - saved(after) - given_up):
         yield Finding("last copy", f"{step.do} {step.on} deletes the last copy of {sorted(gone)}")
-    if step.do != "redirect" and used and not now:
+    # No run sees that people point a load balancer back to a node that leaves.
+    is_pointed_back = BALANCER in before.traits and step.do == "remove" and goal.did("redirect")
+    if step.do != "redirect" and used and not now and not is_pointed_back:
         yield Finding("serving", f"{step.do} {step.on} ends the service")
     is_member = bool(host and used and here == used and host.name in before.clusters[used].members)
     # A member whose database is down serves nobody, so a person may give it up.

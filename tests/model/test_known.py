@@ -638,6 +638,18 @@ GROWN_AT_HOME = (
         ("prepare d1; move to d1,d2,s1; production upgraded; upgrade A; move to a1,a2,a3", "done"),
         # Backups that are shipped after an upgrade may be from before it.
         ("prepare d1; write; backup of a1; production upgraded; backup of a1; ship; prune", "done"),
+        # A cancellation names no host, and people have pointed the load balancer to the recovery.
+        (
+            f"{BALANCER}; prepare d1; power lost at A; fail_over d1; power back at A; clients led to d1; abort",
+            "refused SERVICE_LEADS_HERE",
+        ),
+        # Nothing but the cluster of somebody else responds.
+        ("somebody uses d2; inventory without A; open d2", "refused"),
+        # A node that was removed long ago returns with the release of that time.
+        (
+            "a3 dies; replace a3 by s1; move to d1,d2,s1; production upgraded; a3 returns; prepare a1",
+            "refused VERSION",
+        ),
         # A second store has missed the failover.
         (
             (

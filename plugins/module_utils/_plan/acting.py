@@ -50,7 +50,7 @@ class Scene:
     # -- for the whole run --------------------------------------------------------------------------------------------
     def host(self) -> Data:
         """Return the host that the goal is about."""
-        name, site = self._goal.host, self._site
+        name, site = self._subject(), self._site
         node = site.nodes.get(name)
         marker = self._infos.get(name, {}).get("marker") or {}
         address = self._hosts[name].address if name in self._hosts else ""
@@ -63,6 +63,11 @@ class Scene:
             "run_id": str(marker.get("run_id") or "") if goes_on else "",
             "requested": self._requested(),
         }
+
+    def _subject(self) -> str:
+        """Return the host of the goal. A cancellation that names none is about the first one with a recovery."""
+        recoveries = (name for name in self._site.nodes if (here := self._site.on(name)) and here.recovers)
+        return self._goal.host or (next(recoveries, "") if self._goal.do == "abort" else "")
 
     def _requested(self) -> str:
         """Return the backup that a failover is asked for, as people write it. It is empty for the newest one."""
@@ -101,7 +106,7 @@ class Scene:
         """Return what has to be tried before the first step, because it could fail half-way."""
         steps = {one.do: one for one in (*planned.steps, *planned.later)}
         proves = "back_up" in steps or ("create" in steps and self._goal.do == "rehearse")
-        here = self._site.on(self._goal.host) if self._goal.host in self._site.nodes else None
+        here = self._site.on(self._subject()) if self._subject() in self._site.nodes else None
         # Production needs no proof, unless clients are led to it.
         other = here if here and (here.name != self._site.production().cluster or self._goal.do == "open") else None
         changes = self._goal.do in ("open", "declare") or not steps.keys().isdisjoint(("redirect", "reset"))

@@ -84,7 +84,7 @@ def fail_over(goal: Goal, site: Site) -> Step | None:
     is_member = node.name in here.members - here.guests
     if is_member and here.purpose == RECOVERY and not here.generation:
         return _filled(goal, here, site)
-    is_production = is_member and here.name == site.production().cluster
+    is_production = is_member and bool(here.generation) and here.name == site.production().cluster
     may_start = is_starting_recovery(here) and not goal.accepts("STRANDED_MEMBER")
     if is_production and not is_unwanted(here, goal.wish, site) and (here.works or may_start):
         return _awaited(goal, site)
@@ -268,6 +268,8 @@ def status(goal: Goal, site: Site) -> Step | None:
 def declare(goal: Goal, site: Site) -> Step | None:
     """The cluster on the host, which clients use, counts as production."""
     here, production = site.on(goal.host), site.production()
+    if here and not here.works:
+        return Step("wait", what=here.name)
     if not here or here.name != production.cluster or not (site.balanced or serves(here, site)):
         return Step("accept", goal.host, _next_generation(here, site))
     if _is_unrecorded(here, site):

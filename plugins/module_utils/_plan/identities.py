@@ -50,7 +50,7 @@ class Identities:
         for node in listed:
             self._learn(str(node["name"]), *(node.get("addresses") or ()))
         self._learn_recorded([*log.members(), *log.members(log.newest)], _shared(infos.values()))
-        members = frozenset(self._names.values())
+        self._members = members = frozenset(self._names.values())
         machines: dict[str, str] = {}
         for host in hosts:
             own = (infos.get(host.name) or {}).get("host") or {}
@@ -114,7 +114,8 @@ class Identities:
     def member_seat(self, node: str, release: str) -> Seat:
         """Return the seat that a node had as a member. If it has left, its machine may have been exchanged since."""
         left = self._log.left(node)
-        return self.seat(node, str(left.get("platform_id") or f"former {node}") if left.get("out") else "", release)
+        has_left = bool(left.get("out")) or (bool(left) and self.name(node) not in self._members)
+        return self.seat(node, str(left.get("platform_id") or f"former {node}") if has_left else "", release)
 
 
 def _shared(infos: t.Iterable[Result]) -> frozenset[str]:

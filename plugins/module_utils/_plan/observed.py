@@ -193,7 +193,7 @@ class _Observer:
             frozenset(node for node, one in nodes.items() if one["up"]) if view else here,
             state,
             reads=view is not None or any(one["name"] in members and one["state"] in READS for one in self.endpoints),
-            release=next((seat.release for seat in map(self.known.seat, sorted(responding)) if seat.release), ""),
+            release=self._release(responding & nodes.keys() or responding),
             era=self._era(name, times),
             generation=self._generation(name, infos.values(), marker),
             # A node without a mark may have joined before there were any.
@@ -221,6 +221,9 @@ class _Observer:
             old=_is_old(marker, times),
             misfits=observed_appliance.misfits(members.values()),
         )
+
+    def _release(self, nodes: t.Iterable[str]) -> str:
+        return next((seat.release for seat in map(self.known.seat, sorted(nodes)) if seat.release), "")
 
     def _removed(self, cluster: str, infos: t.Mapping[str, Result]) -> frozenset[str]:
         """Return the nodes that were removed from production, as both they and the event log say."""

@@ -68,7 +68,8 @@ def _goes_in_a_circle(goal: Goal, planned: Plan) -> bool:
     if not goal.done or not planned.steps:
         return False
     last, following = goal.done[-1], planned.steps[0]
-    return last == following or (last.do, following.do) == ("create", "reset")
+    # A rehearsal that has ended cleans up.
+    return last == following or ((last.do, following.do) == ("create", "reset") and not goal.proved)
 
 
 def _plan_of_move(goal: Goal, site: Site) -> Plan:

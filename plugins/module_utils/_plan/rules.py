@@ -625,6 +625,8 @@ def former_production_works(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
     elif not former.works:
         why = f"the former production has no majority for a last backup: {former.why}"
         yield Refusal("NO_HEALTHY_MEMBER", former.name, why, _revival_of_former(former, site))
+    elif step in goal.done:
+        yield Refusal("WRITES_MISSING", former.name, "its last backup has failed", _against_a_last_backup(site))
 
 
 def store_takes(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
