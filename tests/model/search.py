@@ -147,7 +147,7 @@ def insist(world: World, name: str, tries: int = TRIES) -> Outcome:
 def obey(world: World, way: Way, tries: int) -> World:
     """Do what a refusal advises: switch hosts off, install a release, or run another command."""
     hosts = [world.hosts[name] for name in map(world.inventory.get, way.on.split(",")) if name]
-    if way.do == "switch_off":
+    if way.do.endswith("switch_off"):
         named = (one for one in world.hosts.values() if one.name in way.on.split(","))
         return world.with_hosts(*(one._replace(up=False) for one in named))
     if way.do in ("lead", "lead_away", "go_on_or_lead_away"):

@@ -108,8 +108,9 @@ class Scene:
         proves = "back_up" in steps or ("create" in steps and self._goal.do == "rehearse")
         here = self._site.on(self._subject()) if self._subject() in self._site.nodes else None
         # Production needs no proof, unless clients are led to it.
-        other = here if here and (here.name != self._site.production().cluster or self._goal.do == "open") else None
-        changes = self._goal.do in ("open", "declare") or not steps.keys().isdisjoint(("redirect", "reset"))
+        is_about_clients = self._goal.do in ("open", "declare")
+        other = here if here and (here.name != self._site.production().cluster or is_about_clients) else None
+        changes = is_about_clients or not steps.keys().isdisjoint(("redirect", "reset"))
         if here and here.generation and is_given_up(self._goal, here, self._site):
             other, changes = here, True
         is_proved_next = any(one.do == "prove" for one in planned.steps[:1])

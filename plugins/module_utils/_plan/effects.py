@@ -97,6 +97,7 @@ def _adopted(step: Step, site: Site) -> Site:
 def _removed(step: Step, site: Site) -> Site:
     cluster, gone = site.clusters[str(step.what)], {step.on}
     left = cluster._replace(members=cluster.members - gone, up=cluster.up - gone, guests=cluster.guests - gone)
+    left = left._replace(listed=cluster.listed - gone)
     if cluster.copies and (place := cluster.copies.places.get(step.on)):
         places = {name: one for name, one in cluster.copies.places.items() if name != step.on}
         copies = cluster.copies._replace(places=places)

@@ -270,7 +270,8 @@ def declare(goal: Goal, site: Site) -> Step | None:
     here, production = site.on(goal.host), site.production()
     if here and not here.works:
         return Step("wait", what=here.name)
-    if not here or here.name != production.cluster or not (site.balanced or serves(here, site)):
+    may_be_used = site.balanced and not site.served_elsewhere
+    if not here or here.name != production.cluster or not (may_be_used or serves(here, site)):
         return Step("accept", goal.host, _next_generation(here, site))
     if _is_unrecorded(here, site):
         return Step("accept", goal.host, here.generation)

@@ -170,7 +170,9 @@ class _Observer:
         responding = frozenset(map(self.known.of_host, infos))
         # Without one, each host with its data may have the last copy, even if its control plane does not respond.
         here = responding - self._removed(name, infos)
-        expected = NONE if view else self._expected(name, members.values())
+        views = (info.get("cluster") or {} for info in members.values())
+        listed = self.known.names(node for one in ([view] if view else views) for node in one.get("nodes") or ())
+        expected = NONE if view else listed or self._expected(name)
         distrusted = next(filter(None, map(_distrusted, members.values())), "")
         state, why = (SERVING, "") if view else _state(here, expected, distrusted)
         marker: Result = next((info["marker"] for info in infos.values() if _has_marker(info, name)), {})
@@ -217,6 +219,7 @@ class _Observer:
             copies=self._copies() if self.copies.get("cluster") == name else None,
             why=why,
             missing=expected - responding,
+            listed=listed,
             chosen=bool(journal.get("chosen")),
             old=_is_old(marker, times),
             misfits=observed_appliance.misfits(members.values()),
@@ -231,11 +234,9 @@ class _Observer:
         is_production = cluster == self.log.production
         return frozenset(node for node in left if is_production and self.log.has_left(spellings([node])))
 
-    def _expected(self, cluster: str, members: t.Iterable[Result]) -> frozenset[str]:
-        """Return the members of a cluster that does not serve, by its control plane, else by the event log."""
-        listed = self.known.names(node for info in members for node in (info.get("cluster") or {}).get("nodes") or ())
-        recorded = cluster in (self.log.production, self.log.newest)
-        return listed or (self._recorded(cluster) if recorded else NONE)
+    def _expected(self, cluster: str) -> frozenset[str]:
+        """Return the members of a cluster whose control plane is silent, if the event log has them."""
+        return self._recorded(cluster) if cluster in (self.log.production, self.log.newest) else NONE
 
     def _era(self, cluster: str, times: Times) -> int:
         """Return 1 if production has the master key of the rotation that people have noted."""

@@ -57,7 +57,8 @@ _WAYS = {
     "config": "put the config.yaml of production at {what} on {on}. prepare_dr_node does that while production runs. "
     "The store has an encrypted copy below config/ if escrow_parts has run (docs/backups.md)",
     "configure": _RUN + "configure_backup",
-    "declare": _RUN + "declare_production " + ATTESTED,
+    "declare": "take {on} and the other nodes of its cluster out of the service name. Only if clients are to stay "
+    "there, put those nodes into dsm_nodes, and correct the record: " + (_RUN + "declare_production " + ATTESTED),
     "declare_to_store": "use the store that knows it. Or repeat the command that redirected clients, which records "
     "that. If dsm_nodes has the new production already: " + (_RUN + "declare_production " + ATTESTED),
     "earlier": "choose another DR node, or an earlier backup with -e dsm_backup_id=before:{what}",
@@ -118,6 +119,8 @@ def step(one: Step, site: Site) -> str:
 
 def remedy(way: Way) -> str:
     """Return how to go on, as a command if there is one."""
+    if way.do == "other_host_or_switch_off":
+        return f"choose a DR node that was no member, or switch these off: {remedy(Way('switch_off', way.on))}"
     if way.do == "switch_off":
         return "; ".join(f"ssh {host} sudo poweroff" for host in way.on.split(","))
     meaning = f": {variables.wanted(way.what)}" if way.do == "set" and way.what in variables.BY_NAME else ""

@@ -123,6 +123,7 @@ def _against_wiping_a_recovery(goal: Goal, step: Step, here: Cluster, site: Site
     if not is_given_up(goal, here, site) and is_unwanted(here, goal.wish, site):
         backup = site.backup(here.content)
         why = f"{goal.host} has backup {backup.name if backup else here.content}, and another one was requested"
+        why += ". Going on wipes that recovery"
         # Redirecting clients never restores over a recovery by the way.
         harm = LOST if goal.do == "fail_over" else ""
         yield Refusal("OTHER_BACKUP_RESTORED", goal.host, why, Way("start_over", step.on), harm)
@@ -372,6 +373,16 @@ def production_works(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     else:
         why = f"production does not work, so that {step.on} may be needed"
         yield Refusal("PRODUCTION_SILENT", step.on, why, Way("fail_over", step.on))
+
+
+def no_cluster_lists_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """Nodes that still list a host as their member would talk to the cluster that is created there."""
+    node = site.nodes[step.on]
+    for cluster in (one for one in site.clusters.values() if node.name in one.listed):
+        if others := joined({one.name for one in site.nodes.values() if one.cluster == cluster.name} - {node.name}):
+            is_needed = cluster.works and (cluster.name == site.production().cluster or serves(cluster, site))
+            way = Way("other_host", step.on) if is_needed else Way("other_host_or_switch_off", others)
+            yield Refusal("STILL_LISTED", step.on, f"{others}: its cluster still lists {step.on} as a member", way)
 
 
 def canary_works(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -840,7 +851,14 @@ RULES: dict[str, tuple[Rule, ...]] = {
     "isolate": (is_the_right_host, commands_are_for_the_host, production_works),
     "connect": (commands_are_for_the_host, service_name_is_free),
     "configure": (config_is_of_production,),
-    "create": (production_works, canary_works, config_fits, node_can_be_spared, cluster_is_understood),
+    "create": (
+        production_works,
+        no_cluster_lists_it,
+        canary_works,
+        config_fits,
+        node_can_be_spared,
+        cluster_is_understood,
+    ),
     "await": (can_start,),
     "restore": (
         production_works,

@@ -97,6 +97,7 @@ class Cluster(t.NamedTuple):
     copies: Copies | None = None  # None if the database was not asked, or does not tell
     why: str = ""  # what was seen, unless it serves
     missing: frozenset[str] = NONE  # members that do not respond, if it has no majority to tell
+    listed: frozenset[str] = NONE  # nodes that its control plane lists, even without a majority
     chosen: bool = False  # a person asked for its backup, and not for the newest one
     old: bool = False  # it was created more than a day ago
     misfits: tuple[Reason, ...] = ()  # signs that it is not as dsm_appliance says

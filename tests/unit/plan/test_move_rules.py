@@ -129,3 +129,13 @@ def test_clients_can_be_redirected_without_the_dr_node() -> None:
     del site.nodes["d1"]
     (refusal,) = plan(Goal("open", "d1"), site).refusals
     assert refusal.way == ("start_or_open", "d1", "d2")
+
+
+def test_a_survivor_is_not_wiped_for_a_recovery_while_another_one_lists_it() -> None:
+    site = away(frozenset())
+    del site.nodes["d3"], site.clusters["old"]
+    site.clusters["new"] = site.clusters["new"]._replace(state=NO_MAJORITY, listed=AWAY)
+    planned = plan(
+        Goal("fail_over", "d1", accept=frozenset({"STRANDED_MEMBER", "NO_BACKUP"})), site._replace(service=frozenset())
+    )
+    assert [(one.code, one.way.on) for one in planned.refusals] == [("STILL_LISTED", "d2")]
