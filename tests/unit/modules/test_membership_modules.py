@@ -133,9 +133,10 @@ def test_info_tells_whether_backups_are_scheduled_and_how_much_space_there_is(ma
     config = world.root / "config.yaml"
     assert world.call(config_path=str(config)).result["schedule"] is None
     config.write_text("global: {}\nbackup:\n  cron_schedule: '@daily'\n")
-    assert world.call(config_path=str(config)).result["schedule"] == {"configured": True, "applied": True}
+    in_force = {"configured": True, "applied": True, "inherited": False}
+    assert world.call(config_path=str(config)).result["schedule"] == in_force
     (world.state / "config_pending.json").write_text(json.dumps({str(config): "2026-11-22T00:00:00Z"}))
-    assert world.call(config_path=str(config)).result["schedule"] == {"configured": True, "applied": False}
+    assert world.call(config_path=str(config)).result["schedule"] == {**in_force, "applied": False}
     config.write_text("global: {}\n")
     assert world.call(config_path=str(config)).result["schedule"]["configured"] is False
     config.write_text("backup: [\n")
