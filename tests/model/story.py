@@ -16,7 +16,7 @@ from model.events import EVENTS, happen
 from model.harm import Finding, circles, half_done, harmful, is_a_word, misled
 from model.steps import Impossible, Stopped, Tasks
 from model.truths import untrue
-from model.world import PRODUCTION, STANDBY, World
+from model.world import BALANCER, PRODUCTION, STANDBY, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.acting import Scene
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_options import newest_number
@@ -143,7 +143,9 @@ class _Run:
         self._asked, self._before = goal, world
         self._findings: list[Finding] = []
         self._accepted: set[tuple[str, str]] = set()  # harm, and what it is about
+        self._stores = world.stores
         self._disturbed = False
+        self._is_led_back = False  # others have pointed the load balancer elsewhere since, which no run sees
 
     def outcome(self) -> Outcome:
         ended = self._carry_out()
@@ -152,7 +154,10 @@ class _Run:
             self._goal = self._goal._replace(proved=True)
             self._carry_out()
         world, command = self._tasks.world, self._command
-        if ended.result == "done":
+        if self._goal.do == "fail_over":
+            # Backups go on arriving during a restore. The redirection of clients asks about them.
+            self._before = self._before._replace(stores=self._stores)
+        if ended.result == "done" and not self._is_led_back:
             self._findings += untrue(self._asked, self._before, world, command.store, command.accept)
         elif ended.result != "cut" and not self._disturbed and not ended.why:
             self._findings += half_done(self._goal, self._before, world)
@@ -203,6 +208,8 @@ class _Run:
     def _let_happen(self) -> None:
         told = tell(self._tasks.world, self._command.meanwhile)
         self._findings += told.outcome.findings if told.outcome else ()
+        has_moved = told.world is not None and told.world.service != self._tasks.world.service
+        self._is_led_back = has_moved and BALANCER in self._before.traits and self._goal.did("redirect")
         # What others did is not the fault of this run.
         self._before = self._tasks.world = told.world or self._tasks.world
         self._disturbed = True

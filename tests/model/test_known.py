@@ -650,6 +650,14 @@ GROWN_AT_HOME = (
             "a3 dies; replace a3 by s1; move to d1,d2,s1; production upgraded; a3 returns; prepare a1",
             "refused VERSION",
         ),
+        # The store has missed a failover, and people go back to the old production.
+        (
+            (
+                "prepare d1; power lost at A; fail_over d1; store dies; open d1 accepting IS_IT_OFF,STORE_UNREADABLE; "
+                "store returns; power back at A; clients led to a1; declare a1"
+            ),
+            "done",
+        ),
         # A second store has missed the failover.
         (
             (

@@ -201,6 +201,8 @@ def _declared(goal: Goal, before: World, after: World, store: str, accept: Accep
     has_word = f"CLIENTS_ELSEWHERE:{goal.host}" in accept or bool(cluster and cluster.generation)
     if BALANCER in after.traits and (not after.used() or has_word):
         return ""  # Nothing shows where the load balancer leads, so that the word of the person counts.
+    if BALANCER not in after.traits and (is_led_unseen(before, store) or f"CLIENTS_ELSEWHERE:{goal.host}" in accept):
+        return ""
     # A production that is down, and that the store does not know, is unknown.
     used, production = after.used(), observe(after, store).production().cluster
     if after.hosts[after.inventory[goal.host]].cluster != used:

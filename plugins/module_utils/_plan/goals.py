@@ -268,7 +268,7 @@ def status(goal: Goal, site: Site) -> Step | None:
 def declare(goal: Goal, site: Site) -> Step | None:
     """The cluster on the host, which clients use, counts as production."""
     here, production = site.on(goal.host), site.production()
-    if here and not here.works:
+    if here and not here.works and here.name == production.cluster:
         return Step("wait", what=here.name)
     may_be_used = site.balanced and not site.served_elsewhere
     if not here or here.name != production.cluster or not (may_be_used or serves(here, site)):

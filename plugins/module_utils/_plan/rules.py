@@ -531,7 +531,7 @@ def declared_is_used(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     here = site.on(step.on)
     if goal.do != "declare" or (here and serves(here, site)):
         return
-    has_data = here is not None and (not here.purpose or bool(here.restored))
+    has_data = here is not None and here.works and (not here.purpose or bool(here.restored))
     soft = site.balanced and has_data and not any(serves(one, site) for one in site.clusters.values())
     why = f"nothing shows that clients use the cluster on {step.on}"
     yield Refusal("CLIENTS_ELSEWHERE", step.on, why, Way("open", step.on), OLDER if soft else "")

@@ -110,7 +110,7 @@ class Protection:
         places = {*self._around["labels"].values(), *self._around["datacenters"].values()} - {""}
         elsewhere = [name for name, place in stores.items() if place not in places]
         if stores and not elsewhere:
-            name, place = next(iter(stores.items()))
+            (name, place), *_others = stores.items()
             message = f"the store is in the same data centre as production: if {place} is lost, so are all backups"
             remedy = f"Add a host at another site to dsm_second_store, then: {command('replicate_backups')}"
             yield Fact("SAME_DATACENTER", name, AT_RISK, OBSERVED, message, remedy)

@@ -331,7 +331,8 @@ class Sftp:
             for path in handles.keys() - {one.path for one in have}:
                 self._send(_CLOSE, handles.pop(path))
             if have and not handles:
-                open_file(next(iter(have)))
+                first, *_others = have
+                open_file(first)
             if not waiting:
                 return
             number, kind, body = self._receive(waiting)

@@ -227,6 +227,9 @@ class Folded:
         if item is not former:
             following = 1 + max(one["generation"] for one in self._generations.values())
             item["generation"] = event.data.get("generation") or following
+        elif event.data.get("declared"):
+            # The nodes of another cluster may have got a higher number while this store was silent.
+            item["generation"] = max(item["generation"], event.data.get("generation") or 0)
         if adds_generation(event) and fingerprint != self._serving and not event.replicated:
             # A person declared this cluster production. Its nodes are recorded by the next event.
             item.update(fenced=False, called_off=False, since=event.sequence)
