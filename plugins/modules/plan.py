@@ -406,7 +406,7 @@ def _around(found: Surroundings, params: t.Mapping[str, t.Any]) -> dict[str, t.A
     return {
         "facts": found.facts(inventory),
         "standby": found.standby(inventory),
-        "watchers": list(inventory.watchers),
+        "watchers": found.watchers(inventory),
         "watched": watched,
         "watcher_is_behind": has_changed,
     }

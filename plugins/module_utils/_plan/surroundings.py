@@ -61,6 +61,11 @@ class Surroundings:
             "replaced": [one for one in replaced if one["address"] and one["name"] not in members],
         }
 
+    def watchers(self, inventory: Inventory) -> list[str]:
+        """Return the hosts that may have a quorum watcher, without a store that is known to be silent."""
+        silent = [] if self._site.store else list(inventory.stores)[:1]
+        return [name for name in inventory.watchers if name not in silent] if self._production else []
+
     def facts(self, inventory: Inventory) -> Data:
         """Return the option ``surroundings`` of module ``report_readiness``. It is empty unless production works."""
         if not self._production:
