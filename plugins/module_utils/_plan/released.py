@@ -234,7 +234,8 @@ def replacement_plan(
         "hosts": [(one, "", "", datacenter if one == name else "") for one in infos],
         "told": {**_told(infos, None, (), ()), "cluster_join": {name: joining or {}}},
     }
-    goal = Goal("replace", name, broken=broken, accept=_accepted(accept))
+    # The arguments of this filter do not tell where the copies of the data are.
+    goal = Goal("replace", name, broken=broken, accept=_accepted(accept) | {"COPIES_UNKNOWN"})
     found = planner.plan(goal, _site(seen))
     steps = [one.do for one in found.steps if one.do in ("remove", "join")]
     against_removal = [Reason(**one) for one in (removal or {}).get("reasons") or () if "remove" in steps]
