@@ -658,6 +658,14 @@ GROWN_AT_HOME = (
             ),
             "done",
         ),
+        # The first store still has the DR node as a guest of the lost production.
+        (
+            (
+                "prepare d1 cut after 3; A burns; store copied; "
+                "open d1 using copy accepting IS_IT_OFF:c1,STRANDED_MEMBER:d1; declare d1"
+            ),
+            "done",
+        ),
         # A second store has missed the failover.
         (
             (

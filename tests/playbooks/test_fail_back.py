@@ -48,6 +48,8 @@ def test_the_way_home_keeps_what_both_productions_had(replaced: Site) -> None:
 
 @pytest.mark.nightly
 def test_the_printed_commands_lead_from_the_last_stage_to_ready(replaced: Site) -> None:
+    # The store knows delivery places by their paths, and this site is a copy.
+    assert replaced.play("ship_backups", dsm_backup_now=True).code == 0
     replaced.bring_production_back()
     saved = replaced.play("save_former_production")
     assert saved.code == 0 and "as the last backup" in saved.summary, saved.output

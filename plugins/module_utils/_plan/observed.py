@@ -307,7 +307,8 @@ class _Observer:
     def _guests(self, cluster: str) -> frozenset[str]:
         """Return the nodes that joined a cluster only to be prepared. Earlier joins were to another one."""
         generation = self.log.generation(cluster)
-        since = generation["sequence"] if generation.get("backup") else 0
+        is_successor = generation.get("backup") or generation.get("since", 0) == generation.get("sequence")
+        since = generation["sequence"] if is_successor else 0
         guests = [str(one) for one in self.log.folded.get("guests") or ()]
         return frozenset(self.known.name(one) for one in guests if self.log.joined(one).get("sequence", since) >= since)
 

@@ -211,7 +211,9 @@ def all_members_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         read = " and can only read" if cluster and cluster.reads else ""
         why = f"{'production' if ours else 'the cluster'} ({who or 'unknown'}) has no majority{read}"
         way = _revival(cluster) if cluster else Way("start" if ours else "abort", who)
-        if ours and (heard := joined(site.heard & production.members)):
+        if ours and production.members and production.members <= site.reused(production.cluster):
+            why, way = f"production ({who}) was wiped", Way("look")
+        elif ours and (heard := joined(site.heard & production.members)):
             why, way = f"{heard}: its API responds, and nothing tells which cluster that is", Way("look", heard)
         yield Refusal("NO_HEALTHY_MEMBER", str(step.what), why, way)
     elif down:
