@@ -357,7 +357,12 @@ def body(shell: Shell) -> Outcome:
     unread = [f"{name}: {one['msg']}" for name, one in told["silent"].items() if one.get("msg")]
     planned = planned._replace(notes=(*planned.notes, *unread, *asked_for(params["backup"])))
     log = told["ledger"].get(store) or {}
-    given = {"store": store, "production": params["production"], "api_port": seen.get("api_port")}
+    given = {
+        "store": store,
+        "production": params["production"],
+        "check": shell.check_mode,
+        "api_port": seen.get("api_port"),
+    }
     scene = Scene(goal, site, hosts, told, log, {**seen["people"], **given})
     following: dict[str, t.Any] = {}
     if planned.steps and not planned.refusals:

@@ -165,6 +165,7 @@ class _Run:
 
     def _carry_out(self) -> Outcome:
         while len(self._goal.done) < MOST_STEPS:
+            tried_before = self._tasks.tried.canaries
             planned, scene = self._plan()
             if not planned.refusals and planned.steps and self._is_interrupted():
                 if not self._command.meanwhile:
@@ -172,6 +173,7 @@ class _Run:
                 self._let_happen()
                 # Before a step that can do harm, the observation is fresh. For the others it may be a moment old.
                 if planned.steps[0].do in GRAVE:
+                    self._tasks.tried = self._tasks.tried._replace(canaries=tried_before)
                     planned, scene = self._plan()
             world = self._tasks.world
             if circle := [] if self._disturbed else list(circles(self._goal, planned, world)):

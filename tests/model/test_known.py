@@ -666,6 +666,11 @@ GROWN_AT_HOME = (
             ),
             "done",
         ),
+        # Clients are led to a recovery while the run that starts it over reads the next backup.
+        (
+            f"{BALANCER}; prepare d1; fail_over d1; start_over d1 after 1: clients led to d1",
+            "refused SERVICE_LEADS_HERE",
+        ),
         # A second store has missed the failover.
         (
             (

@@ -47,24 +47,26 @@ def test_the_way_home_keeps_what_both_productions_had(replaced: Site) -> None:
 
 
 @pytest.mark.nightly
-def test_the_printed_commands_lead_from_the_last_stage_to_ready(replaced: Site) -> None:
-    # The store knows delivery places by their paths, and this site is a copy.
-    assert replaced.play("ship_backups", dsm_backup_now=True).code == 0
-    replaced.bring_production_back()
-    saved = replaced.play("save_former_production")
+def test_the_printed_commands_lead_from_the_last_stage_to_ready(site: Site) -> None:
+    """The site is no copy of another one, because the store knows delivery places by their paths."""
+    assert site.play("prepare_dr_node", dsm_confirm="dr1").code == 0
+    site.lose_production()
+    assert site.play("fail_over", dsm_confirm="dr1", **WHOLE).code == 0
+    site.bring_production_back()
+    saved = site.play("save_former_production")
     assert saved.code == 0 and "as the last backup" in saved.summary, saved.output
-    moved = replaced.play("fail_back", **HOME, **WHOLE)
+    moved = site.play("fail_back", **HOME, **WHOLE)
     assert moved.code == 0, moved.output
     pasted = []
     for _run in range(6):
-        report = replaced.play("report_readiness")
+        report = site.play("report_readiness")
         if "READY." in report.summary:
             break
         pasted.append(next(line for line in report.summary_lines if line.startswith("    ansible-playbook")))
-        played = replaced.paste(pasted[-1])
+        played = site.paste(pasted[-1])
         assert played.code == 0, played.output
     assert "READY." in report.summary and "configure_backup" in pasted[0], report.output
-    assert any("apply-config" in replaced.world.hosts[name].operations for name in NODES)
+    assert any("apply-config" in site.world.hosts[name].operations for name in NODES)
 
 
 @pytest.mark.nightly

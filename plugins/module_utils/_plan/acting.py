@@ -36,7 +36,8 @@ class Scene:
 
     :param told: results by module and host
     :param people: who ``attested`` and ``accepted`` something, by name, and the endpoints of ``production`` they list;
-        whether the hosts of the goal are ``at_home``, and whether the ``home_commands`` redirect clients there
+        whether the hosts of the goal are ``at_home``, and whether the ``home_commands`` redirect clients there;
+        whether the run is a ``check``
     """
 
     def __init__(
@@ -116,7 +117,9 @@ class Scene:
         is_proved_next = any(one.do == "prove" for one in planned.steps[:1])
         if other and other.purpose and not other.generation and (not other.restored or is_proved_next):
             other = None  # No app can log in before the restore, and the proof needs the canary of the backup.
-        if "await" in steps:
+        # Reading a backup takes long, and clients may be led to a recovery meanwhile. So the look comes after it.
+        reads_first = [one.do for one in planned.steps[:2]] == ["verify", "reset"] and not planned.refusals
+        if "await" in steps or (reads_first and not self._people.get("check")):
             other = None
         if self._goal.do == "move":
             # A load balancer may still lead to the former production.
