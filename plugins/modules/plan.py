@@ -369,7 +369,8 @@ def body(shell: Shell) -> Outcome:
         words = plan_wording.step(planned.steps[0], site)
         following = {"told": words[0].upper() + words[1:], **scene.step(planned.steps[0])}
         following["waived"] = sorted({one.code for one in planned.accepted if one.step == planned.steps[0]})
-    around = _around(Surroundings(site, hosts, told["cluster_info"], EventLog(log.get("folded"))), params)
+    surroundings = Surroundings(site, hosts, told["cluster_info"], EventLog(log.get("folded")))
+    around = surroundings.as_result(Inventory(**seen["inventory"]), params["after"].get("watched"))
     notes = [one for one in (planned.warning, *planned.notes) if one]
     return Outcome(
         False,
@@ -403,18 +404,6 @@ def body(shell: Shell) -> Outcome:
         around=around,
         reached=not planned.steps and not planned.refusals,
     )
-
-
-def _around(found: Surroundings, params: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    inventory, watched = Inventory(**params["seen"]["inventory"]), found.watched()
-    has_changed = bool(watched) and watched != params["after"].get("watched", watched)
-    return {
-        "facts": found.facts(inventory),
-        "standby": found.standby(inventory),
-        "watchers": found.watchers(inventory),
-        "watched": watched,
-        "watcher_is_behind": has_changed,
-    }
 
 
 def _refuse_unknown(params: t.Mapping[str, t.Any], known: t.Sequence[str]) -> None:

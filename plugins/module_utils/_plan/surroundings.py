@@ -42,6 +42,20 @@ class Surroundings:
         cluster = site.clusters.get(site.production().cluster)
         self._production: Cluster | None = cluster if cluster and cluster.works else None
 
+    def as_result(self, inventory: Inventory, watched_before: Data | None) -> Data:
+        """Return the value ``around`` of module ``plan``.
+
+        :param watched_before: what :meth:`watched` returned before the last step, None before the first one
+        """
+        watched = self.watched()
+        return {
+            "facts": self.facts(inventory),
+            "standby": self.standby(inventory),
+            "watchers": self.watchers(inventory),
+            "watched": watched,
+            "watcher_is_behind": bool(watched) and watched_before not in (None, watched),
+        }
+
     def watched(self) -> Data:
         """Return the ``endpoints`` that the quorum watcher asks, and those of ``replaced`` productions.
 
