@@ -18,7 +18,7 @@ DATACENTER_LABEL = "datacenter"
 GENERATION_LABEL = "kmsops-generation"
 #: Label key of a member that only joined to be prepared as a DR node.
 GUEST_LABEL = "kmsops-guest"
-#: ``app`` of the pods that every healthy member runs, whatever an appliance calls them (:mod:`.pod_roles`)
+#: ``app`` of the pods that every healthy member runs, under any name (:mod:`.pod_roles`)
 DATABASE, BACKEND = "cassandra", "sdkms"
 MEMBER_APPS = (DATABASE, BACKEND)
 

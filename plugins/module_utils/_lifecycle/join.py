@@ -173,7 +173,7 @@ class Joining:
         vendor.run(self._shell, argv, timeout=5.0, secrets=[token], patterns=[TOKEN_ANYWHERE], wait=False)
 
     def _report_early_failure(self) -> None:
-        """Raise an error if the command has failed already. Whoever waits for the node would wait in vain."""
+        """Raise an error if the command has failed already. The node would never appear."""
         status = self._shell.operations.status(OPERATION)
         if status is not None and _has_failed(status):
             standing, _why, _cluster = self._reader.own_standing(self._me, self._params["state_paths"])

@@ -20,7 +20,7 @@ ALWAYS = {
     "remove": ("--node",),
     "reset": ("--delete-data",),
 }
-#: Options that keep a command from asking. Nobody could answer.
+#: Options that turn off prompts, because the command runs without a terminal.
 _WITHOUT_PROMPTS = ("--yes", "--assume-yes", "--non-interactive", "--no-prompt", "--no-confirm")
 #: option -> its value, if it means the same as in ``create``
 _VALUES = {"--self": "{address}/{prefix}"}

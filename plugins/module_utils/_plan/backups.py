@@ -208,7 +208,7 @@ def needs(site: Site) -> t.Iterator[tuple[Backup, Seat | None]]:
 def _around_upgrade(may: t.Sequence[Backup], seat: Seat) -> list[Backup]:
     """Return the last backup that is known to have the release of a seat, and those of an unknown release after it.
 
-    Backups that are shipped after an upgrade may have been made before or after it. Nobody knows which of them open.
+    Backups that are shipped after an upgrade may have been made before or after it. It is unknown which ones open.
 
     :param may: the backups that may open there, newest first
     """

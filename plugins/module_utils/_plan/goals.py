@@ -299,7 +299,7 @@ GOALS: dict[str, t.Callable[[Goal, Site], Step | None]] = {
 
 
 def next_step(goal: Goal, site: Site) -> Step | None:
-    """Return the next step to a goal. Whatever the goal, a last backup comes before a former production is wiped.
+    """Return the next step to a goal. Every goal takes a last backup before it wipes a former production.
 
     One from an earlier run is not enough while another can be taken, because clients may have reached that cluster.
     """
@@ -602,7 +602,7 @@ def is_former(here: Cluster, site: Site) -> bool:
 
 
 def is_former_member(host: str, goal: Goal, site: Site) -> bool:
-    """Whether a host is a member of a former production that nobody has given up."""
+    """Whether a host is a member of a former production, unless this run gives that up."""
     here = site.on(host)
     is_member = here is not None and site.nodes[host].name in here.members
     return here is not None and is_member and is_former(here, site) and not is_given_up(goal, here, site)

@@ -5,7 +5,7 @@
 """The goal of playbook ``test_dr_node``, from the moment at which its host has a cluster. Pure.
 
 The vendor's commands run on the empty DR node before any of them runs in production. The cluster is that of a
-rehearsal that restores nothing, so whatever wipes a rehearsal also wipes what an interrupted test has left.
+rehearsal that restores nothing, so an interrupted test is cleaned up like an interrupted rehearsal.
 """
 
 from __future__ import annotations

@@ -202,7 +202,7 @@ def _sealed(one: Result, known: Identities, kinds: t.Container[str], without: t.
 
 
 def _kind(pair: Result, release: str) -> str:
-    """Return how sure it is that a node opens a backup. A member has the release of its cluster, whatever it had."""
+    """Return how sure it is that a node opens a backup. A member has the release of its cluster."""
     doubts = {one["code"] for one in pair.get("reasons") or ()}
     return "golden" if pair["kind"] == "presumed" and release and doubts == {"VERSION_UNKNOWN"} else str(pair["kind"])
 
