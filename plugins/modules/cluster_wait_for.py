@@ -94,20 +94,26 @@ def look(shell: module.Shell, former: list[frozenset[str]]) -> tuple[bool, t.Any
 
     :param former: names and addresses of each possible former node; a node that is found is added
     """
-    condition, node = shell.params["condition"], shell.params["node"]
-    api = _cluster.api_of(shell.params, shell.host_identity().addresses) if condition in OF_THE_API else None
-    if condition == "started" and api is None:
-        condition = "ring_normal"
-    if condition in OF_THE_API:
-        if api is None:
-            raise errors.Refused(
-                "The API cannot be queried without a CA to verify it.",
-                "API_UNDECLARED",
-                "Set dsm_api_ca (ca_path or ca_pem of this module).",
-            )
-        answer = api.ask_health(OF_THE_API[condition])
-        is_hidden = condition == "started" and answer.failure in health.NOT_VERIFIED
-        return answer.healthy or is_hidden, answer.as_dict()
+    condition = shell.params["condition"]
+    if condition not in OF_THE_API:
+        return look_at_cluster(shell, condition, former)
+    api = _cluster.api_of(shell.params, shell.host_identity().addresses)
+    if api is None and condition == "started":
+        return look_at_cluster(shell, "ring_normal", former)
+    if api is None:
+        raise errors.Refused(
+            "The API cannot be queried without a CA to verify it.",
+            "API_UNDECLARED",
+            "Set dsm_api_ca (ca_path or ca_pem of this module).",
+        )
+    answer = api.ask_health(OF_THE_API[condition])
+    has_started_unverified = condition == "started" and answer.failure in health.NOT_VERIFIED
+    return answer.healthy or has_started_unverified, answer.as_dict()
+
+
+def look_at_cluster(shell: module.Shell, condition: str, former: list[frozenset[str]]) -> tuple[bool, t.Any]:
+    """Return whether a condition about Kubernetes and the database ring is met, and the observed state."""
+    node = shell.params["node"]
     reader = _cluster.reader_of(shell)
     if condition == "node_object":
         found = _cluster.named_node(model.Cluster(tuple(reader.nodes()), False), node)
@@ -116,9 +122,8 @@ def look(shell: module.Shell, former: list[frozenset[str]]) -> tuple[bool, t.Any
     member = _cluster.named_node(cluster, node, former) if node else None
     seen = {"node": member.as_dict() if member else None, "ring_known": cluster.ring_known}
     if condition == "ring_normal":
-        entries = [member] if node else list(cluster.members)
-        ring = {entry.name: entry.ring.code if entry.ring else None for entry in entries if entry}
-        return bool(ring) and all(code == "UN" for code in ring.values()), dict(seen, ring=ring)
+        ring = ring_codes([member] if node else cluster.members)
+        return set(ring.values()) == {"UN"}, dict(seen, ring=ring)
     if member is not None:
         former.append(member.known_as)
     if condition == "node_absent":
@@ -128,6 +133,11 @@ def look(shell: module.Shell, former: list[frozenset[str]]) -> tuple[bool, t.Any
             errors.refuse_unless_accepted(reasons, shell.params["accept"], "Cannot confirm that this node was removed.")
         return gone, seen
     return member is not None and topology.whole(member), seen
+
+
+def ring_codes(members: t.Iterable[model.Member | None]) -> dict[str, str | None]:
+    """Return the state of each member in the database ring, such as ``UN``, or None if it is not there."""
+    return {member.name: member.ring.code if member.ring else None for member in members if member}
 
 
 def warn_of_missing_copies(shell: module.Shell) -> None:

@@ -62,6 +62,8 @@ after:
   type: dict
 """
 
+import typing as t
+
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module, names
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import model
@@ -69,28 +71,59 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.clust
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.node import local_fingerprint
 
 
+class Labels(t.NamedTuple):
+    """The labels of this collection on one node. None stands for unknown."""
+
+    generation: int | None
+    guest: bool | None
+
+
+def is_among(node: model.Member, given: t.Iterable[str]) -> bool:
+    """Whether one of the names is that of the node."""
+    return any(names.alike(node.name, name) for name in given)
+
+
+def wanted_labels(
+    params: t.Mapping[str, t.Any], fingerprint: str | None, nodes: list[model.Member]
+) -> dict[str, Labels]:
+    """Return the labels that each node of the cluster with this fingerprint should have."""
+    recorded = [
+        entry.get("generation") or 0 for entry in params["generations"] if entry.get("fingerprint") == fingerprint
+    ]
+    # An old copy of the event log may know less than the nodes.
+    labelled = [node.generation or 0 for node in nodes]
+    number = max(recorded + labelled, default=0)
+    of_a_member = Labels(number, guest=False) if number else Labels(None, None)
+    wanted = {}
+    for node in nodes:
+        is_guest = node.guest or is_among(node, params["guests"])
+        belongs_to_production = is_among(node, params["adopted"]) or (bool(recorded) and not is_guest)
+        wanted[node.name] = of_a_member if belongs_to_production else Labels(node.generation, node.guest)
+    return wanted
+
+
+def relabel(reader: ClusterReader, node: model.Member, generation: int | None) -> None:
+    """Label a node as a member of this generation, and no longer as a guest."""
+    if node.guest:
+        reader.label(node.name, model.GUEST_LABEL, None)
+    if generation and node.generation != generation:
+        reader.label(node.name, model.GENERATION_LABEL, str(generation))
+
+
 def body(shell: module.Shell) -> module.Outcome:
     params = shell.params
     reader = ClusterReader(shell.runner, params["kubeconfig"], params["timeout"])
+    before = {}
+    after = {}
     try:
-        here = local_fingerprint(params["kubeconfig"])
+        fingerprint = local_fingerprint(params["kubeconfig"])
         nodes = reader.nodes()
-        known = [one.get("generation") or 0 for one in params["generations"] if one.get("fingerprint") == here]
-        # An old copy of the event log may know less than the nodes.
-        number = max([*known, *(node.generation or 0 for node in nodes)], default=0) or None
-        before, after = {}, {}
+        wanted = wanted_labels(params, fingerprint, nodes)
         for node in nodes:
-            adopted = any(names.alike(node.name, one) for one in params["adopted"])
-            guest = node.guest or any(names.alike(node.name, one) for one in params["guests"])
-            before[node.name] = after[node.name] = {"generation": node.generation, "guest": node.guest}
-            if adopted or (known and not guest):
-                after[node.name] = {"generation": number, "guest": False if number else None}
-            if before[node.name] == after[node.name] or shell.check_mode:
-                continue
-            if node.guest:
-                reader.label(node.name, model.GUEST_LABEL, None)
-            if number and node.generation != number:
-                reader.label(node.name, model.GENERATION_LABEL, str(number))
+            before[node.name] = Labels(node.generation, node.guest)._asdict()
+            after[node.name] = wanted[node.name]._asdict()
+            if before[node.name] != after[node.name] and not shell.check_mode:
+                relabel(reader, node, wanted[node.name].generation)
     except DsmError as error:
         shell.warn(f"The nodes were not labelled with the generation of production: {error.message} {error.remedy}")
         return module.Outcome(bool(shell.runner.actions))

@@ -108,25 +108,18 @@ def classify(answers: Mapping[str, Answer], second_reading: bool | None = None) 
     ``second_reading``: whether a later read request (login, else version) worked while the quorum check failed again;
     ``None`` if it was not tried. Only ``True`` proves read-only mode.
     """
-    plain, quorum, everyone = (_meaning(answers[name]) for name in ("plain", "quorum", "all"))
-    distrusted = [answer.why for answer in answers.values() if answer.failure in NOT_VERIFIED]
-    if distrusted:
-        why = distrusted[0] or "the certificate could not be verified"
-        return Verdict("unknown", f"cannot verify which service responded: {why}")
-    between = [answer.between for answer in answers.values() if answer.between]
-    if between:
-        return Verdict("unknown", f"{between[0]} responded, which says nothing about the service")
-    if _ODD in (plain, quorum, everyone):
-        odd = ", ".join(
-            f"{name} {answer.status or answer.failure}" for name, answer in answers.items() if _meaning(answer) == _ODD
-        )
-        return Verdict("unknown", f"neither 204 nor 5xx ({odd}): something other than the service may be responding")
+    doubt = _doubt_about_responder(answers)
+    if doubt:
+        return Verdict("unknown", doubt)
+    plain = _meaning(answers["plain"])
+    quorum = _meaning(answers["quorum"])
+    everyone = _meaning(answers["all"])
     if plain == _SILENT:
         if quorum == _SILENT and everyone == _SILENT:
             return Verdict("unreachable", f"no connection ({answers['plain'].failure})")
         return Verdict("unknown", "only some of the three health checks got a response")
     if plain == _NO:
-        if quorum == _YES or everyone == _YES:
+        if _YES in (quorum, everyone):
             return Verdict("unknown", "the responses contradict each other")
         return Verdict("down", f"the service responds with {answers['plain'].status}")
     if quorum == _YES:
@@ -142,6 +135,21 @@ def classify(answers: Mapping[str, Answer], second_reading: bool | None = None) 
     if second_reading is None:
         return Verdict("unknown", "the global quorum is lost, and no read request was tried")
     return Verdict("unknown", "one check found no global quorum, but a second one did not confirm it")
+
+
+def _doubt_about_responder(answers: Mapping[str, Answer]) -> str:
+    """Return why something other than the service may have responded, or "" if there is no such sign."""
+    distrusted = [answer.why for answer in answers.values() if answer.failure in NOT_VERIFIED]
+    if distrusted:
+        why = distrusted[0] or "the certificate could not be verified"
+        return f"cannot verify which service responded: {why}"
+    between = [answer.between for answer in answers.values() if answer.between]
+    if between:
+        return f"{between[0]} responded, which says nothing about the service"
+    odd = [f"{name} {answer.status or answer.failure}" for name, answer in answers.items() if _meaning(answer) == _ODD]
+    if odd:
+        return f"neither 204 nor 5xx ({', '.join(odd)}): something other than the service may be responding"
+    return ""
 
 
 def summarise(endpoints: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
@@ -160,10 +168,10 @@ def summarise(endpoints: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
         state = "split_brain"
     elif writable:
         state = "full" if all(one == "full" for one in states) else "degraded"
+    elif states:
+        state = next((best for best in ("read_only", "unknown", "down") if best in states), "unreachable")
     else:
-        state = next((one for one in ("read_only", "unknown", "down") if one in states), "unreachable")
-        if not states:
-            state = "unknown"
+        state = "unknown"
     return {
         "state": state,
         "endpoints": len(states),

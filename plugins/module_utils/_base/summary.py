@@ -115,27 +115,58 @@ def lines(run: Run, failed: t.Collection[str]) -> list[str]:
     """
     alarms = [texts for texts in run.shown.values() if texts and _ALARM.match(texts[0])]
     answers = [texts for name, texts in reversed(run.shown.items()) if name.startswith(ANSWER)]
-    others = [texts for name, texts in run.shown.items() if not name.startswith(DETAILS) and not failed]
-    told = [_headline(run, failed)]
-    if answers and not failed and not run.check:
-        told, others = [], [[text for text in texts if not _PLANNED.match(text)] for texts in others]
-        alarms = [[text for text in texts if not _PLANNED.match(text)] for texts in alarms]
-    told += filter(None, [run.alarm])
-    said = list(told)
-    told += with_ways_on(_new_lines(_causes(run, failed), said))
-    told += _new_lines((*alarms, *answers, *others), said)
-    changes = grouped(("; ".join(dict.fromkeys(names)), host) for host, names in run.changes.items())
-    for tasks, hosts in changes.items():
-        told.append(f"{'Would change' if run.check else 'Changed'} on {', '.join(hosts)}: {tasks}")
-    told += _silence(run, failed)
-    if run.changes and run.playbook in _NEXT and not (failed or run.check or run.goes_on):
-        has_grown_production = run.playbook == "expand_cluster" and run.is_in_production
-        told.append(f"Next: {_AFTER_GROWTH if has_grown_production else _NEXT[run.playbook]}")
-    if failed and run.has_started_over:
-        told.append(_STARTED_OVER)
-    printed: set[str] = set()
-    found = [line for text in told for line in _wrapped(run, text, printed)]
-    return found + (_wrapped(run, left_out(run), printed) if printed else [])
+    others = [] if failed else [texts for name, texts in run.shown.items() if not name.startswith(DETAILS)]
+    summary = []
+    # The answer of a run that has reached its goal replaces the headline and the plan.
+    has_reached_goal = bool(answers) and not failed and not run.check
+    if has_reached_goal:
+        alarms = list(map(_without_plan, alarms))
+        others = list(map(_without_plan, others))
+    else:
+        summary.append(_headline(run, failed))
+    if run.alarm:
+        summary.append(run.alarm)
+    said = list(summary)
+    summary += with_ways_on(_new_lines(_causes(run, failed), said))
+    summary += _new_lines((*alarms, *answers, *others), said)
+    summary += _changes(run)
+    summary += _silence(run, failed)
+    summary += _what_comes_next(run, has_failed=bool(failed))
+    return _for_the_screen(run, summary)
+
+
+def _without_plan(texts: list[str]) -> list[str]:
+    """Return the lines of a message that are not those of a plan."""
+    return [text for text in texts if not _PLANNED.match(text)]
+
+
+def _changes(run: Run) -> list[str]:
+    """Return a line for each group of hosts on which the same tasks have changed something."""
+    verb = "Would change" if run.check else "Changed"
+    by_tasks = grouped(("; ".join(dict.fromkeys(names)), host) for host, names in run.changes.items())
+    return [f"{verb} on {', '.join(hosts)}: {tasks}" for tasks, hosts in by_tasks.items()]
+
+
+def _what_comes_next(run: Run, has_failed: bool) -> list[str]:
+    """Return the line with the operator's next command, if there is one."""
+    if has_failed:
+        return [_STARTED_OVER] if run.has_started_over else []
+    has_changed = bool(run.changes) and not run.check
+    if not has_changed or run.goes_on or run.playbook not in _NEXT:
+        return []
+    has_grown_production = run.playbook == "expand_cluster" and run.is_in_production
+    return [f"Next: {_AFTER_GROWTH if has_grown_production else _NEXT[run.playbook]}"]
+
+
+def _for_the_screen(run: Run, texts: t.Iterable[str]) -> list[str]:
+    """Return the texts as wrapped lines. If they have commands, a note on the options that those omit follows."""
+    commands: set[str] = set()
+    wrapped = []
+    for text in texts:
+        wrapped += _wrapped(run, text, commands)
+    if commands:
+        wrapped += _wrapped(run, left_out(run), commands)
+    return wrapped
 
 
 def _new_lines(messages: t.Iterable[list[str]], said: list[str]) -> list[str]:

@@ -22,6 +22,7 @@ from .._base import texts
 _TOP_KEY = re.compile(r"""^(?P<key>[A-Za-z0-9_./$][^:#"']*?|"[^"\\]+"|'[^']+')[ \t]*:(?P<rest>[ \t].*)?$""")
 #: The value of an empty block, such as ``{}`` or ``null``.
 _NOTHING = re.compile(r"[ \t]+(?:~|null|Null|NULL|\{[ \t]*\})(?=[ \t]*$|[ \t]+#)")
+_DOCUMENT_MARK = re.compile(r"(---|\.\.\.)(\s|$)")
 _BEGINNING = re.compile(r"^---(?:[ \t]+#.*|[ \t]*)$")
 _KEY = re.compile(r"""^(?P<key>[A-Za-z0-9_.-]+|"[^"\\]+"|'[^']+') *:(?P<rest> .*)?$""")
 #: Quoted text and comments, which may contain invisible characters.
@@ -66,52 +67,64 @@ class _Entry(NamedTuple):
 
 def blocks(text: str) -> list[Block]:
     """Return the top-level blocks in file order. Raises :class:`ConfigTextError` for invalid or ambiguous text."""
-    lines = _lines(text)
     found: list[Block] = []
-    seen: dict[str, int] = {}
+    #: the indentation of the key whose block scalar is being read
     scalar_indent: int | None = None
-    last_content = 0
-    begun = False
-    for number, line in enumerate(lines):
+    has_document_start = False
+    for number, line in enumerate(_lines(text)):
         if "\r" in line:
             raise ConfigTextError(number + 1, "a line end of another system (CR) in the middle; save it with LF alone")
         stripped = line.strip()
-        lead = "".join(itertools.takewhile(lambda one: one.isspace() or texts.is_unseen(one), line))
-        if scalar_indent is not None and (not stripped or len(lead) > scalar_indent):
-            last_content = number
-            continue
-        scalar_indent = None
-        _refuse_unseen(lead, number)
-        if not stripped or stripped.startswith("#"):
-            continue
-        if "\t" in lead:
-            raise ConfigTextError(number + 1, "a tab in the indentation; YAML allows spaces only")
-        if re.match(r"(---|\.\.\.)(\s|$)", line):
-            if found or begun or stripped.startswith("..."):
-                raise ConfigTextError(number + 1, "a second document (or the end of the first) in the same file")
-            if not _BEGINNING.match(line):
-                raise ConfigTextError(number + 1, "something follows ---; write it on a separate line")
-            begun = True
-            continue
-        if _BLOCK_SCALAR.search(stripped):
-            scalar_indent = len(lead)
-        match = _TOP_KEY.match(line) if not lead else None
-        if not lead:
-            _refuse_unseen(match.group("key") if match else line, number)
-        if match:
-            key = match.group("key").strip("\"'")
-            if key in seen:
-                raise ConfigTextError(number + 1, f"the key {key} appears twice (first in line {seen[key]})")
-            seen[key] = number + 1
-            if found:
-                found[-1] = found[-1]._replace(end=last_content + 1)
-            found.append(Block(key, number, number + 1))
-        elif not found and not stripped.startswith("%"):
-            raise ConfigTextError(number + 1, "expected a key at the beginning of the line")
-        last_content = number
-    if found:
-        found[-1] = found[-1]._replace(end=last_content + 1)
+        lead = _indentation(line)
+        is_in_scalar = scalar_indent is not None and (not stripped or len(lead) > scalar_indent)
+        if not is_in_scalar:
+            scalar_indent = None
+            _refuse_unseen(lead, number)
+            if not stripped or stripped.startswith("#"):
+                continue
+            if "\t" in lead:
+                raise ConfigTextError(number + 1, "a tab in the indentation; YAML allows spaces only")
+            if _DOCUMENT_MARK.match(line):
+                _require_first_document_start(line, number, is_first=not found and not has_document_start)
+                has_document_start = True
+                continue
+            if _BLOCK_SCALAR.search(stripped):
+                scalar_indent = len(lead)
+            key = None if lead else _top_key(line, number, found)
+            is_directive = stripped.startswith("%")
+            if key is not None:
+                found.append(Block(key, number, number + 1))
+            elif not found and not is_directive:
+                raise ConfigTextError(number + 1, "expected a key at the beginning of the line")
+        if found:
+            found[-1] = found[-1]._replace(end=number + 1)
     return found
+
+
+def _indentation(line: str) -> str:
+    """Return the spaces and invisible characters with which a line begins."""
+    return "".join(itertools.takewhile(lambda character: character.isspace() or texts.is_unseen(character), line))
+
+
+def _require_first_document_start(line: str, number: int, is_first: bool) -> None:
+    """Raise :class:`ConfigTextError` unless a line with ``---`` or ``...`` only starts the first document."""
+    if not is_first or line.startswith("..."):
+        raise ConfigTextError(number + 1, "a second document (or the end of the first) in the same file")
+    if not _BEGINNING.match(line):
+        raise ConfigTextError(number + 1, "something follows ---; write it on a separate line")
+
+
+def _top_key(line: str, number: int, earlier: list[Block]) -> str | None:
+    """Return the key of a line without indentation, or None. Raises :class:`ConfigTextError` if it is not new."""
+    match = _TOP_KEY.match(line)
+    _refuse_unseen(match.group("key") if match else line, number)
+    if match is None:
+        return None
+    key = match.group("key").strip("\"'")
+    for block in earlier:
+        if block.key == key:
+            raise ConfigTextError(number + 1, f"the key {key} appears twice (first in line {block.start + 1})")
+    return key
 
 
 def settings_besides(text: str, keys: Container[str]) -> list[str]:

@@ -12,7 +12,7 @@ from __future__ import annotations
 from .._base.appliance import Appliance, named
 from .._base.playbooks import command
 from .._base.reasons import Reason
-from . import pod_roles
+from . import pod_roles, quorum
 from .model import BACKEND, DATABASE, Cluster, Member
 
 _NODETOOL_KEYS = ("database_container", "nodetool", "nodetool_login")
@@ -25,34 +25,49 @@ def remedy(*keys: str) -> str:
 
 def of_cluster(cluster: Cluster, settings: Appliance) -> list[Reason]:
     """Return why the pods or the database of a cluster cannot be read."""
-    pods = [pod for member in cluster.members for pod in member.pods]
-    database = [pod for pod in pods if pod.app == DATABASE]
-    namespaces = sorted({pod.namespace for pod in database})
-    where = f" in namespace {settings.namespace}" if settings.namespace else ""
-    also = ("namespace",) if settings.namespace else ()
-    found = []
-    ready = [member for member in cluster.members if member.ready]
-    most_have_none = 2 * len({pod.node for pod in database}) < len(ready)
-    if not database or most_have_none:
-        which = "most nodes have no pod" if database else "there is no pod"
-        told = f"{which}{where} that is called {settings.database_pods}, so the database cannot be read"
-        found.append(Reason("DATABASE_PODS_UNKNOWN", told, remedy("database_pods", *also)))
-    elif len(namespaces) > 1:
-        told = f"the namespaces {' and '.join(namespaces)} both have pods that look like the database"
-        found.append(Reason("NAMESPACE_AMBIGUOUS", told, remedy("namespace")))
-    elif not cluster.ring_known and any(pod.ready for pod in database):
+    found = _of_database(cluster, settings)
+    if not cluster.pods_of(BACKEND):
+        message = (
+            f"no pod{_in_namespace(settings)} has the label {settings.backend_label}, so no node counts as healthy"
+        )
+        found.append(Reason("BACKEND_PODS_UNKNOWN", message, _pod_remedy("backend_label", settings)))
+    return found
+
+
+def _of_database(cluster: Cluster, settings: Appliance) -> list[Reason]:
+    """Return the first reason why the database cannot be read, if there is one."""
+    pods = cluster.pods_of(DATABASE)
+    ready_nodes = sum(bool(member.ready) for member in cluster.members)
+    nodes_without_pod = ready_nodes - len({pod.node for pod in pods})
+    if not pods or nodes_without_pod >= quorum.needed(ready_nodes):
+        which = "most nodes have no pod" if pods else "there is no pod"
+        where = _in_namespace(settings)
+        message = f"{which}{where} that is called {settings.database_pods}, so the database cannot be read"
+        return [Reason("DATABASE_PODS_UNKNOWN", message, _pod_remedy("database_pods", settings))]
+    namespaces = sorted({pod.namespace for pod in pods})
+    if len(namespaces) > 1:
+        message = f"the namespaces {' and '.join(namespaces)} both have pods that look like the database"
+        return [Reason("NAMESPACE_AMBIGUOUS", message, remedy("namespace"))]
+    if not cluster.ring_known and any(pod.ready for pod in pods):
         problem = cluster.ring_problem or "no response"
         keys = pod_roles.causes(problem) or _NODETOOL_KEYS
-        found.append(Reason("NODETOOL_FAILS", f"nodetool fails in every database pod: {problem}", remedy(*keys)))
-    if not any(pod.app == BACKEND for pod in pods):
-        told = f"no pod{where} has the label {settings.backend_label}, so no node counts as healthy"
-        found.append(Reason("BACKEND_PODS_UNKNOWN", told, remedy("backend_label", *also)))
-    return found
+        return [Reason("NODETOOL_FAILS", f"nodetool fails in every database pod: {problem}", remedy(*keys))]
+    return []
+
+
+def _in_namespace(settings: Appliance) -> str:
+    """Return the words for the namespace in which pods are looked for, or "" if that is any."""
+    return f" in namespace {settings.namespace}" if settings.namespace else ""
+
+
+def _pod_remedy(key: str, settings: Appliance) -> str:
+    """Return what to do if no pod is found by this key. A namespace that is set may be wrong, too."""
+    return remedy(key, "namespace") if settings.namespace else remedy(key)
 
 
 def of_api(member: Member | None, port: int, is_connected: bool) -> list[Reason]:
     """Return a reason if the back end of a node is ready, and nothing listens on the port of its API."""
-    is_ready = member is not None and any(pod.app == BACKEND and pod.ready for pod in member.pods)
+    is_ready = member is not None and member.has_ready_pod(BACKEND)
     if is_connected or not is_ready:
         return []
     return [Reason("API_PORT_CLOSED", f"its back end is ready, and its port {port} is closed", remedy("api_port"))]

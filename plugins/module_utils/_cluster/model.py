@@ -82,6 +82,11 @@ class RingNode:
     def normal(self) -> bool:
         return self.code == "UN"
 
+    @property
+    def is_changing(self) -> bool:
+        """Whether the node is joining, leaving or moving."""
+        return self.code[1] != "N"
+
 
 @dataclass(frozen=True)
 class Member:
@@ -111,6 +116,10 @@ class Member:
         if not self.in_kubernetes:
             return self.ring is not None and self.ring.normal
         return self.ready is True and (not ring_known or (self.ring is not None and self.ring.normal))
+
+    def has_ready_pod(self, app: str) -> bool:
+        """Whether a pod of this app is ready on the node."""
+        return any(pod.app == app and pod.ready for pod in self.pods)
 
     @property
     def known_as(self) -> frozenset[str]:
@@ -175,6 +184,10 @@ class Cluster:
     def generation(self) -> int | None:
         """The number that the cluster got when it became production, or None if no node has it."""
         return max((member.generation for member in self.members if member.generation), default=None)
+
+    def pods_of(self, app: str) -> list[Pod]:
+        """Return the pods of this app on all members."""
+        return [pod for member in self.members for pod in member.pods if pod.app == app]
 
     def picture(self) -> quorum.Picture:
         return quorum.picture((member.datacenter, member.up(self.ring_known)) for member in self.members)

@@ -94,26 +94,24 @@ class Status:
 
 def status(declared: t.Sequence[Declared], results: t.Mapping[str, Result]) -> Status:
     """Return the state of a cluster from the results of ``health_info`` by host."""
-    known, ring = _kubernetes(results), _ring(results)
-    held = Counter(names.spelling(one.address) for one in declared)
-    nodes = [
-        _node(one, results, known, ring)
-        if names.spelling(one.address) != names.spelling(one.service) and held[names.spelling(one.address)] == 1
-        else Node(one.name, one.datacenter, UNKNOWN, "its dsm_address is missing, or points to other nodes as well")
-        for one in declared
-    ]
-    nodes += [
-        Node(
-            name,
-            seen.label,
-            UNKNOWN,
-            "not in the inventory, so it was not checked",
-            label=seen.label,
-            ring=_database(seen.known_as, ring).datacenter,
-        )
-        for name, seen in known.items()
-        if all(seen.known_as.isdisjoint(_known(one)) for one in declared)
-    ]
+    kubernetes = _kubernetes(results)
+    ring = _ring(results)
+    holders = Counter(names.spelling(node.address) for node in declared)
+    nodes = []
+    for node in declared:
+        address = names.spelling(node.address)
+        has_own_address = holders[address] == 1 and address != names.spelling(node.service)
+        if has_own_address:
+            nodes.append(_node(node, results, kubernetes, ring))
+        else:
+            why = "its dsm_address is missing, or points to other nodes as well"
+            nodes.append(Node(node.name, node.datacenter, UNKNOWN, why))
+    for name, seen in kubernetes.items():
+        is_declared = any(not seen.known_as.isdisjoint(_known(node)) for node in declared)
+        if not is_declared:
+            why = "not in the inventory, so it was not checked"
+            database = _database(seen.known_as, ring)
+            nodes.append(Node(name, seen.label, UNKNOWN, why, label=seen.label, ring=database.datacenter))
     nodes = [_local_quorum(node, nodes) for node in nodes]
     problems = tuple(
         f"{_place(place)} could not query the nodes: {result.get('msg') or 'no response'}"
@@ -168,7 +166,7 @@ class _Database(t.NamedTuple):
     """A database in the ring: its state, the host that reported it, and its data centre."""
 
     code: str
-    teller: str
+    reported_by: str
     datacenter: str
 
 
@@ -188,53 +186,94 @@ def _database(known: t.Iterable[str], ring: t.Mapping[str, _Database]) -> _Datab
 
 
 def _node(
-    node: Declared,
+    declared: Declared,
     results: t.Mapping[str, Result],
-    known: t.Mapping[str, _KubeNode],
+    kubernetes: t.Mapping[str, _KubeNode],
     ring: t.Mapping[str, _Database],
 ) -> Node:
-    found_as = next((name for name, one in known.items() if not one.known_as.isdisjoint(_known(node))), "")
-    here = known.get(found_as)
-    label = here.label if here else None
-    datacenter = label or node.datacenter
-    asked = {
-        place: endpoint
-        for place, result in results.items()
-        for endpoint in result.get("endpoints") or ()
-        if endpoint["name"] == node.name
-    }
-    heard = {place: one for place, one in asked.items() if one["state"] != "unreachable"}
-    unheard = tuple(place for place in asked if place not in heard)
-    code, teller, place = _database([names.spelling(node.address), *sorted(here.known_as if here else ())], ring)
-    found = Node(node.name, datacenter, UNKNOWN, "", label=label, ring=place, code=code, kube=found_as)
-    if not heard:
-        works, why = _silence(asked, (code, teller))
-        return replace(found, works=works, why=why, silent=True)
-    verified = [one for one in heard.values() if one["state"] in _VERIFIED or one.get("reading")]
-    worst = min(verified, key=_rank) if verified else next(iter(heard.values()))
+    """Return the state of a node of the inventory, from what all hosts found out about it."""
+    kube_name = _kubernetes_name(declared, kubernetes)
+    kube_node = kubernetes.get(kube_name)
+    label = kube_node.label if kube_node else None
+    other_names = sorted(kube_node.known_as) if kube_node else []
+    database = _database([names.spelling(declared.address), *other_names], ring)
+    node = Node(
+        declared.name,
+        datacenter=label or declared.datacenter,
+        works=UNKNOWN,
+        why="",
+        label=label,
+        ring=database.datacenter,
+        code=database.code,
+        kube=kube_name,
+    )
+    checks = _checks_of(declared.name, results)
+    if all(check["state"] == "unreachable" for check in checks.values()):
+        works, why = _silence(checks, database)
+        return replace(node, works=works, why=why, silent=True)
+    node = _responding(node, checks)
+    # The cluster's load balancer may forward requests for this node to the back ends of other nodes.
+    own_backend_is_down = kube_node is not None and kube_node.backend is False
+    another_backend_is_up = any(other.backend for other in kubernetes.values())
+    if node.works == FULL and own_backend_is_down and another_backend_is_up:
+        why = "its DSM pod is not ready, so other nodes respond in its place"
+        remedy = f"See why the DSM pod on {kube_name} is not ready: kubectl get pods --all-namespaces -o wide."
+        return replace(node, works=UNKNOWN, why=why, whole=False, responds=False, remedy=remedy)
+    return node
+
+
+def _kubernetes_name(declared: Declared, kubernetes: t.Mapping[str, _KubeNode]) -> str:
+    """Return the name that a node of the inventory has in Kubernetes, or "" if it is not there."""
+    return next((name for name, node in kubernetes.items() if not node.known_as.isdisjoint(_known(declared))), "")
+
+
+def _checks_of(name: str, results: t.Mapping[str, Result]) -> dict[str, Result]:
+    """Return the health check of this node by each host that sent one."""
+    checks = {}
+    for place, result in results.items():
+        for endpoint in result.get("endpoints") or ():
+            if endpoint["name"] == name:
+                checks[place] = endpoint
+    return checks
+
+
+def _responding(node: Node, checks: t.Mapping[str, Result]) -> Node:
+    """Return the node with the state that follows from its health checks, of which at least one got a response."""
+    heard = {place: check for place, check in checks.items() if check["state"] != "unreachable"}
+    unheard = [place for place in checks if place not in heard]
+    worst = _worst(list(heard.values()))
     works, why = _meaning(worst)
     responds = works in (FULL, READ_ONLY, LIKELY) or bool(worst.get("reading"))
-    if code and code != "UN" and works == FULL:
-        why = f"responds, but its database is {code} in the ring"
     if works == UNKNOWN and unheard:
-        why = f"responds to {_listed(list(heard))}, not to {_listed(unheard)}"
-        return replace(found, why=why, responds=responds)
-    silent_to, whole = tuple(map(_place, unheard)), worst["state"] == "full"
-    found = replace(found, works=works, why=why, whole=whole, unheard=silent_to, responds=responds)
-    # The cluster's load balancer may forward requests for this node to the back ends of other nodes.
-    if works == FULL and here and here.backend is False and any(one.backend for one in known.values()):
-        why = "its DSM pod is not ready, so other nodes respond in its place"
-        remedy = f"See why the DSM pod on {found_as} is not ready: kubectl get pods --all-namespaces -o wide."
-        return replace(found, works=UNKNOWN, why=why, whole=False, responds=False, remedy=remedy)
-    distrusted = next((one for one in worst["answers"].values() if one["failure"] == "tls"), None)
-    if works != UNKNOWN or distrusted is None:
-        return found
-    return replace(
-        found,
-        why="its certificate is not trusted",
-        problem=str(distrusted["why"] or worst["reason"]),
-        remedy=str(distrusted["remedy"] or ""),
+        return replace(node, why=f"responds to {_listed(list(heard))}, not to {_listed(unheard)}", responds=responds)
+    if works == FULL and node.code not in ("", "UN"):
+        why = f"responds, but its database is {node.code} in the ring"
+    node = replace(
+        node,
+        works=works,
+        why=why,
+        whole=worst["state"] == "full",
+        unheard=tuple(map(_place, unheard)),
+        responds=responds,
     )
+    return _with_certificate_problem(node, worst) if works == UNKNOWN else node
+
+
+def _worst(checks: t.Sequence[Result]) -> Result:
+    """Return the check with the worst verified state, or the first one if none is verified."""
+    verified = [check for check in checks if check["state"] in _VERIFIED or check.get("reading")]
+    return min(verified, key=_rank, default=checks[0])
+
+
+def _with_certificate_problem(node: Node, check: Result) -> Node:
+    """Return the node with what is wrong with its certificate, or unchanged if the check did not fail for that."""
+    for answer in check["answers"].values():
+        if answer["failure"] == "tls":
+            problem = str(answer["why"] or check["reason"])
+            return replace(
+                node, why="its certificate is not trusted", problem=problem, remedy=str(answer["remedy"] or "")
+            )
+    return node
 
 
 def _rank(endpoint: Result) -> int:
@@ -242,9 +281,8 @@ def _rank(endpoint: Result) -> int:
     return _VERIFIED.index(endpoint["state"] if endpoint["state"] in _VERIFIED else "read_only")
 
 
-def _silence(asked: t.Mapping[str, Result], told: tuple[str, str]) -> tuple[str, str]:
-    """Return state and reason of a node that responded to no host. ``told``: its database state and who reported it."""
-    code, teller = told
+def _silence(asked: t.Mapping[str, Result], database: _Database) -> tuple[str, str]:
+    """Return state and reason of a node that responded to no host."""
     answers = [answer for one in asked.values() for answer in one["answers"].values()]
     what = "no response to"
     if answers and all(answer["failure"] == "refused" for answer in answers):
@@ -252,10 +290,10 @@ def _silence(asked: t.Mapping[str, Result], told: tuple[str, str]) -> tuple[str,
     elif any(answer.get("connected") for answer in answers):
         what = "connected, but no response to"
     why = f"{what} {_listed(list(asked))}" if asked else "was not queried"
-    if code.startswith("D"):
-        return DOWN, f"{why}, and down for the database of {teller}"
-    if code:
-        return UNKNOWN, f"{why}, but its database is up for {teller}"
+    if database.code.startswith("D"):
+        return DOWN, f"{why}, and down for the database of {database.reported_by}"
+    if database.code:
+        return UNKNOWN, f"{why}, but its database is up for {database.reported_by}"
     return (DOWN, why) if len(asked) > 1 else (UNKNOWN, why)
 
 

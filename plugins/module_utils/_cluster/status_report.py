@@ -78,34 +78,51 @@ def advice(found: Status, urgent: str = "", alone: bool = False) -> tuple[str, s
 
 
 def _advice(found: Status) -> tuple[str, str]:
-    writing = found.working(FULL)
+    """Return the cause and the next step that follow from the state of the cluster."""
     absent = [node for node in found.nodes if node.works in (DOWN, UNKNOWN)]
-    if found.problems and found.state == UNKNOWN:
-        return f"{found.problems[0].rstrip('.')}.", "Fix this, then run cluster_status again."
     if found.state == FULL:
-        far = {place for node in writing for place in node.unheard}
-        if far:
-            return f"{some(sorted(far), 'and')} does not reach all nodes.", "Check the network from there."
-        return "none, all copies of the data respond.", _NOTHING
-    distrusted = next((node for node in absent if node.problem), None)
-    if distrusted is not None and found.state == UNKNOWN:
-        return f"{distrusted.problem.rstrip('.')}.", distrusted.remedy
+        return _healthy(found)
     if found.state == DEGRADED:
         return _degraded(found, absent)
-    total, responding = len(found.nodes), sum(node.responds for node in found.nodes)
+    if found.state == UNKNOWN and found.problems:
+        return f"{found.problems[0].rstrip('.')}.", "Fix this, then run cluster_status again."
+    distrusted = [node for node in absent if node.problem]
+    if found.state == UNKNOWN and distrusted:
+        return f"{distrusted[0].problem.rstrip('.')}.", distrusted[0].remedy
+    cause, following = _without_quorum(found, absent)
     unlabelled = _without_read_only_mode(found)
-    if responding >= found.needed:
-        cause = f"{responding} of {total} nodes respond, but the database has no global quorum."
-        following = "Check the database with kubectl get pods -o wide and nodetool status. Do not remove nodes."
-    else:
-        unclear = [node for node in absent if node.works == UNKNOWN and not node.responds]
-        doubt = " or cannot be reached" if all(node.silent for node in unclear) else " or in an unknown state"
-        cause = f"{total - responding} of {total} nodes are down{doubt if unclear else ''}. Writes need {found.needed}."
-        reading = found.working(READ_ONLY, LIKELY)
-        following = _COME_BACK + (_KEEP_READING if reading else "") + _LAST_RESORT
     if unlabelled:
         return f"{cause} {unlabelled}", f"{following} When writes work again, run label_datacenters."
     return cause, following
+
+
+def _healthy(found: Status) -> tuple[str, str]:
+    """Return the cause and the next step if all nodes work."""
+    cut_off = {place for node in found.working(FULL) for place in node.unheard}
+    if cut_off:
+        return f"{some(sorted(cut_off), 'and')} does not reach all nodes.", "Check the network from there."
+    return "none, all copies of the data respond.", _NOTHING
+
+
+def _without_quorum(found: Status, absent: t.Sequence[Node]) -> tuple[str, str]:
+    """Return the cause and the next step if no node can write."""
+    total = len(found.nodes)
+    responding = sum(node.responds for node in found.nodes)
+    if responding >= found.needed:
+        return (
+            f"{responding} of {total} nodes respond, but the database has no global quorum.",
+            "Check the database with kubectl get pods -o wide and nodetool status. Do not remove nodes.",
+        )
+    unclear = [node for node in absent if node.works == UNKNOWN and not node.responds]
+    if not unclear:
+        state = "down"
+    elif all(node.silent for node in unclear):
+        state = "down or cannot be reached"
+    else:
+        state = "down or in an unknown state"
+    keep_reading = _KEEP_READING if found.working(READ_ONLY, LIKELY) else ""
+    cause = f"{total - responding} of {total} nodes are {state}. Writes need {found.needed}."
+    return cause, _COME_BACK + keep_reading + _LAST_RESORT
 
 
 def _without_read_only_mode(found: Status) -> str:

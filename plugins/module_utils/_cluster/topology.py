@@ -118,7 +118,7 @@ def whole(member: Member) -> bool:
         member.ready is True
         and member.ring is not None
         and member.ring.normal
-        and all(any(pod.app == app and pod.ready for pod in member.pods) for app in MEMBER_APPS)
+        and all(member.has_ready_pod(app) for app in MEMBER_APPS)
     )
 
 
@@ -156,8 +156,29 @@ def thin_spots(cluster: Cluster) -> list[dict[str, str]]:
 
 
 def _thin_spots(cluster: Cluster) -> t.Iterator[tuple[str, str]]:
+    """Yield code and message of each weak spot."""
+    yield from _of_layout(cluster)
+    for member in cluster.members:
+        yield from _of_member(member, cluster.ring_known)
+    for name in labelled_late(cluster):
+        yield (
+            "LABELLED_LATE",
+            f"{name} was labelled after its database had started in another data centre: it may fail to restart.",
+        )
+    if not cluster.ring_known:
+        yield "RING_UNKNOWN", f"the database ring could not be read: {cluster.ring_problem or 'no pod'}."
+    missing_copies = replication.finding(cluster)
+    if missing_copies:
+        yield missing_copies
+    kubelet_versions = {member.kubelet for member in cluster.members if member.kubelet}
+    if len(kubelet_versions) > 1:
+        yield "MIXED_VERSIONS", "nodes run different releases: an upgrade is in progress or was interrupted."
+
+
+def _of_layout(cluster: Cluster) -> t.Iterator[tuple[str, str]]:
+    """Yield the weak spots in the number of nodes, and in how they are spread over data centres."""
     picture = cluster.picture()
-    size, known = picture.everything.size, cluster.ring_known
+    size = picture.everything.size
     if size < 3:
         yield "FEWER_THAN_THREE_NODES", f"{size} nodes tolerate no failure; at least 3 are needed."
     elif size % 2 == 0:
@@ -165,8 +186,8 @@ def _thin_spots(cluster: Cluster) -> t.Iterator[tuple[str, str]]:
             "EVEN_COUNT",
             f"{size} nodes tolerate {quorum.tolerated(size)} failures, no more than {size - 1} nodes would.",
         )
-    labelled = [member for member in cluster.members if member.datacenter]
-    if labelled and len(picture.datacenters) < 3:
+    has_labels = any(member.datacenter for member in cluster.members)
+    if has_labels and len(picture.datacenters) < 3:
         yield (
             "FEWER_THAN_THREE_DATACENTERS",
             f"fewer than three data centres ({len(picture.datacenters)}): losing the largest one stops all writes.",
@@ -174,31 +195,23 @@ def _thin_spots(cluster: Cluster) -> t.Iterator[tuple[str, str]]:
     bare = [member.name for member in cluster.members if not member.datacenter]
     if bare:
         yield "UNLABELLED", f"no data centre label, so no read-only mode: {', '.join(bare)}."
-    heaviest = max(picture.datacenters.items(), key=lambda item: item[1].size, default=None)
-    if heaviest is not None and len(picture.datacenters) > 1:
-        name, count = heaviest
-        if size - count.size < quorum.needed(size):
-            yield "ONE_SITE_DECIDES", f"losing {name} ({count.size} of {size} nodes) loses the global quorum."
-    for member in cluster.members:
-        if not member.in_kubernetes:
-            yield "RING_WITHOUT_NODE", f"{member.name} is in the database ring, but not in Kubernetes."
-            continue
-        if member.ready is not True:
-            yield "NODE_NOT_READY", f"{member.name} is not ready."
-        if known and member.ring is None:
-            yield "NODE_WITHOUT_RING", f"{member.name} is not in the database ring."
-        elif member.ring is not None and not member.ring.normal:
-            yield "RING_NOT_NORMAL", f"{member.name} is {member.ring.code} in the database ring."
-        for app in MEMBER_APPS:
-            if not any(pod.app == app and pod.ready for pod in member.pods):
-                yield "POD_NOT_READY", f"{member.name} has no {app} pod that is ready."
-    for name in labelled_late(cluster):
-        yield (
-            "LABELLED_LATE",
-            f"{name} was labelled after its database had started in another data centre: it may fail to restart.",
-        )
-    if not known:
-        yield "RING_UNKNOWN", f"the database ring could not be read: {cluster.ring_problem or 'no pod'}."
-    yield from filter(None, [replication.finding(cluster)])
-    if len({member.kubelet for member in cluster.members if member.kubelet}) > 1:
-        yield "MIXED_VERSIONS", "nodes run different releases: an upgrade is in progress or was interrupted."
+    if len(picture.datacenters) > 1:
+        name, largest = max(picture.datacenters.items(), key=lambda item: item[1].size)
+        if size - largest.size < quorum.needed(size):
+            yield "ONE_SITE_DECIDES", f"losing {name} ({largest.size} of {size} nodes) loses the global quorum."
+
+
+def _of_member(member: Member, ring_known: bool) -> t.Iterator[tuple[str, str]]:
+    """Yield what is wrong with one node."""
+    if not member.in_kubernetes:
+        yield "RING_WITHOUT_NODE", f"{member.name} is in the database ring, but not in Kubernetes."
+        return
+    if member.ready is not True:
+        yield "NODE_NOT_READY", f"{member.name} is not ready."
+    if ring_known and member.ring is None:
+        yield "NODE_WITHOUT_RING", f"{member.name} is not in the database ring."
+    elif member.ring is not None and not member.ring.normal:
+        yield "RING_NOT_NORMAL", f"{member.name} is {member.ring.code} in the database ring."
+    for app in MEMBER_APPS:
+        if not member.has_ready_pod(app):
+            yield "POD_NOT_READY", f"{member.name} has no {app} pod that is ready."

@@ -54,29 +54,11 @@ def derive(text: str, drop_directory: str | None) -> Derived:
 
 
 def derived_reasons(derived: Derived, drop_directory: str | None, forbidden: t.Iterable[str]) -> list[Reason]:
-    """Reasons against creating a cluster with this file, such as a path of production that is still in it."""
-    reasons = Reasons()
+    """Return the reasons against creating a cluster with this file, such as a path of production that is in it."""
     paths = [path.rstrip("/") or "/" for path in forbidden if path]
-    content = "\n".join(line for line in derived.text.splitlines() if not line.lstrip().startswith("#"))
-    found = sorted({path for path in paths if path != "/" and path in content})
-    if found and not derived.redirected:
-        reasons.add(
-            "FORBIDDEN_PATH",
-            f"the derived configuration still names {', '.join(found)}.",
-            "These are the backup destinations of production. Remove them from the file.",
-        )
-    elif found:
-        reasons.add(
-            "FORBIDDEN_PATH", f"the derived configuration names {', '.join(found)}.", "Use another drop_directory."
-        )
-    inside = [path for path in paths if drop_directory and (drop_directory.rstrip("/") + "/").startswith(path + "/")]
-    if inside and not found:
-        reasons.add(
-            "FORBIDDEN_PATH", f"drop_directory lies in {', '.join(inside)}.", "Use a directory that only this run uses."
-        )
-    unknown = [
-        block.key for block in blocks(derived.text) if "backup" in block.key.lower() and block.key not in BACKUP_BLOCKS
-    ]
+    reasons = Reasons(_named_path_reasons(derived, paths) or _drop_directory_reasons(drop_directory, paths))
+    keys = [block.key for block in blocks(derived.text)]
+    unknown = [key for key in keys if "backup" in key.lower() and key not in BACKUP_BLOCKS]
     if unknown:
         reasons.add(
             "BACKUP_KEY_UNKNOWN",
@@ -85,3 +67,30 @@ def derived_reasons(derived: Derived, drop_directory: str | None, forbidden: t.I
             hard=False,
         )
     return reasons
+
+
+def _named_path_reasons(derived: Derived, forbidden: t.Sequence[str]) -> list[Reason]:
+    """Return a reason if the file names a forbidden path outside of its comments."""
+    content = "\n".join(line for line in derived.text.splitlines() if not line.lstrip().startswith("#"))
+    named = ", ".join(sorted({path for path in forbidden if path != "/" and path in content}))
+    if not named:
+        return []
+    if derived.redirected:
+        return Reasons.of("FORBIDDEN_PATH", f"the derived configuration names {named}.", "Use another drop_directory.")
+    return Reasons.of(
+        "FORBIDDEN_PATH",
+        f"the derived configuration still names {named}.",
+        "These are the backup destinations of production. Remove them from the file.",
+    )
+
+
+def _drop_directory_reasons(drop_directory: str | None, forbidden: t.Sequence[str]) -> list[Reason]:
+    """Return a reason if the drop directory lies in a forbidden path."""
+    if not drop_directory:
+        return []
+    directory = drop_directory.rstrip("/") + "/"
+    parents = [path for path in forbidden if directory.startswith(path + "/")]
+    if not parents:
+        return []
+    message = f"drop_directory lies in {', '.join(parents)}."
+    return Reasons.of("FORBIDDEN_PATH", message, "Use a directory that only this run uses.")

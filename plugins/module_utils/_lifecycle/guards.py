@@ -81,7 +81,7 @@ def reset_reasons(because: str, case: ResetCase) -> list[Reason]:
     table = {
         "planned": _reset_planned,
         "removed": _reset_removed,
-        "own_trial": _reset_own_trial,
+        "own_trial": _reset_unaccepted,
         "retired": _reset_retired,
     }
     if because not in table:
@@ -210,33 +210,44 @@ def _common_fingerprint(heard: Testimony) -> str | None:
     return found.pop() if len(found) == 1 else None
 
 
-def _reset_own_trial(case: ResetCase) -> list[Reason]:
-    reasons = Reasons()
-    reasons += _role(case.host_role, TRIAL_ROLES)
-    marker = case.marker
-    if marker is None:
-        reasons.add(
-            "NOT_OUR_TRIAL", "this host has no marker of a trial created by this collection.", "Use another cause."
-        )
-    else:
-        reasons += _marker_reasons(case, marker)
-    production = {case.testimony.log.production, (marker or {}).get("production_fingerprint")} - {None, ""}
-    if case.fingerprint and case.fingerprint in production:
-        reasons.add("IS_PRODUCTION", "the cluster on this host has production's fingerprint.", "Remove the node first.")
-    elif not production:
-        reasons.add(
+def _reset_unaccepted(case: ResetCase) -> list[Reason]:
+    """Return the reasons against wiping a cluster that this collection created, and that clients never used."""
+    return [
+        *_role(case.host_role, TRIAL_ROLES),
+        *_marker_reasons(case),
+        *_production_reasons(case),
+        *_opened_reasons(case),
+        *_other_cluster_reasons(case),
+        *_recovery_reasons(case),
+        *_undeclared_member_reasons(case),
+    ]
+
+
+def _production_reasons(case: ResetCase) -> list[Reason]:
+    """Return a reason if the cluster on this host is production, or if nothing says which cluster is production."""
+    marker = case.marker or {}
+    production = {case.testimony.log.production, marker.get("production_fingerprint")} - {None, ""}
+    if not production:
+        return Reasons.of(
             "LEDGER_MISSING",
             "production's fingerprint is not known here, so this cluster could be production.",
             "Run module ledger with state: read on the store in this play. If the store is lost, accept this.",
             hard=False,
         )
-    told = [
-        witness.host
-        for witness in case.testimony.witnesses
-        if case.fingerprint and witness.fingerprint == case.fingerprint and (witness.marker or {}).get("opened")
-    ]
-    creator = (marker or {}).get("created_on")
-    if creator and all(witness.party.name != creator for witness in case.testimony.witnesses):
+    if case.fingerprint in production:
+        message = "the cluster on this host has production's fingerprint."
+        return Reasons.of("IS_PRODUCTION", message, "Remove the node first.")
+    return []
+
+
+def _opened_reasons(case: ResetCase) -> list[Reason]:
+    """Return reasons if the cluster was opened to clients, or if the host that would know has not reported."""
+    reasons = Reasons()
+    marker = case.marker or {}
+    reports = case.testimony.witnesses
+    creator = marker.get("created_on")
+    creator_has_reported = any(report.party.name == creator for report in reports)
+    if creator and not creator_has_reported:
         reasons.add(
             "CREATOR_SILENT",
             f"{creator}, on which this trial was created, did not report its state in this run. The trial may have "
@@ -244,31 +255,50 @@ def _reset_own_trial(case: ResetCase) -> list[Reason]:
             "Run cluster_info on it in this play.",
             hard=False,
         )
-    if case.opened or told or (marker or {}).get("opened"):
+    same_cluster = [report for report in reports if case.fingerprint and report.fingerprint == case.fingerprint]
+    opened_elsewhere = any(report.marker and report.marker.get("opened") for report in same_cluster)
+    opened_here = case.opened or marker.get("opened")
+    if opened_here or opened_elsewhere:
         reasons.add(
             "WAS_OPENED",
             "the cluster on this host was opened to clients, so it is production now.",
             "It has the only copy of what clients wrote since then. Retire it only after a newer one was accepted.",
         )
-    for witness in case.testimony.members_of(None):
-        if witness.fingerprint != case.fingerprint and witness.lists(case.subject):
-            reasons.add("STILL_LISTED", f"{witness.host} lists this host as a node of its cluster.", _REMOVE_THERE)
-    if _holds_recovery(case) and not case.approved:
-        reasons.add(
-            "IS_RECOVERY",
-            "the cluster on this host is a recovery with restored data, not a rehearsal. Clients may already use it.",
-            "Run fail_over to continue it, or abort_recovery to cancel it. To wipe it anyway, set approval (by, "
-            "reason) with the name of a person who knows that no client wrote to it.",
-        )
-    allowed = spellings((case.subject.name, *case.trial_hosts))
-    strangers = sorted(entry.name for entry in _trial_members(case) if allowed.isdisjoint(entry.names))
-    if strangers:
-        reasons.add(
-            "NOT_A_TRIAL_HOST",
-            f"the trial has members that are not declared for trials: {', '.join(strangers)}.",
-            "Name only DR, spare and rollback hosts in trial_hosts.",
-        )
     return reasons
+
+
+def _other_cluster_reasons(case: ResetCase) -> list[Reason]:
+    """Return a reason for each member of another cluster that lists this host as a node."""
+    return [
+        Reason("STILL_LISTED", f"{report.host} lists this host as a node of its cluster.", _REMOVE_THERE)
+        for report in case.testimony.members_of(None)
+        if report.fingerprint != case.fingerprint and report.lists(case.subject)
+    ]
+
+
+def _recovery_reasons(case: ResetCase) -> list[Reason]:
+    """Return a reason if the cluster is a recovery, and no person has approved to wipe it."""
+    if not _holds_recovery(case) or case.approved:
+        return []
+    return Reasons.of(
+        "IS_RECOVERY",
+        "the cluster on this host is a recovery with restored data, not a rehearsal. Clients may already use it.",
+        "Run fail_over to continue it, or abort_recovery to cancel it. To wipe it anyway, set approval (by, "
+        "reason) with the name of a person who knows that no client wrote to it.",
+    )
+
+
+def _undeclared_member_reasons(case: ResetCase) -> list[Reason]:
+    """Return a reason if the cluster has members that the inventory does not declare as DR, spare or rollback hosts."""
+    declared = spellings((case.subject.name, *case.trial_hosts))
+    undeclared = sorted(member.name for member in _listed_members(case) if declared.isdisjoint(member.names))
+    if not undeclared:
+        return []
+    return Reasons.of(
+        "NOT_A_TRIAL_HOST",
+        f"the trial has members that are not declared for trials: {', '.join(undeclared)}.",
+        "Name only DR, spare and rollback hosts in trial_hosts.",
+    )
 
 
 def _holds_recovery(case: ResetCase) -> bool:
@@ -282,7 +312,12 @@ def _holds_recovery(case: ResetCase) -> bool:
     return case.restored and not drill
 
 
-def _marker_reasons(case: ResetCase, marker: t.Mapping[str, t.Any]) -> list[Reason]:
+def _marker_reasons(case: ResetCase) -> list[Reason]:
+    """Return reasons unless a marker shows that this collection created this cluster, on this host."""
+    marker = case.marker
+    if marker is None:
+        message = "this host has no marker of a trial created by this collection."
+        return Reasons.of("NOT_OUR_TRIAL", message, "Use another cause.")
     reasons = Reasons()
     if not marker.get("run_id"):
         reasons.add("MARKER_INVALID", "the marker of the trial names no run.", "Check it manually.")
@@ -302,8 +337,8 @@ def _marker_reasons(case: ResetCase, marker: t.Mapping[str, t.Any]) -> list[Reas
     return reasons
 
 
-def _trial_members(case: ResetCase) -> list[Party]:
-    """Members of the trial, as listed by itself or by other hosts with the same fingerprint."""
+def _listed_members(case: ResetCase) -> list[Party]:
+    """Return the members of the cluster on this host, as this host and the others in that cluster list them."""
     found = list(case.own_listed)
     if case.fingerprint:
         for witness in case.testimony.members_of(case.fingerprint):
@@ -387,12 +422,14 @@ def removal_reasons(
     minimum_size: int,
     testimony: Testimony,
 ) -> list[Reason]:
-    """Reasons why ``target`` may not leave ``cluster`` now, as seen by the member ``here``."""
+    """Return the reasons why ``target`` may not leave ``cluster`` now, as seen by the member ``here``."""
     reasons = Reasons()
-    known = cluster.ring_known
     others = [member for member in cluster.members if member is not target]
-    up = [member for member in others if member.up(known)]
+    others_up = sum(member.up(cluster.ring_known) for member in others)
     size = len(cluster.members)
+    target_is_up = target.up(cluster.ring_known)
+    # The node that leaves only counts for the quorum of its own removal if the planner has chosen this step.
+    target_votes = target_is_up and _is_planned("remove", target.name, testimony)
     if target.answers_to(here.names):
         reasons.add("SELF_REMOVAL", f"{target.name} is this host itself.", "Run this on another member.")
     if not others:
@@ -401,40 +438,28 @@ def removal_reasons(
             f"{target.name} is the only node of this cluster.",
             "The last node cannot be removed. To end a trial, run cluster_reset with because: own_trial.",
         )
-    elif not quorum.survives_removal(size, len(up), target.up(known) and _is_planned("remove", target.name, testimony)):
+    elif not quorum.survives_removal(size, others_up, target_votes):
         reasons.add(
             "QUORUM_LOST",
-            f"{len(up)} of the {len(others)} other nodes are up; the quorum of {size} nodes is "
+            f"{others_up} of the {len(others)} other nodes are up; the quorum of {size} nodes is "
             f"{quorum.needed(size)} and that of {size - 1} is {quorum.needed(size - 1)}.",
             NO_REMOVAL_WITHOUT_QUORUM,
         )
-    if not known:
+    if not cluster.ring_known:
         reasons.add(
             "RING_UNKNOWN",
             f"the database ring could not be read: {cluster.ring_problem or 'no pod could be queried'}.",
             f"Without it, the existing replicas are unknown. {IF_NODETOOL_FAILS}",
         )
-    lost = [one for one in others if one.answers_to(also_dead) or any(alike(one.name, name) for name in also_dead)]
-    down = [member.name for member in others if not member.up(known) and member not in lost]
-    if down:
-        named = ",".join([member.name for member in lost] + down)
-        reasons.add(
-            "OTHER_NODE_DOWN",
-            f"{', '.join(down)}: not healthy either.",
-            f"Repair it first: it rejoins when it boots. If it is permanently lost, add -e dsm_also_dead={named} "
-            "(option also_dead of module cluster_remove).",
-        )
-    alive = [member.name for member in lost if member.up(known)]
-    if alive:
-        reasons.add("ALSO_DEAD_ALIVE", f"{', '.join(alive)}: named in also_dead, but up.", "Remove it from also_dead.")
+    reasons += _dead_node_reasons(others, also_dead, cluster.ring_known)
     for member in others:
-        if member.ring is not None and member.ring.code[1] != "N":
+        if member.ring is not None and member.ring.is_changing:
             reasons.add(
                 "CHANGE_IN_PROGRESS",
                 f"{member.name} is {member.ring.code} in the database ring: another change is in progress.",
                 "Wait until every node is normal. One change at a time.",
             )
-    if target.up(known) and len(others) < minimum_size:
+    if target_is_up and len(others) < minimum_size:
         reasons.add(
             "BELOW_MINIMUM",
             f"{target.name} is healthy, and without it {len(others)} nodes are left of at least {minimum_size}.",
@@ -443,6 +468,30 @@ def removal_reasons(
         )
     reasons += _view_reasons(cluster, testimony)
     return reasons
+
+
+def _dead_node_reasons(others: t.Sequence[Member], also_dead: t.Sequence[str], ring_known: bool) -> list[Reason]:
+    """Return reasons unless ``also_dead`` names all other nodes that are down, and none that is up."""
+    reasons = Reasons()
+    declared_dead = [member for member in others if _is_named(member, also_dead)]
+    down = [member.name for member in others if not member.up(ring_known) and member not in declared_dead]
+    if down:
+        all_dead = ",".join([member.name for member in declared_dead] + down)
+        reasons.add(
+            "OTHER_NODE_DOWN",
+            f"{', '.join(down)}: not healthy either.",
+            f"Repair it first: it rejoins when it boots. If it is permanently lost, add -e dsm_also_dead={all_dead} "
+            "(option also_dead of module cluster_remove).",
+        )
+    alive = [member.name for member in declared_dead if member.up(ring_known)]
+    if alive:
+        reasons.add("ALSO_DEAD_ALIVE", f"{', '.join(alive)}: named in also_dead, but up.", "Remove it from also_dead.")
+    return reasons
+
+
+def _is_named(member: Member, names: t.Sequence[str]) -> bool:
+    """Whether one of the names is a name, address or host id of the member, or its name with another domain."""
+    return member.answers_to(names) or any(alike(member.name, name) for name in names)
 
 
 def _view_reasons(cluster: Cluster, testimony: Testimony) -> list[Reason]:

@@ -13,6 +13,7 @@ from .._base import names
 from .._base.appliance import named
 from .._base.reasons import Reason, Reasons
 from .._cluster.node import resolve, try_connection
+from .._cluster.own_membership import Probe
 
 
 def isolation_spec() -> dict[str, t.Any]:
@@ -42,15 +43,18 @@ def probe_isolation(isolation: t.Mapping[str, t.Any], own_addresses: t.Iterable[
     """
     seconds = float(isolation.get("timeout") or 3)
     endpoints = isolation.get("production_endpoints") or []
+
+    def connect(endpoint: t.Mapping[str, t.Any]) -> Probe:
+        return try_connection(endpoint["address"], int(endpoint["port"]), seconds)
+
     with ThreadPoolExecutor(max_workers=len(endpoints) or 1) as pool:
-        probes = list(pool.map(lambda one: try_connection(one["address"], int(one["port"]), seconds), endpoints))
-    name, address = isolation.get("service_name") or "", isolation.get("service_address") or ""
-    declared = _addresses_of(address)
-    # This host may have been a node of production itself.
+        probes = list(pool.map(connect, endpoints))
     mine = names.spellings(own_addresses)
+    # This host may have been a node of production itself.
     others = [probe for probe in probes if probe.address not in mine]
-    reached = [f"{probe.address}:{probe.port}" for probe in others if probe.outcome == "open"]
-    refused = [f"{probe.address}:{probe.port}" for probe in others if probe.outcome == "refused"]
+    reached = _endpoints_with("open", others)
+    refused = _endpoints_with("refused", others)
+    unresolved = _endpoints_with("unresolved", probes)
     reasons = Reasons()
     if not endpoints:
         reasons.add(
@@ -74,6 +78,28 @@ def probe_isolation(isolation: t.Mapping[str, t.Any], own_addresses: t.Iterable[
             "If a firewall rejects them, accept this reason. Otherwise production can be reached from here.",
             hard=False,
         )
+    reasons += _service_reasons(isolation, mine)
+    if unresolved:
+        reasons.add(
+            "ISOLATION_UNPROVED",
+            f"no address is known here for {', '.join(unresolved)}, so a missing response proves nothing.",
+            "Set the addresses of the production nodes. If this host must not know them, accept this.",
+            hard=False,
+        )
+    return reasons
+
+
+def _endpoints_with(outcome: str, probes: t.Iterable[Probe]) -> list[str]:
+    """Return ``address:port`` of the probes that had this outcome."""
+    return [f"{probe.address}:{probe.port}" for probe in probes if probe.outcome == outcome]
+
+
+def _service_reasons(isolation: t.Mapping[str, t.Any], mine: frozenset[str]) -> list[Reason]:
+    """Return reasons if clients would reach this host, whose addresses are ``mine``, or if that cannot be checked."""
+    reasons = Reasons()
+    name = isolation.get("service_name") or ""
+    address = isolation.get("service_address") or ""
+    declared = _addresses_of(address)
     here = sorted(names.spellings([*_addresses_of(name), *declared]) & mine)
     if here:
         reasons.add(
@@ -88,23 +114,18 @@ def probe_isolation(isolation: t.Mapping[str, t.Any], own_addresses: t.Iterable[
             f"the service address {address!a} is not an address, so it cannot be checked on this host.",
             "Use the address that clients use, for example 192.0.2.60.",
         )
-    unresolved = [f"{probe.address}:{probe.port}" for probe in probes if probe.outcome == "unresolved"]
-    if unresolved:
-        reasons.add(
-            "ISOLATION_UNPROVED",
-            f"no address is known here for {', '.join(unresolved)}, so a missing response proves nothing.",
-            "Set the addresses of the production nodes. If this host must not know them, accept this.",
-            hard=False,
-        )
     return reasons
 
 
 def service_addresses(isolation: t.Mapping[str, t.Any]) -> list[str]:
-    """The addresses that clients use, as far as this host can tell."""
-    return [one for key in ("service_name", "service_address") for one in _addresses_of(isolation.get(key) or "")]
+    """Return the addresses that clients use, as far as this host can tell."""
+    by_name = _addresses_of(isolation.get("service_name") or "")
+    return by_name + _addresses_of(isolation.get("service_address") or "")
 
 
 def _addresses_of(text: str) -> list[str]:
     """The address itself, or the addresses that a name resolves to on this host."""
     address = names.address(text)
-    return [address] if address else resolve(text) if text else []
+    if address:
+        return [address]
+    return resolve(text) if text else []

@@ -51,27 +51,33 @@ class Joining:
         self._changed = False
 
     def run(self) -> Outcome:
+        """Start the join or attach to a running one, and return how far it has come."""
         begun = self._shell.operations.status(OPERATION)
-        under_way = begun is not None and (begun.running or (begun.rc == 0 and not begun.reported))
+        command_runs = begun is not None and begun.running
+        under_way = command_runs or _has_succeeded_unreported(begun)
         standing, why, cluster = self._reader.own_standing(self._me, self._params["state_paths"])
-        self._before = "member" if standing == MEMBER else "joining" if under_way else "absent"
+        if standing == MEMBER:
+            self._before = "member"
+        elif under_way:
+            self._before = "joining"
         if self._params["watch"] and not self._has_to_begin_again(begun, standing):
             return self._outcome("joining", words=begun.output_tail if begun else None)
         self._check(standing, why, cluster, under_way)
         member = self._mine(cluster)
         self._label(member)
-        if standing == MEMBER and member is not None and not (begun and begun.running):
+        if standing == MEMBER and member is not None and not command_runs:
             if self._has_joined(member):
                 if not self._shell.check_mode:
                     self._shell.operations.acknowledge(OPERATION)
                 return self._outcome("member", member, cluster)
+            # The cluster lists this node already, so it is only waited for.
             under_way = True
         self._changed = not under_way
         if self._shell.check_mode:
             return self._outcome("member")
         if not under_way:
             self._prepare_marker()
-        if not under_way or (begun and begun.running):
+        if not under_way or command_runs:
             self._start_or_attach()
         if not self._params["wait"]:
             self._report_early_failure()
@@ -286,6 +292,11 @@ class Joining:
             host=self._host.as_dict(),
             accepted=[reason.as_dict() for reason in self._accepted],
         )
+
+
+def _has_succeeded_unreported(status: OperationResult | None) -> bool:
+    """Whether the vendor's command has ended well, and no run has reported that yet."""
+    return status is not None and status.rc == 0 and not status.reported
 
 
 def _has_failed(status: OperationResult) -> bool:

@@ -59,19 +59,11 @@ def problems(
     :param identities: for each host its other names, addresses and serial number
     :param variables: variable -> hosts and groups for which ``hostvars`` must have it
     """
-    found = Reasons()
+    runs_on = list(runs_on)
     empty = [group for group in needed if not groups.get(group)]
-    if empty:
-        remedy = "add -i with your inventory, or write one: ansible-playbook -i NODE, kmsops.fortanix_dsm.discover"
-        if groups.keys() - {"all", "ungrouped"}:
-            added = " and ".join(f"{_HOSTS.get(group, 'hosts')} to {group}" for group in empty)
-            remedy = f"add {added} in the inventory (discover marks the place in hosts.yml as UNKNOWN)"
-            if not groups.keys() >= set(empty):
-                remedy += ". If your groups have other names, set variables such as dsm_store_group"
-        found.add(
-            "GROUP_EMPTY", f"the inventory has no host in {', '.join(empty)}, so nothing would be done there", remedy
-        )
-    if _PLAIN_HOST.match(host) and host not in groups.get("all", ()) and host not in groups:
+    found = Reasons(_empty_group_reasons(groups, empty))
+    is_in_inventory = host in groups.get("all", ()) or host in groups
+    if _PLAIN_HOST.match(host) and not is_in_inventory:
         found.add("HOST_UNKNOWN", f"the inventory has no host {host}", "write dsm_dr_host as the inventory spells it")
     both = _in_both(groups, production, set_aside, identities or {})
     if both:
@@ -81,31 +73,74 @@ def problems(
             f"{' or '.join(set_aside)}: a production node would be removed from production and wiped",
             "keep each host in one group only, and correct any name, address or serial number that two hosts share",
         )
-    runs_on = list(runs_on)
-    wanted = {one for name in runs_on for one in groups.get(name) or (name,)}
-    unknown = sorted(one for one in wanted - {"localhost", host} if _PLAIN_HOST.match(one))
-    if unknown and not empty and wanted.isdisjoint(groups.get("all") or unknown):
+    wanted = _hosts_of(groups, runs_on)
+    unknown = _unknown_hosts(groups, wanted, host)
+    limit_excludes_all = bool(limit and wanted) and wanted.isdisjoint(in_play)
+    if unknown and not empty:
         found.add(
             "HOST_UNKNOWN",
             f"the inventory has no host {', '.join(unknown)}, so nothing would be done",
             "write the name as the inventory has it, or add the host",
         )
-    elif limit and wanted and wanted.isdisjoint(in_play):
+    elif limit_excludes_all:
         found.add(
             "HOST_NOT_IN_LIMIT",
             f"--limit {limit} excludes {', '.join(sorted(wanted)[:5])}, so nothing would be done",
             "omit --limit; name the DR node with -e dsm_dr_host=NAME",
         )
-    if not found and matched is not None and set(matched).isdisjoint(in_play):
+    patterns_match_nothing = matched is not None and set(matched).isdisjoint(in_play)
+    if patterns_match_nothing and not found:
         found.add(
             "HOST_UNKNOWN",
             f"no host matches {', '.join(runs_on)}, so nothing would be done",
             "write the name as the inventory has it, or add the host",
         )
-    known = hostvars or {}
-    for variable, names in (variables or {}).items():
-        hosts = sorted({one for name in names for one in groups.get(name) or (name,)})
-        without = [one for one in hosts if one in known and not known[one].get(variable)]
+    return found + _missing_variable_reasons(groups, variables or {}, hostvars or {})
+
+
+def _hosts_of(groups: Groups, names: t.Iterable[str]) -> set[str]:
+    """Return the hosts that names of groups and hosts stand for. The name of an empty group counts as a host."""
+    hosts: set[str] = set()
+    for name in names:
+        hosts.update(groups.get(name) or [name])
+    return hosts
+
+
+def _unknown_hosts(groups: Groups, wanted: set[str], named_host: str) -> list[str]:
+    """Return the wanted hosts if the inventory has none of them.
+
+    Patterns and localhost are left out, and so is the host that the operator named, which has a reason of its own.
+    """
+    inventory = groups.get("all")
+    if not inventory or not wanted.isdisjoint(inventory):
+        return []
+    return sorted(name for name in wanted - {"localhost", named_host} if _PLAIN_HOST.match(name))
+
+
+def _empty_group_reasons(groups: Groups, empty: t.Sequence[str]) -> list[Reason]:
+    """Return one reason for all needed groups that hold no host."""
+    if not empty:
+        return []
+    has_inventory = bool(groups.keys() - {"all", "ungrouped"})
+    if has_inventory:
+        added = " and ".join(f"{_HOSTS.get(group, 'hosts')} to {group}" for group in empty)
+        remedy = f"add {added} in the inventory (discover marks the place in hosts.yml as UNKNOWN)"
+        if any(group not in groups for group in empty):
+            remedy += ". If your groups have other names, set variables such as dsm_store_group"
+    else:
+        remedy = "add -i with your inventory, or write one: ansible-playbook -i NODE, kmsops.fortanix_dsm.discover"
+    message = f"the inventory has no host in {', '.join(empty)}, so nothing would be done there"
+    return Reasons.of("GROUP_EMPTY", message, remedy)
+
+
+def _missing_variable_reasons(
+    groups: Groups, variables: t.Mapping[str, t.Iterable[str]], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
+) -> list[Reason]:
+    """Return a reason for each variable that some of its hosts lack."""
+    found = Reasons()
+    for variable, names in variables.items():
+        hosts = sorted(_hosts_of(groups, names))
+        without = [host for host in hosts if host in hostvars and not hostvars[host].get(variable)]
         if without:
             found.add(
                 "VARIABLE_MISSING",
