@@ -70,7 +70,7 @@ def cluster_status(
         "cause": cause,
         "next": following,
         "ask_again": status.unproved(found),
-        "ask_from": status.places(found, {one.name for one in declared}),
+        "ask_from": status.places(found, {node.name for node in declared}),
         "report": status_report.report(found, urgent, alone),
     }
 
@@ -110,52 +110,107 @@ def discovered(
     :param wanted: the groups of nodes as they should be, if production has other members
     :param appliance: the lines that set ``dsm_appliance``
     """
-    groups = {group: groups.get(group) or group for group in (*discovery.GROUPS, discovery.HOME)}
-    reached = {name: [_reached(hostvars[host], name) for host in hosts] for name in CONNECTION}
-    common = {name: found[0] for name, found in reached.items() if found[0] and found.count(found[0]) == len(found)}
-    seen = [_seen(hostvars[host], host, [name for name in CONNECTION if name not in common]) for host in hosts]
+    groups = group_names(groups, [*discovery.GROUPS, discovery.HOME])
+    common = _common_connection(hostvars, hosts)
+    individual = [name for name in CONNECTION if name not in common]
+    seen = [_seen(hostvars[name], name, individual) for name in hosts]
     successor = _successor(hostvars, seen, groups, production, wanted or {}) if outdated or wanted else None
     reasons = discovery.problems(seen, groups["dsm_nodes"], successor)
     if reasons:
         return {"reasons": [reason.as_dict() for reason in reasons], "others": [], "files": [], "told": []}
-    missing = discovery.unnamed(seen, groups["dsm_nodes"], successor)
-    seen += [discovery.Seen(str(one["__discover_other"]), str(one["__discover_other"]), cluster=one) for one in others]
+
+    unnamed = discovery.unnamed(seen, groups["dsm_nodes"], successor)
+    for result in others:
+        address = str(result["__discover_other"])
+        seen.append(discovery.Seen(address, address, cluster=result))
     found = discovery.inventory(seen, groups, successor)
-    known = {one.name for one in variables.VARIABLES if any(hostvars[host].get(one.name) for host in hosts)}
-    told = discovery.variables_text(found, known, {**common, "ansible_become": True}, config_path, appliance)
+    connection = {**common, "ansible_become": True}
+    variables_yaml = discovery.variables_text(found, _set_already(hostvars, hosts), connection, config_path, appliance)
+
     unwritable = ""
-    if successor and not output and not hostvars[hosts[0]].get("dsm_discover_directory"):
-        # Change the inventory that was read, not the one in the default directory.
-        source = str(hostvars[hosts[0]].get("inventory_file") or "the inventory")
-        directory, name = os.path.split(source)
-        if host != "localhost":
-            unwritable = f"{source} is on the controller, and files are written on {host}"
-        elif name != discovery.HOSTS_FILE:
-            unwritable = f"{source} was not written by discover"
-    texts = {output: told} if output else discovery.files(found, directory, told)
-    there = {str(one["source"]): one for one in present if one.get("content") is not None}
-    kept = {path: base64.b64decode(one["content"]).decode("utf-8", "replace") for path, one in there.items()}
+    if successor and not output:
+        directory, unwritable = _directory_to_change(hostvars[hosts[0]], directory, host)
+    existing, modes = _existing_files(present)
+    texts = {output: variables_yaml} if output else discovery.files(found, directory, variables_yaml)
     foreign: dict[str, str] = {}
-    if kept and not output:
-        texts, foreign = _inventory_file.followed(texts, kept, found, successor)
+    if existing and not output:
+        texts, foreign = _inventory_file.followed(texts, existing, found, successor)
+
     if successor and (unwritable or foreign):
-        why = unwritable or "; ".join(f"{path} cannot be changed, {cause}" for path, cause in foreign.items())
-        return {"reasons": [], "others": missing, "files": [], "told": discovery.by_hand(found, groups, successor, why)}
+        lines = discovery.by_hand(found, groups, successor, unwritable or _why_unchanged(foreign))
+        return {"reasons": [], "others": unnamed, "files": [], "told": lines}
     return {
         "reasons": [reason.as_dict() for reason in discovery.conflicts(foreign, directory)],
-        "others": missing,
+        "others": unnamed,
         "directory": directory,
-        "files": [
-            {
-                "path": path,
-                "text": text,
-                "mode": there[path]["__discover_there"]["stat"]["mode"] if path in there else "0600",
-            }
-            for path, text in texts.items()
-            if text != kept.get(path)
-        ],
+        "files": _files_to_write(texts, existing, modes),
         "told": discovery.next_steps(texts, directory, successor, host),
     }
+
+
+def group_names(renamed: t.Mapping[str, str], defaults: t.Iterable[str]) -> dict[str, str]:
+    """Return the name that each group has in this inventory, by its default name."""
+    return {default: renamed.get(default) or default for default in defaults}
+
+
+def _why_unchanged(causes: t.Mapping[str, str]) -> str:
+    return "; ".join(f"{path} cannot be changed, {cause}" for path, cause in causes.items())
+
+
+def _common_connection(hostvars: t.Mapping[str, t.Mapping[str, t.Any]], hosts: t.Sequence[str]) -> dict[str, t.Any]:
+    """Return the connection variables that have the same value on all hosts."""
+    common = {}
+    for name in CONNECTION:
+        first, *rest = (_reached(hostvars[host], name) for host in hosts)
+        if first and all(value == first for value in rest):
+            common[name] = first
+    return common
+
+
+def _set_already(hostvars: t.Mapping[str, t.Mapping[str, t.Any]], hosts: t.Sequence[str]) -> set[str]:
+    """Return the names of our variables that any of the hosts has."""
+    return {name for name in variables.BY_NAME if any(hostvars[host].get(name) for host in hosts)}
+
+
+def _directory_to_change(known: t.Mapping[str, t.Any], directory: str, writer: str) -> tuple[str, str]:
+    """Return the directory of the inventory that gets the new production, and why it cannot be written, if so.
+
+    Unless the user has named a directory, that is the inventory that was read, not the one in the default directory.
+
+    :param writer: the host on which files are written
+    """
+    if known.get("dsm_discover_directory"):
+        return directory, ""
+    source = str(known.get("inventory_file") or "the inventory")
+    directory, name = os.path.split(source)
+    if writer != "localhost":
+        return directory, f"{source} is on the controller, and files are written on {writer}"
+    if name != discovery.HOSTS_FILE:
+        return directory, f"{source} was not written by discover"
+    return directory, ""
+
+
+def _existing_files(slurped: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[dict[str, str], dict[str, str]]:
+    """Return the texts and the modes of the files that ``slurp`` has read, each by path."""
+    texts = {}
+    modes = {}
+    for result in slurped:
+        if result.get("content") is not None:
+            path = str(result["source"])
+            texts[path] = base64.b64decode(result["content"]).decode("utf-8", "replace")
+            modes[path] = result["__discover_there"]["stat"]["mode"]
+    return texts, modes
+
+
+def _files_to_write(
+    texts: t.Mapping[str, str], existing: t.Mapping[str, str], modes: t.Mapping[str, str]
+) -> list[dict[str, str]]:
+    """Return the files whose text changes. An existing file keeps its mode, and only its owner can read a new one."""
+    return [
+        {"path": path, "text": text, "mode": modes.get(path, "0600")}
+        for path, text in texts.items()
+        if text != existing.get(path)
+    ]
 
 
 def _successor(
@@ -166,7 +221,7 @@ def _successor(
     wanted: t.Mapping[str, t.Sequence[str]],
 ) -> discovery.Successor:
     """Return the production that has replaced the one in the inventory, with what becomes ``dsm_former_sources``."""
-    former = [one.name for one in seen if groups["dsm_nodes"] in one.groups]
+    former = [host.name for host in seen if groups["dsm_nodes"] in host.groups]
     new = {ours: wanted[groups[ours]] for ours in ("dsm_dr_nodes", discovery.HOME) if groups[ours] in wanted}
     if set(former) & {*production, *new.get("dsm_dr_nodes", ())}:
         # The same cluster has moved, with its backup settings.
@@ -178,7 +233,7 @@ def _successor(
         given.get("dsm_recovery_sources") or (),
         bool(given.get("dsm_recovery_backup")) or "dsm_recovery_backup" in broken,
         new or {discovery.HOME: former},
-        sources([one.name for one in seen if groups["dsm_backup_sources"] in one.groups], hostvars),
+        sources([host.name for host in seen if groups["dsm_backup_sources"] in host.groups], hostvars),
     )
 
 
@@ -226,8 +281,13 @@ def named_endpoints(given: t.Iterable[t.Mapping[str, t.Any]], host: str = "") ->
     """Return endpoints that people have listed, in the form of :func:`endpoints`. Only ``address`` is required."""
     more = {"host": host} if host else {}
     return [
-        {"name": one.get("name") or one["address"], "address": one["address"], "port": one.get("port") or 443, **more}
-        for one in given
+        {
+            "name": entry.get("name") or entry["address"],
+            "address": entry["address"],
+            "port": entry.get("port") or 443,
+            **more,
+        }
+        for entry in given
     ]
 
 
@@ -257,7 +317,7 @@ def inventory_problems(
     """Return the problems of the inventory as plain objects."""
     known: dict[str, dict[str, t.Any]] = {}
     for variable, names in (variables or {}).items():
-        for host in {one for name in names for one in groups.get(name) or (name,) if one in (hostvars or {})}:
+        for host in {member for name in names for member in groups.get(name) or (name,) if member in (hostvars or {})}:
             known.setdefault(host, {})[variable] = derived.value(
                 variable, host, _variables.read((hostvars or {})[host], {variable, *_variables.SOURCES})
             )
@@ -275,7 +335,7 @@ def inventory_problems(
 def _wrong_values(hosts: t.Mapping[str, t.Mapping[str, t.Any]], names: t.Iterable[str]) -> list[Reason]:
     """Find names that YAML has changed, and wrong variables that the user set for this run."""
     named = {host: _variables.read(known, values.NAMES) for host, known in hosts.items()}
-    nodes = [str(one["dsm_node_name"]) for one in named.values() if one.get("dsm_node_name")]
+    nodes = [str(host_names["dsm_node_name"]) for host_names in named.values() if host_names.get("dsm_node_name")]
     said = _variables.read(next(iter(hosts.values()), {}), values.TYPED)
     return check.variable_problems(named, {}) + values.typed_problems(said, [*names, *nodes])
 
@@ -292,7 +352,7 @@ def known(variables: t.Mapping[str, t.Any], groups: t.Mapping[str, str] | None =
     mine = variables.get("group_names") or ()
     places = [place for group, place in RUNS_ON.items() if (groups or {}).get(group, group) in mine]
     found["kinds"] = [group for group in discovery.GROUPS if (groups or {}).get(group, group) in mine]
-    found["programs"] = [one for place in places for one in commands.programs(found, place)]
+    found["programs"] = [program for place in places for program in commands.programs(found, place)]
     found["controller_programs"] = commands.programs(found, "controller")
     return found
 
@@ -310,7 +370,7 @@ def layout(hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any
     """Count the nodes in each data centre. If any node has none, all nodes count as being in one data centre."""
     given = [hostvars[host].get("dsm_datacenter") for host in hosts]
     # What YAML has read as true or false stays so, and is refused with the layout.
-    places = [one if isinstance(one, bool) else str(one or "") for one in given]
+    places = [place if isinstance(place, bool) else str(place or "") for place in given]
     labelled = "" not in places
     return {"layout": dict(Counter(places if labelled else ["production"] * len(places))), "labelled": labelled}
 
@@ -330,13 +390,18 @@ def target(
 ) -> str:
     """Return what a playbook runs on: the named host, else the confirmed one, else the first one or the group."""
     # Names are often pasted with blanks.
-    hosts, host, confirm = list(groups.get(group) or ()), str(host or "").strip(), str(confirm or "").strip().lower()
-    for one in hosts if confirm and not host else ():
-        if confirm == one.lower() or (
-            one in hostvars and confirm == str(hostvars[one].get("dsm_node_name") or "").lower()
-        ):
-            return one
-    return host or (hosts[0] if hosts and first else group)
+    host = str(host or "").strip()
+    confirm = str(confirm or "").strip().lower()
+    if host:
+        return host
+    hosts = list(groups.get(group) or ())
+    if confirm:
+        for candidate in hosts:
+            if confirm == candidate.lower():
+                return candidate
+            if candidate in hostvars and confirm == str(hostvars[candidate].get("dsm_node_name") or "").lower():
+                return candidate
+    return hosts[0] if hosts and first else group
 
 
 def destination(groups: t.Mapping[str, t.Sequence[str]], pattern: t.Any, dead: t.Any = ()) -> dict[str, list[str]]:
@@ -366,7 +431,10 @@ def identity(variables: t.Mapping[str, t.Any]) -> list[str]:
     if found.pop("ansible_port", None):
         found.pop("ansible_host", None)
     number = base_names.serial(str(found.pop("dsm_serial", None) or ""))
-    return [*([number] if number else []), *(str(one) for one in found.values() if one and str(one) not in _SHARED)]
+    return [
+        *([number] if number else []),
+        *(str(value) for value in found.values() if value and str(value) not in _SHARED),
+    ]
 
 
 def production(
@@ -383,7 +451,8 @@ def production(
     :param names: the groups of production, of DR nodes, of spare nodes, and of home nodes if it has another name
     :param asked: result of ``health_info``, and ``read`` of ``cluster_info``: see :func:`beside`
     """
-    names, events = [*names, "dsm_home_nodes"][:4], EventLog(log.get("folded"))
+    names = [*names, "dsm_home_nodes"][:4]
+    events = EventLog(log.get("folded"))
     known = identities(hostvars, groups, names) if log.get("known") else {}
     found = who(log, [(name, groups.get(name) or ()) for name in names], known, then)
     known = identities(hostvars, groups, ["all"]) if events.others() else {}
@@ -392,7 +461,11 @@ def production(
         endpoint["port"] = _api_port(hostvars, endpoint["name"])
     # DR nodes may hold the cluster of a rehearsal, which the watcher cannot tell from a replaced production.
     standby = {host for name in names[1:3] for host in groups.get(name) or ()}
-    watched = [one for one in second["clusters"] if events.is_retired(one["cluster"]) and one["name"] not in standby]
+    watched = [
+        cluster
+        for cluster in second["clusters"]
+        if events.is_retired(cluster["cluster"]) and cluster["name"] not in standby
+    ]
     return {
         **found,
         **second,

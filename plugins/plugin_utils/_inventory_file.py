@@ -15,7 +15,9 @@ import yaml
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import discovery
 
-Wanted = t.Mapping[str, t.Mapping[str, t.Optional[t.Mapping[str, t.Any]]]]
+#: The hosts of a group with their new variables, or None for those that keep theirs
+WantedHosts = t.Mapping[str, t.Optional[t.Mapping[str, t.Any]]]
+Wanted = t.Mapping[str, WantedHosts]
 #: Variables that are other names of a host.
 _NAMES = ("ansible_host", "dsm_address", "dsm_node_name")
 
@@ -79,7 +81,8 @@ def _kept(kind: str, text: str, found: discovery.Inventory, successor: discovery
         return text
     changed = discovery.succeeded(text, found.cluster, successor)
     try:
-        before, after = (_plain(yaml.compose(one)) for one in (text, changed or ""))
+        before = _plain(yaml.compose(text))
+        after = _plain(yaml.compose(changed or ""))
     except yaml.YAMLError:
         raise Unkept("it is not YAML") from None
     if successor.backup:
@@ -107,35 +110,59 @@ def regrouped(text: str, wanted: Wanted) -> str:
     sections = _sections(text, lines)
     # A host can also be in groups of the user. Prefer its variables in the groups of this collection, home first.
     order = sorted(sections, key=lambda group: (group in wanted, group == discovery.HOME))
-    raw = {host: found for group in order for host, found in sections[group].hosts.items()}
-    changed = {
-        group: hosts
-        for group, hosts in wanted.items()
-        if any(hosts.values()) or list(hosts) != list(sections[group].hosts if group in sections else ())
-    }
+    lines_of_hosts: dict[str, list[str]] = {}
+    staying: set[str] = set()
+    for group in order:
+        lines_of_hosts.update(sections[group].hosts)
+        staying.update(wanted.get(group, sections[group].hosts))
+
+    changed = {group: hosts for group, hosts in wanted.items() if _differs(sections.get(group), hosts)}
     if not changed:
         return text
-    if not set(changed) <= set(sections):
-        raise Unkept(f"group {' and '.join(sorted(set(changed) - set(sections)))} is missing")
+    missing = sorted(set(changed) - set(sections))
+    if missing:
+        raise Unkept(f"group {' and '.join(missing)} is missing")
+
+    # From the bottom to the top, so that the line numbers of the remaining sections stay true.
     for group in sorted(changed, key=lambda group: sections[group].start, reverse=True):
-        start, end, column, comment, own = sections[group]
-        new = [" " * column + ("hosts:" if changed[group] else "hosts: {}") + comment]
-        for host, given in changed[group].items():
-            there = own.get(host, raw.get(host, []))
-            new += [" " * (column + 2) + line for line in ([discovery.host_text(host, given)] if given else there)]
-        if not changed[group] and group in discovery.GROUPS:
-            new.append(" " * column + discovery.example(group))
+        section = sections[group]
+        end = section.end
         if end < len(lines) and lines[end].strip().startswith(discovery.EXAMPLE):
             end += 1
-        lines[start:end] = new
-    staying = {host for group in order for host in wanted.get(group, sections[group].hosts)}
-    gone = [line for host, found in raw.items() if host not in staying for line in found]
+        lines[section.start : end] = _section_lines(group, section, changed[group], lines_of_hosts)
+
+    gone = []
+    for host, host_lines in lines_of_hosts.items():
+        if host not in staying:
+            gone += host_lines
     if gone:
         lines += ["# In no group since production changed. Do not start DSM nodes that are listed here:"]
         lines += [f"#   {line}" for line in gone]
     result = "\n".join(lines) + "\n"
     _prove(text, result, changed, order)
     return result
+
+
+def _differs(section: Section | None, hosts: WantedHosts) -> bool:
+    """Whether a group needs other hosts, another order or new variables."""
+    present = list(section.hosts) if section else []
+    return list(hosts) != present or any(hosts.values())
+
+
+def _section_lines(
+    group: str, section: Section, hosts: WantedHosts, lines_of_hosts: t.Mapping[str, list[str]]
+) -> list[str]:
+    """Return the new lines of a section. A host without new variables keeps its lines, from here or another group."""
+    indent = " " * section.column
+    if not hosts:
+        example = [indent + discovery.example(group)] if group in discovery.GROUPS else []
+        return [f"{indent}hosts: {{}}{section.comment}", *example]
+    lines = [f"{indent}hosts:{section.comment}"]
+    for host, given in hosts.items():
+        existing = section.hosts.get(host, lines_of_hosts.get(host, []))
+        host_lines = [discovery.host_text(host, given)] if given else existing
+        lines += [f"{indent}  {line}" for line in host_lines]
+    return lines
 
 
 def _prove(before: str, after: str, changed: Wanted, order: t.Iterable[str]) -> None:

@@ -34,7 +34,7 @@ def lacking(app: t.Any) -> list[str]:
     given = groups.get(app.get("default_group")) if isinstance(groups, t.Mapping) else None
     if not isinstance(given, list) or not given:
         return []
-    has = {str(one).upper() for one in given}
+    has = {str(permission).upper() for permission in given}
     if has >= _PARTS_OF_MANAGE:
         has.add("MANAGE")
-    return [one for one in PERMISSIONS if one not in has]
+    return [permission for permission in PERMISSIONS if permission not in has]

@@ -76,11 +76,11 @@ def replayed(hosts: t.Mapping[str, Data]) -> list[tuple[str, str, str]]:
 
 def outputs(answers: Data) -> dict[str, str]:
     """Return what the commands of a host printed that have succeeded, and that have a parser."""
-    commands = {f"kubectl get {kind}": one for kind, one in answers.get("kubectl", {}).items()}
+    commands = {f"kubectl get {kind}": output for kind, output in answers.get("kubectl", {}).items()}
     if answers.get("attempts"):
         commands["nodetool status"] = answers["attempts"][-1]
-    commands.update({f"nodetool {name}": one for name, one in answers.get("nodetool", {}).items()})
-    return {name: str(one["stdout"]) for name, one in commands.items() if one["rc"] == 0 and name in _PARSERS}
+    commands.update({f"nodetool {name}": output for name, output in answers.get("nodetool", {}).items()})
+    return {name: str(output["stdout"]) for name, output in commands.items() if output["rc"] == 0 and name in _PARSERS}
 
 
 class Answers:
@@ -91,11 +91,11 @@ class Answers:
         self.settings = appliance.read(content["appliance"])
         self.hosts: t.Mapping[str, Data] = content["hosts"]
         #: hosts with DSM, those of them whose cluster responds, and those without a cluster
-        self.nodes = [one for one in self.hosts.values() if one["installed"]]
-        self.members = [one for one in self.nodes if "kubectl get pods" in outputs(one)]
-        self.empty = [one for one in self.nodes if "help" in one]
+        self.nodes = [host for host in self.hosts.values() if host["installed"]]
+        self.members = [node for node in self.nodes if "kubectl get pods" in outputs(node)]
+        self.empty = [node for node in self.nodes if "help" in node]
         #: the member that speaks for the cluster
-        self.member: Data = max(self.members, key=lambda one: "nodetool" in one, default={})
+        self.member: Data = max(self.members, key=lambda member: "nodetool" in member, default={})
 
     def _parsed(self, command: str, parse: t.Callable[[str], t.Any]) -> t.Any:
         try:
@@ -126,18 +126,18 @@ class Answers:
     @functools.cached_property
     def api_port(self) -> int | None:
         """The port on which an API has answered."""
-        return next((int(one["port"]) for one in self.member.get("ports", ()) if one["is_api"]), None)
+        return next((int(listener["port"]) for listener in self.member.get("ports", ()) if listener["is_api"]), None)
 
     @functools.cached_property
     def config_paths(self) -> list[str]:
         """The path of production's ``config.yaml``, or several that may be it."""
         configs = [config for node in self.members or self.nodes for config in node["configs"]]
-        if any(one["path"] == self.content["config_path"] for one in configs):
+        if any(config["path"] == self.content["config_path"] for config in configs):
             return [self.content["config_path"]]
         signs = {
-            one["path"]: 2 * any(map(_KEY_OF_DSM.search, one["keys"])) + bool(_PATH_OF_DSM.search(one["path"]))
-            for one in configs
-            if one["path"] != self.settings.recovery_config_path
+            config["path"]: 2 * any(map(_KEY_OF_DSM.search, config["keys"])) + bool(_PATH_OF_DSM.search(config["path"]))
+            for config in configs
+            if config["path"] != self.settings.recovery_config_path
         }
         return sorted(path for path, count in signs.items() if count and count == max(signs.values()))
 
@@ -145,15 +145,15 @@ class Answers:
     def config(self) -> Data:
         """Facts about production's ``config.yaml``. Empty if it is not clear which file that is."""
         configs = (config for node in (*self.members, *self.nodes) for config in node["configs"])
-        return next((one for one in configs if [one["path"]] == self.config_paths), {})
+        return next((config for config in configs if [config["path"]] == self.config_paths), {})
 
     @functools.cached_property
     def service_addresses(self) -> frozenset[str]:
         """The addresses of the service that belong to no node."""
-        resolved = [address for one in self.members for address in one.get("service", {}).get("addresses", ())]
+        resolved = [address for member in self.members for address in member.get("service", {}).get("addresses", ())]
         of_nodes = names.spellings(address for node in self.listed for address in node.addresses)
         return names.spellings(filter(None, [self.content["service_address"], *resolved])) - of_nodes
 
     def help(self, command: str) -> str:
         """Return the help of a command of ``sdkms-cluster``, or an empty text."""
-        return next((str(one["help"][command]) for one in self.empty if one["help"].get(command)), "")
+        return next((str(node["help"][command]) for node in self.empty if node["help"].get(command)), "")

@@ -122,8 +122,10 @@ def _nodetool(answers: Answers) -> t.Iterator[Finding]:
 
 def _failing_nodetool(answers: Answers, attempts: t.Sequence[t.Mapping[str, t.Any]]) -> t.Iterator[Finding]:
     """An attempt that was asked for a login has found the right container and the right program."""
-    errors = [" ".join(f"{one['stderr']} {one['stdout']}".split())[:200] for one in attempts]
-    asked = next((one for one, error in zip(attempts, errors) if "nodetool_login" in pod_roles.causes(error)), None)
+    errors = [" ".join(f"{attempt['stderr']} {attempt['stdout']}".split())[:200] for attempt in attempts]
+    asked = next(
+        (attempt for attempt, error in zip(attempts, errors) if "nodetool_login" in pod_roles.causes(error)), None
+    )
     if asked is None:
         yield Finding("nodetool", DIFFERS, f"it works in no container: {errors[0]}")
         yield from (Finding(key, UNKNOWN, "nodetool does not work") for key in ("database_container", "nodetool_login"))
@@ -133,7 +135,7 @@ def _failing_nodetool(answers: Answers, attempts: t.Sequence[t.Mapping[str, t.An
 
 
 def _api_port(answers: Answers) -> Finding:
-    tried = [str(one["port"]) for one in answers.member.get("ports", ())]
+    tried = [str(listener["port"]) for listener in answers.member.get("ports", ())]
     if not tried:
         return Finding("api_port", UNKNOWN, NO_MEMBER)
     if answers.api_port is None:
@@ -241,7 +243,7 @@ def _recovery_config(answers: Answers, virtual: frozenset[str]) -> Finding:
         verdict = DIFFERS if answers.empty else UNKNOWN
         return Finding(key, verdict, f"no node without a cluster has {own}: put it on the DR node")
     taken = sorted(
-        virtual & names.spellings(one for config in files or [answers.config] for one in config["addresses"])
+        virtual & names.spellings(address for config in files or [answers.config] for address in config["addresses"])
     )
     if not taken:
         return Finding(key, EXPECTED, f"{path} brings no virtual address to the DR node")

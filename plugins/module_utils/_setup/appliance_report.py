@@ -16,7 +16,7 @@ from .discovery import scalar
 
 _LICENCE = ("FileCopyrightText: The kmsops.fortanix_dsm contributors", "License-Identifier: GPL-3.0-or-later")
 #: Findings that are worth a line in the summary, although nothing differs
-_TOLD = ("backup_command", "new_cluster")
+_ALWAYS_SHOWN = ("backup_command", "new_cluster")
 
 
 def findings(content: Data) -> list[Finding]:
@@ -25,44 +25,52 @@ def findings(content: Data) -> list[Finding]:
     if "test" in content:
         found = list(trial_findings.findings(answers))
     else:
-        found = [Finding(one.name, UNKNOWN, f"{one.checked_by.replace('`', '')} shows it") for one in guesses.GUESSES]
+        found = [
+            Finding(guess.name, UNKNOWN, f"{guess.checked_by.replace('`', '')} shows it") for guess in guesses.GUESSES
+        ]
         for subject in (appliance_findings, site_findings):
             found += [*subject.of_cluster(answers), *subject.of_site(answers)]
-    by_name = {one.name: _usable(one) for one in found}
-    return [by_name[one.name] for one in guesses.GUESSES if one.name in by_name]
+    by_name = {finding.name: _usable(finding) for finding in found}
+    return [by_name[guess.name] for guess in guesses.GUESSES if guess.name in by_name]
 
 
 def _usable(finding: Finding) -> Finding:
     """Return a finding on one line, and without a value that its key would refuse. Both come from another host."""
     is_refused = finding.name in guesses.KEYS and appliance.problems({finding.name: finding.value})
-    seen = "".join(one if one.isprintable() else " " for one in finding.seen)
+    seen = "".join(character if character.isprintable() else " " for character in finding.seen)
     return finding._replace(seen=seen, value=None if is_refused else finding.value)
 
 
 def settings(content: Data, found: t.Iterable[Finding]) -> dict[str, t.Any]:
     """Return ``dsm_appliance`` as it should be: what is set already, and what the findings add."""
-    values = {one.name: one.value for one in found if one.name in guesses.KEYS and one.value is not None}
+    values = {
+        finding.name: finding.value for finding in found if finding.name in guesses.KEYS and finding.value is not None
+    }
     return appliance.read({**content["appliance"], **values}).changes()
 
 
 def block(content: Data, found: t.Sequence[Finding]) -> list[str]:
     """Return the lines of YAML that set ``dsm_appliance``. There are none if it needs no key."""
     lines = [f"  {key}: {_yaml(value)}" for key, value in settings(content, found).items()]
-    open_keys = [one.name for one in found if one.name in guesses.KEYS and one.verdict == DIFFERS and one.value is None]
+    open_keys = [
+        finding.name
+        for finding in found
+        if finding.name in guesses.KEYS and finding.verdict == DIFFERS and finding.value is None
+    ]
     lines += [f"  # {key}: UNKNOWN, see docs/guesses.md" for key in open_keys]
     return [f"{appliance.VARIABLE}:", *lines] if lines else []
 
 
 def config_path(found: t.Iterable[Finding]) -> str:
     """Return where ``config.yaml`` was found, if that is not where it was expected."""
-    return next((str(one.value) for one in found if one.name == "config_path" and one.value), "")
+    return next((str(finding.value) for finding in found if finding.name == "config_path" and finding.value), "")
 
 
 def to_paste(content: Data, found: t.Sequence[Finding]) -> list[str]:
     """Return the settings with their introduction, or nothing if they stay as they are."""
     path = config_path(found)
     lines = [f"dsm_config_path: {scalar(path)}"] if path else []
-    differs = any(one.verdict == DIFFERS and one.name in guesses.KEYS for one in found)
+    differs = any(finding.verdict == DIFFERS and finding.name in guesses.KEYS for finding in found)
     if differs or settings(content, found) != content["appliance"]:
         lines += block(content, found)
     return ["Paste this into group_vars/all/dsm.yml (discover writes it, too):", *lines] if lines else []
@@ -70,18 +78,23 @@ def to_paste(content: Data, found: t.Sequence[Finding]) -> list[str]:
 
 def details(found: t.Iterable[Finding]) -> list[str]:
     """Return one line for each guess."""
-    return [_line(one) for one in found]
+    return [_line(finding) for finding in found]
 
 
 def summary(content: Data, found: t.Sequence[Finding]) -> list[str]:
     """Return the verdicts: a line for each guess that differs, and the names of the others."""
-    names = {verdict: [one.name for one in found if one.verdict == verdict] for verdict in (DIFFERS, EXPECTED, UNKNOWN)}
+    names = {
+        verdict: [finding.name for finding in found if finding.verdict == verdict]
+        for verdict in (DIFFERS, EXPECTED, UNKNOWN)
+    }
     lines = [f"Of {len(found)} guesses about {', '.join(content['hosts'])}, {len(names[DIFFERS])} do not hold."]
-    lines += [_line(one) for one in found if one.verdict == DIFFERS]
+    lines += [_line(finding) for finding in found if finding.verdict == DIFFERS]
     lines += [
         f"{verdict.capitalize()}: {', '.join(names[verdict])}." for verdict in (EXPECTED, UNKNOWN) if names[verdict]
     ]
-    lines += [_line(one) for one in found if one.name in _TOLD and not one.seen.endswith("shows it")]
+    lines += [
+        _line(finding) for finding in found if finding.name in _ALWAYS_SHOWN and not finding.seen.endswith("shows it")
+    ]
     return lines + [f"{host} was not read: {why}" for host, why in content["unread"].items()]
 
 
@@ -94,7 +107,7 @@ def _yaml(value: t.Any) -> str:
     if isinstance(value, list):
         return f"[{', '.join(map(_yaml, value))}]"
     if isinstance(value, dict):
-        return f"{{{', '.join(f'{scalar(key)}: {scalar(one)}' for key, one in value.items())}}}"
+        return f"{{{', '.join(f'{scalar(key)}: {scalar(entry)}' for key, entry in value.items())}}}"
     return value if isinstance(value, str) and re.fullmatch(r"--?[a-z][a-z-]*", value) else scalar(value)
 
 
@@ -116,10 +129,10 @@ def page() -> str:
         "| key | default | meaning | the guess | its source | checked by |",
         "|---|---|---|---|---|---|",
     ]
-    for one in guesses.KEYS.values():
-        default = _yaml(list(one.default) if isinstance(one.default, tuple) else one.default)
+    for key in guesses.KEYS.values():
+        default = _yaml(list(key.default) if isinstance(key.default, tuple) else key.default)
         lines.append(
-            f"| `{one.name}` | `{default}` | {one.setting} | {one.assumes} | {one.source} | {one.checked_by} |"
+            f"| `{key.name}` | `{default}` | {key.setting} | {key.assumes} | {key.source} | {key.checked_by} |"
         )
     lines += [
         "",
@@ -128,9 +141,8 @@ def page() -> str:
         "| name | the guess | its source | checked by | setting |",
         "|---|---|---|---|---|",
     ]
-    for one in guesses.GUESSES:
-        if not one.kind:
-            lines.append(
-                f"| `{one.name}` | {one.assumes} | {one.source} | {one.checked_by} | {one.setting or 'none'} |"
-            )
+    for guess in guesses.GUESSES:
+        if not guess.kind:
+            setting = guess.setting or "none"
+            lines.append(f"| `{guess.name}` | {guess.assumes} | {guess.source} | {guess.checked_by} | {setting} |")
     return "\n".join(lines) + "\n"

@@ -67,6 +67,18 @@ def text(value: t.Any) -> str:
 
 def reasons(kit: Data, wish: Data, site: Site, environment: t.Mapping[str, str]) -> list[Reason]:
     """Return everything that is missing or wrong, before the first request to AWX."""
+    return [
+        *_missing_settings(wish, environment),
+        *_inventory_reasons(site),
+        *_unknown_entries(kit, wish, "schedules"),
+        *_schedule_reasons(kit, wish),
+        *_unknown_entries(kit, wish, "credentials"),
+        *_invalid_values(wish),
+    ]
+
+
+def _missing_settings(wish: Data, environment: t.Mapping[str, str]) -> list[Reason]:
+    """Return a reason for each empty setting that has no default."""
     found = Reasons()
     for name, what in (("CONTROLLER_HOST", "address of AWX"), ("CONTROLLER_OAUTH_TOKEN", "token of an administrator")):
         if not environment.get(name):
@@ -78,6 +90,12 @@ def reasons(kit: Data, wish: Data, site: Site, environment: t.Mapping[str, str])
     ):
         if not text(wish.get(name)):
             found.add("VARIABLE_MISSING", f"dsm_awx_{name} is empty", f"set it to {what}")
+    return found
+
+
+def _inventory_reasons(site: Site) -> list[Reason]:
+    """Return reasons unless the inventory has a store and exactly one DR node."""
+    found = Reasons()
     if not site.store:
         remedy = "run this with the inventory of the site (-i inventory)"
         found.add("STORE_MISSING", "the inventory has no backup store", remedy)
@@ -87,21 +105,39 @@ def reasons(kit: Data, wish: Data, site: Site, environment: t.Mapping[str, str])
         if not site.dr_nodes:
             remedy = "add a host to dsm_dr_nodes and run prepare_dr_node; until then, AWX stays as it is"
         found.add("DR_HOST_UNCLEAR", f"one DR node is needed, the inventory has {listed}", remedy)
-    known = {"schedules": kit["schedules"], "credentials": kit["credentials"]}
-    for variable, entries in known.items():
-        given = wish.get(variable) or {}
-        if not isinstance(given, t.Mapping):
-            remedy = f"write it as a dictionary of {', '.join(entries)}"
-            found.add("VARIABLE_INVALID", f"dsm_awx_{variable} is no dictionary", remedy)
-            continue
-        for name in sorted(set(map(str, given)) - set(entries)):
-            remedy = f"use one of {', '.join(entries)}"
-            found.add("VARIABLE_INVALID", f"dsm_awx_{variable} has {name}, which does not exist", remedy)
-        if variable == "schedules":
-            for name, entry in entries.items():
-                changes = _changes(given, name)
-                unknown = sorted({str(key) for key in changes} - {"every", "day", "at"})
-                found += _time_reasons(name, {**entry, **changes}, unknown)
+    return found
+
+
+def _unknown_entries(kit: Data, wish: Data, kind: str) -> list[Reason]:
+    """Return reasons unless a variable is a dictionary of what the kit has. ``kind``: schedules or credentials."""
+    given = wish.get(kind) or {}
+    choices = ", ".join(kit[kind])
+    if not isinstance(given, t.Mapping):
+        return [
+            Reason("VARIABLE_INVALID", f"dsm_awx_{kind} is no dictionary", f"write it as a dictionary of {choices}")
+        ]
+    return [
+        Reason("VARIABLE_INVALID", f"dsm_awx_{kind} has {name}, which does not exist", f"use one of {choices}")
+        for name in sorted(set(map(str, given)) - set(kit[kind]))
+    ]
+
+
+def _schedule_reasons(kit: Data, wish: Data) -> list[Reason]:
+    """Return a reason for each schedule that is no time after the user's changes."""
+    given = wish.get("schedules") or {}
+    if not isinstance(given, t.Mapping):
+        return []
+    found = []
+    for name, default in kit["schedules"].items():
+        changes = _changes(given, name)
+        unknown = sorted({str(key) for key in changes} - {"every", "day", "at"})
+        found += _time_reasons(name, {**default, **changes}, unknown)
+    return found
+
+
+def _invalid_values(wish: Data) -> list[Reason]:
+    """Return what is wrong with the time zone, the time limit of approvals and the notification."""
+    found = Reasons()
     if not re.fullmatch(r"[A-Za-z0-9_+\-]+(/[A-Za-z0-9_+\-]+)*", _zone(wish)):
         remedy = "use a name such as Europe/Madrid"
         found.add("VARIABLE_INVALID", f"dsm_awx_time_zone is {wish['time_zone']}", remedy)
@@ -124,7 +160,8 @@ def _changes(given: Data, name: str) -> Data:
 
 
 def _time_reasons(name: str, schedule: Data, unknown: t.Sequence[str]) -> list[Reason]:
-    every, day = schedule.get("every"), schedule.get("day")
+    every = schedule.get("every")
+    day = schedule.get("day")
     wrong = [f"use every, day and at instead of {', '.join(unknown)}"] if unknown else []
     if every not in FREQUENCIES:
         wrong.append(f"every must be one of {', '.join(FREQUENCIES)}")
@@ -160,60 +197,114 @@ def objects(kit: Data, wish: Data, site: Site, found: Data) -> dict[str, t.Any]:
 
     :param found: the objects that AWX has, by endpoint
     """
+    organization = _organization(wish)
+    existing = {}
+    for endpoint in [*ENDPOINTS, "notified"]:
+        existing[endpoint] = [entry for entry in found[endpoint] if _belongs(entry, organization)]
+
+    credentials = _credentials(kit, wish, existing["credentials"])
+    templates = _templates(kit, wish, credentials)
+    wanted: dict[str, t.Any] = {
+        "credential_types": [
+            dict(entry, name=_name(wish, entry["name"]), key=key) for key, entry in kit["credential_types"].items()
+        ],
+        "credentials": credentials,
+        "git": _attached(kit, credentials, "project"),
+        "reasons": [reason.as_dict() for reason in _login_reasons(kit, wish, credentials)],
+        "image": _name(wish, "execution environment"),
+        "project": _name(wish, kit["projects"]["playbooks"]["name"]),
+        "inventory_project": _name(wish, kit["projects"]["inventory"]["name"]),
+        "inventory": _name(wish, "inventory"),
+        "inventory_source": _name(wish, "inventory from Git"),
+        "notification": _notification(wish, _name(wish, "failures"), existing),
+        "workflows": [_workflow(workflow, wish, site, templates) for workflow in kit["workflows"]],
+    }
+
+    finished_jobs = existing["job_templates"]
+    if wanted["notification"]:
+        # A template that does not notify yet has to be written again.
+        notifying = {job["id"] for job in existing["notified"]}
+        finished_jobs = [job for job in finished_jobs if job["id"] in notifying]
+    jobs = _job_templates(templates, _job_variables(wish, site), wanted)
+    wanted["job_templates"] = _compared(jobs, finished_jobs)
+    wanted["schedules"] = _compared(_schedules(kit, wish, site, templates, wanted), existing["schedules"])
+    wanted.update(_new(organization, wanted, existing))
+    return wanted
+
+
+def _organization(wish: Data) -> str:
+    return text(wish.get("organization")) or "DSM"
+
+
+def _name(wish: Data, name_in_kit: str) -> str:
+    """Return the name that an object has in AWX."""
     prefix = text(wish.get("prefix")) or "DSM"
-    organization = text(wish.get("organization")) or "DSM"
-    found = {
-        endpoint: [one for one in found[endpoint] if _belongs(one, organization)]
-        for endpoint in [*ENDPOINTS, "notified"]
-    }
+    return f"{prefix} {name_in_kit}"
 
-    def name(given: str) -> str:
-        return f"{prefix} {given}"
 
-    types = [dict(one, name=name(one["name"]), key=key) for key, one in kit["credential_types"].items()]
-    own_types = {one["key"]: one["name"] for one in types}
-    existing = {one["name"] for one in found["credentials"]}
+def _credentials(kit: Data, wish: Data, existing: t.Iterable[Data]) -> list[dict[str, t.Any]]:
+    """Return the credentials of the kit that AWX has already, or for which the user has given values."""
+    existing_names = {credential["name"] for credential in existing}
     given = wish.get("credentials") or {}
-    credentials = [
-        {"key": key, "name": name(one["name"]), "credential_type": one.get("type") or own_types[one["own_type"]]}
-        for key, one in kit["credentials"].items()
-    ]
-    credentials = [one for one in credentials if one["name"] in existing or given.get(one["key"])]
+    credentials = []
+    for key, entry in kit["credentials"].items():
+        name = _name(wish, entry["name"])
+        exists = name in existing_names
+        if exists or given.get(key):
+            kind = entry.get("type") or _name(wish, kit["credential_types"][entry["own_type"]]["name"])
+            credentials.append({"key": key, "name": name, "credential_type": kind, "exists": exists})
+    return credentials
 
-    def attached(purpose: str) -> list[str]:
-        """Return the credentials for one purpose, such as a playbook. An empty purpose means every job."""
-        return [one["name"] for one in credentials if kit["credentials"][one["key"]].get("for", "") == purpose]
 
-    path = text(wish.get("project_path")).strip("/")
-    templates = {
-        playbook: {
-            "name": name(one.get("name") or playbook.replace("_", " ")),
-            "description": one["description"],
-            "playbook": f"{path}/{one.get('playbook', playbook)}.yml".lstrip("/"),
-            "credentials": sorted(attached("") + attached(playbook)),
-            "extra_vars": one.get("variables", {}),
+def _attached(kit: Data, credentials: t.Iterable[Data], purpose: str) -> list[str]:
+    """Return the names of the credentials for one purpose, such as a playbook. An empty purpose means every job."""
+    return [entry["name"] for entry in credentials if kit["credentials"][entry["key"]].get("for", "") == purpose]
+
+
+def _login_reasons(kit: Data, wish: Data, credentials: t.Iterable[Data]) -> list[Reason]:
+    """Return a reason if there is no credential with which jobs log in to hosts."""
+    if any(credential["key"] == "hosts" for credential in credentials):
+        return []
+    name = _name(wish, kit["credentials"]["hosts"]["name"])
+    return Reasons.of(
+        "CREDENTIAL_MISSING",
+        f'AWX has no credential "{name}", so no job could log in to a host',
+        "set dsm_awx_credentials.hosts to its username and ssh_key_data, or create it in AWX with the type Machine",
+    )
+
+
+def _templates(kit: Data, wish: Data, credentials: t.Sequence[Data]) -> dict[str, Data]:
+    """Return the fields in which job templates differ, by their key in the kit."""
+    folder = text(wish.get("project_path")).strip("/")
+    for_every_job = _attached(kit, credentials, "")
+    return {
+        key: {
+            "name": _name(wish, entry.get("name") or key.replace("_", " ")),
+            "description": entry["description"],
+            "playbook": f"{folder}/{entry.get('playbook', key)}.yml".lstrip("/"),
+            "credentials": sorted(for_every_job + _attached(kit, credentials, key)),
+            "extra_vars": entry.get("variables", {}),
         }
-        for playbook, one in kit["job_templates"].items()
+        for key, entry in kit["job_templates"].items()
     }
+
+
+def _job_variables(wish: Data, site: Site) -> dict[str, t.Any]:
+    """Return the extra variables of every job."""
     variables = {"dsm_control_host": site.store}
-    if site.api_ca and site.inventory and site.api_ca.startswith(f"{site.inventory}/"):
+    ca_is_in_inventory = site.inventory and site.api_ca and site.api_ca.startswith(f"{site.inventory}/")
+    if ca_is_in_inventory:
         # AWX passes the inventory to jobs as one file. The files next to it are only in the project.
         source = text(wish.get("inventory_path")) or "inventory"
-        folder = posixpath.dirname(source) if posixpath.splitext(source)[1] else source
+        is_file = bool(posixpath.splitext(source)[1])
+        folder = posixpath.dirname(source) if is_file else source
         variables["dsm_api_ca"] = posixpath.join(folder, site.api_ca[len(site.inventory) + 1 :])
-    wanted = {
-        "credential_types": types,
-        "credentials": [dict(one, exists=one["name"] in existing) for one in credentials],
-        "git": attached("project"),
-        "reasons": [],
-        "image": name("execution environment"),
-        "project": name(kit["projects"]["playbooks"]["name"]),
-        "inventory_project": name(kit["projects"]["inventory"]["name"]),
-        "inventory": name("inventory"),
-        "inventory_source": name("inventory from Git"),
-        "notification": _notification(wish, name("failures"), found),
-        "workflows": [_workflow(one, wish, site, templates, name) for one in kit["workflows"]],
-    }
+    variables.update(wish.get("variables") or {})
+    return variables
+
+
+def _job_templates(templates: Data, variables: Data, wanted: Data) -> list[dict[str, t.Any]]:
+    """Return the job templates with all of their fields."""
     common = {
         **PROMPTS,
         "allow_simultaneous": False,
@@ -222,26 +313,15 @@ def objects(kit: Data, wish: Data, site: Site, found: Data) -> dict[str, t.Any]:
         "job_type": "run",
         "project": wanted["project"],
     }
-    here = {one["name"]: one for one in found["job_templates"]}
-    if wanted["notification"]:
-        notified = {one["id"] for one in found["notified"]}
-        here = {key: one for key, one in here.items() if one["id"] in notified}
-    variables.update(wish.get("variables") or {})
-    jobs = [{**one, **common, "extra_vars": {**variables, **one["extra_vars"]}} for one in templates.values()]
-    wanted["job_templates"] = [dict(one, same=_same(one, here.get(one["name"]))) for one in jobs]
-    here = {one["name"]: one for one in found["schedules"]}
-    schedules = _schedules(kit, wish, site, templates, wanted, name)
-    wanted["schedules"] = [dict(one, same=_same(one, here.get(one["name"]))) for one in schedules]
-    wanted.update(_new(organization, wanted, found))
-    if "hosts" not in [one["key"] for one in credentials]:
-        message = (
-            f'AWX has no credential "{name(kit["credentials"]["hosts"]["name"])}", so no job could log in to a host'
-        )
-        remedy = (
-            "set dsm_awx_credentials.hosts to its username and ssh_key_data, or create it in AWX with the type Machine"
-        )
-        wanted["reasons"] = [Reason("CREDENTIAL_MISSING", message, remedy).as_dict()]
-    return wanted
+    return [
+        {**template, **common, "extra_vars": {**variables, **template["extra_vars"]}} for template in templates.values()
+    ]
+
+
+def _compared(wanted: t.Iterable[Data], existing: t.Iterable[Data]) -> list[dict[str, t.Any]]:
+    """Return the wanted objects, each with ``same``: whether AWX has it with these fields."""
+    by_name = {entry["name"]: entry for entry in existing}
+    return [dict(entry, same=_same(entry, by_name.get(entry["name"]))) for entry in wanted]
 
 
 def _same(wanted: Data, found: Data | None) -> bool:
@@ -253,7 +333,7 @@ def _shown(found: Data, key: str) -> t.Any:
     """Return a field as it was sent. AWX returns the names of other objects in a summary, and variables as text."""
     other = (found.get("summary_fields") or {}).get(key)
     if isinstance(other, list):
-        return sorted(one["name"] for one in other)
+        return sorted(entry["name"] for entry in other)
     if other:
         return other["name"]
     if key == "extra_vars":
@@ -265,9 +345,9 @@ def _shown(found: Data, key: str) -> t.Any:
     return found.get(key)
 
 
-def _belongs(one: Data, organization: str) -> bool:
+def _belongs(awx_object: Data, organization: str) -> bool:
     """Whether an object in AWX belongs to this organization or to none."""
-    owner = (one.get("summary_fields") or {}).get("organization") or {}
+    owner = (awx_object.get("summary_fields") or {}).get("organization") or {}
     return bool(owner.get("name", organization) == organization)
 
 
@@ -275,22 +355,22 @@ def _new(organization: str, wanted: Data, found: Data) -> dict[str, t.Any]:
     """Return the objects that AWX lacks, and for each kind whether AWX has all objects that it may refer to."""
     names = {
         "organizations": [organization],
-        "credential_types": [one["name"] for one in wanted["credential_types"]],
-        "credentials": [one["name"] for one in wanted["credentials"]],
+        "credential_types": [entry["name"] for entry in wanted["credential_types"]],
+        "credentials": [entry["name"] for entry in wanted["credentials"]],
         "execution_environments": [wanted["image"]],
         "projects": [wanted["project"], wanted["inventory_project"]],
         "inventories": [wanted["inventory"]],
         "inventory_sources": [wanted["inventory_source"]],
         "notification_templates": [wanted["notification"]["name"]] if wanted["notification"] else [],
-        "job_templates": [one["name"] for one in wanted["job_templates"]],
-        "workflow_job_templates": [one["name"] for one in wanted["workflows"]],
-        "schedules": [one["name"] for one in wanted["schedules"]],
+        "job_templates": [entry["name"] for entry in wanted["job_templates"]],
+        "workflow_job_templates": [entry["name"] for entry in wanted["workflows"]],
+        "schedules": [entry["name"] for entry in wanted["schedules"]],
     }
     new: list[str] = []
     ready = {}
     for endpoint, kind in ENDPOINTS.items():
         ready[endpoint] = not new
-        here = {one["name"] for one in found[endpoint]}
+        here = {entry["name"] for entry in found[endpoint]}
         new += [f"{kind}: {name}" for name in names[endpoint] if name not in here]
     return {"new": new, "ready": ready}
 
@@ -307,46 +387,48 @@ def _notification(wish: Data, name: str, found: Data) -> dict[str, t.Any]:
     if not given:
         return {}
     fields = notification_fields(given)
-    now: Data = next((one for one in found["notification_templates"] if one["name"] == name), {})
+    now: Data = next((template for template in found["notification_templates"] if template["name"] == name), {})
     shown = now.get("notification_configuration") or {}
     same = now.get("notification_type") == given["type"] and shown.keys() == fields.keys()
     same = same and all(shown[key] in (value, HIDDEN) for key, value in fields.items())
     return {"name": name, "type": given["type"], "same": same}
 
 
-def _schedules(
-    kit: Data, wish: Data, site: Site, templates: Data, wanted: Data, name: t.Callable[[str], str]
-) -> list[dict[str, t.Any]]:
+def _schedules(kit: Data, wish: Data, site: Site, templates: Data, wanted: Data) -> list[dict[str, t.Any]]:
     """Return all schedules. Those that the user switched off are created, but disabled."""
-    given, made = wish.get("schedules") or {}, []
-    for key, one in kit["schedules"].items():
-        schedule = {**one, **_changes(given, key)}
-        made.append(
+    given = wish.get("schedules") or {}
+    schedules = []
+    for key, entry in kit["schedules"].items():
+        starts = wanted[entry["updates"]] if "updates" in entry else templates[entry["template"]]["name"]
+        schedules.append(
             {
-                "name": name(one["name"]),
-                "rrule": rule(schedule, _zone(wish)),
-                "unified_job_template": wanted[one["updates"]]
-                if "updates" in one
-                else templates[one["template"]]["name"],
+                "name": _name(wish, entry["name"]),
+                "rrule": rule({**entry, **_changes(given, key)}, _zone(wish)),
+                "unified_job_template": starts,
                 "enabled": given.get(key) is not False,
-                "extra_data": {one["confirms"]: site.dr_nodes[0]} if "confirms" in one else {},
+                "extra_data": {entry["confirms"]: site.dr_nodes[0]} if "confirms" in entry else {},
             }
         )
-    return made
+    return schedules
 
 
-def _workflow(given: Data, wish: Data, site: Site, templates: Data, name: t.Callable[[str], str]) -> dict[str, t.Any]:
+def _workflow(given: Data, wish: Data, site: Site, templates: Data) -> dict[str, t.Any]:
     """Return a workflow for ``awx.awx.workflow_job_template``. Each step that can end it has its own report."""
     nodes = []
-    organization = {"name": text(wish.get("organization")) or "DSM"}
+    organization = {"name": _organization(wish)}
     steps = given["steps"]
 
     def job(template: str) -> dict[str, t.Any]:
         return {"name": templates[template]["name"], "type": "job_template", "organization": organization}
 
     def report(step: str, ended: str, complete: bool) -> dict[str, t.Any]:
-        told = {"dsm_failover_ended": ended, "dsm_failover_complete": complete}
-        return {"identifier": step, "unified_job_template": job(given["report"]), "extra_data": told, "related": {}}
+        variables = {"dsm_failover_ended": ended, "dsm_failover_complete": complete}
+        return {
+            "identifier": step,
+            "unified_job_template": job(given["report"]),
+            "extra_data": variables,
+            "related": {},
+        }
 
     for step, following in zip(steps, [*steps[1:], None]):
         after = following["step"] if following else "report"
@@ -374,8 +456,8 @@ def _workflow(given: Data, wish: Data, site: Site, templates: Data, name: t.Call
         nodes.append(node)
     nodes.append(report("report", given["complete"], True))
     return {
-        "name": name(given["name"]),
-        "unfinished": name(given["name"]) + UNFINISHED,
+        "name": _name(wish, given["name"]),
+        "unfinished": _name(wish, given["name"]) + UNFINISHED,
         "description": given["description"],
         "survey": given["survey"],
         "nodes": nodes,
@@ -394,25 +476,25 @@ def steps(found: t.Iterable[Data]) -> list[str]:
 
     An approval that was denied or timed out has the status of a failed job in AWX.
     """
-    ran = [(one["summary_fields"]["job"], one["identifier"]) for one in found if one["summary_fields"].get("job")]
-    told = []
-    for job, name in sorted(ran, key=lambda one: int(one[0]["id"])):
+    ran = [(node["summary_fields"]["job"], node["identifier"]) for node in found if node["summary_fields"].get("job")]
+    lines = []
+    for job, name in sorted(ran, key=lambda pair: int(pair[0]["id"])):
         status = str(job["status"])
         if status == "running":
             continue  # the report itself
         if job.get("type") == "workflow_approval":
             refused = "not answered in time" if job.get("timed_out") else "denied"
             status = {"successful": "approved", "failed": refused}.get(status, status)
-        told.append(f"{name}: {status}")
-    return told
+        lines.append(f"{name}: {status}")
+    return lines
 
 
 def complete(wanted: t.Iterable[Data], found: t.Iterable[Data]) -> bool:
     """Whether the workflow in AWX has all nodes with the right jobs and variables, and all links."""
     listed = list(found)
-    here = {one["identifier"]: one for one in listed}
-    names = {one["id"]: one["identifier"] for one in listed}
-    nodes = {one["identifier"]: one for one in wanted}
+    here = {node["identifier"]: node for node in listed}
+    names = {node["id"]: node["identifier"] for node in listed}
+    nodes = {node["identifier"]: node for node in wanted}
     return sorted(nodes) == sorted(names.values()) and all(_same_node(nodes[key], here[key], names) for key in nodes)
 
 
@@ -421,7 +503,8 @@ def _same_node(wanted: Data, found: Data, names: t.Mapping[int, str]) -> bool:
     for edge in EDGES:
         if {names.get(to) for to in found[edge]} != {to["identifier"] for to in wanted["related"].get(edge, ())}:
             return False
-    job, runs = wanted["unified_job_template"], found.get("summary_fields", {}).get("unified_job_template") or {}
+    job = wanted["unified_job_template"]
+    runs = found.get("summary_fields", {}).get("unified_job_template") or {}
     if job["type"] == "workflow_approval":
         same = all(runs.get(key) == job[key] for key in ("name", "description", "timeout"))
         return same and runs.get("unified_job_type") == "workflow_approval"

@@ -19,12 +19,17 @@ Given = t.Mapping[str, t.Any]
 #: Commands that run on the controller and affect a single DR node
 FOR_ONE_HOST = ("dsm_isolate_argv", "dsm_unisolate_argv", "dsm_open_service_steps")
 _PLACEHOLDER = re.compile(r"\{([a-z_]+)\}")
-_COMMANDS = [one for one in variables.VARIABLES if one.runs_on]
+_COMMANDS = [variable for variable in variables.VARIABLES if variable.runs_on]
 
 
 def programs(given: Given, where: str) -> list[str]:
     """Return the programs that commands start on ``production``, the ``dr`` node, or the ``controller``."""
-    found = [argv[0] for one in _COMMANDS if one.runs_on == where for argv in _argvs(one, given.get(one.name))]
+    found = [
+        argv[0]
+        for command in _COMMANDS
+        if command.runs_on == where
+        for argv in _argvs(command, given.get(command.name))
+    ]
     return list(dict.fromkeys(found))
 
 
@@ -50,17 +55,17 @@ def problems(
 
     :param looked: for each search of a program the ``program``, the ``host`` (empty: the controller) and the ``rc``
     """
-    reasons = unset(given, [one.name for one in _COMMANDS], articles)
-    missing = [(one["program"], one["host"]) for one in looked if one.get("rc") not in (0, None)]
-    for one in _COMMANDS:
-        argvs = _argvs(one, given.get(one.name))
+    reasons = unset(given, [command.name for command in _COMMANDS], articles)
+    missing = [(search["program"], search["host"]) for search in looked if search.get("rc") not in (0, None)]
+    for command in _COMMANDS:
+        argvs = _argvs(command, given.get(command.name))
         started = {argv[0] for argv in argvs}
         absent = grouped((program, host or "the controller") for program, host in missing if program in started)
         reasons += [
             Reason(
                 "BINARY_MISSING",
-                f"{one.name}: {program} is not a program on {', '.join(dict.fromkeys(hosts))}",
-                f"install it there, or correct {one.name}",
+                f"{command.name}: {program} is not a program on {', '.join(dict.fromkeys(hosts))}",
+                f"install it there, or correct {command.name}",
             )
             for program, hosts in absent.items()
         ]
@@ -68,15 +73,15 @@ def problems(
         reasons += [
             Reason(
                 "PLACEHOLDER_UNKNOWN",
-                f"{one.name}: {{{name}}} is not a placeholder",
-                f"use {', '.join(f'{{{known}}}' for known in one.placeholders) or 'none'} there",
+                f"{command.name}: {{{name}}} is not a placeholder",
+                f"use {', '.join(f'{{{known}}}' for known in command.placeholders) or 'none'} there",
             )
-            for name in sorted(unknown - set(one.placeholders))
+            for name in sorted(unknown - set(command.placeholders))
         ]
         if argvs:
             reasons += [
-                Reason(found.code, f"{one.name}: {found.message}", found.remedy)
-                for found in [*_spoiled(argvs), *_step_reasons(one, given.get(one.name))]
+                Reason(found.code, f"{command.name}: {found.message}", found.remedy)
+                for found in [*_spoiled(argvs), *_step_reasons(command, given.get(command.name))]
             ]
     return reasons
 
@@ -111,5 +116,5 @@ def _steps(value: t.Any) -> list[t.Mapping[str, t.Any]]:
 def _argvs(variable: variables.Variable, value: t.Any) -> list[list[str]]:
     """Return the commands in a variable. A string is a command without arguments."""
     commands = [value] if variable.type == variables.COMMAND else [step.get("argv") for step in _steps(value)]
-    found = [[one] if isinstance(one, str) else one for one in commands]
+    found = [[command] if isinstance(command, str) else command for command in commands]
     return [[str(word) for word in argv] for argv in found if isinstance(argv, list) and argv and argv[0]]

@@ -24,31 +24,42 @@ def problems(found: t.Sequence[Result], hosts: t.Sequence[str], path: str) -> li
 
     :param found: for each host the result of ``backup_config`` in check mode
     """
-    results = dict(zip(hosts, found))
-    read = {host: one for host, one in results.items() if "config" in one}
-    without = [host for host, one in results.items() if one.get("error_code") == "CONFIG_MISSING"]
-    silent = {host: one for host, one in results.items() if "config" not in one and "error_code" not in one}
-    refused = {host: one for host, one in results.items() if host not in [*read, *without, *silent]}
+    read = {}
+    refused = {}
+    silent = {}
+    without = []
+    for host, result in zip(hosts, found):
+        if "config" in result:
+            read[host] = result
+        elif "error_code" not in result:
+            silent[host] = result
+        elif result["error_code"] == "CONFIG_MISSING":
+            without.append(host)
+        else:
+            refused[host] = result
     if read:
-        refused = {host: one for host, one in refused.items() if one["error_code"] != "CONFIG_EMPTIED"}
-    told = [passed_on(one, host, "BACKUP_UNREADABLE", "check the file there") for host, one in refused.items()]
-    reasons = Reasons(merged(reason for several in told for reason in several) + _differences(read, path))
-    if read or refused:
-        return [reason.as_dict() for reason in reasons]
-    if without:
-        reasons.add(
-            "CONFIG_MISSING",
-            f"there is no {path} on {', '.join(without)}",
-            "set dsm_config_path to the file that the cluster was created with, or put it there on one node",
-        )
-    reasons += merged(unreachable(host, one) for host, one in silent.items())
+        refused = {host: result for host, result in refused.items() if result["error_code"] != "CONFIG_EMPTIED"}
+
+    refusals = []
+    for host, result in refused.items():
+        refusals += passed_on(result, host, "BACKUP_UNREADABLE", "check the file there")
+    reasons = Reasons(merged(refusals) + _differences(read, path))
+    some_host_has_it = bool(read or refused)
+    if not some_host_has_it:
+        if without:
+            reasons.add(
+                "CONFIG_MISSING",
+                f"there is no {path} on {', '.join(without)}",
+                "set dsm_config_path to the file that the cluster was created with, or put it there on one node",
+            )
+        reasons += merged(unreachable(host, result) for host, result in silent.items())
     return [reason.as_dict() for reason in reasons]
 
 
 def first(found: t.Sequence[Result], hosts: t.Sequence[str]) -> str:
     """Return the host whose file is applied, or an empty string if no host has one. A file that an earlier run changed
     but did not apply comes first, then one that this run changes, then one that the cluster was configured with."""
-    read = {host: one for host, one in zip(hosts, found) if "config" in one}
+    read = {host: result for host, result in zip(hosts, found) if "config" in result}
 
     def order(host: str) -> tuple[bool, bool, bool]:
         return read[host]["before"]["applied"], not _changes(read[host]), bool(read[host].get("inherited"))
@@ -62,10 +73,10 @@ def _changes(result: Result) -> bool:
 
 def _differences(read: t.Mapping[str, Result], path: str) -> list[Reason]:
     """Check that the files differ in their backup sections only, which this run sets."""
-    versions = grouped((repr(sorted(one["settings"].items())), host) for host, one in read.items())
+    versions = grouped((repr(sorted(result["settings"].items())), host) for host, result in read.items())
     if len(versions) < 2:
         return []
-    every = [set(one["settings"].items()) for one in read.values()]
+    every = [set(result["settings"].items()) for result in read.values()]
     sections = sorted({key for key, _digest in set.union(*every) - set.intersection(*every)})
     return Reasons.of(
         "CONFIG_DIFFERS",

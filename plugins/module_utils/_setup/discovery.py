@@ -18,6 +18,8 @@ from .._report.formatting import count
 from .check import merged, unreachable
 
 Result = t.Mapping[str, t.Any]
+#: For each group its hosts with their variables
+Groups = t.Dict[str, t.Dict[str, Result]]
 
 #: Default names of the inventory groups, and their purposes
 GROUPS = {
@@ -84,7 +86,7 @@ class Seen(t.NamedTuple):
     def called(self) -> list[str]:
         """All names and addresses of the host."""
         host = self.cluster.get("host") or {}
-        return [one for one in (host.get("name"), self.name, self.address, *host.get("addresses", ())) if one]
+        return [name for name in (host.get("name"), self.name, self.address, *host.get("addresses", ())) if name]
 
     @property
     def production(self) -> Result:
@@ -112,6 +114,14 @@ class Successor(t.NamedTuple):
     groups: t.Mapping[str, t.Sequence[str]] = {}
     former_sources: t.Sequence[Result] = ()
 
+    @property
+    def replaced_groups(self) -> list[str]:
+        """The groups whose hosts are all replaced."""
+        groups = ["dsm_nodes", *self.groups]
+        if self.sources:
+            groups.append("dsm_backup_sources")
+        return groups
+
 
 class Inventory(t.NamedTuple):
     """Hosts of each group with their variables, and values for all hosts.
@@ -135,7 +145,7 @@ def hosts_to_read(groups: t.Mapping[str, t.Sequence[str]], production: str, othe
     """Return the groups whose hosts are read. For a list of hosts without groups (``-i dsm1,``), this is ``all``."""
     if not groups.get(production) and groups.get("all") and set(groups["all"]) == set(groups.get("ungrouped") or ()):
         return ["all"]
-    return [production, *(one for one in others if groups.get(one) and one != production)]
+    return [production, *(group for group in others if groups.get(group) and group != production)]
 
 
 def problems(seen: t.Sequence[Seen], production: str, successor: Successor | None = None) -> list[Reason]:
@@ -147,7 +157,7 @@ def problems(seen: t.Sequence[Seen], production: str, successor: Successor | Non
             "no host of the inventory is a node of the present production",
             "add one of its nodes to the inventory, for example to the DR nodes, and run discover again",
         )
-    found = {str(one.production.get("fingerprint")): one.name for one in asked if one.production}
+    found = {str(host.production.get("fingerprint")): host.name for host in asked if host.production}
     if len(found) == 1:
         return []
     if found:
@@ -156,7 +166,7 @@ def problems(seen: t.Sequence[Seen], production: str, successor: Successor | Non
             f"{' and '.join(found.values())} are members of different clusters",
             "name the nodes of one cluster only",
         )
-    return merged(_unread(one) for one in asked)
+    return merged(_unread(host) for host in asked)
 
 
 def inventory(seen: t.Sequence[Seen], groups: t.Mapping[str, str], successor: Successor | None = None) -> Inventory:
@@ -164,49 +174,113 @@ def inventory(seen: t.Sequence[Seen], groups: t.Mapping[str, str], successor: Su
 
     :param groups: name of each of :data:`GROUPS` in the inventory that was read
     """
-    first = next(one for one in _asked(seen, groups["dsm_nodes"], successor) if one.production)
-    anew = ["dsm_nodes", *successor.groups, *(["dsm_backup_sources"] if successor.sources else [])] if successor else []
-    hosts: dict[str, dict[str, Result]] = {group: {} for group in (*GROUPS, HOME)}
-    # Nodes of the former production may run again. Prefer the responses of all other hosts.
-    seen = sorted(seen, key=lambda one: bool(successor) and one.production != first.production)
-    rest = list(seen)
-    for node in first.production["nodes"]:
-        ours = [one for one in rest if _is(one, node)]
-        rest = [one for one in rest if one not in ours]
-        hosts["dsm_nodes"].update([_member(node, ours)])
-    configs = [one for one in seen if "config" in one.config]
-    backup = next((one.config["before"]["backup"] for one in configs if one.config["before"]["backup"]), None)
-    target = str(((backup or {}).get("scp") or {}).get("server_ip") or "")
-    leftover = []
-    in_bucket = _delivers_to_bucket(backup)
-    # Before backups are configured, the first of two other hosts is the delivery host, the second the store.
-    plain = [one.name for one in rest if not one.dsm and not one.groups and one.cluster.get("membership") == "none"]
-    by_order = dict(zip(plain, ("dsm_backup_sources", "dsm_store"))) if not target and len(plain) == 2 else {}
-    if in_bucket:
-        by_order = dict.fromkeys(plain[:1], "dsm_store")
-    for one in rest:
-        mine = [ours for ours, theirs in groups.items() if theirs in one.groups]
-        mine = mine or list(filter(None, [by_order.get(one.name) or _guess(one, target, hosts)]))
-        for group in mine:
-            if group not in anew:
-                hosts[group].update([_other(one)])
-        if not mine:
-            leftover.append(one.name)
-    for group, given in successor.groups.items() if successor else ():
-        hosts[group] = dict(_other(one) for one in rest if one.name in given)
-    if successor and successor.sources:
-        store = next((one for one in seen if groups["dsm_store"] in one.groups), Seen("store"))
-        hosts["dsm_backup_sources"] = _delivery_hosts(successor.sources, seen, store)
-    elif target and not hosts["dsm_backup_sources"]:
-        hosts["dsm_backup_sources"][_landing(target)] = {"ansible_host": target}
-    elif in_bucket and not hosts["dsm_backup_sources"]:
-        # The store reads a bucket itself.
-        hosts["dsm_backup_sources"] = dict(hosts["dsm_store"])
+    member = next(host for host in _asked(seen, groups["dsm_nodes"], successor) if host.production)
+    cluster = member.production
+    if successor:
+        # Nodes of the former production may run again. Prefer the responses of all other hosts.
+        seen = sorted(seen, key=lambda host: host.production != cluster)
+    with_config = [host for host in seen if "config" in host.config]
+    backup = _first_section(with_config, "backup")
 
-    service, ca, signed_by = _certificates(first, [str(node["name"]) for node in first.production["nodes"]])
-    config_on = configs[0].name if configs else ""
-    audit = next(filter(None, (one.config["before"].get("auditBackup") for one in configs)), None)
-    return Inventory(hosts, first.production, service, ca, signed_by, backup, config_on, leftover, anew, audit)
+    members, others = _split_members(cluster["nodes"], seen)
+    hosts: Groups = {group: {} for group in (*GROUPS, HOME)}
+    hosts["dsm_nodes"] = members
+    anew = successor.replaced_groups if successor else []
+    leftover = _sort_into_groups(hosts, others, groups, backup, anew)
+    if successor:
+        for group, wanted in successor.groups.items():
+            hosts[group] = dict(_other(host) for host in others if host.name in wanted)
+
+    if successor and successor.sources:
+        store = next((host for host in seen if groups["dsm_store"] in host.groups), Seen("store"))
+        hosts["dsm_backup_sources"] = _delivery_hosts(successor.sources, seen, store)
+    elif not hosts["dsm_backup_sources"]:
+        hosts["dsm_backup_sources"] = _configured_delivery_hosts(backup, hosts["dsm_store"])
+
+    service_name, ca, signed_by = _certificates(member)
+    return Inventory(
+        hosts=hosts,
+        cluster=cluster,
+        service_name=service_name,
+        ca=ca,
+        signed_by=signed_by,
+        backup=backup,
+        config_on=with_config[0].name if with_config else "",
+        leftover=leftover,
+        anew=anew,
+        audit_backup=_first_section(with_config, "auditBackup"),
+    )
+
+
+def _first_section(with_config: t.Sequence[Seen], key: str) -> Result | None:
+    """Return a backup section of ``config.yaml``, from the first host that has it."""
+    sections = (host.config["before"].get(key) for host in with_config)
+    return next(filter(None, sections), None)
+
+
+def _scp_server(backup: Result | None) -> str:
+    """Return the host to which a backup section delivers by SCP, or an empty string."""
+    scp = (backup or {}).get("scp") or {}
+    return str(scp.get("server_ip") or "")
+
+
+def _split_members(nodes: t.Iterable[Result], seen: t.Sequence[Seen]) -> tuple[dict[str, Result], list[Seen]]:
+    """Return the variables of each node of the cluster by its name, and the hosts that are none of these nodes."""
+    members = {}
+    others = list(seen)
+    for node in nodes:
+        matching = [host for host in others if _is_node(host, node)]
+        others = [host for host in others if host not in matching]
+        name, host_variables = _member(node, matching)
+        members[name] = host_variables
+    return members, others
+
+
+def _sort_into_groups(
+    hosts: Groups, others: t.Sequence[Seen], groups: t.Mapping[str, str], backup: Result | None, anew: t.Container[str]
+) -> list[str]:
+    """Add the hosts outside of production to ``hosts``, and return the names of those whose group the user must choose.
+
+    A host keeps the groups that it has, except for those in ``anew``. For a host without any, the group is guessed.
+    """
+    by_order = _groups_by_order(others, backup)
+    leftover = []
+    for host in others:
+        own_groups = [default for default, actual in groups.items() if actual in host.groups]
+        if not own_groups:
+            guessed = by_order.get(host.name) or _guess(host, _scp_server(backup), hosts)
+            if not guessed:
+                leftover.append(host.name)
+                continue
+            own_groups = [guessed]
+        for group in own_groups:
+            if group not in anew:
+                hosts[group].update([_other(host)])
+    return leftover
+
+
+def _groups_by_order(others: t.Sequence[Seen], backup: Result | None) -> dict[str, str]:
+    """Return the groups of hosts without DSM, if nothing but their order tells them apart."""
+    plain = [
+        host.name for host in others if not host.dsm and not host.groups and host.cluster.get("membership") == "none"
+    ]
+    if _delivers_to_bucket(backup):
+        return dict.fromkeys(plain[:1], "dsm_store")
+    # Before backups are configured, the first of two other hosts is the delivery host, the second the store.
+    if not _scp_server(backup) and len(plain) == 2:
+        return dict(zip(plain, ("dsm_backup_sources", "dsm_store")))
+    return {}
+
+
+def _configured_delivery_hosts(backup: Result | None, stores: t.Mapping[str, Result]) -> dict[str, Result]:
+    """Return the hosts of ``dsm_backup_sources`` that follow from the backup section alone."""
+    server = _scp_server(backup)
+    if server:
+        return {_landing(server): {"ansible_host": server}}
+    if _delivers_to_bucket(backup):
+        # The store reads a bucket itself.
+        return dict(stores)
+    return {}
 
 
 def hosts_text(found: Inventory) -> str:
@@ -264,9 +338,9 @@ def variables_text(
     return "\n".join(lines) + "\n"
 
 
-def files(found: Inventory, directory: str, variables_told: str) -> dict[str, str]:
+def files(found: Inventory, directory: str, variables_yaml: str) -> dict[str, str]:
     """Return the text of each inventory file by path. The hosts come last, because they complete the inventory."""
-    texts = {CA_FILE: found.ca, VARIABLES_FILE: variables_told, HOSTS_FILE: hosts_text(found)}
+    texts = {CA_FILE: found.ca, VARIABLES_FILE: variables_yaml, HOSTS_FILE: hosts_text(found)}
     return {f"{directory.rstrip('/')}/{name}": text for name, text in texts.items() if text}
 
 
@@ -294,20 +368,31 @@ def regrouped(
         )
         return name if name in known else next((host for host, all_names in known.items() if own & all_names), "")
 
+    def keeping_variables(hosts: t.Mapping[str, Result]) -> dict[str, Result | None]:
+        """Return the hosts, with None for the variables of those that the inventory has."""
+        return {name: None if name in known else given for name, given in hosts.items()}
+
     members = {named(name, given) or name: given for name, given in found.hosts["dsm_nodes"].items()}
-    if not found.anew and not set(members) & set(there.get("dsm_nodes") or ()):
+    was_replaced = bool(found.anew)
+    shares_a_member = not set(members).isdisjoint(there.get("dsm_nodes", ()))
+    if not was_replaced and not shares_a_member:
         return None
+
+    # Hosts that became production leave their other groups.
+    leaving = set(members) if was_replaced else set()
     wanted: dict[str, dict[str, Result | None]] = {}
     for group, hosts in found.hosts.items():
-        if group in found.anew:
+        if group not in found.anew:
+            staying = [name for name in there.get(group, ()) if name not in leaving]
+            added = {name: given for name, given in hosts.items() if not named(name, given)}
+            wanted[group] = {**dict.fromkeys(staying), **added}
+        elif group == "dsm_backup_sources":
             # Delivery hosts get new variables, while nodes keep theirs.
-            kept = known if group != "dsm_backup_sources" else {}
-            wanted[group] = {name: None if name in kept else given for name, given in hosts.items()}
-            continue
-        wanted[group] = dict.fromkeys(one for one in there.get(group) or () if not (found.anew and one in members))
-        wanted[group].update({name: given for name, given in hosts.items() if not named(name, given)})
-    if found.anew:
-        wanted["dsm_nodes"] = {name: None if name in known else given for name, given in members.items()}
+            wanted[group] = dict(hosts)
+        else:
+            wanted[group] = keeping_variables(hosts)
+    if was_replaced:
+        wanted["dsm_nodes"] = keeping_variables(members)
     return wanted
 
 
@@ -332,8 +417,8 @@ def succeeded(text: str, cluster: Result, successor: Successor) -> str | None:
     if successor.former_sources and cluster["fingerprint"] not in text:
         lines = [line for line in lines if not line.startswith(f"{FORMER}: [")]
         lines += [f"{FORMER}: {json.dumps(successor.former_sources)}", ""]
-    told = "\n".join(_cluster_lines(cluster))
-    return _CLUSTER_LINES.sub(lambda _found: told, "\n".join(lines), 1)
+    comments = "\n".join(_cluster_lines(cluster))
+    return _CLUSTER_LINES.sub(lambda _found: comments, "\n".join(lines), 1)
 
 
 def conflicts(foreign: t.Mapping[str, str], directory: str) -> list[Reason]:
@@ -400,8 +485,8 @@ def example(group: str) -> str:
 
 def host_text(name: str, given: Result) -> str:
     """Return the YAML of a host with its variables."""
-    told = ", ".join(f"{key}: {scalar(value)}" for key, value in given.items())
-    return f"{scalar(name)}: {{{told}}}"
+    pairs = ", ".join(f"{key}: {scalar(value)}" for key, value in given.items())
+    return f"{scalar(name)}: {{{pairs}}}"
 
 
 def scalar(value: t.Any) -> str:
@@ -416,81 +501,82 @@ def scalar(value: t.Any) -> str:
 
 def _comment(text: str) -> str:
     """Replace line ends and control characters in text from another host."""
-    return "".join(one if one.isprintable() else "?" for one in str(text))
+    return "".join(character if character.isprintable() else "?" for character in str(text))
 
 
 def _asked(seen: t.Sequence[Seen], production: str, successor: Successor | None = None) -> list[Seen]:
     """Return the hosts of production, or all hosts if the inventory does not name any."""
     if successor:
-        return [one for one in seen if one.name in successor.hosts]
-    return [one for one in seen if production in one.groups] or list(seen)
+        return [host for host in seen if host.name in successor.hosts]
+    return [host for host in seen if production in host.groups] or list(seen)
 
 
-def _unread(one: Seen) -> Reason:
+def _unread(host: Seen) -> Reason:
     """Return why a host did not show its cluster."""
-    result = one.cluster
+    result = host.cluster
     if result.get("unreachable") or result.get("no_response") or not result or "sudo password" in result.get("msg", ""):
-        return unreachable(one.name, result)
+        return unreachable(host.name, result)
     if "membership" not in result:
         message = str(result.get("msg") or "module cluster_info failed").strip()
         remedy = str(result.get("remedy") or "run it again with -vvv")
-        return Reason(str(result.get("error_code") or "NOT_READ"), f"{one.name}: {message}", remedy)
+        return Reason(str(result.get("error_code") or "NOT_READ"), f"{host.name}: {message}", remedy)
     if result["membership"] == "none" or result.get("marker"):
         return Reason(
-            "NO_MEMBER", f"{one.name}: not a member of production", "name a node of the cluster that serves clients"
+            "NO_MEMBER", f"{host.name}: not a member of production", "name a node of the cluster that serves clients"
         )
     return Reason(
         "CLUSTER_SILENT",
-        f"{one.name}: no cluster is shown: {result.get('membership_why') or 'its control plane does not respond'}",
-        f"run kubectl get nodes on {one.name}, or name another node of the cluster",
+        f"{host.name}: no cluster is shown: {result.get('membership_why') or 'its control plane does not respond'}",
+        f"run kubectl get nodes on {host.name}, or name another node of the cluster",
     )
 
 
-def _is(one: Seen, node: Result) -> bool:
+def _is_node(host: Seen, node: Result) -> bool:
     """Whether a host is this node of the cluster."""
     theirs = [str(node["name"]), *node["addresses"]]
-    return any(names.alike(name, other) for name in one.called for other in theirs)
+    return any(names.alike(name, other) for name in host.called for other in theirs)
 
 
-def _guess(one: Seen, target: str, hosts: t.Mapping[str, t.Mapping[str, Result]]) -> str:
+def _guess(host: Seen, target: str, hosts: t.Mapping[str, t.Mapping[str, Result]]) -> str:
     """Guess the group of a host that has none in the inventory. Returns an empty string if the user must choose."""
-    if one.cluster.get("membership") != "none":
+    if host.cluster.get("membership") != "none":
         return ""
-    if one.dsm:
+    if host.dsm:
         return "dsm_spare_nodes" if hosts["dsm_dr_nodes"] else "dsm_dr_nodes"
     if not target:
         return ""
-    if any(names.alike(target, name) for name in one.called):
+    if any(names.alike(target, name) for name in host.called):
         return "dsm_backup_sources"
     return "" if hosts["dsm_store"] else "dsm_store"
 
 
 def _member(node: Result, ours: t.Sequence[Seen]) -> tuple[str, Result]:
     """Return name and variables of a production node, also if it is not in the inventory that was read."""
-    one = ours[0] if ours else Seen(str(node["name"]), str((node["addresses"] or [""])[0]))
+    host = ours[0] if ours else Seen(str(node["name"]), str((node["addresses"] or [""])[0]))
     address = next((names.address(text) for text in node["addresses"] if names.address(text)), "")
-    return _host(one, str(node["name"]), address or "", node.get("datacenter"))
+    return _host(host, str(node["name"]), address or "", node.get("datacenter"))
 
 
-def _other(one: Seen) -> tuple[str, Result]:
+def _other(other: Seen) -> tuple[str, Result]:
     """Return name and variables of a host that is not a production node."""
-    host = one.cluster.get("host") or {}
-    addresses = list(host.get("addresses") or ())
-    reached = names.address(one.address)
+    identity = other.cluster.get("host") or {}
+    addresses = list(identity.get("addresses") or ())
+    reached = names.address(other.address)
     address = reached if reached in names.spellings(addresses) or not addresses else addresses[0]
-    return _host(one, str(host.get("name") or one.name), (address or "") if one.dsm else "", None)
+    dsm_address = address if other.dsm else ""
+    return _host(other, str(identity.get("name") or other.name), dsm_address or "", None)
 
 
-def _host(one: Seen, calls_itself: str, address: str, datacenter: str | None) -> tuple[str, Result]:
+def _host(host: Seen, calls_itself: str, address: str, datacenter: str | None) -> tuple[str, Result]:
     """Return name and variables of a host. A host without a group gets its own host name."""
-    name = one.name if one.groups else calls_itself
+    name = host.name if host.groups else calls_itself
     given = {
-        "ansible_host": one.address if one.address != name else "",
+        "ansible_host": host.address if host.address != name else "",
         "dsm_address": address,
         "dsm_node_name": calls_itself if address and calls_itself != name else "",
-        "dsm_datacenter": datacenter or one.given.get("dsm_datacenter"),
-        "dsm_serial": (one.cluster.get("host") or {}).get("serial") if address else "",
-        **{key: value for key, value in one.given.items() if key != "dsm_datacenter"},
+        "dsm_datacenter": datacenter or host.given.get("dsm_datacenter"),
+        "dsm_serial": (host.cluster.get("host") or {}).get("serial") if address else "",
+        **{key: value for key, value in host.given.items() if key != "dsm_datacenter"},
     }
     return name, {key: value for key, value in given.items() if value not in (None, "")}
 
@@ -501,59 +587,84 @@ def _landing(address: str) -> str:
 
 
 def _delivery_hosts(sources: t.Sequence[Result], seen: t.Sequence[Seen], store: Seen) -> dict[str, Result]:
-    """Return a host for each backup source. A source without an address is a directory of the store."""
+    """Return a host for each backup source."""
     hosts: dict[str, Result] = {}
     for source in sources:
-        address = str(source.get("address") or "")
-        known = [one for one in seen if one.name == source.get("name")]
-        known += [one for one in seen if address and any(names.alike(address, name) for name in one.called)]
-        one = known[0] if known else Seen(_landing(address), address) if address else store
-        name = str(source.get("name") or one.name)
-        name = f"{name}-{len(hosts) + 1}" if name in hosts else name
-        reached = {"ansible_host": one.address} if one.address not in ("", name) else {}
-        hosts[name] = {**reached, **one.given, "dsm_backup_source": source}
+        host = _host_of_source(source, seen, store)
+        name = str(source.get("name") or host.name)
+        if name in hosts:
+            name = f"{name}-{len(hosts) + 1}"
+        reached = {"ansible_host": host.address} if host.address not in ("", name) else {}
+        hosts[name] = {**reached, **host.given, "dsm_backup_source": source}
     return hosts
+
+
+def _host_of_source(source: Result, seen: t.Sequence[Seen], store: Seen) -> Seen:
+    """Return the host with the name or address of a source. A source without an address is a directory of the store."""
+    for host in seen:
+        if host.name == source.get("name"):
+            return host
+    address = str(source.get("address") or "")
+    if not address:
+        return store
+    for host in seen:
+        if any(names.alike(address, name) for name in host.called):
+            return host
+    return Seen(_landing(address), address)
 
 
 def _cluster_lines(cluster: Result) -> list[str]:
     """Return comment lines about the cluster."""
-    nodes, fingerprint = len(cluster["nodes"]), _comment(cluster["fingerprint"])
+    nodes = len(cluster["nodes"])
+    fingerprint = _comment(cluster["fingerprint"])
     return [
         f"# {nodes} node{'s' if nodes != 1 else ''}, fingerprint of the Kubernetes CA: {fingerprint}",
         *(f"# {spot['code']}: {_comment(spot['message'])}" for spot in cluster.get("thin_spots") or ()),
     ]
 
 
-def _certificates(first: Seen, nodes: t.Sequence[str]) -> tuple[str, str, str]:
+def _certificates(member: Seen) -> tuple[str, str, str]:
     """Return the service name, the CA certificate and the name of the CA, from the TLS handshake of a node and its CA
     files. CA and name are empty if the system trusts the certificate."""
-    pems = _PEM.findall(first.tls)
+    pems = _PEM.findall(member.tls)
     try:
         ders = [ca_fingerprint.der_of(pem) for pem in pems]
-        names_there = certificate.read(ders[0]).names
-        parties = [(fields[2].whole, fields[4].whole) for fields in map(certificate.fields, ders)]
+        certified_names = certificate.read(ders[0]).names
+        issuers = [certificate.fields(der)[2].whole for der in ders]
+        subjects = [certificate.fields(der)[4].whole for der in ders]
     except (ValueError, IndexError):
         return "", "", ""
-    last, seen = 0, {0}
-    while parties[last][0] != parties[last][1]:
-        issuers = [number for number, (_issuer, subject) in enumerate(parties) if subject == parties[last][0]]
-        if not issuers or issuers[0] in seen:
+    service_name = _service_name(certified_names, member)
+    if "Verify return code: 0 " in member.tls:
+        return service_name, "", ""
+    top = _top_of_chain(issuers, subjects)
+    is_root = issuers[top] == subjects[top]
+    ca = f"{pems[top]}\n" if is_root else ""
+    return service_name, ca, f"of {certificate.read(ders[top]).issuer}"
+
+
+def _service_name(certified_names: t.Iterable[str], member: Seen) -> str:
+    """Return the first full DNS name in a certificate that is not the name of a node, or an empty string."""
+    node_names = [str(node["name"]) for node in member.production["nodes"]]
+    node_names += [*member.called, "localhost"]
+    for name in certified_names:
+        is_dns_name = "." in name and "*" not in name and not names.address(name)
+        if is_dns_name and not any(names.alike(name, node_name) for node_name in node_names):
+            return name
+    return ""
+
+
+def _top_of_chain(issuers: t.Sequence[bytes], subjects: t.Sequence[bytes]) -> int:
+    """Return the index of the last certificate that is reached from the first by following the issuers."""
+    top = 0
+    visited = {top}
+    while issuers[top] != subjects[top] and issuers[top] in subjects:
+        parent = subjects.index(issuers[top])
+        if parent in visited:
             break
-        last = issuers[0]
-        seen.add(last)
-    own = [*nodes, *first.called, "localhost"]
-    service = [
-        name
-        for name in names_there
-        if "." in name
-        and "*" not in name
-        and not names.address(name)
-        and not any(names.alike(name, one) for one in own)
-    ]
-    if "Verify return code: 0 " in first.tls:
-        return (service or [""])[0], "", ""
-    rooted = parties[last][0] == parties[last][1]
-    return (service or [""])[0], f"{pems[last]}\n" if rooted else "", f"of {certificate.read(ders[last]).issuer}"
+        top = parent
+        visited.add(top)
+    return top
 
 
 def _delivers_to_bucket(backup: Result | None) -> bool:
@@ -596,13 +707,19 @@ def _section_lines(variable: str, backup: Result) -> list[str]:
         if key in _SCHEDULE:
             lines.append(f"  {key}: {scalar(value)}")
     scp = backup.get("scp") or {}
-    told = [f"    {key}: {scalar(scp[key])}" for key in ("server_ip", "authmode", "username", "path") if scp.get(key)]
-    return [*lines, *(["  scp:", *told] if told else [])]
+    scp_keys = [key for key in ("server_ip", "authmode", "username", "path") if scp.get(key)]
+    if scp_keys:
+        lines.append("  scp:")
+        lines += [f"    {key}: {scalar(scp[key])}" for key in scp_keys]
+    return lines
 
 
 def unnamed(seen: t.Sequence[Seen], production: str, successor: Successor | None = None) -> list[str]:
     """Return the addresses of members that are not in the inventory."""
-    nodes = next((one.production["nodes"] for one in _asked(seen, production, successor) if one.production), ())
-    return [
-        str(node["addresses"][0]) for node in nodes if node["addresses"] and not any(_is(one, node) for one in seen)
-    ]
+    nodes = next((host.production["nodes"] for host in _asked(seen, production, successor) if host.production), ())
+    addresses = []
+    for node in nodes:
+        is_named = any(_is_node(host, node) for host in seen)
+        if node["addresses"] and not is_named:
+            addresses.append(str(node["addresses"][0]))
+    return addresses

@@ -34,7 +34,7 @@ def of_site(answers: Answers) -> t.Iterator[Finding]:
 
 def delivery_paths(answers: Answers) -> list[str]:
     """Return the directories to which production delivers."""
-    paths = (str(one["scp"].get("path", "")) for one in answers.config.get("backups", {}).values())
+    paths = (str(section["scp"].get("path", "")) for section in answers.config.get("backups", {}).values())
     return sorted({path for path in paths if path.startswith("/")})
 
 
@@ -51,7 +51,7 @@ def _tool_output(answers: Answers) -> Finding:
     problems = list(dict.fromkeys(problem for _host, _command, problem in results if problem))
     if problems:
         return Finding("tool_output", DIFFERS, f"{' '.join(problems)} Please send the file with the answers back")
-    failures = [one["kubectl"]["nodes"]["stderr"].strip()[-200:] for one in answers.nodes if "kubectl" in one]
+    failures = [node["kubectl"]["nodes"]["stderr"].strip()[-200:] for node in answers.nodes if "kubectl" in node]
     if not results:
         return Finding("tool_output", UNKNOWN, f"kubectl fails: {failures[0]}" if failures else NO_MEMBER)
     return Finding("tool_output", EXPECTED, f"{len(results)} outputs were understood")
@@ -61,7 +61,9 @@ def _ring_addresses(answers: Answers) -> Finding:
     if not answers.ring or not answers.workloads:
         return Finding("ring_addresses", UNKNOWN, "the database ring was not read")
     pods = answers.workloads.of(model.DATABASE, answers.recognised)
-    strangers = [one.name for one in model.compose(answers.listed, pods, answers.ring) if not one.in_kubernetes]
+    strangers = [
+        member.name for member in model.compose(answers.listed, pods, answers.ring) if not member.in_kubernetes
+    ]
     if strangers:
         seen = f"the ring has {', '.join(strangers)}, which no node or pod has; check again when all pods are up"
         return Finding("ring_addresses", DIFFERS, seen)
@@ -116,8 +118,10 @@ def _certificate(answers: Answers) -> Finding:
 
 def _backup_command(answers: Answers) -> Finding:
     listed = json.loads(outputs(answers.member).get("kubectl get cronjobs") or '{"items": []}')["items"]
-    jobs = [one["metadata"] for one in listed if "backup" in str(one.get("metadata", {}).get("name")).lower()]
-    job = min(jobs, key=lambda one: "audit" in one["name"].lower(), default=None)
+    jobs = [
+        cron_job["metadata"] for cron_job in listed if "backup" in str(cron_job.get("metadata", {}).get("name")).lower()
+    ]
+    job = min(jobs, key=lambda cron_job: "audit" in cron_job["name"].lower(), default=None)
     if job is None:
         return Finding("backup_command", UNKNOWN, "no CronJob looks like a backup; ask the vendor")
     command = f"kubectl -n {job.get('namespace', 'default')} create job NAME --from=cronjob/{job['name']}"
@@ -163,11 +167,13 @@ def _audit(answers: Answers) -> Finding:
 
 def _store(answers: Answers) -> Finding:
     path = answers.content["store_path"]
-    stores = [one for one in answers.hosts.values() if one["is_store"]]
-    candidates = stores or [one for one in answers.hosts.values() if not one["installed"]]
+    stores = [host for host in answers.hosts.values() if host["is_store"]]
+    candidates = stores or [host for host in answers.hosts.values() if not host["installed"]]
     kinds = {}
     for host in candidates:
-        mount = max((one for one in host["file_systems"] if is_inside(path, [one])), key=len, default="")
+        mount = max(
+            (file_system for file_system in host["file_systems"] if is_inside(path, [file_system])), key=len, default=""
+        )
         kinds[host["host"]] = str(host["file_systems"].get(mount, "unknown"))
     seen = f"{path} is on {', '.join(f'{kind} ({host})' for host, kind in kinds.items())}"
     if not kinds:

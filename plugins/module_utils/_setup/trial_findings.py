@@ -59,7 +59,7 @@ def _backend(answers: Answers) -> Finding:
 
 
 def _new_cluster(answers: Answers, test: Data) -> Finding:
-    health: Data = next((one for one in answers.member.get("ports", ()) if one["is_api"]), {})
+    health: Data = next((listener for listener in answers.member.get("ports", ()) if listener["is_api"]), {})
     shown = site_findings.read_certificate(answers.member.get("certificates", {}).get("", ()))
     seen = f"the cluster was complete after {test['created_in']:.0f} s"
     if not health:

@@ -65,6 +65,13 @@ _BACKUP = ("state", "cron_schedule", "backup_mode", "exclude_auditlog", "scp", "
 _SCP = ("server_ip", "authmode", "username", "password", "path")
 
 
+class _Mistake(t.NamedTuple):
+    """What is wrong with a value, as the rest of a sentence that begins with the name of its variable."""
+
+    predicate: str
+    remedy: str
+
+
 def typed_problems(given: Known, hosts: t.Iterable[str]) -> list[Reason]:
     """Return what is wrong with the variables that the user set for this run.
 
@@ -72,8 +79,10 @@ def typed_problems(given: Known, hosts: t.Iterable[str]) -> list[Reason]:
     """
     found = Reasons()
     known = {names.spelling(host): host for host in hosts}
-    for name, value in ((key, one) for key in HOSTS for one in names.items(str(given.get(key) or ""), " ,\n")):
-        if not names.matching(value, known):
+    for name in HOSTS:
+        for value in names.items(str(given.get(name) or ""), " ,\n"):
+            if names.matching(value, known):
+                continue
             near = difflib.get_close_matches(names.spelling(value), known, 1, 0.6)
             found.add(
                 "HOST_UNKNOWN",
@@ -106,9 +115,9 @@ def wrong(name: str, value: t.Any) -> list[Reason]:
     if name not in variables.BY_NAME or value is None or value == "":
         return []
     kind = variables.BY_NAME[name].type
-    message, remedy = _wrong_type(name, kind, value)
-    if message:
-        return [Reason("VARIABLE_TYPE", f"{name} {message}", remedy)]
+    mistake = _wrong_command(name, kind, value) or _misread(name, kind, value) or _wrong_type(name, kind, value)
+    if mistake:
+        return [Reason("VARIABLE_TYPE", f"{name} {mistake.predicate}", mistake.remedy)]
     if name == appliance.VARIABLE:
         return appliance.problems(value)
     if name == "dsm_scenario":
@@ -124,43 +133,65 @@ def wrong(name: str, value: t.Any) -> list[Reason]:
     return _backup(name, value) if name.endswith("_backup") and kind == "dict" else []
 
 
-def _wrong_type(name: str, kind: str, value: t.Any) -> tuple[str, str]:
-    """Return why a value does not have the type of its variable, and the remedy. Both are empty if it has."""
-    text = isinstance(value, str)
-    if kind == variables.COMMAND and text and len(value.split()) > 1:
-        remedy = f"write {name}: [{value.split()[0]}, argument, ...]"
-        return "is a string, but a command must be a list of arguments", remedy
-    if kind == variables.COMMAND and not (text or _words_only(value)):
-        return "must be a list of arguments", f"write {name}: [/path/of/the/program, argument]"
+def _wrong_command(name: str, kind: str, value: t.Any) -> _Mistake | None:
+    """Return why a command or a list of steps cannot be run, or None."""
+    if kind == variables.COMMAND:
+        if isinstance(value, str) and len(value.split()) > 1:
+            remedy = f"write {name}: [{value.split()[0]}, argument, ...]"
+            return _Mistake("is a string, but a command must be a list of arguments", remedy)
+        if not isinstance(value, str) and not _words_only(value):
+            return _Mistake("must be a list of arguments", f"write {name}: [/path/of/the/program, argument]")
     if kind == variables.STEPS and not (isinstance(value, list) and all(map(_step, value))):
-        return "must be a list of steps", f"write {name}: [{{name: what it does, argv: [/path/of/the/program]}}]"
+        remedy = f"write {name}: [{{name: what it does, argv: [/path/of/the/program]}}]"
+        return _Mistake("must be a list of steps", remedy)
+    return None
+
+
+def _misread(name: str, kind: str, value: t.Any) -> _Mistake | None:
+    """Return how YAML or INI has read a value as something else than the user meant, or None."""
     if kind in ("str", "dict", "list") and _truths(value):
-        read, typed = ("true", "ON") if any(_truths(value)) else ("false", "NO")
-        has = "is" if isinstance(value, bool) else "contains"
-        message = f"{has} {read}, because YAML reads {typed} without quotes as {read}"
-        return message, f'put the name in quotes: "{typed}"'
-    if kind == "str" and (isinstance(value, float) or (name.endswith(("password", "key")) and not text)):
-        return "is a number, so YAML may have changed it", "put it in quotes"
-    if kind == "str" and text and not name.endswith(("password", "key", "_by")) and _COMMENT.search(value):
-        message = "has a comment in its value, because an INI inventory has no comments after values"
-        return message, "write the comment on a line of its own"
-    if changed := next(_retyped(name, value), ""):
-        return f"has {changed} as a number, a date or a truth value, not as text", "put it in quotes"
+        read = "true" if any(_truths(value)) else "false"
+        typed = "ON" if read == "true" else "NO"
+        verb = "is" if isinstance(value, bool) else "contains"
+        predicate = f"{verb} {read}, because YAML reads {typed} without quotes as {read}"
+        return _Mistake(predicate, f'put the name in quotes: "{typed}"')
+    if kind == "str":
+        is_text = isinstance(value, str)
+        is_secret = name.endswith(("password", "key"))
+        if isinstance(value, float) or (is_secret and not is_text):
+            return _Mistake("is a number, so YAML may have changed it", "put it in quotes")
+        is_free_text = is_secret or name.endswith("_by")
+        if is_text and not is_free_text and _COMMENT.search(value):
+            predicate = "has a comment in its value, because an INI inventory has no comments after values"
+            return _Mistake(predicate, "write the comment on a line of its own")
+    place = next(_retyped(name, value), "")
+    if place:
+        return _Mistake(f"has {place} as a number, a date or a truth value, not as text", "put it in quotes")
+    return None
+
+
+def _wrong_type(name: str, kind: str, value: t.Any) -> _Mistake | None:
+    """Return why a value does not have the type of its variable, or None."""
     if kind == "dict" and not isinstance(value, t.Mapping):
-        return "must be a dictionary", "write its keys below it, as in examples/inventory"
+        return _Mistake("must be a dictionary", "write its keys below it, as in examples/inventory")
     if kind == "list" and not isinstance(value, (str, list, tuple)):
-        return "must be a list", f"write {name}: [first, second]"
-    if kind == "list" and text and value.lstrip().startswith("["):
-        return "is a string that looks like a list", f"""on the command line write -e '{{"{name}": ["..."]}}'"""
-    if kind in ("int", "float") and (isinstance(value, bool) or not _NUMBER.match(str(value))):
+        return _Mistake("must be a list", f"write {name}: [first, second]")
+    if kind == "list" and isinstance(value, str) and value.lstrip().startswith("["):
+        remedy = f"""on the command line write -e '{{"{name}": ["..."]}}'"""
+        return _Mistake("is a string that looks like a list", remedy)
+    if kind in ("int", "float") and not _is_number(value):
         if "in seconds" in variables.BY_NAME[name].meaning:
-            return "must be a number of seconds", "write it without a unit, for example 3600 for an hour"
-        return "must be a number", "write it without a unit or text"
+            return _Mistake("must be a number of seconds", "write it without a unit, for example 3600 for an hour")
+        return _Mistake("must be a number", "write it without a unit or text")
     if kind == "bool" and str(value).lower() not in _TRUTH:
-        return "must be true or false", f"write {name}: true or {name}: false"
+        return _Mistake("must be true or false", f"write {name}: true or {name}: false")
     if kind == "str" and not isinstance(value, (str, int, float)):
-        return "must be a single value", "write one name or number"
-    return "", ""
+        return _Mistake("must be a single value", "write one name or number")
+    return None
+
+
+def _is_number(value: t.Any) -> bool:
+    return not isinstance(value, bool) and bool(_NUMBER.match(str(value)))
 
 
 def _backup(name: str, value: Known) -> list[Reason]:
@@ -179,30 +210,30 @@ def _backup(name: str, value: Known) -> list[Reason]:
     option = {"state": "present", **value, "scp": scp if isinstance(scp, t.Mapping) else None}
     if not reasons and option["state"] == "present" and value.get("cron_schedule"):
         found = backup_job_rules.lint({"backup": backup_job_rules.desired(None, option)})
-        reasons += [one for one in found if one.code.startswith("CRON_")]
+        reasons += [reason for reason in found if reason.code.startswith("CRON_")]
     return reasons
 
 
 def _retyped(place: str, value: t.Any) -> t.Iterator[str]:
     """Return the places of texts that YAML has read as something else, such as a password of digits."""
     if isinstance(value, t.Mapping):
-        for key, one in value.items():
-            if key in _TEXTS and not isinstance(one, (str, type(None), t.Mapping, list)):
+        for key, entry in value.items():
+            if key in _TEXTS and not isinstance(entry, (str, type(None), t.Mapping, list)):
                 yield f"{place}.{key}"
-            yield from _retyped(f"{place}.{key}", one)
+            yield from _retyped(f"{place}.{key}", entry)
     elif isinstance(value, (list, tuple)):
-        for one in value:
-            yield from _retyped(place, one)
+        for entry in value:
+            yield from _retyped(place, entry)
 
 
 def _truths(value: t.Any) -> list[bool]:
     """Return the names that YAML has read as true or false: the value itself, entries of a list, or keys."""
     entries = value if isinstance(value, (list, tuple, t.Mapping)) else [value]
-    return [one for one in entries if isinstance(one, bool)]
+    return [entry for entry in entries if isinstance(entry, bool)]
 
 
 def _words_only(value: t.Any) -> bool:
-    return isinstance(value, (list, tuple)) and all(isinstance(one, (str, int, float)) for one in value)
+    return isinstance(value, (list, tuple)) and all(isinstance(word, (str, int, float)) for word in value)
 
 
 def _step(value: t.Any) -> bool:
