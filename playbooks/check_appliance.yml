@@ -20,6 +20,11 @@
       kmsops.fortanix_dsm.appliance_info:
         config_path: "{{ dsm_config_path | default(omit, true) }}"
         store_path: "{{ dsm_store_path | default(omit, true) }}"
+        kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
+        api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+        api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+        ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+        appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
       ignore_unreachable: true
       failed_when: false
       register: __dsm_appliance_read
@@ -33,6 +38,11 @@
       kmsops.fortanix_dsm.appliance_info:
         deliveries: "{{ __dsm_delivery_paths }}"
         store_path: "{{ dsm_store_path | default(omit, true) }}"
+        kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
+        api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+        api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+        ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+        appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
       ignore_unreachable: true
       failed_when: false
       when:

@@ -81,6 +81,7 @@
       # Required with run_once. Otherwise an unreachable host ends the play.
       ignore_errors: true
       vars:
+        __dsm_skip_if_silent: true
         ansible_ssh_timeout: 10
       register: __dsm_event_log
 
@@ -92,6 +93,7 @@
           {{ dsm_api_ca | default('', true) | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true))
              | default(omit, true) }}
         timeout: 3
+        appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__dsm_api_host) }}"
       delegate_to: "{{ __dsm_api_host }}"
       when:
         - dsm_if_outdated == 'report'
@@ -99,13 +101,20 @@
       run_once: true
       failed_when: false
       ignore_unreachable: true
+      vars:
+        __dsm_skip_if_silent: true
       ignore_errors: true
       register: __dsm_health
 
     - name: Read which cluster the hosts outside of production hold
       kmsops.fortanix_dsm.cluster_info:
         timeout: 10
-      delegate_to: "{{ (__dsm_endpoint.name in groups.all) | ternary(__dsm_endpoint.name, __dsm_endpoint.address) }}"
+        kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__dsm_outsider) }}"
+        api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__dsm_outsider) | default(omit, true) }}"
+        api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting(__dsm_outsider) | default(omit, true) }}"
+        ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting(__dsm_outsider) | default(omit, true) }}"
+        appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__dsm_outsider) }}"
+      delegate_to: "{{ __dsm_outsider }}"
       loop: "{{ __dsm_compared.unidentified if __dsm_health.endpoints is defined else [] }}"
       loop_control:
         loop_var: __dsm_endpoint
@@ -115,7 +124,9 @@
       ignore_unreachable: true
       ignore_errors: true
       vars:
+        __dsm_skip_if_silent: true
         ansible_ssh_timeout: 5
+        __dsm_outsider: "{{ (__dsm_endpoint.name in groups.all) | ternary(__dsm_endpoint.name, __dsm_endpoint.address) }}"
       register: __dsm_identities
 
     - name: Compare the event log with the inventory

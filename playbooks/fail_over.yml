@@ -86,6 +86,7 @@
         - __dsm_opens | bool
         - not ansible_check_mode
       vars:
+        __dsm_skip_if_silent: true
         __dsm_reuse_seconds: 30
       register: __dsm_event_log
 

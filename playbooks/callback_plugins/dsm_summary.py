@@ -118,44 +118,43 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
     def v2_runner_on_unreachable(self, result: t.Any) -> None:
         """A host could not be reached, even if that is ignored."""
         if "{{" not in _host(result):
-            self._run.silent[_host(result)] = summary.reason(_message(result._result))
+            self._run.silent[_host(result)] = summary.reason(_message(_part(result, "result")))
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
         """A task failed. If the run goes on with this host, this is not told."""
-        self._run.failures[result._host.name] = _message(result._result)
+        self._run.failures[_part(result, "host").name] = _message(_part(result, "result"))
         self._note_response(result)
 
     def v2_runner_on_skipped(self, result: t.Any) -> None:
         """Modules of this collection skip hosts that do not respond."""
-        found = result._result
+        found = _part(result, "result")
         if found.get("no_response"):
             why = re.search(r"no response \((.*)\)", found["msg"])
             self._run.silent.setdefault(found["no_response"], why[1] if why else "")
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
         """A task succeeded."""
-        found, host = result._result, _host(result)
-        name = str(result._task.name)
-        if result._task.action in ("debug", "ansible.builtin.debug"):
+        found, host = _part(result, "result"), _host(result)
+        task = _part(result, "task")
+        name = str(task.name)
+        if task.action in ("debug", "ansible.builtin.debug"):
             message = found.get("msg")
-            key = f"{name} {result._task.get_path()} {host}"
+            key = f"{name} {task.get_path()} {host}"
             self._run.shown[key] = message if isinstance(message, list) else str(message).split("\n")
             return
         self._note_response(result)
-        if result._task.action.endswith(".plan") and not self._run.check:
+        if task.action.endswith(".plan") and not self._run.check:
             self._run.alarm = str(found.get("alarm") or "")
             members = found.get("around", {}).get("facts", {}).get("members", ())
-            self._run.is_in_production = self._run.is_in_production or result._host.name in members
+            self._run.is_in_production = self._run.is_in_production or _part(result, "host").name in members
         self._selection = found.get("ansible_facts", {}).get("__dsm_selection", self._selection)
         if (found.get("marker") or {}).get("purpose") == "recovery" and not self._run.changes:
             self._recoveries.add(host)
-        if found.get("changed") and not result._task.action.endswith((".ledger", *ON_CONTROLLER)):
+        if found.get("changed") and not task.action.endswith((".ledger", *ON_CONTROLLER)):
             self._run.touched = True
-            self._run.created = self._run.created or (
-                result._task.action.endswith(".cluster_create") and not self._run.check
-            )
+            self._run.created = self._run.created or (task.action.endswith(".cluster_create") and not self._run.check)
             # Changes of a cluster, of backups or of AWX are listed, but not what a run needs for itself.
-            if result._task.action.startswith(("kmsops.fortanix_dsm.", "awx.awx.")):
+            if task.action.startswith(("kmsops.fortanix_dsm.", "awx.awx.")):
                 self._run.changes.setdefault(host, []).append(name)
 
     def v2_playbook_on_stats(self, stats: t.Any) -> None:
@@ -180,7 +179,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
                 self._run.note_variables(loader.load(one) if one.startswith("{") else parse_kv(one))
 
     def _note_response(self, result: t.Any) -> None:
-        host, action = _host(result), str(result._task.action).rsplit(".", 1)[-1]
+        host, action = _host(result), str(_part(result, "task").action).rsplit(".", 1)[-1]
         if host != "localhost" and "{{" not in host and action not in ON_CONTROLLER:
             self._run.note_response(host)
 
@@ -215,9 +214,14 @@ def _word(value: str) -> str:
     return shlex.quote(_relative(value))
 
 
+def _part(result: t.Any, name: str) -> t.Any:
+    """Return the ``host``, ``task`` or ``result`` of a task. Before ansible-core 2.19, they only have private names."""
+    return getattr(result, name) if hasattr(result, name) else getattr(result, f"_{name}")
+
+
 def _host(result: t.Any) -> str:
     """The host on which a task ran. In the result of a loop that is a template."""
-    return str(result._task.delegate_to or result._host.name)
+    return str(_part(result, "task").delegate_to or _part(result, "host").name)
 
 
 def _message(found: t.Mapping[str, t.Any]) -> str:

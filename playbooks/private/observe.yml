@@ -18,10 +18,16 @@
         timeout: 10
         config_path: "{{ dsm_config_path | default('/etc/dsm/config.yaml', true) }}"
         version_argv: "{{ dsm_version_argv | default(omit, true) }}"
+        kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
+        api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+        api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+        ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+        appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
       ignore_unreachable: true
       failed_when: false
       when: inventory_hostname in __dsm_observed
       vars:
+        __dsm_skip_if_silent: true
         ansible_ssh_timeout: 5
 
     # Nodes have nothing else to tell, and each skipped task would cost time for each of them.

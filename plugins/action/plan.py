@@ -21,8 +21,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation i
     seen,
     today,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._role_options import Settings
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._testimony import Box
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import ObservationCache
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import Settings
 
 
 def _checked(args: dict[str, t.Any]) -> dict[str, t.Any]:
@@ -50,13 +50,13 @@ class ActionModule(ActionBase):
             params = _checked(self._task.args)
             known = task_vars or {}
             settings = Settings(known, self._templar.template)
-            told = seen(known, settings, params)
+            observations = seen(known, settings, params)
             accepted = accepted_now(codes(params["accept"]), today()) + accepted_by_name(settings)
-            params.update(accept=accepted, seen=told)
+            params.update(accept=accepted, seen=observations)
             shell = Shell(params, self._task.check_mode)
             result.update(result_of(plan.body(shell), shell))
             # A module that wipes a host because that was planned asks for this.
-            Box().put("plan", "", result["next"])
+            ObservationCache().put("plan", "", result["next"])
         except DsmError as error:
             result.update(error.as_result(), failed=True, changed=False)
         return result

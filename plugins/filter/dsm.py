@@ -11,8 +11,6 @@ import ipaddress
 import os
 import typing as t
 
-from ansible.utils.unsafe_proxy import wrap_var
-
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import watch_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import names, pem, reasons, variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import (
@@ -48,8 +46,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import (
     _recovery_kit,
     _role_options,
     _selection,
+    _settings,
     _setup_report,
     _standby,
+    _variables,
     _watcher,
 )
 
@@ -64,7 +64,7 @@ def awx_objects(
     found: t.Mapping[str, t.Any],
 ) -> t.Any:
     """Return the objects that AWX should have. Templates such as ``{{ api_key }}`` are for AWX, not for Ansible."""
-    return wrap_var(plain(awx.objects(kit, wish, awx.Site(**site), found)))
+    return _variables.never_templated(awx.objects(kit, wish, awx.Site(**site), found))
 
 
 def awx_problems(
@@ -122,13 +122,6 @@ def missing_nodes(status: t.Mapping[str, t.Any], waits: t.Iterable[t.Mapping[str
 def or_default(value: t.Any, default: t.Any) -> t.Any:
     """Return the default for null and empty text. Unlike ``default(x, true)``, this keeps 0 and false."""
     return default if value is None or (isinstance(value, str) and not value.strip()) else value
-
-
-def plain(value: t.Any) -> t.Any:
-    """Convert Ansible's containers to dicts and lists, which ``wrap_var`` can mark as unsafe as a whole."""
-    if isinstance(value, t.Mapping):
-        return {str(key): plain(one) for key, one in value.items()}
-    return [plain(one) for one in value] if isinstance(value, (list, tuple)) else value
 
 
 def recipients(files: t.Mapping[str, str]) -> dict[str, list[str]]:
@@ -211,6 +204,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_scenario": scenarios.understood,
     "_scenario_problems": scenario_problems,
     "_selection": _selection.selection,
+    "_setting": _settings.setting,
     "_standing_for": _role_options.standing_for,
     "_watched": _watcher.watched,
     "_watcher_config": _watcher.following,

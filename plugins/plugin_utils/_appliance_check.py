@@ -11,8 +11,6 @@ from __future__ import annotations
 import json
 import typing as t
 
-from ansible.utils.unsafe_proxy import wrap_var
-
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import (
     appliance_answers,
@@ -53,7 +51,7 @@ def tested(inspected: t.Sequence[Data], host: str, variables: Data, created_in: 
 def _report(content: Data) -> t.Any:
     """Texts from hosts are marked, so that Ansible never evaluates them."""
     found, answers = appliance_report.findings(content), appliance_answers.Answers(content)
-    return wrap_var(
+    return _variables.never_templated(
         {
             "has_nodes": bool(answers.nodes),
             "holds": all(one.verdict != appliance_answers.DIFFERS for one in found),

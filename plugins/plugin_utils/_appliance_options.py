@@ -4,48 +4,13 @@
 
 # This plugin util is PRIVATE to the collection. It can change at any time.
 
-"""Passes ``dsm_appliance`` to the modules that tasks of this collection run."""
+"""Reads from ``dsm_appliance`` what tasks on other hosts than a node need."""
 
 from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import appliance, names
-
-#: Modules that have the option ``appliance``
-TAKING = (
-    "appliance_info",
-    "backup_config",
-    "backup_run",
-    "cluster_copies",
-    "cluster_create",
-    "cluster_info",
-    "cluster_join",
-    "cluster_remove",
-    "cluster_reset",
-    "cluster_wait_for",
-    "datacenter_label",
-    "health_info",
-    "restore",
-)
-#: Modules that query an API from another host
-CALLING = ("canary", "health_info")
-
-
-def ports(module: str, arguments: t.Mapping[str, t.Any], given: t.Any) -> dict[str, t.Any]:
-    """Return the options with the ports that a task has left out. ``given`` is ``dsm_appliance``."""
-    settings = appliance.read(given)
-    if module == "health_info" and arguments.get("service_name") and "service_port" not in arguments:
-        return {"service_port": settings.port_of_service}
-    endpoint = arguments.get("endpoint")
-    if module != "canary" or not isinstance(endpoint, t.Mapping) or "port" in endpoint:
-        return {}
-    is_service = endpoint.get("address") == endpoint.get("host") and not _is_address(endpoint.get("address"))
-    return {"endpoint": {**endpoint, "port": settings.port_of_service if is_service else settings.api_port}}
-
-
-def _is_address(text: t.Any) -> bool:
-    return names.address(str(text)) is not None
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import appliance
 
 
 def port(given: t.Any, of_service: bool = False) -> int:

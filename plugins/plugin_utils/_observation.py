@@ -28,8 +28,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps im
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import derived
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.brief import unpacked
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _variables
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._role_options import Settings
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._testimony import Box
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import ObservationCache
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import Settings
 
 _ROTATED, _MAX_AGE = "dsm_master_key_rotated_at", "dsm_backup_max_age"
 _LOSS = "dsm_target_data_loss"
@@ -62,7 +62,7 @@ def seen(task_vars: t.Mapping[str, t.Any], settings: Settings, params: t.Mapping
     """
     going_on, move = bool(params["after"]), params["move"]
     # A move tries so much before its first step that its own observation would expire meanwhile.
-    told = Box().told(going_on or bool(move))
+    told = ObservationCache().for_plans(going_on or bool(move))
     store = params["store"] or next(iter(_hosts_of("dsm_store_group", task_vars, settings)), "")
     told["backup_info"] = {host: unpacked(result) for host, result in told["backup_info"].items()}
     hosts = (told["cluster_info"].keys() | told["silent"].keys()) - {store}
@@ -168,7 +168,7 @@ def accepted_by_name(settings: Settings) -> list[str]:
     named = settings.of_play((*BY_NAME, "dsm_open_service"))
     found = [code for name, codes in BY_NAME.items() if named.get(name) for code in codes]
     # Without a name, production counts as stopped if it responds to none of two hosts.
-    silent = bool(named.get("dsm_open_service")) and len(Box().told(True)["health_info"]) > 1
+    silent = bool(named.get("dsm_open_service")) and len(ObservationCache().for_plans(True)["health_info"]) > 1
     return [*found, "IS_IT_OFF"] if silent else found
 
 
@@ -190,7 +190,7 @@ def accepted_now(given: t.Iterable[str], today: datetime.date) -> list[str]:
 
 def _is_set(name: str, hosts: t.Collection[t.Mapping[str, t.Any]]) -> bool:
     """Whether a host has a value for a variable, or the variable has a default, which may be another variable."""
-    default = variables.BY_NAME[name].default.strip("`")
+    default = variables.BY_NAME[name].default
     if any(one.get(name) for one in hosts):
         return True
-    return _is_set(default, hosts) if default in variables.BY_NAME else bool(default)
+    return _is_set(default.path, hosts) if isinstance(default, variables.SameAs) else default is not None

@@ -11,13 +11,9 @@ An option wins over its variable while its role runs. It never sets the variable
 
 from __future__ import annotations
 
-import contextlib
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _variables
-
-#: The variable in which tasks find the options that were given, by the names of the variables that they stand for
-OPTIONS = "__dsm_options"
 
 #: option without the name of its role -> variable
 _SHARED = {
@@ -92,19 +88,6 @@ _OWN = {
 }
 #: Roles that restore, too. Options of role ``dr_restore`` count for them, so a rehearsal tries what a recovery does.
 _RESTORING = ("open_service", "rehearsal")
-#: Variables that describe one host. An option for one of them is about the host that the role runs on.
-_ABOUT_ONE_HOST = frozenset(
-    (
-        "dsm_address",
-        "dsm_datacenter",
-        "dsm_isolate_argv",
-        "dsm_node_name",
-        "dsm_open_service_steps",
-        "dsm_serial",
-        "dsm_unisolate_argv",
-        "dsm_version_argv",
-    )
-)
 
 
 def standing_for(names: t.Iterable[str], role: str) -> list[dict[str, str]]:
@@ -122,41 +105,3 @@ def by_variable(values: t.Iterable[t.Any], given: t.Iterable[t.Mapping[str, str]
     """
     found = {one["variable"]: value for one, value in zip(given, values)}
     return _variables.evaluated(found, found)
-
-
-class Settings:
-    """Reads variables for an action: the option of the role that runs, else the variable.
-
-    :param evaluate: evaluates the templates in a variable of the task
-    """
-
-    def __init__(self, task_vars: t.Mapping[str, t.Any], evaluate: t.Callable[[t.Any], t.Any]) -> None:
-        self._task_vars, self._evaluate = task_vars, evaluate
-        self._options: t.Mapping[str, t.Any] = evaluate(task_vars.get(OPTIONS)) or {}
-
-    def has_option(self, name: str) -> bool:
-        """Whether the role that runs got the option that stands for a variable."""
-        return name in self._options
-
-    def of_play(self, names: t.Collection[str]) -> dict[str, t.Any]:
-        """Return variables of the host that the task is for, including those that the play sets."""
-        found = {}
-        for name in names:
-            with contextlib.suppress(*_variables.FAILURES):
-                if name in self._options:
-                    found[name] = self._options[name]
-                elif name in self._task_vars:
-                    found[name] = self._evaluate(self._task_vars[name])
-        return _variables.evaluated(found, names)
-
-    def of_host(self, host: str, names: t.Collection[str]) -> dict[str, t.Any]:
-        """Return variables of any host. A node of a replaced production may be no host of the inventory any more."""
-        hostvars = self._task_vars["hostvars"]
-        if host not in hostvars:
-            return {}
-        found = _variables.read(hostvars[host], names)
-        if host == self._task_vars["inventory_hostname"]:
-            # Ansible fills in the connection variables of a task, so only the inventory tells whether they are set.
-            return {**found, **self.of_play([name for name in names if name.startswith("dsm_")])}
-        about_all = [name for name in names if name in self._options and name not in _ABOUT_ONE_HOST]
-        return {**found, **self.of_play(about_all)}

@@ -9,6 +9,7 @@
 from __future__ import annotations
 
 import contextlib
+import importlib
 import re
 import typing as t
 
@@ -22,8 +23,7 @@ FAILURES = (AnsibleError, TemplateError)
 #: Variables from which others are derived
 SOURCES = ("ansible_host", "dsm_address", "dsm_backup", "dsm_audit_backup", "dsm_backup_source")
 _OURS = re.compile("(?i)dsm[_-]")
-#: ansible-core 2.16 to 2.18 return a template as it is if it refers to an undefined variable.
-_LENIENT = tuple(int(part) for part in __version__.split(".")[:2]) < (2, 19)
+_BEFORE_2_19 = tuple(int(part) for part in __version__.split(".")[:2]) < (2, 19)
 
 
 def read(known: t.Mapping[str, t.Any], names: t.Iterable[str] = SOURCES) -> dict[str, t.Any]:
@@ -59,6 +59,21 @@ def ours(known: t.Mapping[str, t.Any]) -> tuple[dict[str, t.Any], dict[str, str]
     return found, broken
 
 
+def never_templated(value: t.Any) -> t.Any:
+    """Return a copy of a value in which Ansible leaves ``{{ ... }}`` as it is."""
+    if isinstance(value, t.Mapping):
+        return {str(key): never_templated(item) for key, item in value.items()}
+    if isinstance(value, (list, tuple)):
+        return [never_templated(item) for item in value]
+    if not isinstance(value, str):
+        return value
+    if _BEFORE_2_19:
+        # Later releases deprecate this module.
+        return importlib.import_module("ansible.utils.unsafe_proxy").wrap_var(value)
+    # Only texts that are tagged as trusted are templates, and a plain copy has no tags.
+    return "".join(iter(value))
+
+
 def _plain(value: t.Any) -> t.Any:
     """Convert a value to plain types, which also evaluates templates and decrypts vaults in it."""
     if isinstance(value, t.Mapping):
@@ -68,6 +83,7 @@ def _plain(value: t.Any) -> t.Any:
     if value is None or isinstance(value, (bool, int, float)):
         return value
     text = str(value)
-    if _LENIENT and "{{" in text and not hasattr(value, "__UNSAFE__"):
+    # These releases return a template as it is if it refers to an undefined variable.
+    if _BEFORE_2_19 and "{{" in text and not hasattr(value, "__UNSAFE__"):
         raise AnsibleError(f"{text!r} refers to an undefined variable")
     return text

@@ -2,10 +2,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Every ``dsm_*`` variable that playbooks and roles read, as data. ``docs/variables.md`` is generated from it. Pure."""
+"""Every ``dsm_*`` variable that playbooks and roles read, with its default. Pure.
+
+``plugin_utils/_settings.py`` finds their values, and ``docs/variables.md`` is generated from this table.
+"""
 
 from __future__ import annotations
 
+import enum
 import typing as t
 
 ARTICLES = "https://support.fortanix.com/docs/"
@@ -13,18 +17,46 @@ ARTICLES = "https://support.fortanix.com/docs/"
 COMMAND, STEPS = "command", "steps"
 
 
+class SameAs(t.NamedTuple):
+    """A default that is the value of another variable, or of one of its keys: ``dsm_backup.cron_schedule``."""
+
+    path: str
+
+
+class Derived(t.NamedTuple):
+    """A default that the code works out where it needs it. ``text`` describes it for the documentation."""
+
+    text: str
+
+
+class Scope(enum.Enum):
+    """What counts if a task needs the value for another host than its own, besides the variable of that host."""
+
+    #: The option of a role, which wins.
+    ANY_HOST = enum.auto()
+    #: Nothing: the value describes one host, and an option is about the host that its role runs on.
+    ONE_HOST = enum.auto()
+    #: The option, and as a last resort the variable of the host that the task is for.
+    SITE = enum.auto()
+    #: As for SITE. The inventory of the store wins over the variables of a play even on the store itself.
+    STORE = enum.auto()
+
+
 class Variable(t.NamedTuple):
-    """One variable. ``default`` is the text in the documentation, ``article`` the vendor's article about the value."""
+    """One variable."""
 
     name: str
     type: str
-    default: str
+    #: a value, :class:`SameAs`, :class:`Derived`, or None if there is no default
+    default: t.Any
     meaning: str
+    #: the vendor's article about the value
     article: str = ""
     #: placeholders that a command may contain, such as ``{archive}``
     placeholders: tuple[str, ...] = ()
     #: where a command runs: on ``production``, the ``dr`` node, or the ``controller``
     runs_on: str = ""
+    scope: Scope = Scope.ANY_HOST
 
 
 _RESTORE = ("archive", "directory", "backup_id", "config", "kubeconfig", "run_id", "secrets")
@@ -34,14 +66,14 @@ VARIABLES = (
     Variable(
         "dsm_backup",
         "dict",
-        "",
+        None,
         "Section `backup` of `config.yaml`, in the format of module `backup_config`. Sets the schedule and the "
         "destination of DSM backups.",
     ),
     Variable(
         "dsm_backup_now_argv",
         COMMAND,
-        "",
+        None,
         "The vendor's command that starts a backup on a member. Must not end before the snapshot has started.",
         "fortanix-dsm-passwordless-based-backup-and-restore-using-scp-sgx",
         runs_on="production",
@@ -49,87 +81,118 @@ VARIABLES = (
     Variable(
         "dsm_apply_config_argv",
         COMMAND,
-        "",
+        None,
         "The vendor's command that applies a changed `config.yaml`. `{config}` is its path.",
         "fortanix-data-security-manager-cluster-management-quick-reference",
         ("config",),
         "production",
     ),
     Variable(
-        "dsm_confirm", "str", "", "Host that may be wiped in this run. For a move, all that leave. Set it with `-e`."
+        "dsm_confirm", "str", None, "Host that may be wiped in this run. For a move, all that leave. Set it with `-e`."
     ),
     # The cluster.
-    Variable("dsm_address", "str", "`ansible_host`", "Address of the node in the cluster network."),
-    Variable("dsm_serial", "str", "", "Serial number that the host must have. Not checked when empty."),
-    Variable("dsm_datacenter", "str", "", "Data centre of the host. Used as data centre label of the node."),
-    Variable("dsm_node_name", "str", "inventory name", "Name of the node in Kubernetes."),
     Variable(
-        "dsm_service_name", "str", "", "Host name that clients use to reach DSM. The certificates must contain it."
+        "dsm_address",
+        "str",
+        Derived("`ansible_host`"),
+        "Address of the node in the cluster network.",
+        scope=Scope.ONE_HOST,
     ),
-    Variable("dsm_service_address", "str", "from DNS", "Address of `dsm_service_name`."),
-    Variable("dsm_prefix", "int", "of the interface", "Prefix length of `dsm_address`."),
+    Variable(
+        "dsm_serial",
+        "str",
+        None,
+        "Serial number that the host must have. Not checked when empty.",
+        scope=Scope.ONE_HOST,
+    ),
+    Variable(
+        "dsm_datacenter",
+        "str",
+        None,
+        "Data centre of the host. Used as data centre label of the node.",
+        scope=Scope.ONE_HOST,
+    ),
+    Variable(
+        "dsm_node_name", "str", Derived("inventory name"), "Name of the node in Kubernetes.", scope=Scope.ONE_HOST
+    ),
+    Variable(
+        "dsm_service_name",
+        "str",
+        None,
+        "Host name that clients use to reach DSM. The certificates must contain it.",
+        scope=Scope.SITE,
+    ),
+    Variable("dsm_service_address", "str", Derived("from DNS"), "Address of `dsm_service_name`."),
+    Variable("dsm_prefix", "int", Derived("of the interface"), "Prefix length of `dsm_address`."),
     Variable(
         "dsm_config_path",
         "str",
-        "`/etc/dsm/config.yaml`",
+        "/etc/dsm/config.yaml",
         "Path of the `config.yaml` that the cluster was created with.",
     ),
     Variable(
         "dsm_appliance",
         "dict",
-        "",
+        None,
         "What differs on your appliances from what the collection assumes. "
         "`check_appliance` prints it. See [its keys](guesses.md).",
+        scope=Scope.SITE,
     ),
-    Variable("dsm_nodetool_argv", COMMAND, "", "Runs `nodetool` on a node without Kubernetes."),
-    Variable("dsm_relabel_steps", STEPS, "", "Commands that move the database of `{node}` to `{datacenter}`."),
-    Variable("dsm_kubeconfig", "str", "`/etc/kubernetes/admin.conf`", "Path of the kubeconfig on the nodes."),
+    Variable("dsm_nodetool_argv", COMMAND, None, "Runs `nodetool` on a node without Kubernetes."),
+    Variable("dsm_relabel_steps", STEPS, None, "Commands that move the database of `{node}` to `{datacenter}`."),
+    Variable(
+        "dsm_kubeconfig", "str", "/etc/kubernetes/admin.conf", "Path of the kubeconfig on the nodes.", scope=Scope.SITE
+    ),
     Variable(
         "dsm_api_ca",
         "str",
-        "the CAs of the system",
+        Derived("the CAs of the system"),
         "CA file for the certificates of the DSM API, on the controller.",
     ),
     Variable(
         "dsm_node_api_ca",
         "str",
-        "the contents of `dsm_api_ca`",
+        Derived("the contents of `dsm_api_ca`"),
         "CA file for the certificates of the DSM API, on the nodes.",
+        scope=Scope.SITE,
     ),
     Variable(
-        "dsm_join_extra_args", "list", "", "Additional arguments of the join command, for DSM releases that need them."
+        "dsm_join_extra_args",
+        "list",
+        None,
+        "Additional arguments of the join command, for DSM releases that need them.",
     ),
     Variable(
         "dsm_discover_directory",
         "str",
-        "`inventory`",
+        "inventory",
         "Directory on `dsm_control_host` to which `discover` writes the inventory.",
     ),
-    Variable("dsm_discover_output", "str", "", "File to which `discover` writes only the variables, without hosts."),
-    Variable("dsm_discover_replace", "bool", "`false`", "Whether `discover` replaces existing files that differ."),
+    Variable("dsm_discover_output", "str", None, "File to which `discover` writes only the variables, without hosts."),
+    Variable("dsm_discover_replace", "bool", False, "Whether `discover` replaces existing files that differ."),
     # Groups of the inventory.
-    Variable("dsm_nodes_group", "str", "`dsm_nodes`", "Group of the production members."),
-    Variable("dsm_dr_nodes_group", "str", "`dsm_dr_nodes`", "Group of the DR nodes."),
+    Variable("dsm_nodes_group", "str", "dsm_nodes", "Group of the production members."),
+    Variable("dsm_dr_nodes_group", "str", "dsm_dr_nodes", "Group of the DR nodes."),
     Variable(
         "dsm_spare_nodes_group",
         "str",
-        "`dsm_spare_nodes`",
+        "dsm_spare_nodes",
         "Group of the empty nodes that can join a restored cluster.",
     ),
     Variable(
-        "dsm_backup_sources_group", "str", "`dsm_backup_sources`", "Group of the hosts that DSM delivers backups to."
+        "dsm_backup_sources_group", "str", "dsm_backup_sources", "Group of the hosts that DSM delivers backups to."
     ),
-    Variable("dsm_home_nodes_group", "str", "`dsm_home_nodes`", "Group of the hosts that production returns to."),
-    Variable("dsm_store_group", "str", "`dsm_store`", "Group of the backup store."),
-    Variable("dsm_second_store_group", "str", "`dsm_second_store`", "Group of the second backup store."),
+    Variable("dsm_home_nodes_group", "str", "dsm_home_nodes", "Group of the hosts that production returns to."),
+    Variable("dsm_store_group", "str", "dsm_store", "Group of the backup store."),
+    Variable("dsm_second_store_group", "str", "dsm_second_store", "Group of the second backup store."),
     # Backups.
     Variable(
-        "dsm_audit_backup", "dict", "", "Section `auditBackup` of `config.yaml`, in the same format as `dsm_backup`."
+        "dsm_audit_backup", "dict", None, "Section `auditBackup` of `config.yaml`, in the same format as `dsm_backup`."
     ),
     Variable(
         "dsm_backup_source",
         "dict",
-        "from `dsm_backup.scp`",
+        Derived("from `dsm_backup.scp`"),
         "Directory on this host that DSM delivers backups to: `path`, and `name` (of this host), `address`, `port`, "
         "`user` and `layout`; also `host_key_file`, the public SSH host key, where it is not in `/etc/ssh`. For a "
         "[bucket](buckets.md), `bucket` and `path`.",
@@ -137,173 +200,187 @@ VARIABLES = (
     Variable(
         "dsm_bucket_credentials",
         "dict",
-        "",
+        None,
         "Credentials that can only read, by the name of the [bucket](buckets.md). Keep them in a vault.",
     ),
     Variable(
         "dsm_backup_schedule",
         "str",
-        "`dsm_backup.cron_schedule`",
+        SameAs("dsm_backup.cron_schedule"),
         "Cron schedule of the backups, in UTC. The backup of the last scheduled time must be in the store.",
     ),
     Variable(
         "dsm_backup_grace",
         "int",
-        "`3600`",
+        3600,
         "Time that a backup may take from its scheduled time until it is in the store, in seconds.",
     ),
     Variable(
         "dsm_backup_max_age",
         "int",
-        "`259200` without a schedule",
+        Derived("`259200` without a schedule"),
         "Maximum age of the newest backup, in seconds. Not checked when 0.",
     ),
     Variable(
         "dsm_backup_min_ratio",
         "float",
-        "`0`",
+        0,
         "Minimum size of the newest backup, as a fraction of the previous one. Not checked when 0.",
     ),
     Variable(
         "dsm_backup_provenance",
         "str",
-        "",
+        None,
         "`by_template` requires proof of which cluster the newest backup belongs to, from your own command or from "
         "a restore.",
     ),
-    Variable("dsm_backup_exclude", "list", "", "File names on the delivery hosts to ignore, with wildcards."),
+    Variable("dsm_backup_exclude", "list", None, "File names on the delivery hosts to ignore, with wildcards."),
     Variable(
         "dsm_backup_quiet",
         "int",
-        "`60`",
+        60,
         "A backup is considered complete once its files have not changed for this many seconds.",
     ),
     Variable(
         "dsm_backup_scheduled",
         "str",
-        "`backup`",
+        "backup",
         "Regular expression for the names of the scheduled backup jobs of DSM.",
     ),
-    Variable("dsm_backup_now", "bool", "`false`", "Whether `ship_backups` starts a backup first."),
+    Variable("dsm_backup_now", "bool", False, "Whether `ship_backups` starts a backup first."),
     Variable(
         "dsm_source_hashes",
         "bool",
-        "`true`",
+        True,
         "Whether to compute checksums of new backups on the delivery hosts, to detect damage in transit.",
     ),
     Variable(
         "dsm_source_clean_keep",
         "int",
-        "`2`",
+        2,
         "Number of newest backups that `clean_sources` always keeps on a delivery host.",
     ),
     Variable(
         "dsm_source_clean_older_than",
         "int",
-        "`0`",
+        0,
         "Minimum age of backups that `clean_sources` deletes, in seconds. Refused when 0.",
     ),
-    Variable("dsm_api_key", "str", "", "The API key of the DSM app that owns the canary keys. Keep it in a vault."),
+    Variable("dsm_api_key", "str", None, "The API key of the DSM app that owns the canary keys. Keep it in a vault."),
     Variable(
         "dsm_control_host",
         "str",
-        "`localhost`",
+        "localhost",
         "Host that isolates nodes, redirects clients, sends requests to the DSM API, and keeps the files of playbooks. "
         "In AWX, `localhost` is a container that ends with the job: set it to the store.",
     ),
-    Variable("dsm_api_host", "str", "`dsm_control_host`", "Host that sends requests to the DSM API."),
-    Variable("dsm_canary_name", "str", "`kmsops-canary`", "Name of the canary keys."),
+    Variable("dsm_api_host", "str", SameAs("dsm_control_host"), "Host that sends requests to the DSM API."),
+    Variable("dsm_canary_name", "str", "kmsops-canary", "Name of the canary keys."),
     # The store.
-    Variable("dsm_store_path", "str", "`/srv/dsm-store`", "Directory of the store."),
-    Variable("dsm_store_venv", "str", "`/opt/kmsops/store-venv`", "Python virtual environment on the store."),
+    Variable("dsm_store_path", "str", "/srv/dsm-store", "Directory of the store.", scope=Scope.STORE),
+    Variable("dsm_store_venv", "str", "/opt/kmsops/store-venv", "Python virtual environment on the store."),
     Variable(
         "dsm_store_python",
         "str",
-        "`/opt/kmsops/store-venv/bin/python3`",
+        "/opt/kmsops/store-venv/bin/python3",
         "Python interpreter on the store that has paramiko.",
+        scope=Scope.STORE,
     ),
     Variable(
         "dsm_store_wheelhouse",
         "str",
-        "",
+        None,
         "Directory with Python wheels on the controller, for a store without internet access.",
     ),
-    Variable("dsm_store_key_file", "str", "`/etc/kmsops/pull_ed25519`", "SSH private key that the store pulls with."),
+    Variable(
+        "dsm_store_key_file",
+        "str",
+        "/etc/kmsops/pull_ed25519",
+        "SSH private key that the store pulls with.",
+        scope=Scope.STORE,
+    ),
     Variable(
         "dsm_store_known_hosts",
         "str",
-        "`/etc/kmsops/known_hosts`",
+        "/etc/kmsops/known_hosts",
         "Known hosts file with the host keys of the delivery hosts.",
+        scope=Scope.STORE,
     ),
-    Variable("dsm_store_metrics", "str", "", "OpenMetrics file to write."),
+    Variable("dsm_store_metrics", "str", None, "OpenMetrics file to write."),
     Variable(
         "dsm_store_timers",
         "list",
-        "",
+        None,
         "Jobs that the store runs on systemd timers, each with `job` and `calendar` (in UTC).",
     ),
     Variable(
         "dsm_second_store_timers",
         "list",
-        "",
+        None,
         "Jobs that the second store runs, in the same format as `dsm_store_timers`.",
     ),
-    Variable("dsm_timer_on_failure", "str", "", "Systemd unit to start when a timer job fails."),
-    Variable("dsm_pull_sources", "list", "", "Delivery hosts for timer jobs. Set by role `backup_store`."),
-    Variable("dsm_drop_user", "str", "", "SFTP-only account with which DSM delivers backups directly to the store."),
-    Variable("dsm_drop_keys", "list", "", "Public SSH keys of `dsm_drop_user`."),
-    Variable("dsm_drop_path", "str", "`/srv/dsm-drop`", "Chroot directory of `dsm_drop_user`."),
-    Variable("dsm_drop_state", "str", "`present`", "`absent` removes the account `dsm_drop_user`."),
+    Variable("dsm_timer_on_failure", "str", None, "Systemd unit to start when a timer job fails."),
+    Variable("dsm_pull_sources", "list", None, "Delivery hosts for timer jobs. Set by role `backup_store`."),
+    Variable("dsm_drop_user", "str", None, "SFTP-only account with which DSM delivers backups directly to the store."),
+    Variable("dsm_drop_keys", "list", None, "Public SSH keys of `dsm_drop_user`."),
+    Variable("dsm_drop_path", "str", "/srv/dsm-drop", "Chroot directory of `dsm_drop_user`."),
+    Variable("dsm_drop_state", "str", "present", "`absent` removes the account `dsm_drop_user`."),
     Variable(
-        "dsm_cluster_id", "str", "", "ID of the cluster in the store. Required if the store holds several clusters."
+        "dsm_cluster_id",
+        "str",
+        None,
+        "ID of the cluster in the store. Required if the store holds several clusters.",
+        scope=Scope.STORE,
     ),
-    Variable("dsm_keep", "int", "`3`", "Number of newest verified copies that are always kept."),
+    Variable("dsm_keep", "int", 3, "Number of newest verified copies that are always kept."),
     Variable(
-        "dsm_keep_within", "int", "`0`", "`dsm_max_copies` deletes no backups that are younger than this, in seconds."
+        "dsm_keep_within", "int", 0, "`dsm_max_copies` deletes no backups that are younger than this, in seconds."
     ),
-    Variable("dsm_max_age", "int", "`0`", "Delete backups older than this, in seconds. No age limit when 0."),
+    Variable("dsm_max_age", "int", 0, "Delete backups older than this, in seconds. No age limit when 0."),
     Variable(
-        "dsm_max_copies", "int", "`0`", "Delete a backup once this many newer verified copies exist. No limit when 0."
+        "dsm_max_copies", "int", 0, "Delete a backup once this many newer verified copies exist. No limit when 0."
     ),
     Variable(
         "dsm_object_counts",
         "dict",
-        "",
+        None,
         "Expected number of `security_objects`, `groups`, `apps` and `accounts`. Used by `check_setup` to estimate "
         "the size of a backup.",
     ),
     Variable(
         "dsm_max_lag",
         "int",
-        "`0`",
+        0,
         "Maximum time that a second store may lag behind the first, in seconds. Not checked when 0.",
     ),
-    Variable("dsm_verify_slice", "str", "", "Share of the backups to read in each run, for example `auto/7`."),
-    Variable("dsm_required_parts", "list", "", "Parts that a backup must have besides its data, for example `config`."),
+    Variable("dsm_verify_slice", "str", None, "Share of the backups to read in each run, for example `auto/7`."),
+    Variable(
+        "dsm_required_parts", "list", None, "Parts that a backup must have besides its data, for example `config`."
+    ),
     Variable(
         "dsm_escrow_recipients",
         "list",
-        "",
+        None,
         "Certificates of the people who can decrypt the stored copy of `config.yaml`.",
     ),
     Variable(
         "dsm_secrets_bundle",
         "str",
-        "",
+        None,
         "File on the controller with the encrypted Kubernetes secrets, to store with the backups.",
     ),
-    Variable("dsm_other_store", "dict", "host of `dsm_store`", "Store that the second store replicates from."),
+    Variable("dsm_other_store", "dict", Derived("host of `dsm_store`"), "Store that the second store replicates from."),
     Variable(
         "dsm_replicate_state",
         "str",
-        "`replicated`",
+        "replicated",
         "`replicated` copies missing backups and repairs damaged ones, `repaired` only repairs.",
     ),
     # Recovery.
     Variable(
         "dsm_restore_steps",
         STEPS,
-        "",
+        None,
         "The vendor's restore procedure. It runs on the DR node. A step may have `key_error`, a regular "
         "expression for the text that it prints when the master key in the backup does not open.",
         "fortanix-dsm-restoration-guide-automated",
@@ -313,41 +390,50 @@ VARIABLES = (
     Variable(
         "dsm_secrets_path",
         "str",
-        "`/etc/dsm/secrets.yaml`",
+        "/etc/dsm/secrets.yaml",
         "Path of production's decrypted Kubernetes secrets on the DR node, which sites without SGX need. `{secrets}` "
         "in `dsm_restore_steps` is replaced with it.",
     ),
     Variable(
         "dsm_isolate_argv",
         COMMAND,
-        "",
+        None,
         "Your command that isolates the DR node from clients and production. The controller, `dsm_control_host`, the "
         "store and the spare nodes must still reach it.",
         _PORTS,
         runs_on="controller",
+        scope=Scope.ONE_HOST,
     ),
-    Variable("dsm_unisolate_argv", COMMAND, "", "Your command that lifts the isolation.", runs_on="controller"),
-    Variable("dsm_isolate_host", "str", "`dsm_control_host`", "Host on which the isolation commands run."),
+    Variable(
+        "dsm_unisolate_argv",
+        COMMAND,
+        None,
+        "Your command that lifts the isolation.",
+        runs_on="controller",
+        scope=Scope.ONE_HOST,
+    ),
+    Variable("dsm_isolate_host", "str", SameAs("dsm_control_host"), "Host on which the isolation commands run."),
     Variable(
         "dsm_open_service_steps",
         STEPS,
-        "",
+        None,
         "Your commands that redirect clients to the restored cluster.",
         "fortanix-data-security-manager-high-availability-concepts-on-prem-only",
         runs_on="controller",
+        scope=Scope.ONE_HOST,
     ),
     Variable(
         "dsm_home_service_steps",
         STEPS,
-        "`dsm_open_service_steps`",
+        SameAs("dsm_open_service_steps"),
         "Commands that redirect clients to the nodes at home.",
         runs_on="controller",
     ),
-    Variable("dsm_move_to", "str", "", "Hosts and groups that `move_production` moves to, separated by `:`."),
+    Variable("dsm_move_to", "str", None, "Hosts and groups that `move_production` moves to, separated by `:`."),
     Variable(
         "dsm_replication_steps",
         STEPS,
-        "",
+        None,
         "Commands that give the keyspaces `{copies}` copies in `{datacenter}`, and let `{node}` fetch its data.",
         placeholders=("node", "datacenter", "copies"),
         runs_on="production",
@@ -355,287 +441,297 @@ VARIABLES = (
     Variable(
         "dsm_client_host",
         "str",
-        "the store",
+        Derived("the store"),
         "Host that reaches DSM as clients do. After a recovery it checks that clients reach the service. While the "
         "store does not respond, the default is `dsm_api_host`.",
     ),
-    Variable("dsm_open_service_host", "str", "`dsm_control_host`", "Host on which `dsm_open_service_steps` run."),
-    Variable("dsm_open_service", "bool", "`false`", "Whether `fail_over` or a move redirects clients."),
+    Variable("dsm_open_service_host", "str", SameAs("dsm_control_host"), "Host on which `dsm_open_service_steps` run."),
+    Variable("dsm_open_service", "bool", False, "Whether `fail_over` or a move redirects clients."),
     Variable(
         "dsm_recovery_backup",
         "dict",
-        "`dsm_backup`",
+        SameAs("dsm_backup"),
         "Backup destination of the restored cluster, in the same format as `dsm_backup`.",
     ),
     Variable(
         "dsm_recovery_audit_backup",
         "dict",
-        "",
+        None,
         "Audit log backup of the restored cluster, in the same format as `dsm_audit_backup`.",
     ),
     Variable(
         "dsm_recovery_sources",
         "list",
-        "",
+        None,
         "The places where a restored cluster delivers its backups. Each is like `dsm_backup_source`.",
     ),
-    Variable("dsm_former_sources", "list", "", "Where a replaced production delivers. `discover` records it."),
+    Variable("dsm_former_sources", "list", None, "Where a replaced production delivers. `discover` records it."),
     Variable(
         "dsm_rehearsal_allowed",
         "bool",
-        "`false`",
+        False,
         "`true`, if rehearsals may start a working copy of the production keys on the DR node.",
     ),
-    Variable("dsm_rehearsal_host", "str", "`dsm_confirm`", "Confirms scheduled rehearsals, like `dsm_confirm`."),
+    Variable("dsm_rehearsal_host", "str", SameAs("dsm_confirm"), "Confirms scheduled rehearsals, like `dsm_confirm`."),
     # Readiness.
     Variable(
         "dsm_target_data_loss",
         "int",
-        "`259200`",
+        Derived("`259200`"),
         "Time whose data a recovery may lose, in seconds. Set it to at least the time between two backups.",
     ),
-    Variable("dsm_target_recovery_time", "int", "", "Time that a recovery may take, in seconds."),
+    Variable("dsm_target_recovery_time", "int", None, "Time that a recovery may take, in seconds."),
     Variable(
         "dsm_fail_when",
         "str",
-        "`not_ready`",
+        "not_ready",
         "Verdict from which on `report_readiness` fails: `not_ready`, `at_risk` or `never`.",
     ),
     Variable(
-        "dsm_readiness_metrics", "str", "", "OpenMetrics file (`*.prom`) that `report_readiness` writes on the store."
+        "dsm_readiness_metrics", "str", None, "OpenMetrics file (`*.prom`) that `report_readiness` writes on the store."
     ),
-    Variable("dsm_readiness_output", "str", "", "JSON file that `report_readiness` writes on the store."),
+    Variable("dsm_readiness_output", "str", None, "JSON file that `report_readiness` writes on the store."),
     Variable(
         "dsm_recovery_kit_days",
         "int",
-        "`31` once there is a kit",
+        Derived("`31` once there is a kit"),
         "Maximum age of the recovery kit in days. An older or missing one puts the cluster at risk. `0` ignores it.",
     ),
     # The recovery kit.
     Variable(
         "dsm_recovery_kit_password_file",
         "str",
-        "",
+        None,
         "File on the controller with the Ansible vault password that encrypts secrets in the recovery kit.",
     ),
     Variable(
         "dsm_recovery_kit_holders",
         "list",
-        "",
+        None,
         "Who knows the vault passwords and where they are kept. Printed on the first page of the recovery kit.",
     ),
     Variable(
-        "dsm_recovery_kit_directory", "str", "", "Directory on `dsm_control_host` that gets a copy of the recovery kit."
+        "dsm_recovery_kit_directory",
+        "str",
+        None,
+        "Directory on `dsm_control_host` that gets a copy of the recovery kit.",
     ),
-    Variable("dsm_recovery_kit_pythons", "list", "3.11 to 3.13", "Python versions that the recovery kit runs on."),
+    Variable(
+        "dsm_recovery_kit_pythons", "list", ["3.11", "3.12", "3.13"], "Python versions that the recovery kit runs on."
+    ),
     Variable(
         "dsm_recovery_kit_machines",
         "list",
-        "that of the controller",
+        Derived("that of the controller"),
         "Processor architectures that the recovery kit runs on, for example `x86_64` and `aarch64`.",
     ),
     Variable(
         "dsm_recovery_kit_wheelhouse",
         "str",
-        "",
+        None,
         "Directory with the Python wheels of the recovery kit, for a controller without a package index.",
     ),
     Variable(
         "dsm_attested",
         "list",
-        "",
+        None,
         "Answers of people to questions of `report_readiness`, each with `code`, `subject`, `by` and `at` (in UTC). An "
         "answer counts for 90 days.",
     ),
     Variable(
         "dsm_master_key_rotated_at",
         "str",
-        "",
+        None,
         "Time of the last rotation of the cluster master key, in UTC. DR nodes that joined before it are prepared "
         "again by `prepare_dr_node`.",
     ),
     # The quorum watcher.
-    Variable("dsm_watch_group", "str", "`dsm_store_group`", "Group of the hosts that `quorum_watch` runs on."),
+    Variable("dsm_watch_group", "str", SameAs("dsm_store_group"), "Group of the hosts that `quorum_watch` runs on."),
     Variable(
         "dsm_watch_references",
         "list",
-        "",
+        None,
         "Hosts that are independent of DSM, as `address:port`. Used to detect that the watching host itself is "
         "offline.",
     ),
-    Variable("dsm_watch_notify_argv", COMMAND, "", "Command with which `quorum_watch` delivers its reports."),
+    Variable("dsm_watch_notify_argv", COMMAND, None, "Command with which `quorum_watch` delivers its reports."),
     Variable(
         "dsm_watch_notify_on",
         "list",
-        "all reports",
+        Derived("all reports"),
         "Reports that this command receives: `lost` (writes fail), `regained` (writes work again), `changed` (every "
         "change, including these two), `heartbeat` (once a day without a change), `test` (once for new settings).",
     ),
-    Variable("dsm_watch_metrics", "str", "", "OpenMetrics file (`*.prom`) that `quorum_watch` writes."),
-    Variable("dsm_watch_state", "str", "`present`", "`absent` removes `quorum_watch`."),
+    Variable("dsm_watch_metrics", "str", None, "OpenMetrics file (`*.prom`) that `quorum_watch` writes."),
+    Variable("dsm_watch_state", "str", "present", "`absent` removes `quorum_watch`."),
     # For one run.
-    Variable("dsm_dr_host", "str", "", "DR node to use, if there are several."),
-    Variable("dsm_broken_node", "str", "", "Name of the node that `replace_node` replaces."),
-    Variable("dsm_new_node", "str", "", "Host that replaces `dsm_broken_node`."),
+    Variable("dsm_dr_host", "str", None, "DR node to use, if there are several."),
+    Variable("dsm_broken_node", "str", None, "Name of the node that `replace_node` replaces."),
+    Variable("dsm_new_node", "str", None, "Host that replaces `dsm_broken_node`."),
     Variable(
         "dsm_also_dead",
         "list",
-        "",
+        None,
         "Names of other nodes that are permanently lost. `replace_node` and `prepare_dr_node` do not wait for them.",
     ),
-    Variable("dsm_version_argv", COMMAND, "", "A command that prints the DSM release of an empty host."),
     Variable(
-        "dsm_rejoin_timeout", "int", "`1800`", "Time that `recover_nodes` waits for all nodes to rejoin, in seconds."
+        "dsm_version_argv",
+        COMMAND,
+        None,
+        "A command that prints the DSM release of an empty host.",
+        scope=Scope.ONE_HOST,
     ),
-    Variable("dsm_accept", "list", "", "Codes of soft refusal reasons to accept."),
+    Variable("dsm_rejoin_timeout", "int", 1800, "Time that `recover_nodes` waits for all nodes to rejoin, in seconds."),
+    Variable("dsm_accept", "list", None, "Codes of soft refusal reasons to accept."),
     Variable(
         "dsm_backup_id",
         "str",
-        "`latest`",
+        "latest",
         "Backup to restore: `latest`, exactly one by its ID, or `before:` and a time.",
     ),
     Variable(
         "dsm_tries",
         "int",
-        "all that may open",
+        Derived("all that may open"),
         "Maximum number of backups that one run tries. A golden backup is tried second in any case.",
     ),
     Variable(
         "dsm_start_timeout",
         "int",
-        "`1800`",
+        1800,
         "Time that DSM may take to start, in seconds. If it refuses requests for half of this time after a restore, "
         "although its database is up, it cannot open the master key.",
     ),
     Variable(
         "dsm_start_over",
         "bool",
-        "`false`",
+        False,
         "Whether to first wipe the recovery on the DR node, even one that was accepted. Needs `dsm_attested_by`.",
     ),
     Variable(
         "dsm_attested_by",
         "str",
-        "",
+        None,
         "Name of the person who confirms that the data of a recovery or of a former production can be wiped.",
     ),
     Variable(
         "dsm_accepted_by",
         "str",
-        "",
+        None,
         "Name of the person who accepts the restored cluster. Its backups stay disabled until then.",
     ),
     Variable(
         "dsm_fence_attested",
         "dict",
-        "",
+        None,
         "Statement that production is stopped: the person (`by`) and how this person knows (`reason`).",
     ),
-    Variable("dsm_disaster_at", "str", "", "Time of the disaster in UTC. Used to compute the recovery point."),
+    Variable("dsm_disaster_at", "str", None, "Time of the disaster in UTC. Used to compute the recovery point."),
     Variable(
         "dsm_scenario",
         "str",
-        "",
+        None,
         "What a rehearsal or recovery is for: `region_lost`, `unreachable` or `corrupted`. The report says it.",
     ),
     Variable(
         "dsm_report_directory",
         "str",
-        "",
+        None,
         "Directory on `dsm_control_host` for the HTML pages of `rehearse`, `fail_over` and `report_readiness`, "
         "and for the files of `check_appliance` and `test_dr_node`.",
     ),
     Variable(
         "dsm_evidence_key",
         "str",
-        "",
+        None,
         "Path of an SSH private key on the controller, without a passphrase. Signs the event log and reports.",
     ),
-    Variable("dsm_run_id", "str", "", "Identifier of the run in the journals and in the event log."),
-    Variable("dsm_layout", "dict", "", "Number of nodes in each data centre, for `simulate_quorum`."),
-    Variable("dsm_labelled", "bool", "`true`", "Whether the nodes in `dsm_layout` have data centre labels."),
+    Variable("dsm_run_id", "str", None, "Identifier of the run in the journals and in the event log."),
+    Variable("dsm_layout", "dict", None, "Number of nodes in each data centre, for `simulate_quorum`."),
+    Variable("dsm_labelled", "bool", Derived("`true`"), "Whether the nodes in `dsm_layout` have data centre labels."),
     # read_only_probe
-    Variable("dsm_probe_phase", "str", "", "`prepare`, `probe` or `clean`, for `read_only_probe`."),
+    Variable("dsm_probe_phase", "str", None, "`prepare`, `probe` or `clean`, for `read_only_probe`."),
     Variable(
-        "dsm_probe_address", "str", "`dsm_service_name`", "Address of the node that `read_only_probe` connects to."
+        "dsm_probe_address",
+        "str",
+        SameAs("dsm_service_name"),
+        "Address of the node that `read_only_probe` connects to.",
     ),
-    Variable("dsm_probe_port", "int", "`api_port` of `dsm_appliance`", "Port of the DSM API at `dsm_probe_address`."),
-    Variable("dsm_probe_timeout", "float", "`30`", "Time that `read_only_probe` waits for each response, in seconds."),
-    Variable("dsm_probe_api_key", "str", "`dsm_api_key`", "API key of a crypto app. Keep it in a vault."),
-    Variable("dsm_probe_user", "str", "", "An administrator of the account who logs in without SAML."),
-    Variable("dsm_probe_password", "str", "", "Password of `dsm_probe_user`. Keep it in a vault."),
-    Variable("dsm_probe_account_id", "str", "", "Account of `dsm_probe_user`, if there are several."),
-    Variable("dsm_probe_system_user", "str", "", "A system administrator who logs in without SAML."),
-    Variable("dsm_probe_system_password", "str", "", "Password of `dsm_probe_system_user`. Keep it in a vault."),
+    Variable(
+        "dsm_probe_port", "int", Derived("`api_port` of `dsm_appliance`"), "Port of the DSM API at `dsm_probe_address`."
+    ),
+    Variable("dsm_probe_timeout", "float", 30, "Time that `read_only_probe` waits for each response, in seconds."),
+    Variable("dsm_probe_api_key", "str", SameAs("dsm_api_key"), "API key of a crypto app. Keep it in a vault."),
+    Variable("dsm_probe_user", "str", None, "An administrator of the account who logs in without SAML."),
+    Variable("dsm_probe_password", "str", None, "Password of `dsm_probe_user`. Keep it in a vault."),
+    Variable("dsm_probe_account_id", "str", None, "Account of `dsm_probe_user`, if there are several."),
+    Variable("dsm_probe_system_user", "str", None, "A system administrator who logs in without SAML."),
+    Variable("dsm_probe_system_password", "str", None, "Password of `dsm_probe_system_user`. Keep it in a vault."),
     Variable(
         "dsm_probe_invite_email",
         "str",
-        "",
+        None,
         "E-mail address that `read_only_probe` may invite. DSM sends an e-mail to it.",
     ),
-    Variable("dsm_probe_opt_in", "list", "", "Operations that are disabled by default (`F7.2`, `F11`)."),
-    Variable(
-        "dsm_probe_go_on", "bool", "`false`", "Whether to continue after a write has succeeded in read-only mode."
-    ),
+    Variable("dsm_probe_opt_in", "list", None, "Operations that are disabled by default (`F7.2`, `F11`)."),
+    Variable("dsm_probe_go_on", "bool", False, "Whether to continue after a write has succeeded in read-only mode."),
     Variable(
         "dsm_probe_state_file",
         "path",
-        "`~/.kmsops/read-only-probe.json`",
+        Derived("`~/.kmsops/read-only-probe.json`"),
         "File that stores the names and IDs of the probe objects.",
     ),
-    Variable("dsm_probe_report_file", "path", "", "JSON file to which `read_only_probe` also writes its result."),
+    Variable("dsm_probe_report_file", "path", None, "JSON file to which `read_only_probe` also writes its result."),
     # AWX (awx_setup).
     Variable(
         "dsm_awx_project_url",
         "str",
-        "",
+        None,
         "Git repository with the wrappers of `awx/project` and the inventory. AWX reads both from it.",
     ),
-    Variable("dsm_awx_image", "str", "", "Address of the execution environment in a container registry."),
+    Variable("dsm_awx_image", "str", None, "Address of the execution environment in a container registry."),
     Variable(
         "dsm_awx_credentials",
         "dict",
-        "",
+        None,
         "Secrets that `awx_setup` saves in AWX: fields of its credentials `hosts` (SSH), `store`, `api`, `vault`, "
         "`git` and `awx`.",
     ),
-    Variable("dsm_awx_organization", "str", "`DSM`", "Organization in AWX that everything belongs to."),
-    Variable("dsm_awx_prefix", "str", "`DSM`", "First word of every name in AWX."),
-    Variable("dsm_awx_project_path", "str", "top", "Directory of the wrappers in `dsm_awx_project_url`."),
-    Variable("dsm_awx_inventory_path", "str", "`inventory`", "Path of the inventory in `dsm_awx_project_url`."),
-    Variable("dsm_awx_variables", "dict", "", "Additional variables of all job templates in AWX."),
+    Variable("dsm_awx_organization", "str", "DSM", "Organization in AWX that everything belongs to."),
+    Variable("dsm_awx_prefix", "str", "DSM", "First word of every name in AWX."),
+    Variable("dsm_awx_project_path", "str", Derived("top"), "Directory of the wrappers in `dsm_awx_project_url`."),
+    Variable("dsm_awx_inventory_path", "str", "inventory", "Path of the inventory in `dsm_awx_project_url`."),
+    Variable("dsm_awx_variables", "dict", None, "Additional variables of all job templates in AWX."),
     Variable(
         "dsm_awx_schedules",
         "dict",
-        "",
+        None,
         "Changed times of schedules in AWX, by their names in `awx/kit.yml`: `every`, `day` and `at`. `false` disables "
         "one.",
     ),
-    Variable("dsm_awx_time_zone", "str", "`UTC`", "Time zone of the schedules in AWX, such as `Europe/Madrid`."),
+    Variable("dsm_awx_time_zone", "str", "UTC", "Time zone of the schedules in AWX, such as `Europe/Madrid`."),
     Variable(
         "dsm_awx_notification",
         "dict",
-        "",
+        None,
         "Where AWX reports failures and approvals that wait: `type`, and the fields that AWX has for it.",
     ),
     Variable(
-        "dsm_awx_approval_timeout", "int", "`14400`", "Time that people have to answer an approval in AWX, in seconds."
+        "dsm_awx_approval_timeout", "int", 14400, "Time that people have to answer an approval in AWX, in seconds."
     ),
-    Variable("dsm_failover_ended", "str", "", "How the workflow ended. Set by the workflow in AWX."),
-    Variable(
-        "dsm_failover_complete", "bool", "`false`", "Whether clients were redirected. Set by the workflow in AWX."
-    ),
+    Variable("dsm_failover_ended", "str", None, "How the workflow ended. Set by the workflow in AWX."),
+    Variable("dsm_failover_complete", "bool", False, "Whether clients were redirected. Set by the workflow in AWX."),
     # Set by playbooks for check_inventory.
     Variable(
         "dsm_if_outdated",
         "str",
-        "",
+        None,
         "What to do if another cluster has replaced the production of the inventory: `refuse`, `follow` or `report`. "
         "Set by playbooks.",
     ),
-    Variable("dsm_needed_groups", "list", "", "Groups that must contain at least one host. Set by playbooks."),
-    Variable("dsm_needed_variables", "dict", "", "Hosts that need a variable. Set by playbooks."),
-    Variable("dsm_runs_on", "list", "", "Hosts that must remain after `--limit`. Set by playbooks."),
+    Variable("dsm_needed_groups", "list", None, "Groups that must contain at least one host. Set by playbooks."),
+    Variable("dsm_needed_variables", "dict", None, "Hosts that need a variable. Set by playbooks."),
+    Variable("dsm_runs_on", "list", None, "Hosts that must remain after `--limit`. Set by playbooks."),
 )
 #: Variables that have no useful default, by what needs them first
 NEEDED = {
@@ -664,21 +760,45 @@ Set them in the inventory, or for one run with `-e`. `check_setup` finds mistype
   to one value.
 
 """
-BY_NAME = {one.name: one for one in VARIABLES}
+BY_NAME = {variable.name: variable for variable in VARIABLES}
+
+
+def default_of(name: str) -> t.Any:
+    """Return the fixed default of a variable. If it has none, return an empty list, dictionary or text."""
+    variable = BY_NAME[name]
+    if variable.default is not None and not isinstance(variable.default, (SameAs, Derived)):
+        return variable.default
+    if variable.type in ("list", COMMAND, STEPS):
+        return []
+    return {} if variable.type == "dict" else ""
+
+
+def _documented(default: t.Any) -> str:
+    """Return a default as the page shows it."""
+    if default is None:
+        return ""
+    if isinstance(default, Derived):
+        return default.text
+    if isinstance(default, SameAs):
+        return f"`{default.path}`"
+    if isinstance(default, list):
+        return ", ".join(_documented(item) for item in default)
+    return f"`{str(default).lower()}`" if isinstance(default, bool) else f"`{default}`"
 
 
 def wanted(name: str, articles: str = ARTICLES) -> str:
-    """Say in a few words what a variable has to be set to, and where to read more."""
-    one = BY_NAME[name]
-    told = one.meaning.partition(". ")[0].rstrip(".").replace("`", "")
-    return told[0].lower() + told[1:] + (f", see {articles}{one.article}" if one.article else "")
+    """Return in a few words what a variable has to be set to, and where to read more."""
+    variable = BY_NAME[name]
+    sentence = variable.meaning.partition(". ")[0].rstrip(".").replace("`", "")
+    return sentence[0].lower() + sentence[1:] + (f", see {articles}{variable.article}" if variable.article else "")
 
 
 def page() -> str:
     """Return ``docs/variables.md``, without the variables that playbooks set."""
     rows = ["| variable | type | default | meaning |", "|---|---|---|---|"]
-    for one in sorted(VARIABLES):
-        source = f" See [the vendor's article]({ARTICLES}{one.article})." if one.article else ""
-        if "Set by" not in one.meaning:
-            rows.append(f"| `{one.name}` | {one.type} | {one.default} | {one.meaning}{source} |")
+    for variable in sorted(VARIABLES):
+        source = f" See [the vendor's article]({ARTICLES}{variable.article})." if variable.article else ""
+        if "Set by" not in variable.meaning:
+            default = _documented(variable.default)
+            rows.append(f"| `{variable.name}` | {variable.type} | {default} | {variable.meaning}{source} |")
     return _HEAD + "\n".join(rows) + "\n"

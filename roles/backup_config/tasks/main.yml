@@ -22,6 +22,7 @@
     apply: "{{ backup_config_apply }}"
     apply_argv: "{{ backup_config_apply_argv }}"
     accept: "{{ __backup_config_accept }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   register: __backup_config_set
 
 - name: Show the result

@@ -7,6 +7,11 @@
     timeout: 10
     config_path: "{{ __carry_out_config_path_of_node }}"
     version_argv: "{{ __carry_out_version_argv_of_node | default(omit, true) }}"
+    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
+    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__carry_out_node) | default(omit, true) }}"
+    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting(__carry_out_node) | default(omit, true) }}"
+    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting(__carry_out_node) | default(omit, true) }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
   delegate_to: "{{ __carry_out_node }}"
   loop: "{{ __carry_out_ask.hosts }}"
   loop_control:
@@ -15,6 +20,7 @@
   failed_when: false
   vars: &briefly
     ansible_ssh_timeout: 5
+    __dsm_skip_if_silent: true
     __dsm_reuse_seconds: "{{ __carry_out_ask.reuse | default(0) }}"
 
 # The store only reaches nodes that clients and other clusters can reach, too. The controller also reaches isolated ones.
@@ -22,8 +28,10 @@
   kmsops.fortanix_dsm.health_info:
     endpoints: "{{ __carry_out_nodes | kmsops.fortanix_dsm.dsm_endpoints(hostvars, host=__carry_out_service_name) + __carry_out_production }}"
     service_name: "{{ __carry_out_service_name | default(omit, true) }}"
+    service_port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._api_port(of_service=true) }}"
     ca_path: "{{ __carry_out_api_ca | default(omit, true) }}"
     timeout: 3
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_place) }}"
   delegate_to: "{{ __carry_out_place }}"
   loop: "{{ [__carry_out_api_host, __carry_out_store, 'localhost'] | select | unique }}"
   loop_control:

@@ -3,7 +3,10 @@
 ---
 - name: Check that the canary can be written in production
   kmsops.fortanix_dsm.canary:
-    endpoint: {address: "{{ carry_out_plan.production.address }}", host: "{{ __carry_out_service_name | default(omit, true) }}"}
+    endpoint:
+      address: "{{ carry_out_plan.production.address }}"
+      host: "{{ __carry_out_service_name | default(omit, true) }}"
+      port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._api_port }}"
     ca_path: "{{ __carry_out_api_ca }}"
     api_key: "{{ __carry_out_api_key }}"
     name: "{{ __carry_out_canary_name }}"

@@ -4,7 +4,10 @@
 # The old production and a recovery have the same canary keys. Only a new value shows which cluster clients reach.
 - name: Write a new canary value on the host
   kmsops.fortanix_dsm.canary:
-    endpoint: {address: "{{ carry_out_plan.host.address }}", host: "{{ __carry_out_service_name }}"}
+    endpoint:
+      address: "{{ carry_out_plan.host.address }}"
+      host: "{{ __carry_out_service_name }}"
+      port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._api_port }}"
     ca_path: "{{ __carry_out_api_ca }}"
     api_key: "{{ __carry_out_api_key }}"
     name: "{{ __carry_out_canary_name }}"

@@ -55,6 +55,8 @@ __carry_out_known: >-
 
 # -- the run
 __carry_out_step: "{{ carry_out_plan.next }}"
+# People accept a reason for one host and day, which only the planner can compare. Modules know bare codes.
+__carry_out_accept_in_step: "{{ carry_out_accept + __carry_out_step.waived }}"
 __carry_out_rehearses: "{{ carry_out_goal.goal == 'rehearse' }}"
 __carry_out_cleans_up: "{{ __carry_out_rehearses and not carry_out_goal.keep | default(false) }}"
 __carry_out_checks: >-
@@ -81,6 +83,7 @@ __carry_out_service:
 __carry_out_endpoint:
   address: "{{ __carry_out_step.address }}"
   host: "{{ __carry_out_service_name | default(__carry_out_step.address, true) }}"
+  port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._api_port }}"
 __carry_out_isolation:
   service_name: "{{ __carry_out_service_name }}"
   service_address: "{{ __carry_out_service_address }}"

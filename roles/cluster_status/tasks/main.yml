@@ -8,10 +8,13 @@
     ca_path: "{{ cluster_status_api_ca | default(omit, true) }}"
     api_key: "{{ cluster_status_api_key | default(omit, true) }}"
     timeout: "{{ cluster_status_timeout }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(cluster_status_api_host) }}"
   delegate_to: "{{ cluster_status_api_host }}"
   become: false
   run_once: true
   ignore_unreachable: true
+  vars:
+    __dsm_skip_if_silent: true
   failed_when: false
   register: __cluster_status_first
 
@@ -29,10 +32,12 @@
     kubeconfig: "{{ __cluster_status_member | ternary(cluster_status_kubeconfig, omit) }}"
     nodetool_argv: "{{ cluster_status_nodetool_argv }}"
     timeout: "{{ cluster_status_timeout }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   ignore_unreachable: true
   failed_when: false
   when: inventory_hostname in __cluster_status_places
   vars:
+    __dsm_skip_if_silent: true
     ansible_ssh_timeout: "{{ cluster_status_timeout }}"
   register: __cluster_status_again
 

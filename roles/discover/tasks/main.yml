@@ -15,6 +15,10 @@
     config_path: "{{ discover_config_path }}"
     thorough: false
     timeout: 20
+    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   ignore_unreachable: true
   failed_when: false
   register: __dsm_appliance_read  # noqa: var-naming[no-role-prefix]
@@ -30,7 +34,10 @@
     appliance: "{{ __discover_appliance.settings }}"
     ca_path: "{{ (discover_node_api_ca | length > 0) | ternary(discover_node_api_ca, omit) }}"
     api_host: "{{ (discover_service_name | length > 0) | ternary(discover_service_name, omit) }}"
+    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
   ignore_unreachable: true
+  vars:
+    __dsm_skip_if_silent: true
   failed_when: false
   register: __discover_cluster
 
@@ -60,6 +67,7 @@
     path: "{{ __discover_config_path }}"
     apply: false
     accept: [AUDIT_LOG_LOST, PASSWORD_EXPOSED]
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   check_mode: true
   changed_when: false
   failed_when: false
@@ -71,12 +79,17 @@
   kmsops.fortanix_dsm.cluster_info:
     kubeconfig: "{{ discover_kubeconfig }}"
     appliance: "{{ __discover_appliance.settings }}"
+    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__discover_other) | default(omit, true) }}"
+    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting(__discover_other) | default(omit, true) }}"
+    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting(__discover_other) | default(omit, true) }}"
   delegate_to: "{{ __discover_other }}"
   run_once: true
   loop: "{{ __discover_found.others }}"
   loop_control:
     loop_var: __discover_other
   ignore_unreachable: true
+  vars:
+    __dsm_skip_if_silent: true
   failed_when: false
   register: __discover_others
 

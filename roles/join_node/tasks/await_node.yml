@@ -6,13 +6,14 @@
   kmsops.fortanix_dsm.cluster_wait_for:
     kubeconfig: "{{ join_node_kubeconfig }}"
     api_address: "{{ join_node_peer }}"
-    ca_path: "{{ (join_node_node_api_ca | length > 0) | ternary(join_node_node_api_ca, omit) }}"
-    api_host: "{{ (join_node_service_name | length > 0) | ternary(join_node_service_name, omit) }}"
+    ca_path: "{{ join_node_node_api_ca | default('dsm_node_api_ca' | kmsops.fortanix_dsm._setting(join_node_member), true) | default(omit, true) }}"
+    api_host: "{{ join_node_service_name | default('dsm_service_name' | kmsops.fortanix_dsm._setting(join_node_member), true) | default(omit, true) }}"
     condition: node_object
     node: "{{ join_node_name }}"
     # Check often, because the label must be set before the database of the node starts.
     interval: 1
     timeout: "{{ __join_node_turn }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(join_node_member) }}"
   delegate_to: "{{ join_node_member }}"
   register: __join_node_appeared
   failed_when:

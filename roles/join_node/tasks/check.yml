@@ -14,12 +14,14 @@
     node_name: "{{ join_node_name }}"
     confirm: "{{ (join_node_confirm | length > 0) | ternary(join_node_confirm, omit) }}"
     expected_addresses: "{{ [join_node_address] | select | list }}"
-    expected_serial: "{{ (join_node_serial | length > 0) | ternary(join_node_serial, omit) }}"
+    expected_serial: "{{ join_node_serial | default('dsm_serial' | kmsops.fortanix_dsm._setting(join_node_host), true) | default(omit, true) }}"
     own_version: "{{ __join_node_release.stdout | default(omit, true) }}"
     cluster_version: "{{ (join_node_version | length > 0) | ternary(join_node_version, omit) }}"
     guest: "{{ join_node_guest }}"
     accept: "{{ join_node_accept }}"
     extra_args: "{{ join_node_extra_args }}"
+    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(join_node_host) }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(join_node_host) }}"
   delegate_to: "{{ join_node_host }}"
   check_mode: true
   changed_when: false

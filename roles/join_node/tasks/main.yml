@@ -33,6 +33,7 @@
         kubeconfig: "{{ join_node_kubeconfig }}"
         labels: "{{ join_node_labels | combine({join_node_name: join_node_datacenter}) }}"
         accept: "{{ join_node_accept }}"
+        appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(join_node_member) }}"
       delegate_to: "{{ join_node_member }}"
       when: join_node_datacenter | length > 0
 
@@ -53,6 +54,9 @@
         extra_args: "{{ join_node_extra_args }}"
         timeout: "{{ join_node_timeout }}"
         wait: true
+        expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting(join_node_host) | default(omit, true) }}"
+        kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(join_node_host) }}"
+        appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(join_node_host) }}"
       delegate_to: "{{ join_node_host }}"
       register: __join_node_joined
       until: __join_node_joined.state | default('') != 'awaiting_approval'
@@ -63,11 +67,12 @@
       kmsops.fortanix_dsm.cluster_wait_for:
         kubeconfig: "{{ join_node_kubeconfig }}"
         api_address: "{{ join_node_peer }}"
-        ca_path: "{{ (join_node_node_api_ca | length > 0) | ternary(join_node_node_api_ca, omit) }}"
-        api_host: "{{ (join_node_service_name | length > 0) | ternary(join_node_service_name, omit) }}"
+        ca_path: "{{ join_node_node_api_ca | default('dsm_node_api_ca' | kmsops.fortanix_dsm._setting(join_node_member), true) | default(omit, true) }}"
+        api_host: "{{ join_node_service_name | default('dsm_service_name' | kmsops.fortanix_dsm._setting(join_node_member), true) | default(omit, true) }}"
         condition: "{{ __join_node_condition }}"
         node: "{{ (__join_node_condition == 'member_ready') | ternary(join_node_name, omit) }}"
         timeout: "{{ join_node_timeout }}"
+        appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(join_node_member) }}"
       delegate_to: "{{ join_node_member }}"
       loop:
         - "{{ join_node_serving | bool | ternary('member_ready', 'ring_normal') }}"

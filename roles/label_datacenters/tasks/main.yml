@@ -21,6 +21,7 @@
     kubeconfig: "{{ label_datacenters_kubeconfig }}"
     labels: "{{ label_datacenters_labels }}"
     accept: "{{ __label_datacenters_accept }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(witnesses_member) }}"
   delegate_to: "{{ witnesses_member }}"
   check_mode: true
   changed_when: false
@@ -46,6 +47,7 @@
     kubeconfig: "{{ label_datacenters_kubeconfig }}"
     labels: "{{ label_datacenters_plan.label }}"
     accept: "{{ __label_datacenters_checked_accept }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(witnesses_member) }}"
   delegate_to: "{{ witnesses_member }}"
   when: label_datacenters_plan.label | length > 0
 

@@ -11,6 +11,7 @@
     kubeconfig: "{{ label_datacenters_kubeconfig }}"
     labels: "{{ {__label_datacenters_move.node: __label_datacenters_move.datacenter} }}"
     accept: "{{ __label_datacenters_checked_accept }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(witnesses_member) }}"
   delegate_to: "{{ witnesses_member }}"
 
 - name: Run the commands that move the database

@@ -18,13 +18,15 @@
 
 - name: Repeat what the node has reported
   kmsops.fortanix_dsm.cluster_info:
-    kubeconfig: "{{ node_state_kubeconfig | default(omit, true) }}"
-    api_address: "{{ node_state_address | default(omit, true) }}"
-    ca_path: "{{ node_state_node_api_ca | default(omit, true) }}"
-    api_host: "{{ node_state_service_name | default(omit, true) }}"
+    kubeconfig: "{{ node_state_kubeconfig | default('dsm_kubeconfig' | kmsops.fortanix_dsm._setting, true) }}"
+    api_address: "{{ node_state_address | default('dsm_address' | kmsops.fortanix_dsm._setting, true) | default(omit, true) }}"
+    ca_path: "{{ node_state_node_api_ca | default('dsm_node_api_ca' | kmsops.fortanix_dsm._setting, true) | default(omit, true) }}"
+    api_host: "{{ node_state_service_name | default('dsm_service_name' | kmsops.fortanix_dsm._setting, true) | default(omit, true) }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   ignore_unreachable: true
   failed_when: false
   vars:
+    __dsm_skip_if_silent: true
     __dsm_reuse_seconds: 60
   register: node_state_own
 

@@ -12,7 +12,10 @@
 # A recovery has the apps of production, so a key that is rejected here cannot prove one. The planner gets the result.
 - name: Try the API key in production, without writing
   kmsops.fortanix_dsm.canary:
-    endpoint: {address: "{{ witnesses_address }}", host: "{{ dsm_service_name | default(omit, true) }}"}
+    endpoint:
+      address: "{{ witnesses_address }}"
+      host: "{{ dsm_service_name | default(omit, true) }}"
+      port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._api_port }}"
     ca_path: "{{ __readiness_api_ca | default(omit, true) }}"
     api_key: "{{ dsm_api_key }}"
     name: "{{ dsm_canary_name | default('kmsops-canary', true) }}"
@@ -71,6 +74,8 @@
   delegate_to: "{{ readiness_store }}"
   failed_when: false
   ignore_unreachable: true
+  vars:
+    __dsm_skip_if_silent: true
   register: __readiness_first
 
 - name: Ask the second store, because the first one has no answer
@@ -78,6 +83,8 @@
   delegate_to: "{{ readiness_second_store | default(readiness_store, true) }}"
   failed_when: false
   ignore_unreachable: true
+  vars:
+    __dsm_skip_if_silent: true
   when:
     - __readiness_first.report is not defined
     - readiness_second_store | length > 0

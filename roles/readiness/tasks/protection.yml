@@ -18,6 +18,8 @@
   delegate_to: "{{ readiness_store }}"
   failed_when: false
   ignore_unreachable: true
+  vars:
+    __dsm_skip_if_silent: true
   register: __readiness_protection
 
 - name: Show what is done, and what is left

@@ -19,6 +19,7 @@
   kmsops.fortanix_dsm.health_info:
     endpoints: "{{ __recover_nodes_endpoints }}"
     ca_path: "{{ recover_nodes_api_ca | default(omit, true) }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(recover_nodes_api_host) }}"
   delegate_to: "{{ recover_nodes_api_host }}"
   become: false
   run_once: true
@@ -49,6 +50,10 @@
     condition: member_ready
     node: "{{ hostvars[__recover_nodes_node].dsm_node_name | default(__recover_nodes_node, true) }}"
     timeout: "{{ recover_nodes_pod_timeout }}"
+    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__recover_nodes_working | first) | default(omit, true) }}"
+    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting(__recover_nodes_working | first) | default(omit, true) }}"
+    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting(__recover_nodes_working | first) | default(omit, true) }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__recover_nodes_working | first) }}"
   delegate_to: "{{ __recover_nodes_working | first }}"
   run_once: true
   failed_when: false

@@ -54,6 +54,7 @@
         api_address: "{{ __setup_check_known.dsm_address | default(omit, true) }}"
         api_host: "{{ __setup_check_known.dsm_service_name | default(omit, true) }}"
         ca_path: "{{ __setup_check_known.dsm_node_api_ca | default(omit, true) }}"
+        appliance: "{{ __setup_check_known.dsm_appliance | default(omit, true) }}"
       failed_when: false
       when: __setup_check_is_node | bool
       register: __setup_check_cluster
@@ -91,6 +92,7 @@
         path: "{{ __setup_check_known.dsm_config_path | default('/etc/dsm/config.yaml', true) }}"
         apply: false
         accept: [AUDIT_LOG_LOST, PASSWORD_EXPOSED]
+        appliance: "{{ __setup_check_known.dsm_appliance | default(omit, true) }}"
       check_mode: true
       changed_when: false
       failed_when: false
@@ -150,6 +152,7 @@
     endpoint:
       address: "{{ (__setup_check_members | first).__setup_check_cluster.host.addresses | first }}"
       host: "{{ __setup_check_known.dsm_service_name | default(omit, true) }}"
+      port: "{{ __setup_check_known.dsm_appliance | default({}) | kmsops.fortanix_dsm._api_port }}"
     ca_path: >-
       {{ __setup_check_known.dsm_api_ca | default('', true)
          | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true)) | default(omit, true) }}

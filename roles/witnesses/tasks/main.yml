@@ -5,11 +5,12 @@
   kmsops.fortanix_dsm.cluster_info:
     kubeconfig: "{{ witnesses_kubeconfig }}"
     timeout: "{{ witnesses_timeout }}"
-    api_address: "{{ hostvars[__witnesses_member].dsm_address | default(omit, true) }}"
-    ca_path: "{{ (witnesses_node_api_ca | length > 0) | ternary(witnesses_node_api_ca, omit) }}"
-    api_host: "{{ (witnesses_service_name | length > 0) | ternary(witnesses_service_name, omit) }}"
+    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__witnesses_member) | default(omit, true) }}"
+    ca_path: "{{ witnesses_node_api_ca | default('dsm_node_api_ca' | kmsops.fortanix_dsm._setting(__witnesses_member), true) | default(omit, true) }}"
+    api_host: "{{ witnesses_service_name | default('dsm_service_name' | kmsops.fortanix_dsm._setting(__witnesses_member), true) | default(omit, true) }}"
     config_path: "{{ hostvars[__witnesses_member].dsm_config_path | default('/etc/dsm/config.yaml', true) }}"
     version_argv: "{{ hostvars[__witnesses_member].dsm_version_argv | default(omit, true) }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__witnesses_member) }}"
   delegate_to: "{{ __witnesses_member }}"
   loop: "{{ witnesses_members }}"
   loop_control:
@@ -17,6 +18,7 @@
   ignore_unreachable: true
   failed_when: false
   vars:
+    __dsm_skip_if_silent: true
     ansible_ssh_timeout: "{{ witnesses_connect_timeout }}"
     __dsm_reuse_seconds: 60
     __dsm_one_of: "{{ witnesses_one_is_enough | ternary(witnesses_members, []) }}"

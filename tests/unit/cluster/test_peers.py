@@ -13,13 +13,12 @@ from pathlib import Path
 import fake_node
 import pytest
 from ansible.errors import AnsibleConnectionFailure
+from ansible.plugins.action import ActionBase
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.action import cluster_info as plugins
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import peers
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _testimony
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._testimony import (
-    Box,
-)
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _module_action, _observation_cache
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import ObservationCache
 
 
 @pytest.fixture
@@ -28,110 +27,104 @@ def clock():
 
 
 @pytest.fixture
-def box(tmp_path, clock):
-    return Box(str(tmp_path / "box"), clock=lambda: clock[0])
+def cache(tmp_path, clock):
+    return ObservationCache(str(tmp_path / "cache"), clock=lambda: clock[0])
 
 
-def test_an_empty_box_is_testimony_of_nobody(box):
-    taken = box.take()
+def test_an_empty_cache_has_no_observations(cache):
+    taken = cache.for_guards()
     assert (taken["witnesses"], taken["ledger"]) == ({}, None)
-    assert not Path(box.directory).exists(), "looking leaves no trace"
+    assert not Path(cache.directory).exists(), "looking leaves no trace"
 
 
-def test_the_newest_word_of_a_host_counts(box, clock):
-    box.put("cluster_info", "n1", {"membership": "member"})
+def test_the_newest_word_of_a_host_counts(cache, clock):
+    cache.put("cluster_info", "n1", {"membership": "member"})
     clock[0] += 5
-    box.put("cluster_info", "n1", {"membership": "none"})
-    box.put("cluster_info", "n2", {"membership": "member"})
-    witnesses = box.take()["witnesses"]
+    cache.put("cluster_info", "n1", {"membership": "none"})
+    cache.put("cluster_info", "n2", {"membership": "member"})
+    witnesses = cache.for_guards()["witnesses"]
     assert witnesses["n1"] == {"membership": "none", "outdated": False}
     assert sorted(witnesses) == ["n1", "n2"]
 
 
-def test_what_a_host_said_before_the_last_change_is_marked(box, clock):
-    box.put("cluster_info", "n1", fake_node.witness("n1", "f", ["n1"]))
+def test_what_a_host_said_before_the_last_change_is_marked(cache, clock):
+    cache.put("cluster_info", "n1", fake_node.witness("n1", "f", ["n1"]))
     clock[0] += 1
-    box.note_change()
+    cache.note_change()
     clock[0] += 1
-    box.put("cluster_info", "n2", fake_node.witness("n2", "f", ["n1", "n2"]))
-    heard = peers.read(box.take())
+    cache.put("cluster_info", "n2", fake_node.witness("n2", "f", ["n1", "n2"]))
+    heard = peers.read(cache.for_guards())
     assert {witness.host: witness.outdated for witness in heard.witnesses} == {"n1": True, "n2": False}
 
 
-def test_what_is_older_than_two_minutes_counts_no_more(box, clock):
-    box.put("cluster_info", "n1", {})
-    box.put("ledger", "store", {"folded": {}})
+def test_what_is_older_than_two_minutes_counts_no_more(cache, clock):
+    cache.put("cluster_info", "n1", {})
+    cache.put("ledger", "store", {"folded": {}})
     clock[0] += 120.0
-    assert list(box.take()["witnesses"]) == ["n1"]
+    assert list(cache.for_guards()["witnesses"]) == ["n1"]
     clock[0] += 0.1
-    assert (box.take()["witnesses"], box.take()["ledger"]) == ({}, None)
+    assert (cache.for_guards()["witnesses"], cache.for_guards()["ledger"]) == ({}, None)
 
 
-def test_what_comes_from_the_future_counts_not(box, clock):
-    box.put("cluster_info", "n1", {})
+def test_what_comes_from_the_future_counts_not(cache, clock):
+    cache.put("cluster_info", "n1", {})
     clock[0] -= 1
-    assert box.take()["witnesses"] == {}
+    assert cache.for_guards()["witnesses"] == {}
 
 
-def test_the_last_ledger_counts(box, clock):
-    box.put("ledger", "store", {"head": 1})
+def test_the_last_ledger_counts(cache, clock):
+    cache.put("ledger", "store", {"head": 1})
     clock[0] += 1
-    box.put("ledger", "store2", {"head": 2})
-    assert box.take()["ledger"] == {"head": 2}
+    cache.put("ledger", "store2", {"head": 2})
+    assert cache.for_guards()["ledger"] == {"head": 2}
 
 
-def test_a_plan_gets_the_last_word_of_each_host_since_the_last_change(box, clock):
-    box.put("backup_info", "store", {"backups": []})
-    box.note_change()
+def test_a_plan_gets_the_last_word_of_each_host_since_the_last_change(cache, clock):
+    cache.put("backup_info", "store", {"backups": []})
+    cache.note_change()
     for host in ("n1", "n2"):
         clock[0] += 1
-        box.put("cluster_info", host, {"membership": "member"})
-        box.note_silence("n3", "timed out")
+        cache.put("cluster_info", host, {"membership": "member"})
+        cache.note_silence("n3", "timed out")
     clock[0] += 1
-    box.note_silence("n1", "timed out")
-    box.put("failed", "n2", {"msg": "no Python"})
-    box.put("cluster_info", "n3", {"membership": "none"})
-    told = box.told()
-    assert told["silent"] == {"n1": {}, "n2": {"msg": "no Python"}}
-    assert (told["cluster_info"], told["backup_info"]) == ({"n3": {"membership": "none"}}, {})
+    cache.note_silence("n1", "timed out")
+    cache.put("failed", "n2", {"msg": "no Python"})
+    cache.put("cluster_info", "n3", {"membership": "none"})
+    observations = cache.for_plans()
+    assert observations["silent"] == {"n1": {}, "n2": {"msg": "no Python"}}
+    assert (observations["cluster_info"], observations["backup_info"]) == ({"n3": {"membership": "none"}}, {})
 
 
-def test_objects_of_ansible_in_a_result_do_not_stop_a_run(box):
+def test_objects_of_ansible_in_a_result_do_not_stop_a_run(cache):
     """Since ansible-core 2.19, failed tasks have their error as an object."""
-    box.put("backup_ship", "store1", {"failed": True, "error": ValueError("no deliveries")})
-    assert box.recall("backup_ship", "store1", None, 10)["error"] == "no deliveries"
+    cache.put("backup_ship", "store1", {"failed": True, "error": ValueError("no deliveries")})
+    assert cache.recall("backup_ship", "store1", None, 10)["error"] == "no deliveries"
 
 
-def test_nobody_else_can_look_into_the_box(box):
-    box.put("cluster_info", "n1", {})
-    assert stat.S_IMODE(Path(box.directory).stat().st_mode) == 0o700
-    for path in Path(box.directory).iterdir():
+def test_nobody_else_can_look_into_the_cache(cache):
+    cache.put("cluster_info", "n1", {})
+    assert stat.S_IMODE(Path(cache.directory).stat().st_mode) == 0o700
+    for path in Path(cache.directory).iterdir():
         assert stat.S_IMODE(path.stat().st_mode) == 0o600, path
 
 
 def _put(directory, host):
-    Box(directory).put("cluster_info", host, {"membership": "member"})
+    ObservationCache(directory).put("cluster_info", host, {"membership": "member"})
 
 
 def test_workers_that_testify_at_once_are_all_heard(tmp_path):
-    directory = str(tmp_path / "box")
+    directory = str(tmp_path / "cache")
     context = multiprocessing.get_context("fork")
     workers = [context.Process(target=_put, args=(directory, f"n{index}")) for index in range(8)]
     for worker in workers:
         worker.start()
     for worker in workers:
         worker.join()
-    assert len(Box(directory).take()["witnesses"]) == 8
+    assert len(ObservationCache(directory).for_guards()["witnesses"]) == 8
 
 
 class Task:
     """The attributes of a task that an action plugin reads."""
-
-    ignore_unreachable = False
-    path = "/home/ada/site.yml"
-
-    def get_path(self):
-        return f"{self.path}:7"
 
     def __init__(self, args, delegate_to=None, async_val=0, check_mode=False):
         self.args, self.delegate_to, self.async_val, self.check_mode = args, delegate_to, async_val, check_mode
@@ -140,8 +133,8 @@ class Task:
 @pytest.fixture
 def action(monkeypatch, tmp_path):
     """A function that runs an action plugin. It returns the result and the options of each module call."""
-    monkeypatch.setattr(_testimony.C, "DEFAULT_LOCAL_TMP", str(tmp_path))
-    monkeypatch.setattr(plugins.ActionBase, "run", lambda self, tmp=None, task_vars=None: {})
+    monkeypatch.setattr(_observation_cache.C, "DEFAULT_LOCAL_TMP", str(tmp_path))
+    monkeypatch.setattr(ActionBase, "run", lambda self, tmp=None, task_vars=None: {})
 
     def run(module, task, answer, task_vars=()):
         plugin = object.__new__(plugins.ActionModule)
@@ -162,7 +155,7 @@ def action(monkeypatch, tmp_path):
     return run
 
 
-REUSE = {plugins.REUSE: 60}
+REUSE = {_module_action.REUSE: 60}
 
 
 def test_a_member_is_asked_once_until_a_cluster_changes(action):
@@ -195,7 +188,7 @@ def test_a_host_that_was_silent_a_moment_ago_is_not_asked_again(action, monkeypa
     answer, seen = ask({"membership": "member"})
     assert (answer["skipped"], seen) == (True, []) and answer["msg"] == "no response (SSH timed out)"
     now = time.monotonic() + 61
-    monkeypatch.setattr(_testimony.Box.__init__, "__defaults__", (None, lambda: now))
+    monkeypatch.setattr(_observation_cache.ObservationCache.__init__, "__defaults__", (None, lambda: now))
     assert ask({"membership": "member"})[0]["membership"] == "member"
 
 
@@ -203,7 +196,7 @@ def test_other_members_are_not_asked_where_one_healthy_member_is_enough(action):
     healthy = {"membership": "member", "cluster": {"state": "full"}}
 
     def ask(host, answer, hosts=("n1", "n2", "n3")):
-        task_vars = {**REUSE, plugins.ONE_OF: list(hosts)}
+        task_vars = {**REUSE, _module_action.ONE_OF: list(hosts)}
         return action("cluster_info", Task({}, delegate_to=host), answer, task_vars)
 
     assert len(ask("n1", {"membership": "member", "cluster": {"state": "read_only"}})[1]) == 1
@@ -265,20 +258,19 @@ def test_the_event_log_is_read_again_after_another_module_has_worked_on_the_stor
     assert (reads(), reads()) == (1, 0)
 
 
-def test_a_host_that_may_be_silent_is_skipped_only_by_the_tasks_of_this_collection(action):
+def test_a_host_that_may_be_silent_is_skipped_only_by_a_task_that_asks_for_it(action):
     """In a user's playbook the host counts as unreachable, as Ansible documents ``ignore_unreachable``."""
     silent, task = AnsibleConnectionFailure("ssh: connect to host n1 port 22: Connection refused"), Task({})
-    task.delegate_to, task.ignore_unreachable = "n1", True
+    task.delegate_to = "n1"
     with pytest.raises(AnsibleConnectionFailure):
         action("cluster_info", task, silent, {})
-    task.path = f"{plugins._ROOT}/roles/witnesses/tasks/ask.yml"
-    answer, _seen = action("cluster_info", task, silent, {})
+    answer, _seen = action("cluster_info", task, silent, {_module_action.SKIP_SILENT: True})
     assert (answer["skipped"], answer["no_response"]) == (True, "n1") and answer["msg"] == "no response (SSH refused)"
 
 
-def test_what_the_plan_accepted_for_its_step_counts_only_for_the_tasks_of_this_collection(action):
-    Box().put("plan", "", {"do": "remove", "waived": ["BELOW_MINIMUM"]})
+def test_a_module_gets_no_setting_that_its_task_does_not_pass(action):
+    ObservationCache().put("plan", "", {"do": "remove", "waived": ["BELOW_MINIMUM"]})
+    known = {"dsm_serial": "S1", "dsm_kubeconfig": "/root/admin.conf"}
     task = Task({"accept": ["NODE_UNKNOWN"]})
-    assert action("cluster_remove", task, {})[1][0]["module_args"]["accept"] == ["NODE_UNKNOWN"]
-    task.path = f"{plugins._ROOT}/roles/carry_out/tasks/steps/remove.yml"
-    assert action("cluster_remove", task, {})[1][0]["module_args"]["accept"] == ["NODE_UNKNOWN", "BELOW_MINIMUM"]
+    _result, (call,) = action("cluster_join", task, {}, {**known, "hostvars": {"alias": known}})
+    assert call["module_args"] == {"accept": ["NODE_UNKNOWN"]}

@@ -90,7 +90,7 @@ def test_no_variable_is_read_without_the_option_that_stands_for_it() -> None:
     found = set()
     for path in files:
         for template in re.findall(r"(?s)\{\{.*?\}\}", path.read_text(encoding="utf-8")):
-            read = set(re.findall(r"(?<![\w.])dsm_\w+", template)) & variables
+            read = set(re.findall(r"(?<![\w.'])dsm_\w+", template)) & variables
             found |= {name for name in read if f"__dsm_options.{name}" not in template}
     passed_by_steps = {"dsm_backup_max_age", "dsm_cluster_id", "dsm_node_name"}
     read_by_the_planner = {"dsm_second_store_group"}

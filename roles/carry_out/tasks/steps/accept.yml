@@ -19,6 +19,7 @@
     backup: {state: absent}
     audit_backup: {state: absent}
     apply: false
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   when: not __carry_out_step.declares
 
 - name: Record who accepted the cluster
@@ -29,4 +30,5 @@
 - name: Label the nodes of the cluster with its generation
   kmsops.fortanix_dsm.generation_label:
     generations: "{{ carry_out_log.folded.generations | default([{'fingerprint': __carry_out_step.cluster, 'generation': __carry_out_step.what}]) }}"
+    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
   delegate_to: "{{ __carry_out_step.host }}"

@@ -17,7 +17,10 @@
     forbidden_paths: "{{ carry_out_forbidden_paths }}"
     purpose: "{{ (__carry_out_step.what == 'rehearsal') | ternary('drill', 'recovery') }}"
     run_id: "{{ __carry_out_run }}"
-    accept: "{{ carry_out_accept }}"
+    accept: "{{ __carry_out_accept_in_step }}"
+    expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   register: __carry_out_created
 
 - name: Record the new cluster
@@ -32,5 +35,10 @@
   kmsops.fortanix_dsm.cluster_wait_for:
     condition: started
     timeout: "{{ carry_out_prove_timeout }}"
+    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
+    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   failed_when: false
   when: __carry_out_step.release | length == 0

@@ -16,6 +16,7 @@
     apply: false
     # The task before has judged these settings.
     accept: [AUDIT_AMONG_BACKUPS]
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_member) }}"
   delegate_to: "{{ __carry_out_member }}"
   loop: "{{ __carry_out_step.others }}"
   loop_control:

@@ -18,11 +18,12 @@
     join_node_guest: "{{ __carry_out_step.do == 'visit' }}"
     join_node_serving: "{{ carry_out_goal.goal != 'move' }}"
     join_node_timeout: "{{ carry_out_join_timeout }}"
-    join_node_accept: "{{ carry_out_accept }}"
+    join_node_accept: "{{ __carry_out_accept_in_step }}"
 
 - name: Label the node as a member that stays
   kmsops.fortanix_dsm.generation_label:
     adopted: ["{{ __carry_out_step.node }}"]
+    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.member) }}"
   delegate_to: "{{ __carry_out_step.member }}"
   when: __carry_out_step.do == 'join'
 

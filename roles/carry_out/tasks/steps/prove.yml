@@ -10,6 +10,11 @@
   kmsops.fortanix_dsm.cluster_wait_for:
     condition: health_all
     timeout: "{{ carry_out_prove_timeout }}"
+    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
+    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
 
 - name: Record the phase
   ansible.builtin.import_tasks: ../record.yml

@@ -48,7 +48,9 @@
   kmsops.fortanix_dsm.health_info:
     endpoints: []
     service_name: "{{ __carry_out_service_name }}"
+    service_port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._api_port(of_service=true) }}"
     timeout: 3
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_api_host) }}"
   delegate_to: "{{ __carry_out_api_host }}"
   become: false
   when:
@@ -71,10 +73,13 @@
     endpoints: ["{{ __carry_out_service | combine({'name': __carry_out_service_name | default('the service', true)}) }}"]
     ca_path: "{{ __carry_out_api_ca | default(omit, true) }}"
     timeout: 3
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_client_host) }}"
   delegate_to: "{{ __carry_out_client_host }}"
   become: false
   failed_when: false
   ignore_unreachable: true
+  vars:
+    __dsm_skip_if_silent: true
   register: __carry_out_outside
   until: __carry_out_outside.endpoints | default([]) | rejectattr('state', 'in', ['unreachable', 'down']) | list | length > 0
   retries: "{{ carry_out_timeout | int // 10 }}"

@@ -8,7 +8,10 @@
     confirm: "{{ __carry_out_step.member_node }}"
     minimum_size: "{{ __dsm_options.carry_out_minimum_size | default(__carry_out_step.minimum_size) | default(carry_out_minimum_size, true) }}"
     timeout: "{{ carry_out_remove_timeout }}"
-    accept: "{{ carry_out_accept }}"
+    accept: "{{ __carry_out_accept_in_step }}"
+    expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting(__carry_out_step.member) | default(omit, true) }}"
+    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.member) }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_step.member) }}"
   delegate_to: "{{ __carry_out_step.member }}"
   register: __carry_out_removed
   failed_when:

@@ -4,4 +4,6 @@
 - name: Repair all copies of the data
   kmsops.fortanix_dsm.cluster_copies:
     repair: true
+    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.member) }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_step.member) }}"
   delegate_to: "{{ __carry_out_step.member }}"

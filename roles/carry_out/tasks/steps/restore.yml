@@ -28,7 +28,13 @@
     health_timeout: "{{ __carry_out_start_timeout }}"
     run_id: "{{ __carry_out_run }}"
     # The planner has chosen the backup, going by all records.
-    accept: "{{ carry_out_accept + ['JOIN_UNKNOWN', 'LEDGER_MISSING', 'OLDER_THAN_JOIN', 'PLATFORM', 'UNVERIFIED', 'VERSION'] }}"
+    accept: "{{ __carry_out_accept_in_step + ['JOIN_UNKNOWN', 'LEDGER_MISSING', 'OLDER_THAN_JOIN', 'PLATFORM', 'UNVERIFIED', 'VERSION'] }}"
+    expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
+    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   register: __carry_out_restored
   # If the master key does not open, the next plan begins with another backup.
   failed_when:

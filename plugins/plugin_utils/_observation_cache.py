@@ -40,37 +40,37 @@ _FOR_PLANS = (
 )
 
 
-class Box:
+class ObservationCache:
     """The stored results, which all workers of an Ansible process share. Ages are measured with the monotonic clock."""
 
     def __init__(self, directory: str | None = None, clock: t.Callable[[], float] = time.monotonic) -> None:
-        self.directory = directory or os.path.join(C.DEFAULT_LOCAL_TMP, "kmsops_testimony")
+        self.directory = directory or os.path.join(C.DEFAULT_LOCAL_TMP, "kmsops_observations")
         self._clock = clock
 
-    def put(self, kind: str, host: str, result: dict[str, t.Any], asked: str = "") -> None:
+    def put(self, kind: str, host: str, result: dict[str, t.Any], question: str = "") -> None:
         """Store a result. It replaces an older one of the same kind and host.
 
         :param kind: name of the module
         :param host: inventory name of the host that the module ran on
-        :param asked: the arguments of the module
+        :param question: the arguments of the module
         """
         known = self.last(kind, host)
         kept = {name: known[name] for name in _OPTIONAL if known.get(name) is not None and result.get(name) is None}
-        self._write(kind, host, result={**result, **kept}, asked=asked)
+        self._write(kind, host, result={**result, **kept}, question=question)
 
     def last(self, kind: str, host: str) -> dict[str, t.Any]:
         """Return the last result, however old it is, or an empty one."""
         return dict((self._read(kind, host) or {}).get("result") or {})
 
-    def recall(self, kind: str, host: str, asked: str | None, max_age: float) -> dict[str, t.Any] | None:
+    def recall(self, kind: str, host: str, question: str | None, max_age: float) -> dict[str, t.Any] | None:
         """Return a result that is at most ``max_age`` seconds old and newer than the last change.
 
-        :param asked: the arguments that the module must have had; any if None
+        :param question: the arguments that the module must have had; any if None
         """
-        said = self._read(kind, host)
-        if said is None or asked not in (None, said.get("asked")) or self._clock() - said["at"] > max_age:
+        report = self._read(kind, host)
+        if report is None or question not in (None, report.get("question")) or self._clock() - report["at"] > max_age:
             return None
-        return dict(said["result"]) if said["at"] > max(self._changed(), self._changed(host)) else None
+        return dict(report["result"]) if report["at"] > max(self._changed(), self._changed(host)) else None
 
     def note_change(self, store: str = "") -> None:
         """Note that a cluster or a store may have changed, so that earlier results count as outdated."""
@@ -85,8 +85,9 @@ class Box:
 
     def silence(self, host: str, max_age: float) -> str | None:
         """Return why a host was unreachable; None if that is more than ``max_age`` seconds ago, or it has responded."""
-        silent, said = self._read("silent", host), self._read("cluster_info", host)
-        if silent is None or (said is not None and said["at"] >= silent["at"]):
+        silent = self._read("silent", host)
+        report = self._read("cluster_info", host)
+        if silent is None or (report is not None and report["at"] >= silent["at"]):
             return None
         return str(silent["why"]) if self._clock() - silent["at"] <= max_age else None
 
@@ -108,7 +109,7 @@ class Box:
             json.dump({"kind": kind, "host": host, "at": self._clock(), **more}, handle, default=str)
         os.replace(handle.name, self._path(kind, host))
 
-    def take(self) -> dict[str, t.Any]:
+    def for_guards(self) -> dict[str, t.Any]:
         """Return the option ``testimony``, with the valid results. ``outdated``: older than the last change."""
         changed = self._changed()
         found: dict[str, t.Any] = {"witnesses": {}, "health": {}, "ledger": None, "planned": self.last("plan", "")}
@@ -123,7 +124,7 @@ class Box:
                 found["witnesses"][entry["host"]] = dict(entry["result"], outdated=changed >= entry["at"])
         return found
 
-    def told(self, going_on: bool = False) -> dict[str, dict[str, t.Any]]:
+    def for_plans(self, going_on: bool = False) -> dict[str, dict[str, t.Any]]:
         """Return the last results by module and host, if they are newer than the last change of a cluster.
 
         ``silent`` has the hosts that did not respond or could not run ``cluster_info``, each with the ``msg`` if known.
@@ -140,7 +141,8 @@ class Box:
                 if entry["kind"] == "cluster_info":
                     found["silent"].pop(entry["host"], None)
                 continue
-            host, kind = entry["host"], "silent" if entry["kind"] == "failed" else entry["kind"]
+            host = entry["host"]
+            kind = "silent" if entry["kind"] == "failed" else entry["kind"]
             if kind in ("silent", "cluster_info"):
                 found["silent"].pop(host, None)
                 found["cluster_info"].pop(host, None)
@@ -151,4 +153,4 @@ class Box:
     def _entries(self) -> list[dict[str, t.Any]]:
         """Return all entries, the oldest first."""
         found = [json.loads(path.read_bytes()) for path in pathlib.Path(self.directory).glob("*.json")]
-        return sorted(found, key=lambda one: float(one["at"]))
+        return sorted(found, key=lambda entry: float(entry["at"]))

@@ -1,0 +1,51 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""No action adds settings to a task. So each task has to pass those that its module needs on a site that differs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+import yaml
+from module_docs import COLLECTION, ROOT, action_groups, documents
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._module_table import MODULES, Kind
+
+FILES = [*ROOT.glob("roles/*/tasks/**/*.yml"), *ROOT.glob("playbooks/*.yml"), *ROOT.glob("playbooks/private/*.yml")]
+INNER = ("tasks", "pre_tasks", "post_tasks", "block", "rescue", "always")
+
+
+def flattened(entries: list[dict[str, Any]], ignores_unreachable: bool = False) -> Iterator[dict[str, Any]]:
+    """Yield all tasks, each with the ``ignore_unreachable`` that it inherits from its blocks."""
+    for entry in entries:
+        task = {"ignore_unreachable": ignores_unreachable, **entry}
+        yield task
+        for key in INNER:
+            yield from flattened(task.get(key) or [], task["ignore_unreachable"])
+
+
+TASKS = [task for path in FILES for task in flattened(yaml.safe_load(path.read_text("utf-8")))]
+
+
+def tasks_of(module: str) -> list[dict[str, Any]]:
+    return [task for task in TASKS if f"{COLLECTION}.{module}" in task]
+
+
+@pytest.mark.parametrize("module", action_groups()["dsm_node"])
+def test_a_task_on_a_node_passes_the_settings_of_that_node(module: str) -> None:
+    needed = {"appliance", "kubeconfig", "expected_serial"} & set(documents()[module]["doc"]["options"])
+    if MODULES[module].gets_api_ca:
+        needed |= {"api_address", "api_host", "ca_path"}
+    assert tasks_of(module)
+    for task in tasks_of(module):
+        assert needed <= set(task[f"{COLLECTION}.{module}"]), task["name"]
+
+
+def test_a_report_that_may_be_missing_is_skipped_and_no_other() -> None:
+    reporting = [module for module, handling in MODULES.items() if handling.kind is Kind.REPORTS]
+    for module in reporting:
+        for task in tasks_of(module):
+            skips = task.get("vars", {}).get("__dsm_skip_if_silent", False)
+            assert skips == task["ignore_unreachable"], task["name"]
