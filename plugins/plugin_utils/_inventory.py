@@ -315,12 +315,7 @@ def inventory_problems(
     **more: t.Any,
 ) -> list[dict[str, t.Any]]:
     """Return the problems of the inventory as plain objects."""
-    known: dict[str, dict[str, t.Any]] = {}
-    for variable, names in (variables or {}).items():
-        for host in {member for name in names for member in groups.get(name) or (name,) if member in (hostvars or {})}:
-            known.setdefault(host, {})[variable] = derived.value(
-                variable, host, _variables.read((hostvars or {})[host], {variable, *_variables.SOURCES})
-            )
+    known = _required_values(groups, variables or {}, hostvars or {})
     compared = (str(more.get("production") or ""), *more.get("set_aside", ()))
     more["identities"] = identities(hostvars or {}, groups, compared)
     more.update(variables=variables, hostvars=known)
@@ -330,6 +325,27 @@ def inventory_problems(
         hosts = [host for group in (*compared, *needed) for host in groups.get(group) or ()]
         found += _wrong_values({host: hostvars[host] for host in dict.fromkeys(hosts)}, groups.get("all") or ())
     return [reason.as_dict() for reason in found]
+
+
+def _required_values(
+    groups: t.Mapping[str, t.Sequence[str]],
+    required: t.Mapping[str, t.Iterable[str]],
+    hostvars: t.Mapping[str, t.Mapping[str, t.Any]],
+) -> dict[str, dict[str, t.Any]]:
+    """Return for each host the given or derived values of the variables that it needs.
+
+    :param required: for each variable the groups and hosts that need it
+    """
+    found: dict[str, dict[str, t.Any]] = {}
+    for variable, names in required.items():
+        hosts: set[str] = set()
+        for name in names:
+            hosts.update(groups.get(name) or [name])
+        for host in hosts:
+            if host in hostvars:
+                given = _variables.read(hostvars[host], {variable, *_variables.SOURCES})
+                found.setdefault(host, {})[variable] = derived.value(variable, host, given)
+    return found
 
 
 def _wrong_values(hosts: t.Mapping[str, t.Mapping[str, t.Any]], names: t.Iterable[str]) -> list[Reason]:

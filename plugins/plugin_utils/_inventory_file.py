@@ -171,14 +171,14 @@ def _prove(before: str, after: str, changed: Wanted, order: t.Iterable[str]) -> 
     known = {host: given for group in order for host, given in expected[group]["hosts"].items()}
     for group, hosts in changed.items():
         own = expected[group].get("hosts") or {}
-        expected[group]["hosts"] = {
-            host: _plain(yaml.compose(discovery.host_text(host, given)))[host]
-            if given
-            else own.get(host, known.get(host))
-            for host, given in hosts.items()
-        }
-    for group in (*expected.values(), *found.values()):
-        group["hosts"] = group.get("hosts") or {}
+        expected[group]["hosts"] = {}
+        for host, given in hosts.items():
+            if given:
+                expected[group]["hosts"].update(_plain(yaml.compose(discovery.host_text(host, given))))
+            else:
+                expected[group]["hosts"][host] = own.get(host, known.get(host))
+    for content in (*expected.values(), *found.values()):
+        content["hosts"] = content.get("hosts") or {}
     if expected != found:
         raise Unkept("its groups cannot be changed without changing other parts")
 
@@ -209,7 +209,7 @@ def _plain(node: yaml.Node | None) -> t.Any:
 
 def _sections(text: str, lines: t.Sequence[str]) -> dict[str, Section]:
     _children(text)
-    root = yaml.compose(text)
+    root: t.Any = yaml.compose(text)
     children = _value(_value(root, "all"), "children")
     found = {}
     for group, content in children.value:
@@ -223,8 +223,9 @@ def _value(node: yaml.Node, key: str) -> yaml.Node:
     return next(value for name, value in node.value if name.value == key)
 
 
-def _section(name: yaml.Node, hosts: yaml.Node, text: str, lines: t.Sequence[str]) -> Section:
-    start, column = name.start_mark.line, name.start_mark.column
+def _section(name: yaml.Node, hosts: t.Any, text: str, lines: t.Sequence[str]) -> Section:
+    start = name.start_mark.line
+    column = name.start_mark.column
     pairs = hosts.value if isinstance(hosts, yaml.MappingNode) else []
     if not pairs or hosts.flow_style:
         own = {
