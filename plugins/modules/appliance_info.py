@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: appliance_info
-short_description: Gather what shows how a Fortanix DSM appliance works
+short_description: (Private) Gather what shows how a Fortanix DSM appliance works
 version_added: 0.3.0
 description:
   - Reads names of files, the help of C(sdkms-cluster), pods, the output of C(nodetool), ports and certificates, for the

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_create
-short_description: Create a Fortanix DSM cluster on an isolated DR node
+short_description: (Building block) Create a Fortanix DSM cluster on an isolated DR node
 version_added: 0.1.0
 description:
   - Runs on the DR node. Refuses if the node is a member of a cluster, contains state of another run, is not declared

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_join
-short_description: Join a node to a Fortanix DSM cluster
+short_description: (Building block) Join a node to a Fortanix DSM cluster
 version_added: 0.1.0
 description:
   - Runs on the joining node. A clean node joins, a member of this cluster is not changed, and a member of another

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_remove
-short_description: Remove a node from a Fortanix DSM cluster
+short_description: (Building block) Remove a node from a Fortanix DSM cluster
 version_added: 0.1.0
 description:
   - Runs on one of the remaining nodes. Refuses unless the remaining nodes that are up have the quorum of the cluster

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_reset
-short_description: Reset (wipe) a Fortanix DSM node that is not part of the production cluster
+short_description: (Building block) Reset (wipe) a Fortanix DSM node that is not part of the production cluster
 version_added: 0.1.0
 description:
   - Runs on the node to be wiped. A clean node is not changed. Otherwise the reset is refused unless the conditions of

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: join_token
-short_description: Create or delete join tokens of a Fortanix DSM cluster
+short_description: (Building block) Create or delete join tokens of a Fortanix DSM cluster
 version_added: 0.1.0
 description:
   - Runs on a member. Returns an existing token that is valid for long enough, or creates a new one and marks it as

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: restore
-short_description: Restore a backup onto the cluster of a DR node
+short_description: (Building block) Restore a backup onto the cluster of a DR node
 version_added: 0.1.0
 description:
   - Selects the first candidate without a reason against it, and runs your restore commands for it in order, each as a

@@ -3,7 +3,7 @@
 ---
 argument_specs:
   main:
-    short_description: Carry out the plan that leads to a goal
+    short_description: (Private) Carry out the plan that leads to a goal
     description: Observes, plans and carries out the next step, until nothing is missing.
     version_added: 0.2.0
     author:

@@ -92,7 +92,7 @@ argument_specs:
         default: false
       dr_restore_service_name: {type: str, description: Taken from C(dsm_service_name).}
       dr_restore_service_address: {type: str, description: Taken from C(dsm_service_address).}
-      dr_restore_look: {type: bool, default: true, description: Has no effect. The state of the node is always read first.}
+      dr_restore_look: {type: bool, default: true, description: Deprecated. Has no effect. The state of the node is always read first.}
       dr_restore_members:
         description: Inventory hosts of the production members, used to check which of them still respond.
         type: list

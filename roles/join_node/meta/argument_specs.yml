@@ -3,7 +3,7 @@
 ---
 argument_specs:
   main:
-    short_description: Join a node to a cluster
+    short_description: (Building block) Join a node to a cluster
     description:
       - Creates a join token on a member, starts the join on this host, sets the data centre label before the database
         of the node starts, waits until the node is healthy, and deletes the token.

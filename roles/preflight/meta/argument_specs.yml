@@ -3,7 +3,7 @@
 ---
 argument_specs:
   main:
-    short_description: Check requirements and report all problems at once
+    short_description: (Building block) Check requirements and report all problems at once
     description:
       - 'Runs before anything is changed. Checks the Python interpreter (with raw, before any module needs it), the
         confirmation, the allowed hosts, the DSM version, config.yaml, and your command templates. Warns if a single

@@ -3,7 +3,7 @@
 ---
 argument_specs:
   main:
-    short_description: Check the setup of a host
+    short_description: (Building block) Check the setup of a host
     description:
       - Checks the programs, files and permissions that playbooks need on the host, the CA of the DSM API, and the free
         space on the store. Changes nothing.

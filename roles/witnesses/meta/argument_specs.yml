@@ -3,7 +3,7 @@
 ---
 argument_specs:
   main:
-    short_description: Gather the state of the cluster and read the event log
+    short_description: (Building block) Gather the state of the cluster and read the event log
     description:
       - Queries every member separately for the state of the cluster, reads the event log of the store, and selects the
         first healthy member. Members that do not respond are reported as such.
@@ -46,4 +46,4 @@ argument_specs:
         default: ''
       witnesses_store_path: {type: str, description: Taken from C(dsm_store_path).}
       witnesses_cluster_id: {type: str, description: Taken from C(dsm_cluster_id).}
-      witnesses_run_id: {type: str, description: Has no effect. The role records nothing.}
+      witnesses_run_id: {type: str, description: Deprecated. Has no effect. The role records nothing.}

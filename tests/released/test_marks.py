@@ -1,0 +1,67 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""docs/interface.md and ansible-doc agree on what is for people, what is a building block, and what is deprecated."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import FILTERS, FOR_USERS
+
+ROOT = Path(__file__).resolve().parents[2]
+PAGE = (ROOT / "docs" / "interface.md").read_text(encoding="utf-8")
+SPECS = {path.parts[-3]: path for path in ROOT.glob("roles/*/meta/argument_specs.yml")}
+MODULES = {path.stem: path for path in ROOT.glob("plugins/modules/*.py")}
+
+
+def rows(heading: str) -> list[list[str]]:
+    """Return the cells of each row of the tables under a heading."""
+    section = PAGE.partition(f"\n## {heading}\n")[2].partition("\n## ")[0]
+    return [line.split("|")[1:-1] for line in section.splitlines() if line.startswith("| ") and "`" in line]
+
+
+def names(cell: str) -> list[str]:
+    return re.findall("`([^`]+)`", cell)
+
+
+def deprecated() -> set[str]:
+    found = set()
+    for row in rows("Deprecated"):
+        found.update(names(row[0]))
+    return found
+
+
+def mark(path: Path) -> str:
+    """Return the mark with which the first short description in a file begins, or an empty string."""
+    description = path.read_text(encoding="utf-8").partition("short_description: ")[2]
+    found = re.match(r"\([A-Za-z ]+\)", description)
+    return found[0] if found else ""
+
+
+@pytest.mark.parametrize(("column", "files"), [(1, SPECS), (2, MODULES)], ids=["roles", "modules"])
+def test_the_page_lists_each_with_the_mark_that_ansible_doc_shows(column: int, files: dict[str, Path]) -> None:
+    listed = {}
+    for row in rows("For you"):
+        listed.update(dict.fromkeys(names(row[column]), ""))
+    for row in rows("Building blocks and private parts"):
+        listed.update(dict.fromkeys(names(row[column]), names(row[0])[0]))
+    assert {name: mark(path) for name, path in files.items()} == listed
+
+
+def test_the_deprecated_filters_are_those_that_nothing_calls() -> None:
+    tasks = []
+    for pattern in ("roles/**/*.yml", "roles/**/*.j2", "playbooks/**/*.yml", "awx/**/*.yml"):
+        tasks += ROOT.glob(pattern)
+    text = "\n".join(path.read_text(encoding="utf-8") for path in tasks)
+    called = set(re.findall(r"kmsops\.fortanix_dsm\.(\w+)", text))
+    released = {name for name in FILTERS if name.startswith("dsm_")}
+    assert released - called - set(FOR_USERS) == released & deprecated()
+
+
+def test_ansible_doc_calls_the_same_options_deprecated() -> None:
+    text = "\n".join(path.read_text(encoding="utf-8") for path in SPECS.values())
+    marked = set(re.findall(r"(\w+): \{.*description: Deprecated\. ", text))
+    assert marked == deprecated() - set(FILTERS)
