@@ -188,8 +188,10 @@ after:
 
 import os
 import stat
+import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module, runner
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import config_yaml
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config_file import ConfigFile
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import backup_job_rules
@@ -228,6 +230,8 @@ ARGUMENT_SPEC = dict(
     state_dir={"type": "path", "default": "/var/lib/kmsops"},
 )
 OPERATION = "apply-config"
+#: The backup blocks by their key in the file. None stands for a block that is not there.
+Blocks = t.Dict[str, t.Optional[t.Dict[str, t.Any]]]
 
 
 def body(shell: module.Shell) -> module.Outcome:
@@ -236,7 +240,9 @@ def body(shell: module.Shell) -> module.Outcome:
     config = ConfigFile(params["path"], params["state_dir"])
     old = config.read()
     now, wanted, new, emptied = _plan(old, params)
-    exposed = any(map(backup_job_rules.secrets, now.values())) and bool(config.mode & (stat.S_IRWXG | stat.S_IRWXO))
+    has_secrets = any(map(backup_job_rules.secrets, now.values()))
+    others_have_access = bool(config.mode & (stat.S_IRWXG | stat.S_IRWXO))
+    exposed = has_secrets and others_have_access
     pending = bool(config.pending_since())
     inherited = config.is_inherited()
     apply = params["apply"] and backup_job_rules.has_to_be_applied(new != old, pending, inherited)
@@ -254,7 +260,9 @@ def body(shell: module.Shell) -> module.Outcome:
         if rewrite:
             config.replace(old, new)
         if apply:
-            hidden = [one for block in [*now.values(), *wanted.values()] for one in backup_job_rules.secrets(block)]
+            hidden = [
+                secret for block in [*now.values(), *wanted.values()] for secret in backup_job_rules.secrets(block)
+            ]
             _apply(shell, argv, hidden, config.pending_since())
             config.note_applied()
     return module.Outcome(
@@ -270,7 +278,7 @@ def body(shell: module.Shell) -> module.Outcome:
     )
 
 
-def _command(params: dict) -> tuple[list, list]:
+def _command(params: dict[str, t.Any]) -> tuple[list[str], list[Reason]]:
     """Return the command that applies the file, and the errors of its template."""
     try:
         values = {"config": params["path"]}
@@ -281,7 +289,7 @@ def _command(params: dict) -> tuple[list, list]:
         return [], errors.reasons_of(error)
 
 
-def _apply(shell: module.Shell, argv: list, hidden: list, since: str) -> None:
+def _apply(shell: module.Shell, argv: list[str], hidden: list[str], since: str) -> None:
     """Run the command. A run that started before the file was written is awaited first, and does not count."""
     timeout = shell.params["timeout"]
     earlier = shell.operations.status(OPERATION)
@@ -300,11 +308,12 @@ def _apply(shell: module.Shell, argv: list, hidden: list, since: str) -> None:
         )
 
 
-def _plan(text: str, params: dict) -> tuple[dict, dict, str, list]:
+def _plan(text: str, params: dict[str, t.Any]) -> tuple[Blocks, Blocks, str, list[Reason]]:
     """Return the current blocks, the wanted blocks, the new text, and a reason if all other settings are missing."""
     try:
         now = {key: config_yaml.read_block(text, key) for key in backup_job_rules.BLOCKS.values()}
-        wanted, new = {}, text
+        wanted = {}
+        new = text
         for option, key in backup_job_rules.BLOCKS.items():
             wanted[key] = backup_job_rules.desired(now[key], params[option])
             new = config_yaml.write_block(new, key, wanted[key])
@@ -319,7 +328,8 @@ def _plan(text: str, params: dict) -> tuple[dict, dict, str, list]:
     return now, wanted, new, emptied
 
 
-def _shown(blocks: dict, other: dict | None, mode: int, applied: bool) -> dict:
+def _shown(blocks: Blocks, other: Blocks | None, mode: int, applied: bool) -> dict[str, t.Any]:
+    """Return the state of the file for ``before`` and ``after``, without secrets."""
     found = {}
     for key, block in blocks.items():
         found[key] = backup_job_rules.shown(block, None if other is None else other[key] or {})

@@ -177,6 +177,8 @@ recovery_point_seconds:
   sample: 314.0
 """
 
+import typing as t
+
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import canary_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.canary import CanaryKeys
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import Api, Endpoint, login_spec
@@ -215,12 +217,14 @@ def body(shell: Shell) -> Outcome:
 
 
 def _canary(shell: Shell, api: Api) -> Outcome:
-    params, state = shell.params, shell.params["state"]
+    params = shell.params
+    state = shell.params["state"]
     keys = CanaryKeys(api, params["name"])
     keys.look(proving=state == "proved")
     before = _state(keys)
     changed = state == "written" or (state == "present" and bool(keys.missing))
-    proofs, lacking = {}, []
+    proofs = {}
+    lacking = []
     if state == "proved":
         proofs = keys.prove(params["minimum_sequence"], params["expected"])
     elif shell.check_mode:
@@ -229,14 +233,13 @@ def _canary(shell: Shell, api: Api) -> Outcome:
         keys.create_missing(params["group_id"], params["run_id"])
         if state == "written":
             keys.write()
-    known, after = keys.marker, _state(keys)
+    known = keys.marker
+    after = _state(keys)
     if shell.check_mode and changed:
         after["keys"] = {kind: kid or "(new)" for kind, kid in keys.ids.items()}
         if state == "written":
-            known, after["sequence"] = None, (before["sequence"] or 0) + 1
-    point = None
-    if known and params["reference_time"]:
-        point = canary_rules.recovery_point_seconds(known.written_at, params["reference_time"])
+            known = None
+            after["sequence"] = (before["sequence"] or 0) + 1
     return Outcome(
         changed,
         before,
@@ -244,30 +247,40 @@ def _canary(shell: Shell, api: Api) -> Outcome:
         name=keys.name,
         sequence=after["sequence"],
         created_at=keys.created_at,
-        written_at=known.written_at if known else None,
-        writing=known.writing if known else None,
-        known_answers={part: getattr(known, part) for part in canary_rules.ANSWERS} if known else None,
         keys=dict(keys.ids),
         proofs=proofs,
         lacking_permissions=lacking,
         objects=keys.count() if state == "proved" or shell.check_mode else None,
-        recovery_point_seconds=point,
+        **_of_marker(known, params["reference_time"]),
     )
 
 
+def _of_marker(marker: canary_rules.Marker | None, reference_time: str | None) -> dict[str, t.Any]:
+    """Return the results that describe what the canary holds. All are None if it was never written."""
+    if marker is None:
+        return dict.fromkeys(("written_at", "writing", "known_answers", "recovery_point_seconds"))
+    age = canary_rules.recovery_point_seconds(marker.written_at, reference_time) if reference_time else None
+    return {
+        "written_at": marker.written_at,
+        "writing": marker.writing,
+        "known_answers": {part: getattr(marker, part) for part in canary_rules.ANSWERS},
+        "recovery_point_seconds": age,
+    }
+
+
 def _lacking(api: Api, api_key: str | None) -> list[str]:
-    """Permissions that the app needs and does not have, as far as the API shows them."""
+    """Return the permissions that the app needs and does not have, as far as the API shows them."""
     name = app.app_id(api_key or "")
     path = f"/sys/v1/apps/{name}?group_permissions=true"
     return app.lacking(api.call("GET", path, allow=(400, 401, 403, 404))) if name else []
 
 
-def _state(keys: CanaryKeys) -> dict:
+def _state(keys: CanaryKeys) -> dict[str, t.Any]:
     return {"keys": dict(keys.ids), "sequence": keys.marker.sequence if keys.marker else None}
 
 
-def _reasons(params: dict) -> list[Reason]:
-    """Errors in the options that do not depend on the cluster."""
+def _reasons(params: dict[str, t.Any]) -> list[Reason]:
+    """Return the errors in the options that do not depend on the cluster."""
     reasons = Reasons()
     if params["reference_time"]:
         try:
@@ -275,11 +288,11 @@ def _reasons(params: dict) -> list[Reason]:
         except ValueError as error:
             reasons.add("TIME_INVALID", f"reference_time: {error}", "Write it as 2026-11-22T01:02:03Z.")
     if params["user"] and params["state"] != "present":
-        told = "users of DSM cannot encrypt, decrypt, sign or verify, only apps can"
-        reasons.add("APP_NEEDED", told, "Set api_key to the API key of an app, instead of user and password.")
+        message = "users of DSM cannot encrypt, decrypt, sign or verify, only apps can"
+        reasons.add("APP_NEEDED", message, "Set api_key to the API key of an app, instead of user and password.")
     elif params["user"] and not params["account_id"]:
-        told = "a user needs an account, and account_id is not set"
-        reasons.add("ACCOUNT_NEEDED", told, "Give account_id.")
+        message = "a user needs an account, and account_id is not set"
+        reasons.add("ACCOUNT_NEEDED", message, "Give account_id.")
     return reasons
 
 

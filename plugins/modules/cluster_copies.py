@@ -116,7 +116,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.clust
     ClusterReader,
     reader_of,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Cluster, Pod
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import DATABASE, Cluster, Pod
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.node import local_fingerprint
 
 #: The only keyspace of Cassandra itself that DSM may depend on: it has the logins to the database.
@@ -130,7 +130,7 @@ ARTICLE = "How to perform Cassandra replication"
 def database_pods(cluster: Cluster) -> dict[str, list[Pod]]:
     """Return the database pods of each node that is up in the ring."""
     up = [member for member in cluster.members if member.ring and member.ring.up]
-    return {member.name: [pod for pod in member.pods if pod.app == "cassandra"] for member in up}
+    return {member.name: member.pods_of(DATABASE) for member in up}
 
 
 def read_keyspaces(reader: ClusterReader, cluster: Cluster) -> tuple[dict[str, t.Any] | None, list[str]]:
@@ -160,7 +160,7 @@ def read_all(shell: module.Shell) -> tuple[Cluster, dict[str, t.Any] | None, str
         except errors.DsmError as error:
             cluster = Cluster((), False, ring_problem=error.message.rstrip("."))
         keyspaces, problems = read_keyspaces(reader, cluster)
-        if keyspaces and all(one["holders"] is not None for one in keyspaces.values()):
+        if keyspaces and all(keyspace["holders"] is not None for keyspace in keyspaces.values()):
             return cluster, keyspaces, ""
     return cluster, keyspaces, "; ".join(problems) or "the nodes do not list the same keyspaces"
 
@@ -226,7 +226,8 @@ def replicate(shell: module.Shell) -> None:
 
 
 def body(shell: module.Shell) -> module.Outcome:
-    kubeconfig, wanted = shell.params["kubeconfig"], shell.params["repair"]
+    kubeconfig = shell.params["kubeconfig"]
+    wanted = shell.params["repair"]
     replicate(shell)
     cluster, keyspaces, problem = read_all(shell)
     commands = repair_commands(shell, cluster, keyspaces or ()) if wanted else []

@@ -137,7 +137,7 @@ cluster:
       type: list
       elements: dict
 marker:
-  description: The marker of a trial that this collection created on this node, or null.
+  description: The marker of a rehearsal or a recovery that this collection created on this node, or null.
   returned: success
   type: dict
 restore:
@@ -228,7 +228,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.vir
 
 
 def body(shell: module.Shell) -> module.Outcome:
-    host, config = shell.host_identity(), shell.params["config_path"]
+    host = shell.host_identity()
+    config = shell.params["config_path"]
     reader = _cluster.reader_of(shell, shell.params["timeout"])
     api = _cluster.api_of(shell.params, host.addresses)
     with ThreadPoolExecutor(3) as pool:
@@ -238,11 +239,12 @@ def body(shell: module.Shell) -> module.Outcome:
         printed = pool.submit(_printed_release, shell.runner, shell.params["version_argv"])
         me = Party(host.name, tuple(host.addresses))
         membership, why, cluster = reader.own_standing(me, shell.params["state_paths"], api)
-        described, unfit = None, []
+        described = None
+        unfit = []
         if cluster is not None:
             unfit = misfits.of_cluster(cluster, shell.appliance)
             described = _cluster.describe(reader.with_replication(cluster, host.name))
-        if described is not None and health is not None and version is not None:
+        if cluster is not None and described is not None and health is not None and version is not None:
             described["health"] = {name: answer.as_dict() for name, answer in health.result().items()}
             described["version"], described["server_mode"] = version.result()
             is_connected = any(answer.connected for answer in health.result().values())
@@ -271,7 +273,8 @@ def body(shell: module.Shell) -> module.Outcome:
 
 def _of_config(shell: module.Shell, config: str, membership: str) -> dict[str, t.Any]:
     """Return the results that come from ``config.yaml``. A host without a cluster may have one for a recovery."""
-    state_dir, for_recovery = os.path.dirname(node.TRIAL_MARKER), shell.appliance.recovery_config_path
+    state_dir = os.path.dirname(node.CREATION_MARKER)
+    for_recovery = shell.appliance.recovery_config_path
     found = schedule.configured(config, state_dir)
     if found is None and for_recovery and membership == NONE:
         found = schedule.configured(for_recovery, state_dir)
@@ -287,8 +290,10 @@ def _of_config(shell: module.Shell, config: str, membership: str) -> dict[str, t
 
 def _printed_release(runner: Runner, argv: list[str] | None) -> str | None:
     """Return the release that a command prints, or None."""
+    if not argv:
+        return None
     try:
-        return versions.printed(runner.run(argv, timeout=10, reading=True).stdout) or None if argv else None
+        return versions.printed(runner.run(argv, timeout=10, reading=True).stdout) or None
     except DsmError:
         return None
 

@@ -83,7 +83,7 @@ options:
     default: (?i)approv|pending
   trial:
     description:
-      - Marker of the trial cluster, as returned by M(kmsops.fortanix_dsm.cluster_create), if this node joins one. It is
+      - Marker as returned by M(kmsops.fortanix_dsm.cluster_create), if this node joins a rehearsal or a recovery. It is
         copied to the node, which can only be reset with C(own_trial) later if it has the marker.
     type: dict
   serving:

@@ -86,24 +86,28 @@ accepted:
   elements: dict
 """
 
+import typing as t
+
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module, runner
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.names import spelling, spellings
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import peers
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Party
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Cluster, Member, Party
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import guards, vendor
 
 REPEAT = "Read the state with cluster_info. Run the task again to complete the removal."
 
 
-def names(cluster):
+def names(cluster: Cluster) -> dict[str, list[str]]:
+    """Return the state of the cluster for ``before`` and ``after``."""
     return {"nodes": sorted(member.name for member in cluster.members)}
 
 
-def decide(shell, cluster, target, host):
+def decide(shell: module.Shell, cluster: Cluster, target: Member, host: module.HostIdentity) -> list[Reason]:
     """Return the accepted reasons against the removal. Raises Refused if there are others."""
     params = shell.params
-    heard = peers.required(params)
+    observations = peers.required(params)
     reasons = shell.wrong_host_reasons(host)
     reasons += runner.argv_reasons([params["node"], *params["extra_args"]])
     reasons += guards.removal_reasons(
@@ -112,39 +116,43 @@ def decide(shell, cluster, target, host):
         Party(host.name, tuple(host.addresses)),
         params["also_dead"],
         params["minimum_size"],
-        heard,
+        observations,
     )
     return errors.refuse_unless_accepted(reasons, params["accept"], f"{target.name} was not removed.")
 
 
-def former_nodes(shell):
-    """The names and addresses of each known former member, from this host, its peers and the event log."""
-    heard = peers.read(shell.params["testimony"]) or peers.Testimony()
-    ledger = heard.ledger or {}
+def former_nodes(shell: module.Shell) -> list[frozenset[str]]:
+    """Return the names and addresses of each known former member, from this host, its peers and the event log."""
+    observations = peers.read(shell.params["testimony"]) or peers.Observations()
+    ledger = observations.ledger or {}
     recorded = [*(ledger.get("members") or ())]
     for kind in ("joins", "removed"):
         recorded += [dict(entry, name=name) for name, entry in (ledger.get(kind) or {}).items()]
-    return [
-        *_cluster.removed_here(shell.operations),
-        *(party.names for witness in heard.witnesses for party in witness.listed),
-        *(spellings(filter(None, (one["name"], *one.get("addresses", ()), one.get("host_id")))) for one in recorded),
-    ]
+    former = _cluster.removed_here(shell.operations)
+    for report in observations.reports:
+        former += [party.names for party in report.listed]
+    for entry in recorded:
+        aliases = (entry["name"], *entry.get("addresses", ()), entry.get("host_id"))
+        former.append(spellings(filter(None, aliases)))
+    return former
 
 
-def act(shell, reader, name, target):
-    """Run the vendor's command, or attach to it, and wait until the node has left Kubernetes and the database ring."""
+def act(shell: module.Shell, reader: _cluster.ClusterReader, name: str, target: Member) -> Cluster:
+    """Run the vendor's command, or attach to it. Return the cluster once the node has left Kubernetes and the ring."""
     params = shell.params
-    note = {"nodes": [*map(sorted, _cluster.removed_here(shell.operations)), sorted(target.known_as)]}
+    removed = [*map(sorted, _cluster.removed_here(shell.operations)), sorted(target.known_as)]
     is_down = not (target.ring.up if target.ring else target.ready)
-    # A removal that still runs is attached to with its own arguments, although the node has gone down meanwhile.
     earlier = shell.operations.status("remove")
-    note["is_down"] = bool((earlier.note or {}).get("is_down")) if earlier and earlier.running else is_down
-    settings = [*shell.appliance.remove_args, *(shell.appliance.remove_dead_args if note["is_down"] else ())]
+    if earlier and earlier.running:
+        # A removal that still runs is attached to with its own arguments, although the node has gone down meanwhile.
+        is_down = bool((earlier.note or {}).get("is_down"))
+    note = {"nodes": removed, "is_down": is_down}
+    settings = [*shell.appliance.remove_args, *(shell.appliance.remove_dead_args if is_down else ())]
     ended = vendor.run(shell, vendor.remove(name, [*vendor.filled(shell, settings), *params["extra_args"]]), note=note)
-    keys = ("remove_args", "remove_dead_args") if note["is_down"] else ("remove_args",)
+    keys = ("remove_args", "remove_dead_args") if is_down else ("remove_args",)
     remedy = f"{REPEAT} {vendor.settings_hint(*keys)}"
 
-    def gone():
+    def gone() -> tuple[bool, dict[str, t.Any]]:
         seen = reader.read()
         member = next((member for member in seen.members if member.answers_to(target.known_as)), None)
         return member is None and seen.ring_known, {"node": member.as_dict() if member else None, "cluster": seen}
@@ -157,7 +165,8 @@ def act(shell, reader, name, target):
             "remove", ended, f"but {name} still exists", "REMOVE_INCOMPLETE", remedy, node=still.get("node")
         ) from None
     vendor.warn_of_exit_code(shell, "remove", ended, f"{name} was removed")
-    return seen["cluster"]
+    cluster: Cluster = seen["cluster"]
+    return cluster
 
 
 def body(shell: module.Shell) -> module.Outcome:
@@ -172,8 +181,8 @@ def body(shell: module.Shell) -> module.Outcome:
         reasons = _cluster.never_known(cluster, params["node"], former)
         accepted = errors.refuse_unless_accepted(reasons, params["accept"], "No node was removed.")
         described = _cluster.describe(cluster)
-        accepted = [reason.as_dict() for reason in accepted]
-        return module.Outcome(False, before, before, state="absent", node=None, cluster=described, accepted=accepted)
+        shown = [reason.as_dict() for reason in accepted]
+        return module.Outcome(False, before, before, state="absent", node=None, cluster=described, accepted=shown)
     if target is None:
         raise errors.Refused(
             f"{params['node']} is not a node of Kubernetes, and the database ring could not be read: "

@@ -18,7 +18,8 @@ description:
     M(kmsops.fortanix_dsm.cluster_info), that none of them lists this node, and that the node itself is not an active
     member. Once the removal is recorded in the event log, missing responses can be accepted, because production may be
     lost. A production node whose other nodes cannot be reached from two hosts is the soft reason V(STRANDED_MEMBER).
-  - V(own_trial) requires the marker that M(kmsops.fortanix_dsm.cluster_create) wrote on this node (or
+  - V(own_trial) is for the cluster of a rehearsal, or of a recovery that is not accepted. Messages call it a trial.
+    It requires the marker that M(kmsops.fortanix_dsm.cluster_create) wrote on this node (or
     M(kmsops.fortanix_dsm.cluster_join) copied to it). The cluster must not be production, must never have been opened
     to clients, and all its members must be in O(trial_hosts). Production does not need to be reachable. A recovery with
     restored data also requires O(approval).
@@ -111,28 +112,30 @@ accepted:
 """
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import appliance, errors, module, runner
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import node
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Party
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.peers import required
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.peers import Observations, required
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import guards, vendor
 
 
-def holding(shell):
-    """The cluster state and the markers that exist on this node."""
-    markers = (node.TRIAL_MARKER, node.OPENED_MARKER)
+def holding(shell: module.Shell) -> dict[str, list[str]]:
+    """Return the cluster state and the markers that exist on this node."""
+    markers = (node.CREATION_MARKER, node.OPENED_MARKER)
     return {"state": list(node.cluster_files(shell.params["state_paths"])), "markers": node.present_state(markers)}
 
 
-def decide(shell, host, heard):
+def decide(shell: module.Shell, host: module.HostIdentity, observations: Observations) -> list[Reason]:
     """Return the accepted reasons against the reset. Raises Refused if there are others."""
     params = shell.params
-    me = Party(host.name, tuple(host.addresses), heard.log.joined(host.name).get("host_id"))
+    me = Party(host.name, tuple(host.addresses), observations.log.joined(host.name).get("host_id"))
     reader = _cluster.reader_of(shell)
     api = _cluster.api_of(params, host.addresses)
     standing, why, cluster = reader.own_standing(me, params["state_paths"], api)
     members = cluster.members if cluster else ()
-    fingerprint, restored = node.local_fingerprint(params["kubeconfig"]), node.read_restore()
+    fingerprint = node.local_fingerprint(params["kubeconfig"])
+    restored = node.read_restore()
     case = guards.ResetCase(
         subject=me,
         host_role=params["host_role"],
@@ -142,9 +145,9 @@ def decide(shell, host, heard):
         marker=node.read_marker(),
         opened=bool(node.present_state([node.OPENED_MARKER])),
         own_listed=tuple(Party(member.name, member.addresses) for member in members),
-        trial_hosts=tuple(params["trial_hosts"]),
+        declared_hosts=tuple(params["trial_hosts"]),
         approval=params["approval"],
-        testimony=heard,
+        observations=observations,
         restored=restored is not None and restored["state"] == "restored" and restored["fingerprint"] == fingerprint,
     )
     reasons = shell.wrong_host_reasons(host)
@@ -156,7 +159,7 @@ def decide(shell, host, heard):
     )
 
 
-def act(shell):
+def act(shell: module.Shell) -> None:
     """Run the vendor's command, or attach to it, and check that no cluster state is left."""
     arguments = [*vendor.filled(shell, shell.appliance.reset_args), *shell.params["extra_args"]]
     ended = vendor.run(shell, vendor.reset(arguments))
@@ -175,15 +178,16 @@ def body(shell: module.Shell) -> module.Outcome:
     params = shell.params
     before = holding(shell)
     under_way = bool(shell.operations.running("reset"))
-    clean = {"state": [], "markers": []}
-    if not before["state"] and not under_way and not vendor.conflict_reasons(shell, "reset"):
+    clean: dict[str, list[str]] = {"state": [], "markers": []}
+    has_nothing_to_wipe = not before["state"] and not under_way
+    if has_nothing_to_wipe and not vendor.conflict_reasons(shell, "reset"):
         changed = bool(before["markers"])
         if changed and not shell.check_mode:
             shell.require_confirmed_host()
             node.remove_markers()
         return module.Outcome(changed, before, clean, state="clean", because=None, witnesses=[], accepted=[])
-    heard = required(params)
-    accepted = [] if under_way else decide(shell, shell.host_identity(), heard)
+    observations = required(params)
+    accepted = [] if under_way else decide(shell, shell.host_identity(), observations)
     if not shell.check_mode:
         shell.require_confirmed_host()
         act(shell)
@@ -196,7 +200,7 @@ def body(shell: module.Shell) -> module.Outcome:
         clean if shell.check_mode else holding(shell),
         state="clean",
         because=params["because"],
-        witnesses=sorted(witness.host for witness in heard.witnesses),
+        witnesses=sorted(report.host for report in observations.reports),
         accepted=[reason.as_dict() for reason in accepted],
     )
 

@@ -132,7 +132,7 @@ def look_at_cluster(shell: module.Shell, condition: str, former: list[frozenset[
             reasons = _cluster.never_known(cluster, node, former)
             errors.refuse_unless_accepted(reasons, shell.params["accept"], "Cannot confirm that this node was removed.")
         return gone, seen
-    return member is not None and topology.whole(member), seen
+    return member is not None and topology.is_healthy(member), seen
 
 
 def ring_codes(members: t.Iterable[model.Member | None]) -> dict[str, str | None]:
@@ -157,7 +157,8 @@ def body(shell: module.Shell) -> module.Outcome:
         try:
             met, seen = look(shell, former)
         except (_cluster.ClusterUnavailable, errors.Unreadable) as error:
-            met, seen = False, {"error_code": error.code, "message": error.message}
+            met = False
+            seen = {"error_code": error.code, "message": error.message}
         return module.Outcome(False, met=met, elapsed=0.0, last_state=seen)
     what = " ".join(filter(None, [shell.params["condition"], shell.params["node"]]))
     elapsed, seen = _cluster.wait_until(

@@ -191,6 +191,7 @@ summary:
 """
 
 import socket
+import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health
@@ -201,7 +202,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     appliance_spec,
     run_module,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.glance import cluster_seen
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.cached_view import cluster_seen
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.node import resolve
 
 ARGUMENT_SPEC = dict(
@@ -240,7 +241,7 @@ def body(shell: Shell) -> Outcome:
     return Outcome(False, endpoints=endpoints, cluster_seen=cluster, summary=health.summarise(endpoints))
 
 
-def _cluster_seen(shell: Shell) -> dict:
+def _cluster_seen(shell: Shell) -> dict[str, t.Any]:
     params = shell.params
     return cluster_seen(
         shell.runner,
@@ -252,12 +253,14 @@ def _cluster_seen(shell: Shell) -> dict:
     )
 
 
-def _service(name: str, port: int) -> list[dict]:
+def _service(name: str, port: int) -> list[dict[str, t.Any]]:
+    """Return an endpoint for each address of the service name."""
     entry = {"name": name, "host": name, "port": port, "cluster": None, "service": True}
     return [dict(entry, address=address) for address in resolve(name) or [name]]
 
 
-def _probe(endpoint: dict, params: dict) -> dict:
+def _probe(endpoint: dict[str, t.Any], params: dict[str, t.Any]) -> dict[str, t.Any]:
+    """Return the state of one endpoint, with the answers to its health checks."""
     address = Endpoint(endpoint["address"], endpoint["port"], endpoint["host"])
     api = Api(address, params["ca_path"], params["timeout"], params["ca_pem"])
     verdict, answers, reading = api.state(params["api_key"], endpoint["service"])

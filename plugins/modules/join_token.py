@@ -94,12 +94,14 @@ import datetime
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import Completed
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import kubeadm
 
 MARK = "kmsops.fortanix_dsm"
 
 
-def run(shell: module.Shell, *words: str, reading: bool = False, check: bool = True):
+def run(shell: module.Shell, *words: str, reading: bool = False, check: bool = True) -> Completed:
+    """Run ``kubeadm token`` with these words, and return how it ended."""
     environ = {"KUBECONFIG": shell.params["kubeconfig"]}
     return shell.runner.run(
         ["kubeadm", "token", *words],
@@ -111,7 +113,7 @@ def run(shell: module.Shell, *words: str, reading: bool = False, check: bool = T
 
 
 def listed(shell: module.Shell) -> list[kubeadm.Token]:
-    """List the tokens, as JSON if this version of kubeadm supports it."""
+    """Return the tokens. They are read as JSON if this version of kubeadm supports it."""
     done = run(shell, "list", "-o", "json", reading=True, check=False)
     if done.rc != 0:
         done = run(shell, "list", reading=True)
@@ -160,7 +162,8 @@ def answer(changed: bool, before: t.Any, after: t.Any, token: kubeadm.Token | No
 
 
 def absent(shell: module.Shell) -> module.Outcome:
-    wanted, marked = (shell.params["token"] or "")[:6], mark(shell.params["run_id"])
+    wanted = (shell.params["token"] or "")[:6]
+    marked = mark(shell.params["run_id"])
     tokens = listed(shell)
     chosen = [token for token in tokens if (token.token_id == wanted if wanted else token.description == marked)]
     foreign = [token.token_id for token in chosen if not token.description.startswith(MARK)]

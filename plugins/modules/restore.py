@@ -230,6 +230,7 @@ after:
 
 import os
 import time
+import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import client, health
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
@@ -310,11 +311,16 @@ def body(shell: module.Shell) -> module.Outcome:
     if entry is None:
         chosen, doubts, passed_over = restore.choose(candidates, host, params)
     else:
-        chosen, doubts, passed_over = candidates[ids.index(entry["candidate"])], [], []
+        chosen = candidates[ids.index(entry["candidate"])]
+        doubts = []
+        passed_over = []
     if chosen is None:
         raise restore.none_chosen(host, passed_over, api)
     steps = restore.filled_steps(params, chosen)
-    extra = {"accepted": [reason.as_dict() for reason in [*accepted, *doubts]], "passed_over": passed_over}
+    extra: dict[str, t.Any] = {
+        "accepted": [reason.as_dict() for reason in [*accepted, *doubts]],
+        "passed_over": passed_over,
+    }
     if shell.check_mode:
         return _outcome(journal, None, chosen.id, state="planned", **extra)
     shell.require_confirmed_host()
@@ -330,10 +336,10 @@ def body(shell: module.Shell) -> module.Outcome:
 
 
 def _host(shell: module.Shell, me: module.HostIdentity, fingerprint: str | None, api: client.Api) -> restore_rules.Host:
-    nodes: tuple = ()
+    nodes: tuple[str, ...] = ()
     if fingerprint is not None:
         found = cluster_reader.reader_of(shell).nodes()
-        nodes = tuple(me.name if one.answers_to([me.name, *me.addresses]) else one.name for one in found)
+        nodes = tuple(me.name if member.answers_to([me.name, *me.addresses]) else member.name for member in found)
     role = shell.params["host_role"]
     marker = node.read_marker(os.path.join(shell.params["state_dir"], "trial.json"))
     version = cluster_reader.ask_version(api)[0]
@@ -342,7 +348,7 @@ def _host(shell: module.Shell, me: module.HostIdentity, fingerprint: str | None,
 
 
 def _outcome(
-    journal: restore.Journal, before: str | None, after: str, state: str = "restored", **returns
+    journal: restore.Journal, before: str | None, after: str, state: str = "restored", **returns: t.Any
 ) -> module.Outcome:
     defaults = {"accepted": [], "passed_over": [], "seconds": 0.0, "version": None}
     return module.Outcome(

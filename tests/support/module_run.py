@@ -209,6 +209,6 @@ def constructed(name: str) -> dict[str, Any]:
         seen.update(arguments)
         raise Stop
 
-    with mock.patch.object(_module, "TellingModule", record), suppress(Stop):
+    with mock.patch.object(_module, "RefusingModule", record), suppress(Stop):
         module.main()
     return seen

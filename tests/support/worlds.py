@@ -87,7 +87,7 @@ class World:
     def _redirect(self, monkeypatch: pytest.MonkeyPatch) -> None:
         """Replace paths, host name and connections of this machine by those of the world."""
         marker = str(self.state / "trial.json")
-        monkeypatch.setattr(node, "TRIAL_MARKER", marker)
+        monkeypatch.setattr(node, "CREATION_MARKER", marker)
         monkeypatch.setattr(node, "OPENED_MARKER", str(self.state / "opened.json"))
         monkeypatch.setattr(node.read_marker, "__defaults__", (marker,))
         monkeypatch.setattr(node.write_marker, "__defaults__", (marker,))

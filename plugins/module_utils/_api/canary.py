@@ -123,7 +123,7 @@ class CanaryKeys:
         return proofs
 
     def count(self) -> int | None:
-        """Returns the number of security objects that this app can see, or None if the cluster does not report it."""
+        """Return the number of security objects that this app can see, or None if the cluster does not report it."""
         try:
             answer = self._api.call("GET", "/crypto/v1/keys?with_metadata=true&limit=0")
         except DsmError:
@@ -165,7 +165,7 @@ class CanaryKeys:
         return found
 
     def _marked(self) -> list[dict[str, Any]]:
-        """Returns the keys with a marker of this canary, even if they were renamed."""
+        """Return the keys with a marker of this canary, even if they were renamed."""
         field = canary_rules.PREFIX + "name"
         query = urllib.parse.urlencode({f"custom_metadata.{field}": self.name})
         found = self._api.call("GET", f"/crypto/v1/keys?{query}") or []

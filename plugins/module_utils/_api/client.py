@@ -29,12 +29,12 @@ from . import health
 
 
 def api_spec() -> dict[str, Any]:
-    """Options of the doc fragment ``api``."""
+    """Return the options of the doc fragment ``api``."""
     return {"ca_path": {"type": "path"}, "ca_pem": {"type": "str"}, "timeout": {"type": "float", "default": 10.0}}
 
 
 def login_spec() -> dict[str, Any]:
-    """Options of the doc fragments ``api`` and ``api.login``, and those for the login of a user."""
+    """Return the options of the doc fragments ``api`` and ``api.login``, and those for the login of a user."""
     endpoint = {
         "address": {"type": "str", "required": True},
         "port": {"type": "int", "default": 443},
@@ -92,7 +92,7 @@ class Response(NamedTuple):
         return 200 <= self.status <= 299
 
     def fields(self) -> dict[str, Any]:
-        """Returns the JSON object of a 2xx response, else an empty one."""
+        """Return the JSON object of a 2xx response, else an empty one."""
         try:
             found = json.loads(self.body) if self.succeeded else None
         except ValueError:
@@ -163,19 +163,20 @@ class Api:
         except ssl.SSLCertVerificationError as error:
             raise ApiError(f"{asked} was not sent.", "tls", reasons=self._distrust(error)) from error
         except (OSError, http.client.HTTPException) as error:
-            kind, words, remedy = next(one[1:] for one in _FAILURES if isinstance(error, one[0]))
+            kind, words, remedy = next(failure[1:] for failure in _FAILURES if isinstance(error, failure[0]))
             if kind == "tls" and (detail := getattr(error, "reason", "")):
                 words += f" ({detail})"
-            told = f"{asked} on {self.endpoint.label}: {words}"
-            raise ApiError(told, kind, remedy=remedy, connected=connection.connected) from error
+            message = f"{asked} on {self.endpoint.label}: {words}"
+            raise ApiError(message, kind, remedy=remedy, connected=connection.connected) from error
         finally:
             connection.close()
 
     def _distrust(self, error: ssl.SSLCertVerificationError) -> list[Reason]:
-        """Returns the reasons why the certificate could not be verified."""
+        """Return the reasons why the certificate could not be verified."""
         wanted = self.endpoint.host or self.endpoint.address
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+        context.check_hostname = False
+        context.verify_mode = ssl.CERT_NONE
         found = None
         with contextlib.suppress(OSError, ValueError), socket.create_connection(
             (self.endpoint.address, self.endpoint.port), self._timeout
@@ -266,7 +267,7 @@ class Api:
     def state(
         self, api_key: str | None = None, balanced: bool = False
     ) -> tuple[health.Verdict, dict[str, health.Answer], str | None]:
-        """Returns the state, the results of the health checks, and that of a read request if the quorum seems lost."""
+        """Return the state, the results of the health checks, and that of a read request if the quorum seems lost."""
         answers = health.through_balancer(self.health_answers()) if balanced else self.health_answers()
         if not health.wants_second_reading(answers):
             return health.classify(answers), answers, None
@@ -286,11 +287,13 @@ class Api:
             else:
                 self.version()
         except ApiError as error:
-            return "late" if error.kind == "timeout" else "refused" if error.status in (401, 403) else "failed"
+            if error.kind == "timeout":
+                return "late"
+            return "refused" if error.status in (401, 403) else "failed"
         return "answered"
 
     def health_answers(self) -> dict[str, health.Answer]:
-        """Sends the three health checks *plain*, *quorum* and *all* at once.
+        """Return the answers to the three health checks *plain*, *quorum* and *all*, which are sent at once.
 
         If one succeeds, another node may have responded to it. So *plain* is then repeated several times.
         """
@@ -306,7 +309,7 @@ class Api:
             return health.together(list(pool.map(self.ask_health, [name] * 3)))
 
     def ask_health(self, name: str) -> health.Answer:
-        """Sends one of the three health checks."""
+        """Return the answer to one of the three health checks."""
         started = time.monotonic()
         try:
             found = self.request("GET", "/sys/v1/health" + health.QUESTIONS[name])
@@ -317,7 +320,7 @@ class Api:
         return health.Answer(found.status, None, time.monotonic() - started, between=found.between)
 
     def version(self) -> dict[str, Any]:
-        """``version``, ``api_version``, ``server_mode`` … of ``GET /sys/v1/version``. Raises :class:`ApiError`."""
+        """Return ``version``, ``server_mode`` and the rest of ``GET /sys/v1/version``. Raises :class:`ApiError`."""
         found = self.call("GET", "/sys/v1/version")
         if not isinstance(found, dict) or not isinstance(found.get("version"), str):
             raise ApiError(f"GET /sys/v1/version on {self.endpoint.label} contains no version", "body", 200)
@@ -325,7 +328,7 @@ class Api:
 
 
 def _context(ca_path: str | None, ca_pem: str | None) -> ssl.SSLContext:
-    """Returns a TLS context that trusts these CAs, else those of the system, with the same rules in every Python."""
+    """Return a TLS context that trusts these CAs, else those of the system, with the same rules in every Python."""
     try:
         trusted = pem.certificates(ca_pem) if ca_pem else ""
         if ca_path:
@@ -363,7 +366,7 @@ _LOGIN_REMEDIES = {
 
 
 def _between(answer: http.client.HTTPResponse) -> str | None:
-    """Returns the cache or proxy that sent a response. A cached response says nothing about the current state."""
+    """Return the cache or proxy that sent a response. A cached response says nothing about the current state."""
     age, hit, via = (answer.getheader(name) for name in ("Age", "X-Cache", "Via"))
     if age is not None:
         return f"a cache (Age: {age[:20]})"

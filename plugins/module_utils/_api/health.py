@@ -25,7 +25,10 @@ NO_CONNECTION = ("refused", "timeout", "unresolved", "no_route", "reset")
 NOT_VERIFIED = ("tls",)
 
 PROXY = "a proxy"
-_YES, _NO, _SILENT, _ODD = "yes", "no", "silent", "odd"
+_YES = "yes"
+_NO = "no"
+_SILENT = "silent"
+_ODD = "odd"
 
 
 class Answer(NamedTuple):
@@ -79,7 +82,7 @@ class Verdict(NamedTuple):
 
 
 def together(answers: Sequence[Answer]) -> Answer:
-    """Combines several results of the same health check, each from a new connection.
+    """Return one answer for several results of the same health check, each from a new connection.
 
     The load balancer of a cluster forwards requests for a node to all nodes in turn. So one success proves that some
     node works, and one failure proves that some other node does not.
@@ -90,7 +93,7 @@ def together(answers: Sequence[Answer]) -> Answer:
 
 
 def through_balancer(answers: Mapping[str, Answer]) -> dict[str, Answer]:
-    """Accepts results that came through a proxy, which is normal for the service name. A cache is not."""
+    """Return the answers without the mark of a proxy, which is normal for the service name. A cache is not."""
     return {
         name: answer._replace(between=None) if str(answer.between).startswith(PROXY) else answer
         for name, answer in answers.items()
@@ -103,7 +106,7 @@ def wants_second_reading(answers: Mapping[str, Answer]) -> bool:
 
 
 def classify(answers: Mapping[str, Answer], second_reading: bool | None = None) -> Verdict:
-    """Returns the state of one endpoint from the results of ``plain``, ``quorum`` and ``all``.
+    """Return the state of one endpoint from the results of ``plain``, ``quorum`` and ``all``.
 
     ``second_reading``: whether a later read request (login, else version) worked while the quorum check failed again;
     ``None`` if it was not tried. Only ``True`` proves read-only mode.
@@ -153,7 +156,7 @@ def _doubt_about_responder(answers: Mapping[str, Answer]) -> str:
 
 
 def summarise(endpoints: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
-    """Returns one state for all ``endpoints``. Two clusters that serve requests at the same time are a split brain."""
+    """Return one state for all ``endpoints``. Two clusters that serve requests at the same time are a split brain."""
     known = list(endpoints)
     states = [endpoint["state"] for endpoint in known]
     clusters = sorted(
@@ -167,7 +170,7 @@ def summarise(endpoints: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
     if len(clusters) > 1:
         state = "split_brain"
     elif writable:
-        state = "full" if all(one == "full" for one in states) else "degraded"
+        state = "full" if all(each_state == "full" for each_state in states) else "degraded"
     elif states:
         state = next((best for best in ("read_only", "unknown", "down") if best in states), "unreachable")
     else:
@@ -175,7 +178,7 @@ def summarise(endpoints: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
     return {
         "state": state,
         "endpoints": len(states),
-        "serving": sum(one in ("full", "degraded", "read_only") for one in states),
+        "serving": sum(each_state in ("full", "degraded", "read_only") for each_state in states),
         "writable": bool(writable) and state != "split_brain",
         "clusters": clusters,
         "states": {name: states.count(name) for name in STATES if name in states},

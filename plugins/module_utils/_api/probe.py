@@ -43,8 +43,11 @@ class Probe:
         self._objects = ProbeObjects(access, self._record.run, self._record.objects)
         #: The global quorum after the last attempt. For a read, that is also the check before it.
         self._quorum = ""
-        #: Why no more writes are tried, whether a write has succeeded, and which writes could not be undone.
-        self._stopped, self._lax = "", False
+        #: Why no more writes are tried.
+        self._stopped = ""
+        #: Whether a write has succeeded.
+        self._lax = False
+        #: The writes that could not be undone.
         self._left: list[str] = []
 
     # -- prepare ---------------------------------------------------------------------------------------------------
@@ -73,7 +76,7 @@ class Probe:
         return Result(True, self._prepared_rows(), before, self._names())
 
     def _plan(self) -> list[dict[str, Any]]:
-        """Returns the rows for check mode."""
+        """Return the rows for check mode."""
         return [self._row(row, Verdict(NOT_PROBED, self._why_not(row) or "would be tried")) for row in ROWS]
 
     def _prepared_rows(self) -> list[dict[str, Any]]:
@@ -138,17 +141,17 @@ class Probe:
         if quorums[0] == LOST:
             started = time.monotonic()
             attempt, answer = self._try(row)
-            told = self._judge(row, attempt, quorums, started)
+            result = self._judge(row, attempt, quorums, started)
             if attempt.succeeded and not row.idle and not self._succeeded(row, answer):
-                told["reason"] += "; it could not be undone, and clean will look for it"
+                result["reason"] += "; it could not be undone, and clean will look for it"
         else:
-            told = self._row(row, probe_rules.judge(False, Attempt(), False, quorums, True))
+            result = self._row(row, probe_rules.judge(False, Attempt(), False, quorums, True))
         if THERE in quorums:
             self._stopped = "the global quorum is back"
             self._sweep()
         elif probe_rules.UNKNOWN in quorums:
-            self._stopped = told["reason"]
-        return told
+            self._stopped = result["reason"]
+        return result
 
     def _succeeded(self, row: Row, answer: dict[str, Any]) -> bool:
         """Undoes a write that should have failed, and returns whether that worked. Stops writes without ``go_on``."""
@@ -170,10 +173,10 @@ class Probe:
         quorums.append(self._quorum)
         worked = self._record.ready.get(row.id) == ""
         verdict = probe_rules.judge(row.allowed, attempt, worked, quorums, reads, row.idle)
-        told = self._row(row, verdict, attempt, seconds)
+        result = self._row(row, verdict, attempt, seconds)
         if attempt.status == 401:
             self._access.renew(who)
-        return told
+        return result
 
     # -- clean -----------------------------------------------------------------------------------------------------
     def clean(self, check: bool) -> Result:
@@ -182,11 +185,13 @@ class Probe:
         self._access.log_in()
         unseen = {OBJECTS[purpose].who for purpose in self._record.objects} - set(self._access.sessions)
         if unseen:
-            told = [Reason("CREDENTIAL_NEEDED", CREDENTIALS[who], "Use the options of prepare.") for who in unseen]
-            raise Refused("Nothing was deleted: some probe objects need another credential.", reasons=told)
+            lacking = [Reason("CREDENTIAL_NEEDED", CREDENTIALS[who], "Use the options of prepare.") for who in unseen]
+            raise Refused("Nothing was deleted: some probe objects need another credential.", reasons=lacking)
         found = probe_objects.leftovers(self._access, self._record.run, self._record.data.get("invited"))
         settings = probe_objects.settings(self._access)
-        names = [f"{one.kind} {one.name}" for one in found] + [f"settings of the account ({who})" for who in settings]
+        names = [f"{leftover.kind} {leftover.name}" for leftover in found] + [
+            f"settings of the account ({who})" for who in settings
+        ]
         changed = bool(names or self._record.data)
         if not check:
             reasons = probe_objects.reset(self._access, settings) + probe_objects.delete(self._access, found)
@@ -200,20 +205,20 @@ class Probe:
 
         Errors are ignored, because ``clean`` finds the remaining objects.
         """
-        kept = set() if everything else {one["id"] for one in self._objects.made.values()}
+        kept = set() if everything else {made["id"] for made in self._objects.made.values()}
         with contextlib.suppress(ApiError):
             found = probe_objects.leftovers(self._access, self._objects.run, self._record.data.get("invited"))
-            ours = [one for one in found if self._objects.run in one.name or one.kind == "member"]
+            ours = [leftover for leftover in found if self._objects.run in leftover.name or leftover.kind == "member"]
             probe_objects.reset(self._access, probe_objects.settings(self._access))
-            probe_objects.delete(self._access, [one for one in ours if one.id not in kept])
+            probe_objects.delete(self._access, [leftover for leftover in ours if leftover.id not in kept])
 
     # -- attempts --------------------------------------------------------------------------------------------------
     def _who(self, row: Row) -> str:
-        """Returns the role that tries a row, or an empty text if none of its roles has a session."""
+        """Return the role that tries a row, or an empty text if none of its roles has a session."""
         return next((who for who in row.who if who in self._access.sessions), "")
 
     def _why_not(self, row: Row) -> str:
-        """Returns why a row is not tried, or an empty text."""
+        """Return why a row is not tried, or an empty text."""
         if row.never:
             return row.never
         if row.opt_in and row.id not in self._params["opt_in"]:
@@ -226,7 +231,7 @@ class Probe:
         return ""
 
     def _missing(self, row: Row) -> str:
-        """Returns which fact the request of a row lacks, and why, or an empty text."""
+        """Return which fact the request of a row lacks, and why, or an empty text."""
         try:
             probe_rules.fill(row.request, self._objects.facts())
         except probe_rules.Missing as missing:
@@ -236,7 +241,7 @@ class Probe:
         return self._stranger(row) if row.makes == "member" else ""
 
     def _stranger(self, row: Row) -> str:
-        """Returns why a user must not be invited: undoing the invitation of a member would end the membership."""
+        """Return why a user must not be invited: undoing the invitation of a member would end the membership."""
         email = str(self._params["invite_email"]).lower()
         try:
             users = list(self._access.every(self._who(row), "/sys/v1/users"))
@@ -248,7 +253,7 @@ class Probe:
         return ""
 
     def _try(self, row: Row) -> tuple[Attempt, dict[str, Any]]:
-        """Sends the request of a row, once."""
+        """Send the request of a row once, and return the attempt and the JSON object of the response."""
         facts = self._objects.facts()
         if row.request is None:
             raise ValueError(f"row {row.id} has no request")
@@ -263,7 +268,9 @@ class Probe:
 
     def _take_back(self, row: Row, answer: dict[str, Any]) -> bool:
         """Undoes a write with one attempt. Returns whether that worked; if not, ``clean`` looks for the object."""
-        who, request, facts = self._who(row), row.undo, self._objects.facts()
+        who = self._who(row)
+        request = row.undo
+        facts = self._objects.facts()
         if row.makes == "configuration":
             try:
                 return not probe_objects.reset(self._access, probe_objects.settings(self._access))
@@ -271,7 +278,8 @@ class Probe:
                 return False
         if row.makes:
             kind = KINDS[row.makes]
-            request, facts = Request("DELETE", kind.one), {"id": str(answer.get(kind.id) or "")}
+            request = Request("DELETE", kind.by_id)
+            facts = {"id": str(answer.get(kind.id) or "")}
         if request is None:
             return not row.spends
         try:
@@ -297,10 +305,10 @@ class Probe:
         }
 
     def _names(self) -> list[str]:
-        return sorted(one["name"] for one in self._record.objects.values())
+        return sorted(made["name"] for made in self._record.objects.values())
 
     def break_glass(self) -> dict[str, Any]:
-        """Returns the users who can log in to the account without SAML, if the session is allowed to see them."""
+        """Return the users who can log in to the account without SAML, if the session is allowed to see them."""
         with contextlib.suppress(ApiError):
             if USER in self._access.sessions:
                 account = self._access.send(USER, Request("GET", ACCOUNTS[USER]), self._access.facts).fields()

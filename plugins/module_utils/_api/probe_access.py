@@ -21,18 +21,18 @@ CREDENTIALS = {APP: "api_key", USER: "user and password", SYSTEM: "system_user a
 
 
 def pinned(endpoint: Endpoint) -> Endpoint:
-    """Resolves the endpoint to one address, because a name may lead to another data centre with each connection."""
+    """Return the endpoint with one address, because a name may lead to another data centre with each connection."""
     try:
         found = socket.getaddrinfo(endpoint.address.strip(), endpoint.port, type=socket.SOCK_STREAM)
     except OSError:
         return endpoint
     for _family, _type, _protocol, _name, place in found:
-        one = Endpoint(str(place[0]), endpoint.port, endpoint.host or endpoint.address)
+        resolved = Endpoint(str(place[0]), endpoint.port, endpoint.host or endpoint.address)
         if len(found) == 1:
-            return one
+            return resolved
         try:
-            socket.create_connection((one.address, one.port), 3.0).close()
-            return one
+            socket.create_connection((resolved.address, resolved.port), 3.0).close()
+            return resolved
         except OSError:
             continue
     return endpoint
@@ -52,7 +52,11 @@ class Access:
             SYSTEM: {"user": params["system_user"], "password": params["system_password"]},
         }
         #: The roles that have a credential. Rows that need another role are not probed.
-        self.credentials = {who: one for who, one in credentials.items() if one.get("api_key") or one.get("user")}
+        self.credentials = {
+            who: credential
+            for who, credential in credentials.items()
+            if credential.get("api_key") or credential.get("user")
+        }
         self.sessions: dict[str, Api] = {}
         #: Values for placeholders: the address to invite, ids of the selected accounts, fields of earlier responses.
         self.facts: dict[str, str] = {"invite_email": params["invite_email"] or ""}
@@ -63,7 +67,7 @@ class Access:
         return Api(self._endpoint, self._params["ca_path"], self._params["timeout"], self._params["ca_pem"])
 
     def quorum(self) -> str:
-        """Checks the global quorum."""
+        """Return the state of the global quorum: there, lost or unknown."""
         return probe_rules.quorum(self._open.ask_health("quorum"))
 
     def serves(self) -> bool:
@@ -81,22 +85,22 @@ class Access:
         if found == quorum:
             return
         if found == THERE:
-            told = f"{self.label} has its global quorum, so it is not in read-only mode"
+            problem = f"{self.label} has its global quorum, so it is not in read-only mode"
             remedy = "Probe it when the global quorum is lost. Until then, use prepare."
-            raise Refused(message, reasons=[Reason("NOT_READ_ONLY", told, remedy)])
-        told = f"{self.label} has lost its global quorum, so nothing can be written"
-        raise Refused(message, reasons=[Reason("NO_QUORUM", told, "Run this again when the quorum is back.")])
+            raise Refused(message, reasons=[Reason("NOT_READ_ONLY", problem, remedy)])
+        problem = f"{self.label} has lost its global quorum, so nothing can be written"
+        raise Refused(message, reasons=[Reason("NO_QUORUM", problem, "Run this again when the quorum is back.")])
 
     def _health_reasons(self, found: health.Answer) -> list[Reason]:
-        """Returns why a health check shows neither that writes work nor that only reads work."""
+        """Return why a health check shows neither that writes work nor that only reads work."""
         if found.status is None:
             return list(found.reasons)
         if found.status >= 500:
-            told = f"{self.label} does not serve requests: its health check returns {found.status}"
-            return [Reason("SERVICE_DOWN", told, "Check the state of the nodes first with playbook cluster_status.")]
-        told = f"the health check of {self.label} answers {found.status}, which is neither 204 nor an error of DSM"
+            problem = f"{self.label} does not serve requests: its health check returns {found.status}"
+            return [Reason("SERVICE_DOWN", problem, "Check the state of the nodes first with playbook cluster_status.")]
+        problem = f"the health check of {self.label} answers {found.status}, which is neither 204 nor an error of DSM"
         remedy = "Connect to a node directly: something else may respond at this address."
-        return [Reason("HEALTH_UNKNOWN", told, remedy)]
+        return [Reason("HEALTH_UNKNOWN", problem, remedy)]
 
     def log_in(self, probing: bool = False) -> None:
         """Opens a session for each credential. Raises :class:`DsmError` with the problems of all credentials.
@@ -109,7 +113,8 @@ class Access:
                 self._log_in(who, probing)
             except DsmError as error:
                 reasons.extend(
-                    Reason(one.code, f"{CREDENTIALS[who]}: {one.message}", one.remedy) for one in reasons_of(error)
+                    Reason(reason.code, f"{CREDENTIALS[who]}: {reason.message}", reason.remedy)
+                    for reason in reasons_of(error)
                 )
         if reasons:
             self.log_out()
@@ -142,7 +147,7 @@ class Access:
     def _select(self, who: str, api: Api) -> None:
         if who == SYSTEM:
             accounts = {
-                one["name"]: str(one["acct_id"]) for one in api.call("GET", "/sys/v1/accounts?limit=1000") or []
+                entry["name"]: str(entry["acct_id"]) for entry in api.call("GET", "/sys/v1/accounts?limit=1000") or []
             }
             if SYSTEM_ACCOUNT not in accounts:
                 raise DsmError(
@@ -157,8 +162,8 @@ class Access:
         if not account:
             mine = sorted(api.call("GET", "/sys/v1/users/accounts") or {})
             if len(mine) != 1:
-                told = f"the user has {len(mine)} accounts, and account_id does not say which one to use"
-                raise DsmError(told, "ACCOUNT_NEEDED", f"Set account_id: {', '.join(mine[:5]) or 'the id of one'}.")
+                message = f"the user has {len(mine)} accounts, and account_id does not say which one to use"
+                raise DsmError(message, "ACCOUNT_NEEDED", f"Set account_id: {', '.join(mine[:5]) or 'the id of one'}.")
             account = mine[0]
         api.select_account(account)
         self.facts["account"] = account
@@ -190,15 +195,17 @@ class Access:
 
     def every(self, who: str, path: str) -> Iterator[dict[str, Any]]:
         """Yields all objects of a list, page by page."""
-        seen, last = 0, None
+        seen = 0
+        last = None
         separator = "&" if "?" in path else "?"
         while True:
             page = self.sessions[who].call("GET", f"{path}{separator}limit={_PAGE}&offset={seen}") or []
-            if not isinstance(page, list) or not all(isinstance(one, dict) for one in page):
+            if not isinstance(page, list) or not all(isinstance(entry, dict) for entry in page):
                 raise ApiError(f"GET {path} on {self.label} is not a list", "body", 200)
             if page == last:  # this list has no pages
                 return
             yield from page
-            seen, last = seen + len(page), page
+            seen = seen + len(page)
+            last = page
             if len(page) < _PAGE:
                 return

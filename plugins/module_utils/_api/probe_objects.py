@@ -86,10 +86,10 @@ class ProbeObjects:
         self.refused: dict[str, str] = {}
 
     def facts(self) -> dict[str, str]:
-        """Returns all facts for a request, with a new name, a new description and new random bytes."""
+        """Return all facts for a request, with a new name, a new description and new random bytes."""
         found = {**self._access.facts, **probe_rules.fresh(self.run, secrets.token_hex(4))}
-        for purpose, one in self.made.items():
-            found.update({purpose: one["id"], f"{purpose}_name": one["name"]})
+        for purpose, made in self.made.items():
+            found.update({purpose: made["id"], f"{purpose}_name": made["name"]})
         return {**found, "random": base64.b64encode(secrets.token_bytes(32)).decode()}
 
     def make(self, purpose: str) -> None:
@@ -97,7 +97,8 @@ class ProbeObjects:
         wanted = OBJECTS[purpose]
         if wanted.who not in self._access.sessions:
             return
-        kind, facts = KINDS[wanted.kind], self.facts()
+        kind = KINDS[wanted.kind]
+        facts = self.facts()
         request = Request("PUT" if "value" in wanted.body else "POST", kind.all, wanted.body)
         try:
             response = self._access.send(wanted.who, request, facts)
@@ -114,37 +115,37 @@ class ProbeObjects:
 
     def confirm(self) -> list[str]:
         """Reads every object, and forgets those that are missing or not probe objects. Returns their purposes."""
-        gone = [purpose for purpose, one in self.made.items() if not self._is_there(OBJECTS[purpose].who, one)]
+        gone = [purpose for purpose, made in self.made.items() if not self._is_there(OBJECTS[purpose].who, made)]
         for purpose in gone:
             del self.made[purpose]
             self.refused[purpose] = f"the probe object {purpose.replace('_', ' ')} was not found in the account"
         return gone
 
-    def _is_there(self, who: str, one: Mapping[str, str]) -> bool:
+    def _is_there(self, who: str, made: Mapping[str, str]) -> bool:
         if who not in self._access.sessions:
             return False
-        request = Request("GET", KINDS[one["kind"]].one)
-        if one["kind"] == "key":
+        request = Request("GET", KINDS[made["kind"]].by_id)
+        if made["kind"] == "key":
             request = Request("POST", "/crypto/v1/keys/info", {"kid": "{id}"})
         try:
-            found = self._access.send(who, request, {"id": one["id"]}).fields()
+            found = self._access.send(who, request, {"id": made["id"]}).fields()
         except ApiError:
             return False
-        return found.get("name") == one["name"] and probe_rules.is_ours(found, self.run)
+        return found.get("name") == made["name"] and probe_rules.is_ours(found, self.run)
 
 
 def leftovers(access: Access, run: str | None, invited: str | None) -> list[Leftover]:
-    """Returns the probe objects of all runs that the sessions can see, in the order in which they can be deleted."""
+    """Return the probe objects of all runs that the sessions can see, in the order in which they can be deleted."""
     found: dict[str, Leftover] = {}
     for kind, known in KINDS.items():
         for who in (USER, APP) if kind == "key" else (USER,):
             if who not in access.sessions or (kind == "member" and not invited):
                 continue
             paths = [known.all] + ([f"{known.all}?role=admin"] if kind == "app" else [])
-            for one in (one for path in paths for one in access.every(who, path)):
-                if _is_invited(one, invited) if kind == "member" else probe_rules.is_ours(one, run):
-                    name = str(one.get("name") or one.get("user_email") or one.get("description"))
-                    found.setdefault(str(one[known.id]), Leftover(who, kind, str(one[known.id]), name))
+            for entry in (entry for path in paths for entry in access.every(who, path)):
+                if _is_invited(entry, invited) if kind == "member" else probe_rules.is_ours(entry, run):
+                    name = str(entry.get("name") or entry.get("user_email") or entry.get("description"))
+                    found.setdefault(str(entry[known.id]), Leftover(who, kind, str(entry[known.id]), name))
     return list(found.values())
 
 
@@ -167,12 +168,12 @@ def settings(access: Access) -> dict[str, dict[str, list[str]]]:
 def delete(access: Access, found: list[Leftover]) -> list[Reason]:
     """Deletes probe objects. Returns why some could not be deleted."""
     reasons = []
-    for one in found:
+    for leftover in found:
         try:
-            path = KINDS[one.kind].one.replace("{id}", one.id)
-            access.sessions[one.who].call("DELETE", path, allow=(404,))
+            path = KINDS[leftover.kind].by_id.replace("{id}", leftover.id)
+            access.sessions[leftover.who].call("DELETE", path, allow=(404,))
         except ApiError as error:
-            reasons.append(Reason("LEFT_BEHIND", f"{one.kind} {one.name}: {error.message}", error.remedy))
+            reasons.append(Reason("LEFT_BEHIND", f"{leftover.kind} {leftover.name}: {error.message}", error.remedy))
     return reasons
 
 
@@ -184,6 +185,6 @@ def reset(access: Access, found: Mapping[str, Mapping[str, list[str]]]) -> list[
         try:
             access.sessions[who].call("PATCH", f"/sys/v1/accounts/{account}", body)
         except ApiError as error:
-            told = f"{PREFIX} in the settings of account {account}: {error.message}"
-            reasons.append(Reason("LEFT_BEHIND", told, error.remedy))
+            message = f"{PREFIX} in the settings of account {account}: {error.message}"
+            reasons.append(Reason("LEFT_BEHIND", message, error.remedy))
     return reasons

@@ -18,7 +18,9 @@ PREFIX = "kmsops-probe"
 #: RFC 2606 reserves ``.invalid``, so this name never resolves.
 NOWHERE = "kmsops-probe.invalid"
 
-APP, USER, SYSTEM = "app", "user", "system"
+APP = "app"
+USER = "user"
+SYSTEM = "system"
 SYSTEM_ACCOUNT = "System Administration"
 #: The account that a role has selected.
 ACCOUNTS = {USER: "/sys/v1/accounts/{account}", SYSTEM: "/sys/v1/accounts/{system_account}"}
@@ -29,7 +31,7 @@ class Kind(NamedTuple):
 
     id: str
     all: str
-    one: str
+    by_id: str
 
 
 #: In the order of deletion: a group must be empty before it can be deleted.
@@ -179,8 +181,8 @@ _NO_ADDRESS = "the published API has no request for it"
 
 
 def _edit(purpose: str, body: Mapping[str, Any]) -> Request:
-    """The request that changes a probe object."""
-    return Request("PATCH", KINDS[OBJECTS[purpose].kind].one.replace("{id}", "{" + purpose + "}"), body)
+    """Return the request that changes a probe object."""
+    return Request("PATCH", KINDS[OBJECTS[purpose].kind].by_id.replace("{id}", "{" + purpose + "}"), body)
 
 
 def _view(row: str, operation: str, who: tuple[str, ...], path: str, proof: Any) -> Row:
@@ -188,37 +190,39 @@ def _view(row: str, operation: str, who: tuple[str, ...], path: str, proof: Any)
 
 
 def _use(row: str, operation: str, path: str, body: Mapping[str, Any], proof: Any) -> Row:
-    """An operation of an app with a key."""
+    """Return the row for an operation of an app with a key."""
     return Row(row, operation, (APP,), Request("POST", f"/crypto/v1/{path}", body), proof)
 
 
 def _create(
     row: str, operation: str, kind: str, body: Mapping[str, Any], path: str = "", harm: int = 2, lonely: bool = False
 ) -> Row:
-    """The app creates keys, the user all other objects. The id of the new object is the proof."""
-    who, request = APP if kind == "key" else USER, Request("POST", path or KINDS[kind].all, body)
+    """Return the row that creates an object: a key as the app, anything else as the user. Its id is the proof."""
+    who = APP if kind == "key" else USER
+    request = Request("POST", path or KINDS[kind].all, body)
     return Row(row, operation, (who,), request, {KINDS[kind].id: None}, makes=kind, harm=harm, lonely=lonely)
 
 
 def _update(row: str, operation: str, purpose: str) -> Row:
-    """Gives a probe object a new description, which may stay."""
+    """Return the row that gives a probe object a new description, which may stay."""
     return Row(row, operation, (OBJECTS[purpose].who,), _edit(purpose, _DESCRIBED), _DESCRIBED, harm=1)
 
 
 def _switch(row: str, operation: str, purpose: str, enabled: bool) -> Row:
-    """Enables or disables a probe key."""
-    body, undo = {"enabled": enabled}, _edit(purpose, {"enabled": not enabled})
+    """Return the row that enables or disables a probe key."""
+    body = {"enabled": enabled}
+    undo = _edit(purpose, {"enabled": not enabled})
     return Row(row, operation, (APP,), _edit(purpose, body), body, undo=undo, harm=4)
 
 
 def _no_policy(row: str, operation: str, field: str) -> Row:
-    """Removing a quorum policy needs an approval by that policy. So an empty one is set for a group without one."""
+    """Return the row that sets an empty quorum policy for a group without one. Removing a real one needs approval."""
     request = _edit("empty_group", {field: {}})
     return Row(row, operation, (USER,), request, {"group_id": "{empty_group}"}, harm=1, idle=True)
 
 
 def _add_log(row: str, operation: str, who: str, **more: Any) -> Row:
-    """Adds a disabled log server to an account."""
+    """Return the row that adds a disabled log server to an account."""
     request = Request("PATCH", ACCOUNTS[who], {"add_logging_configs": [_SYSLOG]})
     return Row(row, operation, (who,), request, {"logging_configs": None}, makes="configuration", **more)
 

@@ -18,10 +18,16 @@ from .._base import tables
 from . import health
 from .probe_rows import NOWHERE, PREFIX, Row
 
-AS_DOCUMENTED, STRICTER, LAXER, NOT_PROBED, READY = "as_documented", "stricter", "laxer", "not_probed", "ready"
+AS_DOCUMENTED = "as_documented"
+STRICTER = "stricter"
+LAXER = "laxer"
+NOT_PROBED = "not_probed"
+READY = "ready"
 #: In the order of the report: differences from the article first.
 RESULTS = (LAXER, STRICTER, AS_DOCUMENTED, READY, NOT_PROBED)
-THERE, LOST, UNKNOWN = "there", "lost", "unknown"
+THERE = "there"
+LOST = "lost"
+UNKNOWN = "unknown"
 #: With the quotes and the indentation that ansible.builtin.debug adds, lines have at most 100 columns.
 WIDTH = 88
 _NAME = re.compile(rf"^{PREFIX}-([0-9a-f]{{8}})-")
@@ -64,16 +70,18 @@ class Verdict(NamedTuple):
 
 
 def quorum(answer: health.Answer) -> str:
-    """Returns the state of the global quorum from the response to ``consistency=quorum``."""
+    """Return the state of the global quorum from the response to ``consistency=quorum``."""
+    if answer.status == 204:
+        return THERE
     if answer.status is not None:
-        return THERE if answer.status == 204 else LOST if 500 <= answer.status <= 599 else UNKNOWN
+        return LOST if 500 <= answer.status <= 599 else UNKNOWN
     return LOST if answer.failure == "timeout" else UNKNOWN
 
 
 def judge(
     allowed: bool, attempt: Attempt, calibrated: bool, quorums: Sequence[str], reads: bool, idle: bool = False
 ) -> Verdict:
-    """Evaluates an attempt in read-only mode.
+    """Return the verdict on an attempt in read-only mode.
 
     :param allowed: whether the article says that the operation works
     :param calibrated: whether the same request worked while writes worked
@@ -134,7 +142,7 @@ class Missing(KeyError):
 
 
 def fill(value: Any, facts: Mapping[str, str]) -> Any:
-    """Replaces the ``{words}`` in ``value`` with facts. Raises :class:`Missing`."""
+    """Return ``value`` with facts in place of its ``{words}``. Raises :class:`Missing`."""
     if isinstance(value, str):
 
         def fact(match: re.Match[str]) -> str:
@@ -144,14 +152,14 @@ def fill(value: Any, facts: Mapping[str, str]) -> Any:
 
         return _WORD.sub(fact, value)
     if isinstance(value, Mapping):
-        return {fill(key, facts): fill(one, facts) for key, one in value.items()}
+        return {fill(key, facts): fill(item, facts) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
-        return [fill(one, facts) for one in value]
+        return [fill(item, facts) for item in value]
     return value
 
 
 def fresh(run: str, nonce: str) -> dict[str, str]:
-    """Returns the id of the run, with a new name and a new description for one attempt."""
+    """Return the id of the run, with a new name and a new description for one attempt."""
     return {"run": run, "new": f"{PREFIX}-{run}-{nonce}", "mark": f"kmsops probe {run} {nonce}"}
 
 
@@ -166,7 +174,8 @@ def read(row: Row, facts: Mapping[str, str], status: int, body: bytes) -> tuple[
         answer = json.loads(body) if body else None
     except ValueError:
         return Attempt(status, readable=False), {}
-    proof, found = fill(row.proof, facts), answer if isinstance(answer, dict) else {}
+    proof = fill(row.proof, facts)
+    found = answer if isinstance(answer, dict) else {}
     if isinstance(proof, dict):
         readable = isinstance(answer, dict)
         proved = all(
@@ -192,12 +201,14 @@ def is_ours(item: Mapping[str, Any], run: str | None) -> bool:
 
 
 def configurations(account: Mapping[str, Any]) -> dict[str, list[str]]:
-    """Returns the request body that removes probe entries from the settings of an account; empty if there are none."""
+    """Return the request body that removes probe entries from the settings of an account; empty if there are none."""
     logs = account.get("logging_configs") or {}
     ldap = (account.get("auth_config") or {}).get("ldap") or {}
     found = {
-        "del_logging_configs": [one for one, made in logs.items() if _host(made) == NOWHERE],
-        "del_ldap": [one for one, made in ldap.items() if (made or {}).get("ldap_url") == f"ldap://{NOWHERE}"],
+        "del_logging_configs": [entry_id for entry_id, made in logs.items() if _host(made) == NOWHERE],
+        "del_ldap": [
+            entry_id for entry_id, made in ldap.items() if (made or {}).get("ldap_url") == f"ldap://{NOWHERE}"
+        ],
     }
     return {field: ids for field, ids in found.items() if ids}
 
@@ -209,9 +220,9 @@ def _host(configuration: Any) -> Any:
 
 # -- logging in without SAML -------------------------------------------------------------------------------------------
 def break_glass(users: Iterable[Mapping[str, Any]], account: Mapping[str, Any]) -> list[str]:
-    """Returns the users who can log in to the account with a password alone."""
+    """Return the users who can log in to the account with a password alone."""
     settings = account.get("auth_config") or {}
-    others = any(settings.get(way) for way in ("saml", "oauth", "ldap", "vcd"))
+    others = any(settings.get(method) for method in ("saml", "oauth", "ldap", "vcd"))
     password = settings.get("password")
     if (others and password is None) or (password or {}).get("require_2fa"):
         return []
@@ -229,8 +240,9 @@ def break_glass(users: Iterable[Mapping[str, Any]], account: Mapping[str, Any]) 
 
 # -- results -----------------------------------------------------------------------------------------------------------
 def counts(rows: Sequence[Mapping[str, Any]]) -> dict[str, int]:
-    """Counts the rows by result."""
-    return {result: sum(row["result"] == result for row in rows) for result in RESULTS}
+    """Return the number of rows with each result."""
+    results = [row["result"] for row in rows]
+    return {result: results.count(result) for result in RESULTS}
 
 
 def report(rows: Sequence[Mapping[str, Any]], glass: Mapping[str, Any]) -> list[str]:
@@ -260,8 +272,8 @@ def _glass_words(glass: Mapping[str, Any]) -> str:
 
 
 def cleaned(names: Sequence[str], check: bool) -> list[str]:
-    """Lists the objects that ``clean`` deletes."""
+    """Return the lines that list the objects which ``clean`` deletes."""
     if not names:
         return ["There are no probe objects."]
-    told = [f"{'Would delete' if check else 'Deleted'} {len(names)}:"]
-    return told + [textwrap.shorten(f"  {name}", WIDTH, placeholder=" ...") for name in names]
+    heading = [f"{'Would delete' if check else 'Deleted'} {len(names)}:"]
+    return heading + [textwrap.shorten(f"  {name}", WIDTH, placeholder=" ...") for name in names]

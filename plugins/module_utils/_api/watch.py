@@ -31,12 +31,12 @@ COMMAND_SECONDS = 60.0
 
 
 def observe(config: Config) -> watch_rules.Observation:
-    """Check all nodes, those of a replaced production, and the reference hosts at the same time."""
+    """Return the state of the cluster. Its nodes, a replaced production and the reference hosts are asked at once."""
     with ThreadPoolExecutor(max_workers=32) as pool:
-        elsewhere = pool.map(lambda one: _reaches(one, config["timeout"]), config["references"])
-        states = list(pool.map(lambda one: _state(one, config), [*config["endpoints"], *config["replaced"]]))
+        elsewhere = pool.map(lambda reference: _reaches(reference, config["timeout"]), config["references"])
+        states = list(pool.map(lambda endpoint: _state(endpoint, config), [*config["endpoints"], *config["replaced"]]))
         reached = list(elsewhere)
-    nodes = {one["name"]: state for one, state in zip(config["endpoints"], states)}
+    nodes = {endpoint["name"]: state for endpoint, state in zip(config["endpoints"], states)}
     again = watch_rules.running_again(config["replaced"], states[len(config["endpoints"]) :])
     summary = health.summarise([{"state": state} for state in states[: len(config["endpoints"])]])
     return watch_rules.observe(summary, nodes, reached, again)
@@ -81,7 +81,7 @@ def report(event: t.Mapping[str, t.Any], argv: t.Sequence[str]) -> str:
 
 
 def _remembered(path: str) -> watch_rules.Memory:
-    """Load the memory of the last run. If the file is missing or cannot be read, start with an empty one."""
+    """Return the memory of the last run, or an empty one if its file is missing or cannot be read."""
     try:
         with open(path, encoding="utf-8") as stream:
             found = json.load(stream)
@@ -94,16 +94,15 @@ def run(config: Config) -> int:
     """One observation. Returns 1 when an event could not be delivered; the next run tries again."""
     for reason in watch_rules.reference_reasons(config["references"]):
         sys.stderr.write(f"{reason.message}. What to do: {reason.remedy}.\n")
-    memory, seen, now = _remembered(config["memory"]), observe(config), time.time()
+    memory = _remembered(config["memory"])
+    seen = observe(config)
+    now = time.time()
     memory, tests = watch_rules.introduce(memory, config["notify_argv"], config.get("notify_on"), now)
     memory, events = watch_rules.decide(memory, seen, now, config["heartbeat"])
     events = [*tests, *events]
     problem = ""
-    waiting = [
-        event
-        for event in (*memory.undelivered, *(event.as_dict() for event in events))
-        if watch_rules.wanted(event, config.get("notify_on"))
-    ]
+    reports = [*memory.undelivered, *(event.as_dict() for event in events)]
+    waiting = [event for event in reports if watch_rules.wanted(event, config.get("notify_on"))]
     for event in events:
         sys.stdout.write(f"{event.message}. {event.next_step}\n")
     while config["notify_argv"] and waiting and not problem:
@@ -121,7 +120,7 @@ def run(config: Config) -> int:
 
 
 def main(arguments: t.Sequence[str]) -> int:
-    """Read the configuration and run once."""
+    """Read the configuration, run once, and return the exit code."""
     if len(arguments) != 1:
         sys.stderr.write("usage: watch CONFIG.json\n")
         return 2

@@ -30,14 +30,16 @@ NEXT_STEPS = {
 }
 
 #: States in which writes work, and states in which it is known that they fail.
-WRITES, FAILS = ("full", "degraded", "split_brain"), ("read_only", "down")
+WRITES = ("full", "degraded", "split_brain")
+FAILS = ("read_only", "down")
 #: Kinds of reports that a command can be limited to. ``changed`` includes ``lost`` and ``regained``.
 REPORTS = ("lost", "regained", "changed", "heartbeat", "test")
 #: What to do if writes fail and the state differs from one observation to the next.
 UNSTEADY = "Writes fail, at least sometimes. Run cluster_status. Do not remove nodes: they rejoin when they start."
 #: An observation without writes adds ``_FAILURE`` points, one with writes removes a point. ``_ENOUGH`` points are a
 #: change: two failures in a row, or every other observation for five minutes.
-_FAILURE, _ENOUGH = 3, 6
+_FAILURE = 3
+_ENOUGH = 6
 
 _PLACEHOLDER = re.compile(r"\{(state|previous|message|next_step)\}")
 _REFERENCE = re.compile(r"(?:\[(?P<bracketed>[^\[\]]+)\]|(?P<host>[\w.-]+)):(?P<port>\d{1,5})", re.ASCII)
@@ -97,7 +99,7 @@ class Memory:
 
 
 def reference(text: str) -> tuple[str, int] | None:
-    """Host and port of ``address:port``, or None where the text is something else. IPv6 needs brackets."""
+    """Return host and port of ``address:port``, or None for any other text. IPv6 needs brackets."""
     match = _REFERENCE.fullmatch(text.strip())
     if match is None or not 0 < int(match["port"]) < 65536 or (match["bracketed"] and not names.address(match[1])):
         return None
@@ -109,22 +111,24 @@ def reference_reasons(references: t.Iterable[t.Any]) -> list[Reason]:
     return [
         Reason(
             "BAD_REFERENCE",
-            f"dsm_watch_references: {one} must be written as address:port",
-            f"write {_with_port(str(one).strip())}, with a port that accepts connections on that host",
+            f"dsm_watch_references: {given} must be written as address:port",
+            f"write {_with_port(str(given).strip())}, with a port that accepts connections on that host",
         )
-        for one in references
-        if reference(str(one)) is None
+        for given in references
+        if reference(str(given)) is None
     ]
 
 
 def _with_port(text: str) -> str:
-    """Suggest the correct form of a reference, with the same host if it can be recognised."""
+    """Return the correct form of a reference, with the same host if it can be recognised."""
     place = re.sub(r"^\w+://|/.*$", "", text)
     host = place.strip("[]")
     if ":" in host and names.address(host):
         return f"[{host}]:22"
+    if reference(place):
+        return place
     match = re.match(r"([\w.-]+)(:|$)", host, re.ASCII)
-    return place if reference(place) else f"{match[1] if match else '192.0.2.1'}:22"
+    return f"{match[1] if match else '192.0.2.1'}:22"
 
 
 def metrics_reasons(name: str, path: str) -> list[Reason]:
@@ -148,11 +152,11 @@ def notify_reasons(kinds: t.Iterable[t.Any]) -> list[Reason]:
     return [
         Reason(
             "BAD_NOTIFY_ON",
-            f"dsm_watch_notify_on: {one} is not a kind of report",
+            f"dsm_watch_notify_on: {kind} is not a kind of report",
             f"use one or more of {', '.join(REPORTS)}",
         )
-        for one in kinds
-        if one not in REPORTS
+        for kind in kinds
+        if kind not in REPORTS
     ]
 
 
@@ -162,11 +166,11 @@ def wanted(event: t.Mapping[str, t.Any], kinds: t.Collection[str] | None) -> boo
 
 
 def without_secrets(text: str, argv: t.Iterable[str]) -> str:
-    """Remove tokens and passwords in the arguments of a command from its output."""
+    """Return the output of a command without the tokens and passwords that are among its arguments."""
     argv = list(argv)
     found = [match["secret"] for match in map(_SECRET.fullmatch, argv) if match]
     found += [word for option, word in zip(argv, argv[1:]) if _SECRET_OPTION.fullmatch(option)]
-    parts = {part for one in found for part in (one, *one.split()[-1:]) if len(part) > 5}
+    parts = {part for secret in found for part in (secret, *secret.split()[-1:]) if len(part) > 5}
     for secret in sorted(parts, key=len, reverse=True):
         text = text.replace(secret, "***")
     return text
@@ -178,9 +182,9 @@ def running_again(replaced: t.Sequence[t.Mapping[str, t.Any]], states: t.Sequenc
     It needs more than half of its nodes for that. Fewer may have joined another cluster since.
     """
     found = []
-    for cluster in dict.fromkeys(one["cluster"] for one in replaced):
-        nodes = [(one, state) for one, state in zip(replaced, states) if one["cluster"] == cluster]
-        writing = [f"{one['name']} ({one['address']})" for one, state in nodes if state in WRITES]
+    for cluster in dict.fromkeys(endpoint["cluster"] for endpoint in replaced):
+        nodes = [(endpoint, state) for endpoint, state in zip(replaced, states) if endpoint["cluster"] == cluster]
+        writing = [f"{endpoint['name']} ({endpoint['address']})" for endpoint, state in nodes if state in WRITES]
         found += writing if len(writing) * 2 > len(nodes) else []
     return found
 
@@ -191,7 +195,7 @@ def observe(
     elsewhere: t.Sequence[bool],
     again: t.Sequence[str] = (),
 ) -> Observation:
-    """Derive one observation from the states of all endpoints.
+    """Return one observation for the states of all endpoints.
 
     :param summary: of :func:`health.summarise`
     :param elsewhere: whether each reference host, which does not belong to the cluster, could be reached
@@ -217,7 +221,8 @@ def introduce(
     if not argv or settings == memory.tested or not wanted({"kind": "test"}, kinds):
         return memory, []
     untested = tuple(event for event in memory.undelivered if event["kind"] != "test")
-    message, next_step = "This is a test of the quorum watcher", "If you receive it, reports arrive."
+    message = "This is a test of the quorum watcher"
+    next_step = "If you receive it, reports arrive."
     event = Event("test", memory.state, memory.state, message, next_step, now)
     return replace(memory, tested=settings, undelivered=untested), [event]
 
@@ -234,17 +239,24 @@ def decide(memory: Memory, seen: Observation, now: float, heartbeat: float) -> t
         if not heartbeat or now - memory.reported < heartbeat:
             return memory, []
         return replace(memory, reported=now), [_event("heartbeat", seen, memory.state, now)]
-    failing = seen.state in FAILS and memory.state not in FAILS and failures >= _ENOUGH
-    working = works and memory.state not in WRITES and memory.seen_once in WRITES
-    if not (seen.state == memory.seen_once or failing or working):
+    is_seen_twice = seen.state == memory.seen_once
+    fails_too_often = seen.state in FAILS and memory.state not in FAILS and failures >= _ENOUGH
+    writes_again = works and memory.state not in WRITES and memory.seen_once in WRITES
+    if not (is_seen_twice or fails_too_often or writes_again):
         return replace(memory, seen_once=seen.state, failures=failures), []
-    lost_before = memory.lost or memory.state in FAILS
-    lost = seen.state in FAILS or (lost_before and not works)
-    change = "" if lost == lost_before else "lost" if lost else "regained"
-    event = replace(_event("changed", seen, memory.state, now), change=change)
-    if failing and seen.state != memory.seen_once:
+    return _changed(memory, seen, now, is_unsteady=fails_too_often and not is_seen_twice)
+
+
+def _changed(memory: Memory, seen: Observation, now: float, is_unsteady: bool) -> tuple[Memory, list[Event]]:
+    """Return the new memory and the event for a change of state that is confirmed."""
+    was_lost = memory.lost or memory.state in FAILS
+    is_lost = seen.state in FAILS or (was_lost and seen.state not in WRITES)
+    event = _event("changed", seen, memory.state, now)
+    if is_lost != was_lost:
+        event = replace(event, change="lost" if is_lost else "regained")
+    if is_unsteady:
         event = replace(event, next_step=UNSTEADY)
-    return replace(memory, state=seen.state, since=now, seen_once="", reported=now, failures=0, lost=lost), [event]
+    return replace(memory, state=seen.state, since=now, seen_once="", reported=now, failures=0, lost=is_lost), [event]
 
 
 def _event(kind: str, seen: Observation, previous: str, now: float) -> Event:
@@ -269,10 +281,10 @@ def metrics(memory: Memory, seen: Observation, now: float, states: t.Sequence[st
     lines = [
         f"# HELP {prefix}_state The state of the cluster that was reported last is 1, all others are 0.",
         f"# TYPE {prefix}_state gauge",
-        *(f'{prefix}_state{{state="{one}"}} {int(one == memory.state)}' for one in states),
+        *(f'{prefix}_state{{state="{state}"}} {int(state == memory.state)}' for state in states),
         f"# HELP {prefix}_nodes Nodes by the state of their service, as seen last.",
         f"# TYPE {prefix}_nodes gauge",
-        *(f'{prefix}_nodes{{state="{one}"}} {list(seen.nodes.values()).count(one)}' for one in states),
+        *(f'{prefix}_nodes{{state="{state}"}} {list(seen.nodes.values()).count(state)}' for state in states),
         f"# HELP {prefix}_observed_timestamp_seconds When the cluster was observed last.",
         f"# TYPE {prefix}_observed_timestamp_seconds gauge",
         f"{prefix}_observed_timestamp_seconds {now:.0f}",

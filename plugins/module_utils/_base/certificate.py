@@ -12,12 +12,18 @@ from typing import Iterator, NamedTuple
 
 from .reasons import Reason, Reasons
 
-_SEQUENCE, _BMP_STRING, _UTC_TIME = 0x30, 0x1E, 0x17
-_EXPLICIT_VERSION, _EXPLICIT_EXTENSIONS = 0xA0, 0xA3
-_DNS_NAME, _IP_ADDRESS = 0x82, 0x87
-_COMMON_NAME, _SUBJECT_ALT_NAME = bytes.fromhex("550403"), bytes.fromhex("551d11")
+_SEQUENCE = 0x30
+_BMP_STRING = 0x1E
+_UTC_TIME = 0x17
+_EXPLICIT_VERSION = 0xA0
+_EXPLICIT_EXTENSIONS = 0xA3
+_DNS_NAME = 0x82
+_IP_ADDRESS = 0x87
+_COMMON_NAME = bytes.fromhex("550403")
+_SUBJECT_ALT_NAME = bytes.fromhex("551d11")
 #: Error codes of OpenSSL's verification (x509_vfy.h)
-_NOT_YET_VALID, _EXPIRED = 9, 10
+_NOT_YET_VALID = 9
+_EXPIRED = 10
 _NO_AUTHORITY = (2, 7, 18, 19, 20, 21)
 _OTHER_NAME = (62, 64)
 
@@ -44,7 +50,9 @@ def element(data: bytes, start: int = 0) -> Element:
     """Return the DER element at ``start``. Raises :class:`ValueError` if it is truncated."""
     if start + 2 > len(data):
         raise ValueError("the certificate is cut off")
-    tag, length, body = data[start], data[start + 1], start + 2
+    tag = data[start]
+    length = data[start + 1]
+    body = start + 2
     if length & 0x80:
         size = length & 0x7F
         if not 1 <= size <= 4 or body + size > len(data):
@@ -70,10 +78,10 @@ def fields(der: bytes) -> list[Element]:
 
 
 def read(der: bytes) -> Certificate:
-    """Issuer, names and dates of a DER certificate. Raises :class:`ValueError`."""
+    """Return issuer, names and dates of a DER certificate. Raises :class:`ValueError`."""
     _serial, _algorithm, issuer, validity, subject, _key, *rest = fields(der)
-    not_before, not_after = (_moment(one) for one in _elements(validity.value))
-    names = [name for one in rest if one.tag == _EXPLICIT_EXTENSIONS for name in _alternative_names(one)]
+    not_before, not_after = (_moment(moment) for moment in _elements(validity.value))
+    names = [name for field in rest if field.tag == _EXPLICIT_EXTENSIONS for name in _alternative_names(field)]
     return Certificate(_common_name(issuer), tuple(names or [_common_name(subject)]), not_before, not_after)
 
 
@@ -86,7 +94,8 @@ def distrust(found: Certificate | None, of: str, wanted: str, code: int, detail:
     :param code: error code of OpenSSL's verification; ``detail`` is its text
     :param now: the time by the clock of this host
     """
-    its, clock = f"the certificate of {of}", f"the clock of this host shows {_told(now)}"
+    its = f"the certificate of {of}"
+    clock = f"the clock of this host shows {_told(now)}"
     if found is None:
         remedy = "Inspect it with openssl s_client -connect."
         return Reasons.of("API_CERTIFICATE", f"{its} cannot be verified ({detail})", remedy)
@@ -135,8 +144,8 @@ def _elements(data: bytes) -> Iterator[Element]:
 
 
 def _common_name(name: Element) -> str:
-    for one in _elements(name.value):
-        kind, text = list(_elements(element(one.value).value))[:2]
+    for attribute in _elements(name.value):
+        kind, text = list(_elements(element(attribute.value).value))[:2]
         if kind.value == _COMMON_NAME:
             return _text(text.value, "utf-16-be" if text.tag == _BMP_STRING else "utf-8")
     return "(no name)"
@@ -163,7 +172,9 @@ def _moment(time: Element) -> datetime:
 
 def _text(data: bytes, encoding: str = "utf-8") -> str:
     """Decode text for a terminal. Control characters are replaced, because the server is not trusted."""
-    return "".join(one if one.isprintable() else "?" for one in data.decode(encoding, "replace"))[:253]
+    return "".join(character if character.isprintable() else "?" for character in data.decode(encoding, "replace"))[
+        :253
+    ]
 
 
 def _listed(names: tuple[str, ...], most: int = 5) -> str:

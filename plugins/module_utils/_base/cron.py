@@ -62,7 +62,8 @@ class Schedule(NamedTuple):
         """Whether the schedule fires on this day, in its time zone."""
         if day.month not in self.months:
             return False
-        in_month, in_week = day.day in self.days, day.isoweekday() % 7 in self.weekdays
+        in_month = day.day in self.days
+        in_week = day.isoweekday() % 7 in self.weekdays
         return (in_month and in_week) if self.any_day or self.any_weekday else (in_month or in_week)
 
     def next_after(self, moment: datetime) -> datetime:
@@ -92,7 +93,9 @@ class Schedule(NamedTuple):
         """Return the number of firings after ``start`` and up to ``end``, or ``enough`` if there are more."""
         if self.every is not None:
             return max(0, min(enough, (end - start) // self.every + 1))
-        found, day, first = 0, end.astimezone(self.zone).date(), start.astimezone(self.zone).date()
+        found = 0
+        day = end.astimezone(self.zone).date()
+        first = start.astimezone(self.zone).date()
         while day >= first and found < enough:
             found += sum(start < firing <= end for firing in self._firings(day))
             day -= timedelta(days=1)
@@ -107,8 +110,10 @@ class Schedule(NamedTuple):
             return []
         folds = (0,) if self.zone is timezone.utc else (0, 1)
         clock = [time(hour, minute, fold=fold) for hour in self.hours for minute in self.minutes for fold in folds]
-        found = [datetime.combine(day, one, self.zone).astimezone(timezone.utc) for one in clock]
-        return sorted({firing for firing, one in zip(found, clock) if firing.astimezone(self.zone).time() == one})
+        found = [datetime.combine(day, wall_time, self.zone).astimezone(timezone.utc) for wall_time in clock]
+        return sorted(
+            {firing for firing, wall_time in zip(found, clock) if firing.astimezone(self.zone).time() == wall_time}
+        )
 
 
 def parse(text: str) -> Schedule:
@@ -126,8 +131,9 @@ def parse(text: str) -> Schedule:
             f"a schedule has five fields in UTC (minute hour day-of-month month day-of-week), this one has {len(words)}"
         )
     fields = [_field(word, *limits) for word, limits in zip(words, _FIELDS)]
-    open_days = [any(_OPEN.match(part) for part in words[index].split(",")) for index in (2, 4)]
-    schedule = Schedule(fields[0], fields[1], fields[2], fields[3], fields[4], open_days[0], open_days[1], zone)
+    any_day = any(map(_OPEN.match, words[2].split(",")))
+    any_weekday = any(map(_OPEN.match, words[4].split(",")))
+    schedule = Schedule(fields[0], fields[1], fields[2], fields[3], fields[4], any_day, any_weekday, zone)
     schedule.next_after(datetime(2024, 1, 1, tzinfo=timezone.utc))
     return schedule
 
@@ -169,10 +175,13 @@ def _field(word: str, name: str, low: int, high: int, names: tuple[str, ...]) ->
         if len(steps) > 1 or len(ends) > 1:
             raise CronError(f"{name}: {part!r} is not a number, range or step")
         if begin in ("*", "?"):
-            first, last = low, high
+            first = low
+            last = high
         else:
             first = _number(begin, name, low, high, names)
-            last = _number(ends[0], name, low, high, names) if ends else high if steps else first
+            last = high if steps else first
+            if ends:
+                last = _number(ends[0], name, low, high, names)
         if last < first:
             raise CronError(f"{name}: the range {span} runs backwards")
         values.update(range(first, last + 1, _number(steps[0], name, 1, None, ()) if steps else 1))

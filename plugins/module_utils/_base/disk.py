@@ -32,7 +32,7 @@ AHEAD = 32 << 20
 
 
 def store_full(path: str, error: BaseException) -> Refused:
-    """The error for a store without space or quota (code STORE_FULL)."""
+    """Return the error for a store without space or quota (code STORE_FULL)."""
     return Refused(
         f"The store is full: {path} cannot be written ({error}).",
         "STORE_FULL",
@@ -42,7 +42,7 @@ def store_full(path: str, error: BaseException) -> Refused:
 
 
 def store_unwritable(path: str, error: OSError) -> Refused:
-    """The error for a store that cannot be written although it has space (code STORE_UNWRITABLE)."""
+    """Return the error for a store that cannot be written although it has space (code STORE_UNWRITABLE)."""
     directory = shlex.quote(os.path.dirname(path))
     return Refused(
         f"{path} cannot be written: {error.strerror or error}.",
@@ -54,7 +54,7 @@ def store_unwritable(path: str, error: OSError) -> Refused:
 
 
 def unsupported(path: str, operation: str, error: OSError) -> Refused:
-    """The error for a file system that lacks an operation (code STORE_FILE_SYSTEM)."""
+    """Return the error for a file system that lacks an operation (code STORE_FILE_SYSTEM)."""
     return Refused(
         f"The file system of {path} ({_file_system(path)}) cannot {operation}: {error.strerror or error}.",
         "STORE_FILE_SYSTEM",
@@ -64,7 +64,8 @@ def unsupported(path: str, operation: str, error: OSError) -> Refused:
 
 def _file_system(path: str) -> str:
     """Return the type of the file system of a path."""
-    real, found = os.path.join(os.path.realpath(path), ""), ("", "of an unknown type")
+    real = os.path.join(os.path.realpath(path), "")
+    found = ("", "of an unknown type")
     with contextlib.suppress(OSError), open("/proc/self/mounts", encoding="utf-8", errors="replace") as mounts:
         for _device, place, kind, *_options in map(str.split, mounts):
             top = os.path.join(place.replace("\\040", " "), "")

@@ -42,8 +42,8 @@ class DsmError(Exception):
 
         There is always a reason and a remedy, so playbooks do not have to check for them.
         """
-        told = list(dict.fromkeys(reason.remedy for reason in self.reasons if reason.remedy))
-        remedy = self.remedy or " ".join(told) or self.default_remedy
+        remedies = list(dict.fromkeys(reason.remedy for reason in self.reasons if reason.remedy))
+        remedy = self.remedy or " ".join(remedies) or self.default_remedy
         reasons = self.reasons or (Reason(self.code, self.message, remedy),)
         return {
             "msg": _sentence(self.message, self.reasons, self.accepted),
@@ -115,7 +115,7 @@ def reasons_of(error: DsmError) -> list[Reason]:
 def _sentence(message: str, reasons: t.Sequence[Reason], accepted: t.Sequence[str]) -> str:
     if not reasons:
         return message
-    told = [f"{one.code}: {one.message.rstrip('.')}{'' if one.hard else ' (soft)'}" for one in reasons]
+    parts = [f"{reason.code}: {reason.message.rstrip('.')}{'' if reason.hard else ' (soft)'}" for reason in reasons]
     option = accepting(reasons, accepted)
     accept = f" To accept the soft reasons: {option} (option accept of a module)." if option else ""
-    return f"{message} {'; '.join(told)}.{accept}"
+    return f"{message} {'; '.join(parts)}.{accept}"

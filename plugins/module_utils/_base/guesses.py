@@ -12,10 +12,18 @@ from __future__ import annotations
 import typing as t
 
 #: Types of the keys of ``dsm_appliance``
-TEXT, PATH, PATHS, WORDS, PORT, FLAG, MAPPING = "text", "path", "paths", "words", "port", "flag", "mapping"
+TEXT = "text"
+PATH = "path"
+PATHS = "paths"
+WORDS = "words"
+PORT = "port"
+FLAG = "flag"
+MAPPING = "mapping"
 #: What checks a guess first
-READING, TESTING = "`check_appliance`", "`test_dr_node`"
-JOINING, REHEARSING = "`prepare_dr_node`", "`rehearse`"
+READING = "`check_appliance`"
+TESTING = "`test_dr_node`"
+JOINING = "`prepare_dr_node`"
+REHEARSING = "`rehearse`"
 
 _INFERRED = "inferred"
 _INTRODUCTION = 'the article "Introduction to Fortanix DSM Backup and Restore" shows no others'
@@ -316,6 +324,6 @@ GUESSES = (
         "a further step in `dsm_restore_steps`",
     ),
 )
-BY_NAME = {one.name: one for one in GUESSES}
+BY_NAME = {guess.name: guess for guess in GUESSES}
 #: The keys of ``dsm_appliance``
-KEYS = {one.name: one for one in GUESSES if one.kind}
+KEYS = {guess.name: guess for guess in GUESSES if guess.kind}

@@ -30,7 +30,7 @@ _OF_CONTAINERS = re.compile(r"\d+: (docker|cni|flannel|cali|tunl|vxlan\.calico|w
 
 
 def kubeconfig_spec(timeout: float = 120.0) -> dict[str, t.Any]:
-    """Options of the doc fragment ``kubeconfig``."""
+    """Return the options of the doc fragment ``kubeconfig``."""
     return {
         "kubeconfig": {"type": "path", "default": DEFAULT_KUBECONFIG},
         "timeout": {"type": "float", "default": timeout},
@@ -38,17 +38,17 @@ def kubeconfig_spec(timeout: float = 120.0) -> dict[str, t.Any]:
 
 
 def appliance_spec() -> dict[str, t.Any]:
-    """Options of the doc fragment ``appliance``."""
+    """Return the options of the doc fragment ``appliance``."""
     return {"appliance": {"type": "dict", "default": {}}}
 
 
 def accept_spec() -> dict[str, t.Any]:
-    """Options of the doc fragment ``accept``."""
+    """Return the options of the doc fragment ``accept``."""
     return {"accept": {"type": "list", "elements": "str", "default": []}}
 
 
 def host_spec() -> dict[str, t.Any]:
-    """Options of the doc fragment ``confirmed``."""
+    """Return the options of the doc fragment ``confirmed``."""
     return {
         "confirm": {"type": "str", "required": True},
         "expected_addresses": {"type": "list", "elements": "str", "default": []},
@@ -58,7 +58,7 @@ def host_spec() -> dict[str, t.Any]:
 
 
 def confirmed_spec() -> dict[str, t.Any]:
-    """Options of the doc fragment ``confirmed`` with its variation ``role``."""
+    """Return the options of the doc fragment ``confirmed`` with its variation ``role``."""
     role = {"type": "str", "choices": ["production", "dr", "spare", "rollback", "retired"], "required": True}
     return {**host_spec(), "host_role": role, "testimony": {"type": "dict"}}
 
@@ -129,7 +129,7 @@ class Shell:
             self._warn(text)
 
     def host_identity(self) -> HostIdentity:
-        """Read name, addresses and serial of this host now."""
+        """Return name, addresses and serial of this host, as they are now."""
         addresses, on_loopback = _addresses(self.runner)
         return HostIdentity(
             name=socket.gethostname(),
@@ -225,7 +225,7 @@ def reported_identity_reasons(
     return identity_reasons(identity, name or identity.name, [address] if address else [], str(serial or "") or None)
 
 
-class TellingModule(AnsibleModule):  # type: ignore[misc]
+class RefusingModule(AnsibleModule):  # type: ignore[misc]
     """An ``AnsibleModule`` that also refuses invalid arguments with a code, all reasons and a remedy."""
 
     def fail_json(self, msg: str, **result: t.Any) -> None:
@@ -233,9 +233,11 @@ class TellingModule(AnsibleModule):  # type: ignore[misc]
             checked = getattr(self, "validation_result", None)
             wrong = list(getattr(checked, "error_messages", ())) or [msg]
             reasons = [Reason("BAD_ARGUMENT", text, _remedy_of_argument(text)) for text in wrong]
-            told = Refused("Invalid module arguments, nothing was done.", "BAD_ARGUMENTS", reasons=reasons).as_result()
-            msg = told.pop("msg")
-            result.update(told, changed=False, actions=[])
+            refusal = Refused(
+                "Invalid module arguments, nothing was done.", "BAD_ARGUMENTS", reasons=reasons
+            ).as_result()
+            msg = refusal.pop("msg")
+            result.update(refusal, changed=False, actions=[])
         super().fail_json(msg, **result)
 
 
@@ -269,7 +271,7 @@ def run_module(
     # Collect garbage rarely: with 10,000 backups in memory, searching them for cycles takes a fifth of the time.
     gc.set_threshold(200_000)
     ansible_module_kwargs.setdefault("supports_check_mode", True)
-    module = TellingModule(argument_spec=argument_spec, **ansible_module_kwargs)
+    module = RefusingModule(argument_spec=argument_spec, **ansible_module_kwargs)
     params = dict(module.params)
     if "accept" in params:
         params["accept"] = codes(params["accept"])
@@ -279,16 +281,16 @@ def run_module(
         refuse_unless_accepted([*unfit, *appliance.problems(params.get("appliance"))], (), "Nothing was done.")
         result = result_of(body(shell), shell)
     except DsmError as error:
-        told = error
+        failure = error
     except PermissionError as error:
-        told = Refused(
+        failure = Refused(
             f"No permission for {error.filename or 'what this module reads'}.",
             "NOT_PERMITTED",
             "Run this as root, with ansible_become: true.",
             where=_where(error),
         )
     except Exception as error:  # a module must never end with a traceback
-        told = DsmError(
+        failure = DsmError(
             f"Unexpected {type(error).__name__} in this module; see details.",
             "INTERNAL",
             "This is a bug in the collection. Report it with the details.",
@@ -298,7 +300,7 @@ def run_module(
     else:
         module.exit_json(**result)
         return
-    module.fail_json(changed=bool(shell.runner.actions), actions=shell.runner.actions, **told.as_result())
+    module.fail_json(changed=bool(shell.runner.actions), actions=shell.runner.actions, **failure.as_result())
 
 
 def result_of(outcome: Outcome, shell: Shell) -> dict[str, t.Any]:
@@ -347,7 +349,9 @@ def prefix_of(runner: Runner, address: str) -> int | None:
     """Return the prefix length of an address of this host, or None if no interface has it."""
     text = runner.run(["ip", "-o", "addr", "show"], timeout=10, reading=True).stdout
     found = (ipaddress.ip_interface(word) for word in text.split() if re.fullmatch(r"[0-9a-fA-F.:]+/\d+", word))
-    return next((one.network.prefixlen for one in found if str(one.ip) == names.address(address)), None)
+    return next(
+        (interface.network.prefixlen for interface in found if str(interface.ip) == names.address(address)), None
+    )
 
 
 def _serial(runner: Runner) -> str | None:
@@ -358,7 +362,7 @@ def _serial(runner: Runner) -> str | None:
         except CommandFailed:
             return None
         said = [names.serial(line) for line in done.stdout.splitlines() if not line.startswith("#")]
-        found = [one for one in said if one]
+        found = [serial for serial in said if serial]
         if done.rc == 0 and found:
             return found[-1]
     return None

@@ -54,13 +54,13 @@ def spellings(texts: t.Iterable[str]) -> frozenset[str]:
     return frozenset(map(spelling, texts))
 
 
-def alike(one: str, other: str) -> bool:
+def alike(first: str, second: str) -> bool:
     """Whether two texts may name the same node: they are equal, or differ only in that one has a domain.
 
     ``dsm1`` matches both ``dsm1.paris.example.com`` and ``dsm1.lyon.example.com``, see :func:`matching`.
     """
-    one, other = sorted((spelling(one), spelling(other)), key=len)
-    return one == other or (other.startswith(f"{one}.") and not address(other))
+    first, second = sorted((spelling(first), spelling(second)), key=len)
+    return first == second or (second.startswith(f"{first}.") and not address(second))
 
 
 def matching(name: str, known: t.Iterable[str]) -> list[str]:
@@ -69,7 +69,9 @@ def matching(name: str, known: t.Iterable[str]) -> list[str]:
     Without a match, the node is unknown, not gone. Several matches are ambiguous, and callers must not choose one.
     """
     known = list(known)
-    return [one for one in known if spelling(one) == spelling(name)] or [one for one in known if alike(one, name)]
+    return [candidate for candidate in known if spelling(candidate) == spelling(name)] or [
+        candidate for candidate in known if alike(candidate, name)
+    ]
 
 
 def several(given: str | t.Iterable[str] | None) -> list[str]:
@@ -79,9 +81,9 @@ def several(given: str | t.Iterable[str] | None) -> list[str]:
 
 
 def items(given: t.Any, separators: str = ",\n") -> list[t.Any]:
-    """Like :func:`several`, for values that may contain blanks, such as paths. The entries of a list are not split."""
+    """Return the items as :func:`several` does, but keep blanks, as in paths. The entries of a list are not split."""
     if isinstance(given, str):
-        return [one.strip() for one in re.split(f"[{separators}]", given) if one.strip()]
+        return [part.strip() for part in re.split(f"[{separators}]", given) if part.strip()]
     return list(given or ())
 
 

@@ -51,23 +51,23 @@ def blocks(text: str, kind: str) -> Iterator[Block]:
     # Web forms and environment variables may contain a backslash and a letter instead of each line end.
     text = "\n".join(texts.lines(text.replace("\\r", "").replace("\\n", "\n")))
     begun = list(_BEGIN.finditer(text))
-    if not any(one[1].endswith(kind) for one in begun):
-        raise Damaged(_nothing(text, kind, [one[1] for one in begun]))
-    for one, limit in zip(begun, [*(later.start() for later in begun[1:]), len(text)]):
-        if one[1].endswith(kind):
-            line = text.count("\n", 0, one.start()) + 1
-            end = _END.search(text, one.end(), limit)
+    if not any(begin[1].endswith(kind) for begin in begun):
+        raise Damaged(_nothing(text, kind, [begin[1] for begin in begun]))
+    for begin, limit in zip(begun, [*(later.start() for later in begun[1:]), len(text)]):
+        if begin[1].endswith(kind):
+            line = text.count("\n", 0, begin.start()) + 1
+            end = _END.search(text, begin.end(), limit)
             if end is None:
                 raise Damaged(f"it is cut off: the {kind.lower()} that begins in line {line} has no line with END")
-            body = text[one.end() : end.start()]
+            body = text[begin.end() : end.start()]
             head = _ENCRYPTED.match(body)
             start = head.end() if head else 0
             content = _content(body[start:], line + body.count("\n", 0, start))
-            yield Block(one[1], head[1] if head else "", content, line)
+            yield Block(begin[1], head[1] if head else "", content, line)
 
 
 def certificates(data: bytes | str) -> str:
-    """All certificates in a file, PEM or DER, as plain PEM. Raises :class:`Damaged`."""
+    """Return all certificates in a file, PEM or DER, as plain PEM. Raises :class:`Damaged`."""
     if isinstance(data, bytes) and data.startswith(b"\x30"):
         try:
             certificate.fields(data)
@@ -94,7 +94,7 @@ def certificates(data: bytes | str) -> str:
 def _nothing(text: str, kind: str, labels: list[str]) -> str:
     if not text.strip():
         return "it is empty"
-    end = next((one for one in _END.finditer(text) if one[1].endswith(kind)), None)
+    end = next((found for found in _END.finditer(text) if found[1].endswith(kind)), None)
     if end is not None:
         line = text.count("\n", 0, end.start()) + 1
         return f"its beginning is missing: the {kind.lower()} that ends in line {line} has no line with BEGIN"
@@ -103,10 +103,15 @@ def _nothing(text: str, kind: str, labels: list[str]) -> str:
     return f"there is no {kind.lower()} in it (no line with -----BEGIN)"
 
 
+def _visible(row: str) -> str:
+    """Return a row without its invisible characters."""
+    return row if row.isascii() else "".join(character for character in row if not texts.is_unseen(character))
+
+
 def _content(body: str, line: int) -> bytes:
     """Decode the text between BEGIN and END. ``line`` is the number of its first line."""
     rows = ["".join(row.split()) for row in body.split("\n")]
-    rows = [row if row.isascii() else "".join(one for one in row if not texts.is_unseen(one)) for row in rows]
+    rows = list(map(_visible, rows))
     for number, row in enumerate(rows, line):
         odd = re.search(r"[^A-Za-z0-9+/=]", row)
         if odd:

@@ -39,12 +39,16 @@ _NEEDS: dict[str, dict[str, str]] = {
     "declare_production": {"dsm_attested_by": YOUR_NAME},
 }
 #: Such a sentence, unless the playbook is to be run again, or from somewhere else
-_TOLD = re.compile(rf"\b[Rr]un (?:playbook )?({'|'.join(_NEEDS)})\b(?! again| (?:once )?from).*?(?:\.(?= )|$)")
+_RUN_A_PLAYBOOK = re.compile(
+    rf"\b[Rr]un (?:playbook )?({'|'.join(_NEEDS)})\b(?! again| (?:once )?from).*?(?:\.(?= )|$)"
+)
 
 
 def text_of(value: t.Any) -> str:
     """Return a value as people type it."""
-    return "" if value is None else str(value) if isinstance(value, str) else json.dumps(value, ensure_ascii=False)
+    if value is None:
+        return ""
+    return str(value) if isinstance(value, str) else json.dumps(value, ensure_ascii=False)
 
 
 def option(variable: str, value: t.Any) -> str:
@@ -71,7 +75,10 @@ def read_options(text: str) -> dict[str, t.Any]:
             word = shlex.split(written)[1]
             name, _equals, value = word.partition("=")
             is_quoted = len(value) > 1 and value[0] == value[-1] and value[0] in "'\""
-            found.update(json.loads(word) if word.startswith("{") else {name: value[1:-1] if is_quoted else value})
+            if word.startswith("{"):
+                found.update(json.loads(word))
+            else:
+                found[name] = value[1:-1] if is_quoted else value
         except ValueError:
             # A message may quote anything, and the summary must not fail at it.
             continue
@@ -79,7 +86,8 @@ def read_options(text: str) -> dict[str, t.Any]:
 
 
 #: Options with which a person confirms a wipe, or accepts a cluster as production
-ATTESTED, ACCEPTED = option("dsm_attested_by", YOUR_NAME), option("dsm_accepted_by", YOUR_NAME)
+ATTESTED = option("dsm_attested_by", YOUR_NAME)
+ACCEPTED = option("dsm_accepted_by", YOUR_NAME)
 
 
 def is_placeholder(name: str) -> bool:
@@ -104,8 +112,10 @@ def rehearse(host: str = HOST) -> str:
 
 
 def with_commands(text: str) -> str:
-    """Add its command to each sentence that only names a playbook, as in "then run ship_backups"."""
-    return _TOLD.sub(lambda told: told[0] if COMMAND.search(told[0]) else f"{told[0]} {_whole(told[1])}", text)
+    """Return the text with a command after each sentence that only names a playbook, as in "then run ship_backups"."""
+    return _RUN_A_PLAYBOOK.sub(
+        lambda mention: mention[0] if COMMAND.search(mention[0]) else f"{mention[0]} {_whole(mention[1])}", text
+    )
 
 
 def _whole(playbook: str) -> str:

@@ -58,7 +58,7 @@ def accepting(reasons: t.Iterable[Reason], accepted: str | t.Iterable[str] | Non
 
 
 def split(reasons: t.Sequence[Reason], accept: str | t.Iterable[str]) -> tuple[list[Reason], list[Reason]]:
-    """Split reasons into those that remain and those that are soft and accepted."""
+    """Return the reasons that remain, and those that are soft and accepted."""
     accepted = codes(accept)
     standing = [reason for reason in reasons if reason.hard or reason.code not in accepted]
     return standing, [reason for reason in reasons if reason not in standing]
@@ -66,7 +66,7 @@ def split(reasons: t.Sequence[Reason], accept: str | t.Iterable[str]) -> tuple[l
 
 def passed_on(result: t.Mapping[str, t.Any], speaker: str, code: str, remedy: str) -> list[Reason]:
     """Return the reasons of a failed module. ``code`` and ``remedy`` are used if the result has none."""
-    told = result.get("reasons") or [
+    reported = result.get("reasons") or [
         {
             "code": result.get("error_code") or code,
             "message": result.get("msg") or "no response",
@@ -80,5 +80,5 @@ def passed_on(result: t.Mapping[str, t.Any], speaker: str, code: str, remedy: st
             str(reason.get("remedy") or remedy).rstrip("."),
             reason.get("hard") is not False,
         )
-        for reason in told
+        for reason in reported
     ]

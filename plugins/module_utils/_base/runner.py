@@ -113,10 +113,10 @@ def fill_template(
         )
     used = {name for word in argv_template for name in _PLACEHOLDER.findall(str(word))}
     wrong = {"unknown placeholders": used - set(values), "required placeholders not used:": set(required) - used}
-    told = [f"{what} {', '.join(sorted(found))}" for what, found in wrong.items() if found]
-    if told:
+    problems = [f"{what} {', '.join(sorted(found))}" for what, found in wrong.items() if found]
+    if problems:
         raise Refused(
-            f"The template for {name} does not fit: {'; '.join(told)}.",
+            f"The template for {name} does not fit: {'; '.join(problems)}.",
             "TEMPLATE_PLACEHOLDER",
             f"Known placeholders: {', '.join(sorted(values)) or 'none'}.",
         )
@@ -288,8 +288,8 @@ class Operations:
             found = sorted(os.listdir(self.directory))
         except FileNotFoundError:
             return []
-        ours = [one for one in found if one == name or one.startswith(f"{name}-")]
-        return [one for one in ours if _runs(_read_json(self._path(one, "record.json")) or {})]
+        ours = [operation for operation in found if operation == name or operation.startswith(f"{name}-")]
+        return [operation for operation in ours if _runs(_read_json(self._path(operation, "record.json")) or {})]
 
     def start_or_attach(
         self,
@@ -363,7 +363,7 @@ class Operations:
             write_atomic(self._path(name, "exit.json"), json.dumps(dict(end, reported=True)).encode("utf-8"))
 
     def _refuse_beside(self, excludes: t.Sequence[str], name: str) -> None:
-        beside = sorted({one for other in excludes for one in self.running(other)})
+        beside = sorted({operation for other in excludes for operation in self.running(other)})
         if beside:
             raise Refused(
                 f"'{name}' cannot run at the same time as {', '.join(beside)}, which is running on this host.",
@@ -411,7 +411,8 @@ class Operations:
     def _start(
         self, name: str, words: list[str], secrets: t.Sequence[str], record: dict[str, t.Any], lock: int
     ) -> None:
-        env, directory = child_environment(self._surroundings.environment), self._surroundings.directory
+        env = child_environment(self._surroundings.environment)
+        directory = self._surroundings.directory
         if not os.path.isdir(directory):
             raise CommandFailed(
                 f"{' '.join(record['argv'])} could not be started: this host has no directory {directory}.",

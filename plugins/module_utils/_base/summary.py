@@ -13,13 +13,17 @@ from dataclasses import dataclass, field
 
 from .pasting import Start, adapted, left_out
 from .playbooks import COMMAND, HOST, OPTION, THIS_RUN, YOUR_NAME, command, prepare, rehearse, with_commands
+from .remedy_commands import with_remedy_commands
 from .tables import grouped
-from .ways_on import with_ways_on
 
-#: Lines of one message that are repeated at most, and their width. Commands and addresses are never broken.
-LINES, COLUMNS = 40, 100
-#: How the names of tasks begin whose message comes first in the summary, and whose message is left out
-ANSWER, DETAILS = "Show the result", "Show details"
+#: Lines of one message that are repeated at most
+LINES = 40
+#: Width of a line. Commands and addresses are never broken.
+COLUMNS = 100
+#: How the name of a task begins whose message comes first in the summary
+ANSWER = "Show the result"
+#: How the name of a task begins whose message is left out
+DETAILS = "Show details"
 #: Next steps after playbooks that have changed something
 _NEXT = {
     "configure_backup": f"test the DR node, unless it is prepared: {command('test_dr_node', dsm_confirm=HOST)}",
@@ -97,14 +101,14 @@ def access(why: str, hosts: t.Sequence[str]) -> str:
     """Return what to do about hosts on which no command can be run for this reason."""
     if "sudo password" in why:
         return "add -K and enter the password for sudo, or set ansible_become_password in a vault"
-    told = "start what is down, or check ansible_host, the network and SSH"
+    remedy = "start what is down, or check ansible_host, the network and SSH"
     if "denied" in why:
-        told = "check the user (-u) and the SSH key (--private-key)"
-    return f"{told}. To test it: ansible -i inventory -m ping {','.join(hosts)}"
+        remedy = "check the user (-u) and the SSH key (--private-key)"
+    return f"{remedy}. To test it: ansible -i inventory -m ping {','.join(hosts)}"
 
 
 def plain(text: str) -> str:
-    """Remove the prefixes that Ansible adds to a message."""
+    """Return a message without the prefixes that Ansible adds."""
     return _PREFIX.sub("", text.strip())
 
 
@@ -127,7 +131,7 @@ def lines(run: Run, failed: t.Collection[str]) -> list[str]:
     if run.alarm:
         summary.append(run.alarm)
     said = list(summary)
-    summary += with_ways_on(_new_lines(_causes(run, failed), said))
+    summary += with_remedy_commands(_new_lines(_causes(run, failed), said))
     summary += _new_lines((*alarms, *answers, *others), said)
     summary += _changes(run)
     summary += _silence(run, failed)
@@ -183,16 +187,17 @@ def _new_lines(messages: t.Iterable[list[str]], said: list[str]) -> list[str]:
 
 def interruption(run: Run, task: str) -> list[str]:
     """Return what to say after Ctrl-C."""
-    told = [f"{run.playbook} was interrupted at: {task}"]
+    heading = [f"{run.playbook} was interrupted at: {task}"]
     if run.alarm:
-        return [*told, *_wrapped(run, run.alarm, set()), *_wrapped(run, left_out(run), set())]
+        return [*heading, *_wrapped(run, run.alarm, set()), *_wrapped(run, left_out(run), set())]
     if not run.has_started_over:
-        return [*told, "Run the same command again: it continues."]
-    return [*told, *_wrapped(run, _STARTED_OVER, set()), *_wrapped(run, left_out(run), set())]
+        return [*heading, "Run the same command again: it continues."]
+    return [*heading, *_wrapped(run, _STARTED_OVER, set()), *_wrapped(run, left_out(run), set())]
 
 
 def _headline(run: Run, failed: t.Collection[str]) -> str:
-    end, name = "failed" if failed else "succeeded", run.template or run.playbook
+    end = "failed" if failed else "succeeded"
+    name = run.template or run.playbook
     if run.check:
         return f"{name} {end} in check mode, which changes nothing."
     return f"{name} {end}.{'' if run.touched else ' Nothing was changed.'}"
@@ -221,12 +226,13 @@ def _silence(run: Run, failed: t.Collection[str]) -> t.Iterator[str]:
 
 
 def _wrapped(run: Run, text: str, printed: set[str], indent: str = "") -> list[str]:
-    """Break a text into lines. Each command gets a line of its own, so that it can be pasted.
+    """Return a text broken into lines. Each command gets a line of its own, so that it can be pasted.
 
     :param printed: the sorted words of each command that the summary has; none is repeated, and new ones are added
     """
     if found := COMMAND.search(text):
-        before, after = text[: found.start()], text[found.end() :]
+        before = text[: found.start()]
+        after = text[found.end() :]
         whole = adapted(run, *found.groups())
         words = " ".join(sorted(whole.split()))
         if words in printed:

@@ -113,7 +113,8 @@ def main() -> None:
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
     if os.fork():
         os._exit(0)
-    directory, record = Path(spec["directory"]), new_record(spec)
+    directory = Path(spec["directory"])
+    record = new_record(spec)
     for part in ("exit.json", "output", "output.raw"):
         (directory / part).unlink(missing_ok=True)
     save(directory / "record.json", record)

@@ -32,10 +32,14 @@ def grouped(pairs: Iterable[tuple[Key, str]]) -> dict[Key, list[str]]:
 
 
 def lines(heading: Sequence[str], rows: Iterable[Sequence[str]]) -> list[str]:
-    """Align columns with their headings. The last column is not padded."""
+    """Return the lines of a table, with columns aligned under their headings. The last column is not padded."""
     cells = [tuple(heading), *map(tuple, rows)]
     widths = [max(map(len, column)) for column in zip(*cells)][:-1]
-    return ["  ".join([*(cell.ljust(width) for cell, width in zip(row, widths)), row[-1]]).rstrip() for row in cells]
+    aligned = []
+    for row in cells:
+        padded = [cell.ljust(width) for cell, width in zip(row, widths)]
+        aligned.append("  ".join([*padded, row[-1]]).rstrip())
+    return aligned
 
 
 def condensed(rows: Iterable[Row]) -> list[tuple[str, ...]]:

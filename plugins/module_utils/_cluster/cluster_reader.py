@@ -103,7 +103,7 @@ class ClusterReader:
         return kubectl.parse_nodes(done.stdout, done.rc)
 
     def pods(self) -> list[Pod]:
-        """Pods of the backend and of the database, in all namespaces."""
+        """Return the pods of the backend and of the database, in all namespaces."""
         done = self.kubectl("get", "pods", "--all-namespaces", "-o", "json")
         return pod_roles.of_members(kubectl.parse_pods(done.stdout, done.rc), self._appliance)
 
@@ -149,8 +149,8 @@ class ClusterReader:
         return found and found.named(homes), problem
 
     def with_replication(self, cluster: Cluster, prefer_node: str = "") -> Cluster:
-        """Add the copies of each keyspace to a cluster if its ring does not show how much data each node holds."""
-        if not cluster.ring_known or replication.is_told(cluster):
+        """Return the cluster, with the copies of each keyspace if its ring does not show the share of each node."""
+        if not cluster.ring_known or replication.ring_shows_shares(cluster):
             return cluster
         pods = [pod for member in cluster.members for pod in member.pods]
         found, _problem = self.ask_database(pods, ["describecluster"], nodetool.parse_replication, prefer_node)
@@ -177,7 +177,7 @@ class ClusterReader:
         return None, problem
 
     def read(self, prefer_node: str = "") -> Cluster:
-        """Read nodes, pods and ring together.
+        """Return the cluster with its nodes, pods and database ring.
 
         :raises ClusterUnavailable: the control plane does not respond
         :raises Unreadable: its response is not understood
@@ -212,7 +212,7 @@ class ClusterReader:
             try:
                 cluster = self.read(prefer_node=me.name)
                 found = cluster.meant_by(*me.names)
-                answer = "listed" if len(found) == 1 else "ambiguous" if found else "not_listed"
+                answer = {0: "not_listed", 1: "listed"}.get(len(found), "ambiguous")
             except ClusterUnavailable as error:
                 answer = error.kind
                 expired = f". {error.message} {error.remedy}".rstrip(".") if answer == kubectl.EXPIRED else ""
@@ -222,7 +222,9 @@ class ClusterReader:
         verdict, why = own_membership.own_membership(bool(present), answer, status)
         if verdict in (own_membership.LEFTOVER, own_membership.UNKNOWN):
             why += f". Found: {', '.join(present)}"
-        return verdict, why + expired if verdict == own_membership.UNKNOWN else why, cluster
+        if verdict == own_membership.UNKNOWN:
+            why += expired
+        return verdict, why, cluster
 
     def label(self, node: str, key: str, value: str | None, overwrite: bool = True) -> None:
         """Set a label on a node, or remove it if ``value`` is None."""
@@ -242,21 +244,31 @@ def named_node(cluster: Cluster, name: str, former: Former = ()) -> Member | Non
 
     :raises Refused: the name may also mean another node
     """
-    said = names.matching(name, (one for known in former for one in known))
-    known = {name}.union(*(one for one in former if not one.isdisjoint(said)))
-    found = [member for member in cluster.members if member.answers_to([name])] or [
-        member
-        for member in cluster.members
-        if member.answers_to(known) and (not member.in_kubernetes or names.alike(member.name, name))
-    ]
-    alike = found or cluster.meant_by(name)
-    if len(alike) > 1 or (alike and not found and len(known) > 1):
+    aliases = _former_names(name, former)
+    certain = [member for member in cluster.members if member.answers_to([name])]
+    if not certain:
+        certain = [member for member in cluster.members if _is_former_node(member, name, aliases)]
+    alike = certain or cluster.meant_by(name)
+    # A member that only has a similar name may be another node than the former one of this name.
+    may_be_another_node = bool(alike) and not certain and len(aliases) > 1
+    if len(alike) > 1 or may_be_another_node:
         raise Refused(
             f"It is not clear whether {name} is {' or '.join(member.name for member in alike)}.",
             "NODE_AMBIGUOUS",
             "Write the name as kubectl get nodes prints it, or use the address of the node.",
         )
     return alike[0] if alike else None
+
+
+def _former_names(name: str, former: Former) -> set[str]:
+    """Return a name with the other names, addresses and host ids of the former nodes that it matches."""
+    matches = names.matching(name, (alias for known in former for alias in known))
+    return {name}.union(*(known for known in former if not known.isdisjoint(matches)))
+
+
+def _is_former_node(member: Member, name: str, aliases: t.Iterable[str]) -> bool:
+    """Whether a member has one of the aliases of a former node, and no other name than that node in Kubernetes."""
+    return member.answers_to(aliases) and (not member.in_kubernetes or names.alike(member.name, name))
 
 
 def never_known(cluster: Cluster, name: str, former: Former) -> list[Reason]:
@@ -288,7 +300,7 @@ def api_of(params: t.Mapping[str, t.Any], addresses: t.Sequence[str]) -> Api | N
 
 
 def api_spec() -> dict[str, t.Any]:
-    """Options for the address and the CA of this host's DSM API."""
+    """Return the options for the address and the CA of this host's DSM API."""
     return {
         "api_address": {"type": "str"},
         "api_port": {"type": "int", "default": 443},
@@ -344,16 +356,17 @@ def wait_until(
         try:
             done, last = seen()
         except (ClusterUnavailable, Unreadable) as error:
-            done, last = False, {"error_code": error.code, "message": error.message}
+            done = False
+            last = {"error_code": error.code, "message": error.message}
         elapsed = time.monotonic() - begun
         if done:
             return round(elapsed, 3), last
         if elapsed >= timeout:
-            told = last if isinstance(last, dict) else {}
-            why = f" ({told['why']})" if told.get("why") else ""
+            state = last if isinstance(last, dict) else {}
+            why = f" ({state['why']})" if state.get("why") else ""
             raise TimedOut(
                 f"Not seen within {timeout:g} s: {what}{why}.",
-                remedy=told.get("remedy") or remedy,
+                remedy=state.get("remedy") or remedy,
                 last_state=last,
                 elapsed=round(elapsed, 3),
             )

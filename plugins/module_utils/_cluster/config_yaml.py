@@ -137,7 +137,8 @@ def digests_besides(text: str, keys: Container[str], secret: re.Pattern[str]) ->
 
     Comments, blank lines and lines with a ``secret`` key are left out, so that hashes do not help to guess passwords.
     """
-    lines, found = _lines(text), {}
+    lines = _lines(text)
+    found = {}
     for block in blocks(text):
         if block.key not in keys:
             content = [line.rstrip() for line in lines[block.start : block.end]]
@@ -397,7 +398,7 @@ def _same(left: Any, right: Any) -> bool:
     if isinstance(left, Mapping) and isinstance(right, Mapping):
         return left.keys() == right.keys() and all(_same(left[key], right[key]) for key in left)
     if isinstance(left, (list, tuple)) and isinstance(right, (list, tuple)):
-        return len(left) == len(right) and all(_same(one, other) for one, other in zip(left, right))
+        return len(left) == len(right) and all(_same(first, second) for first, second in zip(left, right))
     return type(left) is type(right) and bool(left == right)
 
 

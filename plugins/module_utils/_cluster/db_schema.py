@@ -37,15 +37,19 @@ class SchemaVersions:
 
     def named(self, nodes: t.Mapping[str, str]) -> SchemaVersions:
         """Return a copy with node names. ``nodes`` maps the addresses of databases to the names of their nodes."""
-        versions = {one: tuple(nodes.get(place, place) for place in those) for one, those in self.versions.items()}
-        return SchemaVersions(versions, tuple(nodes.get(place, place) for place in self.unreachable))
+
+        def by_name(addresses: t.Iterable[str]) -> tuple[str, ...]:
+            return tuple(nodes.get(address, address) for address in addresses)
+
+        versions = {version: by_name(addresses) for version, addresses in self.versions.items()}
+        return SchemaVersions(versions, by_name(self.unreachable))
 
     def by_address(self) -> dict[str, str]:
         return {address: version for version, addresses in self.versions.items() for address in addresses}
 
 
 def of_note(note: t.Mapping[str, t.Any] | None) -> SchemaVersions | None:
-    """Load what :meth:`SchemaVersions.as_note` returned. None if there is nothing, as in records of older releases."""
+    """Return the versions that :meth:`SchemaVersions.as_note` saved. None for records of older releases."""
     if not note or not note.get("versions"):
         return None
     versions = {str(version): tuple(addresses) for version, addresses in note["versions"].items()}
@@ -67,7 +71,7 @@ def changed(before: SchemaVersions | None, after: SchemaVersions | None) -> bool
 
 
 def kept_version(before: SchemaVersions | None, after: SchemaVersions | None) -> str | None:
-    """The one version that all nodes had before and after, or None."""
+    """Return the one version that all nodes had before and after, or None."""
     if before is None or after is None or not before.agreed or changed(before, after):
         return None
     return next(iter(before.versions))
@@ -77,7 +81,7 @@ def split_reason(seen: SchemaVersions) -> Reason:
     """Return the reason against a backup while nodes have different schemas."""
     return Reason(
         "SCHEMA_SPLIT",
-        f"the database nodes have different schemas: {_told(seen)}. Their snapshots would be inconsistent.",
+        f"the database nodes have different schemas: {_described(seen)}. Their snapshots would be inconsistent.",
         "If an upgrade or a keyspace change is in progress, wait until it has finished, then run this again. "
         "Otherwise compare nodetool describecluster in the database pods, and call the vendor about the node with "
         "the outdated schema.",
@@ -89,14 +93,14 @@ def changed_reason(before: SchemaVersions, after: SchemaVersions, started: str |
     """Return the reason against a backup if the schema changed during its snapshots."""
     return Reason(
         "SCHEMA_CHANGED",
-        f"the database schema changed while the snapshots of {started} were being taken. Before: {_told(before)}. "
-        f"After: {_told(after)}. The parts of that backup may be inconsistent.",
+        f"the database schema changed while the snapshots of {started} were being taken. Before: {_described(before)}. "
+        f"After: {_described(after)}. The parts of that backup may be inconsistent.",
         "Do not rely on the backup that arrives. Wait until the upgrade or keyspace change has finished, then start "
         "another one.",
         hard=False,
     )
 
 
-def _told(seen: SchemaVersions) -> str:
+def _described(seen: SchemaVersions) -> str:
     parts = [f"{version} on {', '.join(addresses)}" for version, addresses in sorted(seen.versions.items())]
     return "; ".join(parts + ([f"no response from {', '.join(seen.unreachable)}"] if seen.unreachable else []))

@@ -51,7 +51,7 @@ class EventLog:
 
     def left_before(self, time: str) -> list[str]:
         """Return the nodes that had left production at a time (UTC), even if they have joined a recovery since."""
-        return [name for name, one in self._table("removed").items() if str(one["recorded_at"]) < time]
+        return [name for name, entry in self._table("removed").items() if str(entry["recorded_at"]) < time]
 
     def left(self, name: str) -> Entry:
         """Return the record of the last time that a node left production. ``out``: it has not come back."""
@@ -64,7 +64,9 @@ class EventLog:
     # -- generations and drills ---------------------------------------------------------------------------------------
     def generation(self, fingerprint: str | None) -> Entry:
         """Return the record of a generation: a production cluster, or a recovery of it, even if never accepted."""
-        found = [one for one in self._entries(self.folded.get("generations")) if one.get("fingerprint") == fingerprint]
+        found = [
+            entry for entry in self._entries(self.folded.get("generations")) if entry.get("fingerprint") == fingerprint
+        ]
         return found[0] if fingerprint and found else {}
 
     def is_accepted(self, fingerprint: str | None) -> bool:
@@ -82,9 +84,9 @@ class EventLog:
         They are those that it replaced, and a recovery that was not accepted yet. Drills are isolated.
         """
         found = [
-            (str(one["fingerprint"]), self._entries(one.get("members")))
-            for one in self._entries(self.folded.get("generations"))
-            if self.is_retired(str(one.get("fingerprint")))
+            (str(entry["fingerprint"]), self._entries(entry.get("members")))
+            for entry in self._entries(self.folded.get("generations"))
+            if self.is_retired(str(entry.get("fingerprint")))
         ]
         newest = self.newest or ""
         if self.restored(newest) and not self.is_accepted(newest) and not self.is_called_off(newest):
@@ -93,9 +95,9 @@ class EventLog:
 
     def is_drill(self, fingerprint: str | None) -> bool | None:
         """Whether a cluster was created for a drill, or None if unknown."""
-        told = self._cluster(fingerprint).get("drill")
-        if isinstance(told, bool):
-            return told
+        recorded = self._cluster(fingerprint).get("drill")
+        if isinstance(recorded, bool):
+            return recorded
         return False if self.generation(fingerprint).get("backup") else None
 
     def is_called_off(self, fingerprint: str | None) -> bool:
@@ -103,8 +105,8 @@ class EventLog:
 
     def restored(self, fingerprint: str | None) -> str:
         """Return the id of the backup that a cluster was restored from, or ""."""
-        told = self._cluster(fingerprint).get("restored") or self.generation(fingerprint).get("backup")
-        return str(told or "")
+        backup = self._cluster(fingerprint).get("restored") or self.generation(fingerprint).get("backup")
+        return str(backup or "")
 
     def is_proved(self, fingerprint: str | None) -> bool:
         return bool(self._cluster(fingerprint).get("proved"))
@@ -115,11 +117,11 @@ class EventLog:
 
     def _table(self, name: str) -> dict[str, Entry]:
         table = self.folded.get(name)
-        return {str(key): one for key, one in (table or {}).items() if isinstance(one, t.Mapping)}
+        return {str(key): entry for key, entry in (table or {}).items() if isinstance(entry, t.Mapping)}
 
     @staticmethod
     def _entries(value: t.Any) -> list[Entry]:
-        return [one for one in value or () if isinstance(one, t.Mapping)]
+        return [entry for entry in value or () if isinstance(entry, t.Mapping)]
 
 
 def names_of(entry: Entry) -> frozenset[str]:

@@ -17,13 +17,11 @@ def of_keyspaces(
 ) -> dict[str, dict[str, t.Any]]:
     """Return the ``replication`` and the ``holders`` of each keyspace, each None if it is unknown."""
     listed = {name for filled in nodes.values() for name in filled or ()}
-    return {
-        name: {
-            "replication": {place or "*": number for place, number in replication.get(name, {}).items()} or None,
-            "holders": _holders(name, nodes),
-        }
-        for name in sorted(listed | set(replication))
-    }
+    keyspaces = {}
+    for name in sorted(listed | set(replication)):
+        copies = {place or "*": number for place, number in replication.get(name, {}).items()}
+        keyspaces[name] = {"replication": copies or None, "holders": _holders(name, nodes)}
+    return keyspaces
 
 
 def _holders(keyspace: str, nodes: t.Mapping[str, Filled]) -> list[str] | None:

@@ -94,7 +94,8 @@ def _parse_json(text: str) -> list[Token]:
 def _from_object(value: t.Any) -> Token:
     if not isinstance(value, dict) or value.get("kind", "BootstrapToken") != "BootstrapToken":
         raise _unreadable("an object is not a BootstrapToken")
-    token, usages = value.get("token"), value.get("usages", [])
+    token = value.get("token")
+    usages = value.get("usages", [])
     if not isinstance(token, str) or not TOKEN.match(token) or not isinstance(usages, list):
         raise _unreadable("an object has no well-formed token")
     expires = value.get("expires")
@@ -117,7 +118,8 @@ def _from_line(line: str) -> Token:
     words = line.split()
     if len(words) < 6 or not TOKEN.match(words[0]):
         raise _unreadable("a line is cut off or does not start with a token")
-    ttl, expires = words[1], words[2]
+    ttl = words[1]
+    expires = words[2]
     if ttl not in ("<forever>", "<invalid>") and not _TTL.match(ttl):
         raise _unreadable("a line has an unknown time to live")
     if (expires == "<never>") != (ttl == "<forever>"):

@@ -43,19 +43,20 @@ def current(text: str) -> Context:
         cluster = _entry(config, "clusters", "cluster", context.get("cluster"))
         user = _entry(config, "users", "user", context.get("user"))
         known = bool(config.get("clusters"))
-        if config.get("current-context") not in [one.get("name") for one in config.get("contexts") or ()]:
+        if config.get("current-context") not in [entry.get("name") for entry in config.get("contexts") or ()]:
             unknown = str(config.get("current-context") or "")
     except (AttributeError, IndexError, LookupError, TypeError, ValueError):
         known = False
     if not known:  # not a valid kubeconfig: use a certificate only if it is the only one
-        cluster, user = _only(text, "certificate-authority"), _only(text, "client-certificate")
+        cluster = _only(text, "certificate-authority")
+        user = _only(text, "client-certificate")
     if cluster is None:
         raise _unclear(text, known, unknown)
     return Context(cluster, user or {})
 
 
 def _unclear(text: str, known: bool, unknown: str) -> Unreadable:
-    """Explain why the cluster is not clear. ``unknown``: a ``current-context`` that does not exist."""
+    """Return the error for an unclear cluster. ``unknown``: a ``current-context`` that does not exist."""
     for number, line in enumerate(texts.lines(text), 1):
         odd = texts.unseen(line) or ("tab" if re.match(" *\t", line) and not known else "")
         if odd:
@@ -147,7 +148,9 @@ def _value(text: str) -> t.Any:
 def _scalar(text: str) -> str | None:
     if text[0] == '"':
         return str(json.loads(text))
-    return text[1:-1].replace("''", "'") if text[0] == "'" else None if text in ("~", "null") else text
+    if text[0] == "'":
+        return text[1:-1].replace("''", "'")
+    return None if text in ("~", "null") else text
 
 
 def _flow(tokens: list[str]) -> t.Any:
@@ -155,7 +158,8 @@ def _flow(tokens: list[str]) -> t.Any:
     token = tokens.pop(0)
     if token not in ("{", "["):
         return _scalar(token.strip())
-    mapping, items = {}, []
+    mapping = {}
+    items = []
     while tokens[0] not in ("}", "]"):
         value = _flow(tokens)
         if tokens[0] == ":":

@@ -62,7 +62,7 @@ _REMEDIES = {
 
 
 def failure_kind(stderr: str) -> str:
-    """Classify the error text of kubectl, which is always in English. Unknown errors are ``other``."""
+    """Return the kind of an error of kubectl, whose text is always in English. Unknown errors are ``other``."""
     error = _LOG_LINE.sub("", stderr)
     for kind, pattern in _FAILURES:
         if re.search(pattern, error if error.strip() else stderr):
@@ -105,7 +105,11 @@ def parse_together(text: str, rc: int = 0) -> tuple[list[Member], list[Pod], str
     for item in _items(text, rc, what, *kinds):
         kinds[item.get("kind", "Node")].append(item)
     uid = next(
-        (_at(one, "metadata", "uid") for one in kinds["Namespace"] if _at(one, "metadata", "name") == "kube-system"),
+        (
+            _at(namespace, "metadata", "uid")
+            for namespace in kinds["Namespace"]
+            if _at(namespace, "metadata", "name") == "kube-system"
+        ),
         None,
     )
     if not isinstance(uid, str) or not uid:
@@ -151,14 +155,17 @@ def _json(text: str, rc: int, what: str) -> t.Any:
 
 
 def _node(item: dict[str, t.Any]) -> Member:
-    name, created = _at(item, "metadata", "name"), _at(item, "metadata", "creationTimestamp")
-    addresses, conditions = _at(item, "status", "addresses") or [], _at(item, "status", "conditions") or []
+    name = _at(item, "metadata", "name")
+    created = _at(item, "metadata", "creationTimestamp")
+    addresses = _at(item, "status", "addresses") or []
+    conditions = _at(item, "status", "conditions") or []
     if not isinstance(name, str) or not name or not isinstance(created, str):
         raise _unreadable("nodes", "a node has no name or no creation time")
     if not isinstance(addresses, list) or not isinstance(conditions, list):
         raise _unreadable("nodes", f"the status of {name} has an unexpected format")
     labels = _at(item, "metadata", "labels") or {}
-    label, number = labels.get(DATACENTER_LABEL), str(labels.get(GENERATION_LABEL))
+    label = labels.get(DATACENTER_LABEL)
+    number = str(labels.get(GENERATION_LABEL))
     generation = int(number) if re.fullmatch(r"[1-9][0-9]{0,8}", number) else None
     return Member(
         name,
@@ -172,16 +179,24 @@ def _node(item: dict[str, t.Any]) -> Member:
         created,
         kubelet=str(_at(item, "status", "nodeInfo", "kubeletVersion") or ""),
         generation=generation,
-        # Guests get no generation, so a node that has one is none.
-        guest=True if GUEST_LABEL in labels else False if generation else None,
+        guest=_is_guest(labels, generation),
     )
 
 
+def _is_guest(labels: t.Mapping[str, str], generation: int | None) -> bool | None:
+    """Whether a node is a guest; None if it has no label of this collection. Guests get no generation."""
+    if GUEST_LABEL in labels:
+        return True
+    return False if generation else None
+
+
 def _pod(item: dict[str, t.Any]) -> Pod:
-    name, phase = _at(item, "metadata", "name"), _at(item, "status", "phase")
+    name = _at(item, "metadata", "name")
+    phase = _at(item, "status", "phase")
     if not isinstance(name, str) or not name or not isinstance(phase, str):
         raise _unreadable("pods", "a pod has no name or no phase")
-    node, address = _at(item, "spec", "nodeName"), _at(item, "status", "podIP")
+    node = _at(item, "spec", "nodeName")
+    address = _at(item, "status", "podIP")
     conditions = _at(item, "status", "conditions") or []
     if not isinstance(conditions, list):
         raise _unreadable("pods", f"the status of {name} has an unexpected format")
@@ -201,7 +216,7 @@ def _pod(item: dict[str, t.Any]) -> Pod:
 
 
 def _condition(conditions: list[dict[str, t.Any]]) -> bool | None:
-    """Condition ``Ready``: True, False, or None for ``Unknown`` and for a node that has not reported yet."""
+    """Return the condition ``Ready``. None for ``Unknown``, and for a node that has not reported yet."""
     for condition in conditions:
         if condition.get("type") == "Ready":
             return {"True": True, "False": False}.get(str(condition.get("status")))

@@ -24,7 +24,9 @@ MOST_NODES = 50
 FEW = 3
 #: Stands for a data centre that does not exist yet. Labels have no spaces, so no real one has this name.
 NEW = "a new data centre"
-ADD, MOVE, REMOVE = "add", "move", "remove"
+ADD = "add"
+MOVE = "move"
+REMOVE = "remove"
 
 _EXAMPLE = """-e '{"dsm_layout": {"paris": 3, "madrid": 2}, "dsm_labelled": true}'"""
 _DIGITS = re.compile(r"[0-9]{1,9}\Z")
@@ -77,11 +79,11 @@ def read(layout: t.Any, labelled: t.Any) -> tuple[dict[str, int], bool, list[Rea
     has_labels = _WORDS.get(str(labelled).lower())
     reasons = Reasons()
     if has_labels is None:
-        told = f"dsm_labelled must be true or false, not {labelled!r}"
-        reasons.add("LABELLED_INVALID", told, "use true or false")
+        message = f"dsm_labelled must be true or false, not {labelled!r}"
+        reasons.add("LABELLED_INVALID", message, "use true or false")
     if not isinstance(layout, t.Mapping) or not layout:
-        told = "the layout is empty" if not layout else f"the layout is not a dictionary: {layout!r}"
-        reasons.add("LAYOUT_INVALID", told, "specify the number of nodes of each data centre")
+        message = "the layout is empty" if not layout else f"the layout is not a dictionary: {layout!r}"
+        reasons.add("LAYOUT_INVALID", message, "specify the number of nodes of each data centre")
         return {}, bool(has_labels), _with_example(reasons)
     unnamed = [repr(name) for name in layout if not isinstance(name, str)]
     if unnamed:
@@ -106,7 +108,7 @@ def read(layout: t.Any, labelled: t.Any) -> tuple[dict[str, int], bool, list[Rea
 
 
 def _with_example(reasons: list[Reason]) -> list[Reason]:
-    """Add an example to the remedy of the last reason."""
+    """Return the reasons with an example in the remedy of the last one."""
     if not reasons:
         return []
     *others, last = reasons
@@ -150,11 +152,15 @@ def losses(layout: Layout, labelled: bool) -> list[Loss]:
     for number in range(1, len(names) + 1):
         every = number == 1 or len(names) <= FEW
         combinations += itertools.combinations(names, number) if every else [tuple(names[:number])]
-    return [Loss(lost, state(layout, labelled, {name: layout[name] for name in lost})) for lost in combinations]
+    found = []
+    for lost in combinations:
+        failed = {name: layout[name] for name in lost}
+        found.append(Loss(lost, state(layout, labelled, failed)))
+    return found
 
 
 def changes(layout: Layout, labelled: bool) -> list[Change]:
-    """Every way to add, move or remove one node."""
+    """Return each addition, move and removal of one node, with the strength that the layout has after it."""
     steps = [(ADD, "", target) for target in (*layout, NEW)]
     steps += [
         (MOVE, source, target)
@@ -207,7 +213,7 @@ def best_places(layout: Layout, labelled: bool, number: int, new: bool) -> Place
             (worth(_changed(layout, "", *chosen), labelled), chosen)
             for chosen in itertools.combinations_with_replacement(places, number)
         ),
-        key=lambda one: one[0],
+        key=lambda rated: rated[0],
     )
     # Only the first four numbers count: a layout that is just less even is not weaker.
     return Places(best, value[:4] < worth(layout, labelled)[:4])

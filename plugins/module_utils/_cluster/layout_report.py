@@ -105,15 +105,15 @@ def _strength(found: layouts.Strength) -> tuple[str, ...]:
 
 
 def _advice(layout: layouts.Layout, labelled: bool, number: int) -> list[str]:
-    """Recommend data centres for the next nodes, with and without a new data centre."""
+    """Return the lines that recommend data centres for the next nodes, with and without a new data centre."""
     best, existing = (layouts.best_places(layout, labelled, number, new) for new in (True, False))
     text = f"The best place for {'one more node' if number == 1 else f'{number} more'}: {_places(best)}"
     return wrap(f"{text}." if best == existing else f"{text}; without a new one: {_places(existing)}.")
 
 
 def _places(found: layouts.Places) -> str:
-    one, *others = found.places
-    places = f"both in {one}" if [one] == others else " and ".join(found.places)
+    first, *others = found.places
+    places = f"both in {first}" if [first] == others else " and ".join(found.places)
     return f"{places} (weaker than now)" if found.weaker else places
 
 
@@ -134,7 +134,7 @@ def wrap(text: str, width: int = WIDTH) -> list[str]:
 
 
 def some(names: t.Sequence[str], word: str) -> str:
-    """Join names. A long list ends after the first names with the number of the others."""
+    """Return the names as one text. A long list ends after the first names with the number of the others."""
     if len(names) > _NAMES + 1:
         return f"{', '.join(names[:_NAMES])} {word} {len(names) - _NAMES} more"
     return f" {word} ".join(filter(None, (", ".join(names[:-1]), names[-1])))

@@ -19,7 +19,8 @@ GENERATION_LABEL = "kmsops-generation"
 #: Label key of a member that only joined to be prepared as a DR node.
 GUEST_LABEL = "kmsops-guest"
 #: ``app`` of the pods that every healthy member runs, under any name (:mod:`.pod_roles`)
-DATABASE, BACKEND = "cassandra", "sdkms"
+DATABASE = "cassandra"
+BACKEND = "sdkms"
 MEMBER_APPS = (DATABASE, BACKEND)
 
 
@@ -117,9 +118,13 @@ class Member:
             return self.ring is not None and self.ring.normal
         return self.ready is True and (not ring_known or (self.ring is not None and self.ring.normal))
 
+    def pods_of(self, app: str) -> list[Pod]:
+        """Return the pods of this app on the node."""
+        return [pod for pod in self.pods if pod.app == app]
+
     def has_ready_pod(self, app: str) -> bool:
         """Whether a pod of this app is ready on the node."""
-        return any(pod.app == app and pod.ready for pod in self.pods)
+        return any(pod.ready for pod in self.pods_of(app))
 
     @property
     def known_as(self) -> frozenset[str]:
@@ -172,7 +177,8 @@ class Cluster:
         found = next((member for member in self.members if member.answers_to(given)), None)
         if found is not None:
             return [found]
-        alike = {one for name in given for one in names.matching(name, (member.name for member in self.members))}
+        known = [member.name for member in self.members]
+        alike = {match for name in given for match in names.matching(name, known)}
         return [member for member in self.members if member.name in alike]
 
     def member(self, *given: str) -> Member | None:
@@ -187,14 +193,14 @@ class Cluster:
 
     def pods_of(self, app: str) -> list[Pod]:
         """Return the pods of this app on all members."""
-        return [pod for member in self.members for pod in member.pods if pod.app == app]
+        return [pod for member in self.members for pod in member.pods_of(app)]
 
     def picture(self) -> quorum.Picture:
         return quorum.picture((member.datacenter, member.up(self.ring_known)) for member in self.members)
 
 
 def compose(nodes: t.Iterable[Member], pods: t.Iterable[Pod], ring: t.Sequence[RingNode] | None) -> tuple[Member, ...]:
-    """Add pods and the database ring to the nodes of Kubernetes. ``ring`` is None if it was not read.
+    """Return the nodes of Kubernetes with their pods and ring entries. ``ring`` is None if it was not read.
 
     The ring may list a node by its own address or by that of its database pod (inferred).
     """

@@ -24,8 +24,9 @@ from . import ca_fingerprint
 from .kubeconfig import current
 from .own_membership import Probe
 
-TRIAL_MARKER = "/var/lib/kmsops/trial.json"
-#: Written before clients are redirected to a restored cluster. From then on, it is production, not a trial.
+#: Says that this collection created the cluster on this host, for a rehearsal or a recovery.
+CREATION_MARKER = "/var/lib/kmsops/trial.json"
+#: Written before clients are redirected to a restored cluster. From then on, it is production.
 OPENED_MARKER = "/var/lib/kmsops/opened.json"
 #: Exists while a playbook has isolated this host.
 ISOLATED_MARKER = "/var/lib/kmsops/isolated"
@@ -51,7 +52,7 @@ _KUBERNETES_CA = "/etc/kubernetes/pki/ca.crt"
 
 
 def state_paths_spec() -> dict[str, t.Any]:
-    """Argument spec of the option ``state_paths``."""
+    """Return the argument spec of the option ``state_paths``."""
     return {"state_paths": {"type": "list", "elements": "path", "default": STATE_PATHS}}
 
 
@@ -136,8 +137,8 @@ def _certificate(kubeconfig: str, of: str, name: str) -> str | None:
         raise Unreadable(f"The {name} in {kubeconfig} is not base64.", remedy="Restore that file.") from None
 
 
-def read_marker(path: str = TRIAL_MARKER) -> dict[str, t.Any] | None:
-    """Return the marker of a trial, or None. ``opened`` says whether clients were redirected to it since.
+def read_marker(path: str = CREATION_MARKER) -> dict[str, t.Any] | None:
+    """Return the marker of a created cluster, or None. ``opened`` says whether clients were redirected to it since.
 
     It has ``redirecting`` while the commands that do so have not all succeeded.
 
@@ -163,7 +164,8 @@ def read_marker(path: str = TRIAL_MARKER) -> dict[str, t.Any] | None:
 
 def read_restore(path: str = RESTORE_JOURNAL) -> dict[str, t.Any] | None:
     """Return the last restore on this node, or None. ``key_opens`` is False if the backup's master key did not open."""
-    journal, note = _read_object(path), _read_object(RESTORE_NOTE)
+    journal = _read_object(path)
+    note = _read_object(RESTORE_NOTE)
     if not journal:
         return None
     found = {name: journal.get(name) for name in ("candidate", "state", "fingerprint", "key_opens")}
@@ -186,20 +188,20 @@ def _read_object(path: str) -> dict[str, t.Any]:
     return value if isinstance(value, dict) else {}
 
 
-def write_marker(marker: t.Mapping[str, t.Any], path: str = TRIAL_MARKER) -> None:
-    """Write the marker of a trial."""
+def write_marker(marker: t.Mapping[str, t.Any], path: str = CREATION_MARKER) -> None:
+    """Write the marker which says that this collection created the cluster on this host."""
     write_json(path, dict(marker, schema=1))
 
 
 def remove_markers() -> None:
     """Remove the markers that exist."""
-    remove(TRIAL_MARKER)
+    remove(CREATION_MARKER)
     remove(OPENED_MARKER)
     remove(RESTORE_NOTE)
 
 
 def try_connection(address: str, port: int, timeout: float = 3.0) -> Probe:
-    """Try a TCP connection: ``open``, ``refused``, ``silent``, or ``unresolved`` if the name has no address."""
+    """Return how a TCP connection ends: ``open``, ``refused``, ``silent``, or ``unresolved`` for an unknown name."""
     try:
         with socket.create_connection((names.host(address), port), timeout=timeout):
             return Probe(address, port, "open")

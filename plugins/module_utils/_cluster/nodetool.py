@@ -57,7 +57,8 @@ def parse_status(text: str) -> list[RingNode]:
     if text and not text.endswith("\n"):
         raise _unreadable("it is cut off")
     for line in text.splitlines():
-        block, node = _DATACENTER.match(line), _ring_node(datacenter, line)
+        block = _DATACENTER.match(line)
+        node = _ring_node(datacenter, line)
         if block is not None:
             _refuse_empty(datacenter, ring)
             datacenter = block.group(1)
@@ -78,7 +79,8 @@ def parse_whole_status(text: str) -> list[RingNode]:
 
     :raises Unreadable: also if the empty line after the last node is missing
     """
-    ring, lines = parse_status(text), text.splitlines()
+    ring = parse_status(text)
+    lines = text.splitlines()
     last = max(number for number, line in enumerate(lines) if _ring_node("", line))
     if all(line.strip() for line in lines[last:]):
         raise _unreadable("it is cut off")
@@ -150,11 +152,12 @@ def parse_replication(text: str, also: str = "") -> dict[str, dict[str, int]]:
     """
     lines = filter(None, map(_KEYSPACE.match, text.splitlines()))
     found = {match.group("name"): _COPIES.findall(match.group("copies")) for match in lines}
-    return {
-        name: {"" if place == "replication_factor" else place: int(number) for place, number in copies}
-        for name, copies in found.items()
-        if copies and (name == also or not name.startswith("system"))
-    }
+    keyspaces = {}
+    for name, copies in found.items():
+        is_wanted = name == also or not name.startswith("system")
+        if copies and is_wanted:
+            keyspaces[name] = {"" if place == "replication_factor" else place: int(number) for place, number in copies}
+    return keyspaces
 
 
 def parse_filled(text: str, also: str = "") -> dict[str, bool]:

@@ -9,7 +9,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-NONE, MEMBER, LEFTOVER, UNKNOWN = "none", "member", "leftover", "unknown"
+NONE = "none"
+MEMBER = "member"
+LEFTOVER = "leftover"
+UNKNOWN = "unknown"
 #: Values of ``answer`` that mean that the host is not in the cluster.
 OUT = ("not_listed", "refused", "unauthorized", "no_kubeconfig")
 

@@ -17,7 +17,7 @@ from .model import Party
 
 
 @dataclass(frozen=True)
-class Witness:
+class HostReport:
     """The result of ``cluster_info`` on one host in this run. ``listed`` are the nodes of the cluster that it sees."""
 
     host: str
@@ -35,10 +35,10 @@ class Witness:
 
 
 @dataclass(frozen=True)
-class Testimony:
+class Observations:
     """Results of all queried members, and the event log. ``ledger`` is None if it was not read in this run."""
 
-    witnesses: tuple[Witness, ...] = ()
+    reports: tuple[HostReport, ...] = ()
     ledger: dict[str, t.Any] | None = None
     unusable: tuple[str, ...] = ()
     #: host that sent requests -> API addresses that it could not connect to
@@ -46,12 +46,12 @@ class Testimony:
     #: the next step of the last plan in this run
     planned: t.Mapping[str, t.Any] = field(default_factory=dict)
 
-    def members_of(self, fingerprint: str | None) -> list[Witness]:
+    def members_of(self, fingerprint: str | None) -> list[HostReport]:
         """Return the hosts that are members of the cluster with this fingerprint, or of any cluster if it is None."""
         return [
-            witness
-            for witness in self.witnesses
-            if witness.membership == "member" and (fingerprint is None or witness.fingerprint == fingerprint)
+            report
+            for report in self.reports
+            if report.membership == "member" and (fingerprint is None or report.fingerprint == fingerprint)
         ]
 
     @property
@@ -66,38 +66,41 @@ class Testimony:
         """
         parties = [_party(entry) for entry in self.log.members(fingerprint)]
         held = Counter(address for party in parties for address in spellings(party.addresses))
-        return [
-            replace(party, addresses=tuple(one for one in party.addresses if held[spelling(one)] == 1))
-            for party in parties
-        ]
+        members = []
+        for party in parties:
+            own = tuple(address for address in party.addresses if held[spelling(address)] == 1)
+            members.append(replace(party, addresses=own))
+        return members
 
     def silent_from(self, parties: t.Iterable[Party]) -> list[str]:
         """Return the hosts that tried to connect to all of these nodes in this run, and reached none."""
         wanted = [spellings(party.addresses) for party in parties]
-        return sorted(
-            place for place, addresses in self.silent.items() if all(not one.isdisjoint(addresses) for one in wanted)
-        )
+        hosts = []
+        for host, unreachable in self.silent.items():
+            if all(not addresses.isdisjoint(unreachable) for addresses in wanted):
+                hosts.append(host)
+        return sorted(hosts)
 
 
-def read(raw: t.Mapping[str, t.Any] | None) -> Testimony | None:
+def read(raw: t.Mapping[str, t.Any] | None) -> Observations | None:
     """Parse the data that the action plugin supplies, or return None if there is none.
 
     Hosts whose result has an unexpected format are listed in ``unusable`` and otherwise ignored.
     """
     if not isinstance(raw, dict) or not isinstance(raw.get("witnesses"), dict):
         return None
-    witnesses: list[Witness] = []
+    reports: list[HostReport] = []
     unusable: list[str] = []
     for host, result in raw["witnesses"].items():
         try:
-            witnesses.append(_witness(str(host), result))
+            reports.append(_report(str(host), result))
         except (KeyError, TypeError, AttributeError):
             unusable.append(str(host))
     ledger = raw.get("ledger")
     folded = ledger.get("folded") if isinstance(ledger, dict) else None
     silent = {str(host): _unreachable(result) for host, result in (raw.get("health") or {}).items()}
     folded = folded if isinstance(folded, dict) else None
-    return Testimony(tuple(witnesses), folded, tuple(unusable), silent, raw.get("planned") or {})
+    return Observations(tuple(reports), folded, tuple(unusable), silent, raw.get("planned") or {})
 
 
 def _unreachable(result: t.Mapping[str, t.Any]) -> frozenset[str]:
@@ -108,12 +111,12 @@ def _unreachable(result: t.Mapping[str, t.Any]) -> frozenset[str]:
     return frozenset(address for address, seen in states.items() if seen == {"unreachable"})
 
 
-def _witness(host: str, result: t.Mapping[str, t.Any]) -> Witness:
+def _report(host: str, result: t.Mapping[str, t.Any]) -> HostReport:
     cluster = result["cluster"] or {}
     nodes = cluster.get("nodes") or []
     marker = result.get("marker")
     listed = tuple(_party(node) for node in nodes)
-    return Witness(
+    return HostReport(
         host,
         _known_to_kubernetes(_party(result["host"]), listed),
         str(result["membership"]),
@@ -126,7 +129,7 @@ def _witness(host: str, result: t.Mapping[str, t.Any]) -> Witness:
 
 
 def _known_to_kubernetes(party: Party, listed: t.Sequence[Party]) -> Party:
-    """Give a member the addresses that its cluster lists. Others, as that of ``docker0``, may be on every node."""
+    """Return a member with the addresses that its cluster lists. Others, as of ``docker0``, may be on every node."""
     by_name = [entry for entry in listed if spelling(entry.name) == spelling(party.name)]
     same = by_name or [entry for entry in listed if entry.is_same_as(party)]
     return replace(party, addresses=same[0].addresses) if len(same) == 1 else party
@@ -140,16 +143,16 @@ def _party(entry: t.Mapping[str, t.Any]) -> Party:
     )
 
 
-def required(params: t.Mapping[str, t.Any]) -> Testimony:
+def required(params: t.Mapping[str, t.Any]) -> Observations:
     """Return the results of other hosts in this run.
 
     :raises Refused: the module was called without its action plugin (code ``TESTIMONY_MISSING``)
     """
-    heard = read(params.get("testimony"))
-    if heard is None:
+    observations = read(params.get("testimony"))
+    if observations is None:
         raise Refused(
             "This module only works through its action plugin, which supplies the state of the other cluster members.",
             "TESTIMONY_MISSING",
             "Call it by its full name kmsops.fortanix_dsm.<module> in a play or with ansible, not as a script.",
         )
-    return heard
+    return observations

@@ -26,7 +26,7 @@ def needed(size: int) -> int:
 
 
 def tolerated(size: int) -> int:
-    """How many of ``size`` nodes may fail before the quorum is lost."""
+    """Return how many of ``size`` nodes may fail before the quorum is lost."""
     return max(0, size - needed(size))
 
 
@@ -61,7 +61,7 @@ class Picture:
         }
 
     def state(self) -> tuple[str, list[str]]:
-        """``full``, ``read_only`` or ``down``, with the data centres that still serve requests.
+        """Return ``full``, ``read_only`` or ``down``, and the data centres that still serve requests.
 
         Read-only mode needs labels, and a data centre with a local quorum.
         """
@@ -72,7 +72,7 @@ class Picture:
 
 
 def picture(nodes: t.Iterable[tuple[str | None, bool]]) -> Picture:
-    """Count nodes given as ``(data centre or None, up)``."""
+    """Return the quorum of a cluster whose nodes are given as ``(data centre or None, up)``."""
     nodes = list(nodes)
     size = Counter(datacenter for datacenter, _is_up in nodes)
     up = Counter(datacenter for datacenter, is_up in nodes if is_up)

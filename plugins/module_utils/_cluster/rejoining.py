@@ -23,16 +23,17 @@ def missing(nodes: t.Iterable[Result], waits: t.Mapping[str, Result]) -> list[di
     :param nodes: as the filter ``dsm_cluster_status`` returns them
     :param waits: results of ``cluster_wait_for`` with ``member_ready``, by the name of the node
     """
-    found, waiting = [], []
+    found = []
+    waiting = []
     for node in nodes:
         wait = waits.get(node["name"], {})
         reasons = [] if node["works"] == FULL else [str(node["why"])]
         reasons += [] if wait.get("met") or not wait else _lacking(wait)
-        told = {"name": str(node["name"]), "why": "; ".join(reasons)}
+        entry = {"name": str(node["name"]), "why": "; ".join(reasons)}
         if node["works"] != FULL and node.get("responds"):
-            waiting.append(told)
+            waiting.append(entry)
         elif reasons:
-            found.append(told)
+            found.append(entry)
     return found or waiting
 
 

@@ -113,7 +113,7 @@ def _moves(
 
 
 def _report(change: t.Sequence[str], moving: t.Sequence[str], bare: t.Sequence[str], by_hand: bool) -> list[str]:
-    """Describe the plan in a few lines."""
+    """Return a few lines that describe the plan."""
     lines = [
         f"Label: {', '.join(change) or 'nothing to do'}",
         f"Move the database, one node after the other: {', '.join(moving) or 'nothing to do'}",

@@ -18,7 +18,7 @@ REMEDIES = {
 }
 
 
-def is_told(cluster: Cluster) -> bool:
+def ring_shows_shares(cluster: Cluster) -> bool:
     """Whether ``nodetool status`` shows the data share of nodes, as it does if all keyspaces are replicated alike."""
     return any(member.ring.owns is not None for member in cluster.members if member.ring)
 
@@ -34,8 +34,11 @@ def finding(cluster: Cluster) -> tuple[str, str] | None:
                 where = f" in {place}" if place else ""
                 lacking.append(f"keyspace {keyspace} has {copies.get(place, 0)} of {size} copies{where}")
     if lacking:
-        told = f"not every node holds all data ({', '.join(lacking)})"
-        return "NOT_ALL_DATA", f"{told}, so fewer failures than the number of nodes suggests stop writes or lose data."
+        message = f"not every node holds all data ({', '.join(lacking)})"
+        return (
+            "NOT_ALL_DATA",
+            f"{message}, so fewer failures than the number of nodes suggests stop writes or lose data.",
+        )
     if cluster.replication is not None and not cluster.replication:
         return "COPIES_UNKNOWN", "the database does not report whether every node holds all data."
     return None

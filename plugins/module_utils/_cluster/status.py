@@ -17,7 +17,11 @@ from dataclasses import dataclass, replace
 from .._base import names
 from . import quorum
 
-FULL, READ_ONLY, LIKELY, DOWN, UNKNOWN = "full", "read_only", "read_only_likely", "down", "unknown"
+FULL = "full"
+READ_ONLY = "read_only"
+LIKELY = "read_only_likely"
+DOWN = "down"
+UNKNOWN = "unknown"
 #: Reads and writes work, but not on all nodes or not with all copies of the data.
 DEGRADED = "degraded"
 #: Verified states, the worst first. If a node responds differently to several hosts, the worst state counts.
@@ -42,8 +46,8 @@ class Declared:
 class Node:
     """The state of one node. ``works`` is one of the states above except ``degraded``.
 
-    ``whole``: it reported that all copies of the data respond. ``label``: its data centre in Kubernetes, None if
-    unknown. ``ring`` and ``code``: data centre and state of its database, if known. ``kube``: its name in Kubernetes.
+    ``all_copies_respond``: it reported that about the data. ``label``: its data centre in Kubernetes, None if unknown.
+    ``ring`` and ``code``: data centre and state of its database, if known. ``kube``: its name in Kubernetes.
     ``responds``: DSM on it handles requests, even without the global quorum. ``unheard``: hosts that it did not respond
     to, although it did to others. ``problem``: what is wrong with its certificate. ``remedy``: what to do if starting
     the node does not help.
@@ -53,7 +57,7 @@ class Node:
     datacenter: str
     works: str
     why: str
-    whole: bool = False
+    all_copies_respond: bool = False
     label: str | None = None
     silent: bool = False
     unheard: tuple[str, ...] = ()
@@ -149,15 +153,17 @@ class _KubeNode(t.NamedTuple):
 
 
 def _kubernetes(results: t.Mapping[str, Result]) -> dict[str, _KubeNode]:
-    """Every node that Kubernetes knows, by its name there."""
+    """Return every node that Kubernetes knows, by its name there."""
     for result in results.values():
         nodes = (result.get("cluster_seen") or {}).get("nodes")
         if nodes:
             return {
-                str(one["name"]): _KubeNode(
-                    names.spellings([one["name"], *one["addresses"]]), str(one["datacenter"] or ""), one.get("backend")
+                str(node["name"]): _KubeNode(
+                    names.spellings([node["name"], *node["addresses"]]),
+                    str(node["datacenter"] or ""),
+                    node.get("backend"),
                 )
-                for one in nodes
+                for node in nodes
             }
     return {}
 
@@ -171,18 +177,18 @@ class _Database(t.NamedTuple):
 
 
 def _ring(results: t.Mapping[str, Result]) -> dict[str, _Database]:
-    """Every database, by its address."""
+    """Return every database, by its address."""
     found: dict[str, _Database] = {}
     for place, result in results.items():
-        for one in (result.get("cluster_seen") or {}).get("ring") or ():
-            database = _Database(str(one["code"]), place, str(one.get("datacenter") or ""))
-            found.setdefault(names.spelling(one["address"]), database)
+        for entry in (result.get("cluster_seen") or {}).get("ring") or ():
+            database = _Database(str(entry["code"]), place, str(entry.get("datacenter") or ""))
+            found.setdefault(names.spelling(entry["address"]), database)
     return found
 
 
 def _database(known: t.Iterable[str], ring: t.Mapping[str, _Database]) -> _Database:
-    """The database of a node with these names and addresses."""
-    return next((ring[one] for one in known if one in ring), _Database("", "", ""))
+    """Return the database of a node with these names and addresses."""
+    return next((ring[name] for name in known if name in ring), _Database("", "", ""))
 
 
 def _node(
@@ -218,7 +224,7 @@ def _node(
     if node.works == FULL and own_backend_is_down and another_backend_is_up:
         why = "its DSM pod is not ready, so other nodes respond in its place"
         remedy = f"See why the DSM pod on {kube_name} is not ready: kubectl get pods --all-namespaces -o wide."
-        return replace(node, works=UNKNOWN, why=why, whole=False, responds=False, remedy=remedy)
+        return replace(node, works=UNKNOWN, why=why, all_copies_respond=False, responds=False, remedy=remedy)
     return node
 
 
@@ -252,7 +258,7 @@ def _responding(node: Node, checks: t.Mapping[str, Result]) -> Node:
         node,
         works=works,
         why=why,
-        whole=worst["state"] == "full",
+        all_copies_respond=worst["state"] == "full",
         unheard=tuple(map(_place, unheard)),
         responds=responds,
     )
@@ -283,7 +289,7 @@ def _rank(endpoint: Result) -> int:
 
 def _silence(asked: t.Mapping[str, Result], database: _Database) -> tuple[str, str]:
     """Return state and reason of a node that responded to no host."""
-    answers = [answer for one in asked.values() for answer in one["answers"].values()]
+    answers = [answer for check in asked.values() for answer in check["answers"].values()]
     what = "no response to"
     if answers and all(answer["failure"] == "refused" for answer in answers):
         what = "refused the connection from"
@@ -299,7 +305,8 @@ def _silence(asked: t.Mapping[str, Result], database: _Database) -> tuple[str, s
 
 def _meaning(endpoint: Result) -> tuple[str, str]:
     """Return state and reason of a node that responded."""
-    state, reading = endpoint["state"], endpoint.get("reading")
+    state = endpoint["state"]
+    reading = endpoint.get("reading")
     if state in ("full", "degraded"):
         return FULL, "healthy" if state == "full" else "healthy, but not all copies of the data respond"
     if state == "read_only" and endpoint["confirmed_by"] == "login":
@@ -315,7 +322,7 @@ def _meaning(endpoint: Result) -> tuple[str, str]:
 
 
 def _local_quorum(node: Node, nodes: t.Sequence[Node]) -> Node:
-    """Set ``read_only_likely`` to ``unknown`` if a node has no label or its data centre has no local quorum.
+    """Return the node, ``unknown`` instead of ``read_only_likely`` if it has no label or no local quorum.
 
     If a database started before its node was labelled, its data centre is not the one in the label.
     """
@@ -323,8 +330,8 @@ def _local_quorum(node: Node, nodes: t.Sequence[Node]) -> Node:
         return node
     if node.label == "":
         return replace(node, works=UNKNOWN, why="no global quorum, and without a label no read-only mode")
-    fellows = [one for one in nodes if one.place == node.place]
-    up = sum(one.works in (LIKELY, READ_ONLY) for one in fellows)
+    fellows = [other for other in nodes if other.place == node.place]
+    up = sum(fellow.works in (LIKELY, READ_ONLY) for fellow in fellows)
     if node.place and up < quorum.needed(len(fellows)):
         count = f"{up} of {len(fellows)} nodes"
         if node.place != node.datacenter:
@@ -337,7 +344,7 @@ def _local_quorum(node: Node, nodes: t.Sequence[Node]) -> Node:
 def _state(nodes: t.Sequence[Node]) -> str:
     works = {node.works for node in nodes}
     if FULL in works:
-        return FULL if works == {FULL} and all(node.whole for node in nodes) else DEGRADED
+        return FULL if works == {FULL} and all(node.all_copies_respond for node in nodes) else DEGRADED
     return next((state for state in (READ_ONLY, LIKELY) if state in works), DOWN if works == {DOWN} else UNKNOWN)
 
 
@@ -347,5 +354,5 @@ def _place(name: str) -> str:
 
 
 def _listed(found: t.Sequence[str]) -> str:
-    places = [_place(one) for one in found]
+    places = [_place(name) for name in found]
     return " and ".join(filter(None, (", ".join(places[:-1]), places[-1])))

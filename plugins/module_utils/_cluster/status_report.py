@@ -35,8 +35,9 @@ def report(found: Status, urgent: str = "", alone: bool = False) -> list[str]:
 
 
 def headline(found: Status) -> str:
-    """Say in one or two sentences what works."""
-    total, writing = len(found.nodes), found.working(FULL)
+    """Return one or two sentences that say what works."""
+    total = len(found.nodes)
+    writing = found.working(FULL)
     reading = found.working(READ_ONLY, LIKELY)
     if found.state == FULL:
         return f"Reads and writes work. All {total} nodes are healthy."
@@ -126,7 +127,7 @@ def _without_quorum(found: Status, absent: t.Sequence[Node]) -> tuple[str, str]:
 
 
 def _without_read_only_mode(found: Status) -> str:
-    """Explain why a node that responds cannot serve reads, if its labels are the cause."""
+    """Return why a node that responds cannot serve reads if labels are the cause, else ""."""
     if all(node.works in (READ_ONLY, LIKELY) for node in found.nodes if node.responds):
         return ""
     bare = [node.name for node in found.nodes if node.label == ""]
@@ -173,12 +174,12 @@ def _degraded(found: Status, absent: t.Sequence[Node]) -> tuple[str, str]:
 
 
 def _where(nodes: t.Sequence[Node]) -> str:
-    """List the data centres of the nodes, and the names of nodes whose data centre is unknown."""
+    """Return the data centres of the nodes, and the names of nodes whose data centre is unknown."""
     return some(list(dict.fromkeys(node.datacenter or node.name for node in nodes)), "and")
 
 
 def _table(nodes: t.Sequence[Node]) -> list[str]:
-    """Format a table. Nodes of one data centre with the same state and reason share a row."""
+    """Return the lines of a table. Nodes of one data centre with the same state and reason share a row."""
     alike: dict[tuple[str, str, str], list[str]] = {}
     for node in sorted(nodes, key=lambda node: node.datacenter):
         alike.setdefault((node.datacenter or "(no label)", WORKS[node.works], node.why), []).append(node.name)

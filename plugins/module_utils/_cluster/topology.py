@@ -45,7 +45,7 @@ class LabelPlan:
 
 
 def plan_labels(cluster: Cluster, labels: t.Mapping[str, str]) -> LabelPlan:
-    """Plan the labels of nodes. To change the label of a node that holds data, a soft reason must be accepted."""
+    """Return the labels to set. To change the label of a node that holds data, a soft reason must be accepted."""
     nodes = {member.name: member for member in cluster.members if member.in_kubernetes}
     wanted, unclear = _by_node(labels, nodes)
     reasons = Reasons(unclear)
@@ -77,7 +77,8 @@ def plan_labels(cluster: Cluster, labels: t.Mapping[str, str]) -> LabelPlan:
 def _by_node(labels: t.Mapping[str, str], nodes: t.Collection[str]) -> tuple[dict[str, str], list[Reason]]:
     """Return the labels by Kubernetes node name, and the reasons why some do not belong to exactly one node."""
     wanted: dict[str, str] = {}
-    unknown, unclear = [], []
+    unknown = []
+    unclear = []
     for name, datacenter in sorted(labels.items()):
         found = names.matching(name, nodes)
         if not found:
@@ -112,7 +113,7 @@ def labelled_late(cluster: Cluster) -> list[str]:
     ]
 
 
-def whole(member: Member) -> bool:
+def is_healthy(member: Member) -> bool:
     """Whether a node is healthy: Ready, up and normal in the ring, and its pods ready (inferred)."""
     return (
         member.ready is True

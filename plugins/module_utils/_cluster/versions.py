@@ -17,7 +17,7 @@ _VERSION = re.compile(r"^(\d{1,5})\.(\d{1,5})(?:\.(\d{1,9}))?(?:\.\d{1,9})?(?:[-
 
 
 def parse(text: str) -> tuple[int, int, int] | None:
-    """``(major, minor, build)``, or None when the text is not a version."""
+    """Return ``(major, minor, build)``, or None when the text is not a version."""
     match = _VERSION.match(text.strip())
     if match is None:
         return None
@@ -36,11 +36,11 @@ def too_old(text: str) -> bool:
     return version is not None and version[:2] < OLDEST
 
 
-def same(one: str | None, other: str | None) -> bool | None:
+def same(first: str | None, second: str | None) -> bool | None:
     """Whether two nodes run the same release, tag included; None when either is unknown.
 
     Sealing keys are derived for one exact version, so the versions must be equal.
     """
-    if not one or not other:
+    if not first or not second:
         return None
-    return one.strip() == other.strip()
+    return first.strip() == second.strip()

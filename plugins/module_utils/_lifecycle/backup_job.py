@@ -45,13 +45,14 @@ class Started:
     @property
     def changed_reason(self) -> Reason | None:
         """The reason to distrust the backup if the schema changed while it was started, else None."""
-        before, after = self.schema_before, self.schema_after
+        before = self.schema_before
+        after = self.schema_after
         if before is None or after is None or not db_schema.changed(before, after):
             return None
         return db_schema.changed_reason(before, after, self.started)
 
     def members(self, after: Cluster) -> list[dict[str, t.Any]]:
-        """Nodes that were members and up both before and after, and joined before the snapshot."""
+        """Return the nodes that were members and up both before and after, and joined before the snapshot."""
         found = []
         for member in after.members:
             earlier = self.before.member(member.name)
@@ -119,7 +120,8 @@ class BackingUp:
 
     def _start(self, argv: list[str]) -> Started:
         """Start a backup once no other one runs, or attach to the one that an earlier call of this run started."""
-        name, check = _operation_name(self._params["run_id"]), self._shell.check_mode
+        name = _operation_name(self._params["run_id"])
+        check = self._shell.check_mode
         attaching = bool(self._params["run_id"]) and self._shell.operations.would_attach(name, argv)
         if attaching:
             versions = self._ask()
@@ -157,7 +159,8 @@ class BackingUp:
     def _at_firing(self) -> Started:
         """Wait for the scheduled backup, which cannot be repeated here if the schema changes meanwhile."""
         firing = schedule.next_firing(self._params)
-        started, before = utc_text(firing.timestamp()), self._reader.read()
+        started = utc_text(firing.timestamp())
+        before = self._reader.read()
         if self._shell.check_mode:
             versions = self._agreed(0.0, "")
             return Started(started, before, versions, versions)
@@ -197,7 +200,7 @@ class BackingUp:
         return splits[-1]
 
     def _fitting(self, backup: Started, message: str) -> Started:
-        """Refuse a backup whose schema changed meanwhile, unless that is accepted."""
+        """Return the backup. Raises :class:`Refused` if the schema changed meanwhile, and that is not accepted."""
         reason = backup.changed_reason
         if reason is not None:
             discarded = [*self._discarded, backup.started]

@@ -29,7 +29,7 @@ _SINCE = {"exclude_auditlog": (3, 27), "auditBackup": (3, 27), "authmode": (4, 6
 
 
 def desired(current: Mapping[str, Any] | None, option: Mapping[str, Any] | None) -> dict[str, Any] | None:
-    """The block after the option was applied to the current one; None means no block."""
+    """Return the block after the option was applied to the current one; None means no block."""
     # Keys that the option does not name are kept, because not all keys are documented.
     if option is None:
         return None if current is None else dict(current)
@@ -51,7 +51,7 @@ def desired(current: Mapping[str, Any] | None, option: Mapping[str, Any] | None)
 
 
 def emptied(path: str, others: Sequence[str]) -> list[Reason]:
-    """Reason if a file has no top-level keys besides the two blocks (``others``), so it must not be applied."""
+    """Return a reason against applying a file that has no top-level keys (``others``) besides the two blocks."""
     if others:
         return []
     return Reasons.of(
@@ -66,7 +66,7 @@ def emptied(path: str, others: Sequence[str]) -> list[Reason]:
 def lint(
     blocks: Mapping[str, Mapping[str, Any] | None], version: str | None = None, exposed: bool = False
 ) -> list[Reason]:
-    """Everything wrong with the two blocks together.
+    """Return everything that is wrong with the two blocks together.
 
     :param blocks: ``backup`` and ``auditBackup``, as they would be
     :param version: the DSM version of the cluster, when known
@@ -94,7 +94,7 @@ def lint(
 
 
 def shared_directory(blocks: Mapping[str, Mapping[str, Any] | None]) -> str:
-    """The directory of the backups if those of the audit log are delivered into it, too, else an empty text."""
+    """Return the directory of the backups if those of the audit log are delivered into it, too, else ""."""
     backup, audit = (_mapping(_mapping(blocks.get(key)).get("scp")) for key in BLOCKS.values())
     if not backup.get("path") or not audit.get("path"):
         return ""
@@ -106,14 +106,14 @@ def shared_directory(blocks: Mapping[str, Mapping[str, Any] | None]) -> str:
 
 
 def mixed_reasons(blocks: Mapping[str, Mapping[str, Any] | None]) -> list[Reason]:
-    """Reason if backups of the audit log would be taken for backups of the database."""
+    """Return a reason if backups of the audit log would be taken for backups of the database."""
     directory = shared_directory(blocks)
-    told = f"auditBackup delivers into {directory}, too, where its files would count as backups of the database"
-    return [Reason(MIXED, told, SEPARATE, hard=False)] if directory else []
+    message = f"auditBackup delivers into {directory}, too, where its files would count as backups of the database"
+    return [Reason(MIXED, message, SEPARATE, hard=False)] if directory else []
 
 
 def told_apart(exclude: Any, sources: Iterable[Mapping[str, Any]]) -> list[str]:
-    """The code of :func:`mixed_reasons` if the store leaves some files of that directory alone, so that it is accepted.
+    """Return the code of :func:`mixed_reasons` for ``accept`` if the store leaves some files there alone.
 
     :param exclude: ``dsm_backup_exclude``
     :param sources: the backup sources, each with its ``path``
@@ -124,7 +124,7 @@ def told_apart(exclude: Any, sources: Iterable[Mapping[str, Any]]) -> list[str]:
 
 
 def secrets(block: Mapping[str, Any] | None) -> list[str]:
-    """The secret values in the block."""
+    """Return the secret values in the block."""
     found: list[str] = []
     for key, value in (block or {}).items():
         if isinstance(value, Mapping):
@@ -135,7 +135,7 @@ def secrets(block: Mapping[str, Any] | None) -> list[str]:
 
 
 def shown(block: Mapping[str, Any] | None, other: Mapping[str, Any] | None = None) -> dict[str, Any] | None:
-    """The block without its secrets. A secret that differs from the one in ``other`` is marked as new."""
+    """Return the block without its secrets. A secret that differs from the one in ``other`` is marked as new."""
     if block is None:
         return None
     out: dict[str, Any] = {}

@@ -52,7 +52,7 @@ class Creating:
             self._params["self_address"] += f"/{prefix}" if prefix is not None else ""
         self._me = Party(self._host.name, tuple(self._host.addresses))
         self._reader = reader_of(shell, timeout=20.0)
-        self._heard = required(shell.params)
+        self._observations = required(shell.params)
         self._source = shell.appliance.recovery_config_path or self._params["config"]
         self._derived: drill_config.Derived | None = None
         self._accepted: list[Reason] = []
@@ -67,27 +67,33 @@ class Creating:
         self._path = f"{RUNS}/{self._params['run_id']}/config.yaml"
 
     def run(self) -> Outcome:
+        """Create the cluster, or go on with the one that this run has begun, and return its fingerprint and marker."""
         marker = read_marker()
         standing, why, cluster = self._reader.own_standing(self._me, self._params["state_paths"])
         fingerprint = local_fingerprint(self._params["kubeconfig"])
-        ours = marker is not None and marker["run_id"] == self._params["run_id"] and marker["host"] == self._host.name
+        is_of_this_run = self._is_of_this_run(marker)
         status = self._shell.operations.status(OPERATION)
-        under_way = ours and status is not None and status.running
+        under_way = is_of_this_run and status is not None and status.running
         before = {"cluster": fingerprint}
         member = cluster.member(*self._me.names) if cluster is not None else None
-        if ours and not under_way and standing == MEMBER and self._is_complete(member):
+        is_finished = not under_way and standing == MEMBER and self._is_complete(member)
+        if is_of_this_run and is_finished:
             return self._settle(marker or {}, before, fingerprint)
         if not under_way:
             self._check(standing, why, marker, fingerprint)
         if self._shell.check_mode:
             return self._outcome(True, before, {"cluster": fingerprint or "(a new one)"}, fingerprint, marker)
         self._shell.require_confirmed_host()
-        if not ours:
+        if not is_of_this_run:
             marker = self._prepare()
         elif not under_way:
             self._write_config()
         self._start_and_wait()
         return self._settle(marker or {}, before, None)
+
+    def _is_of_this_run(self, marker: dict[str, t.Any] | None) -> bool:
+        """Whether an earlier attempt of this run wrote the marker, on this host."""
+        return marker is not None and marker["run_id"] == self._params["run_id"] and marker["host"] == self._host.name
 
     def _check(self, standing: str, why: str, marker: dict[str, t.Any] | None, fingerprint: str | None) -> None:
         """Refuse with all reasons at once: host, state, isolation and configuration."""
@@ -103,7 +109,7 @@ class Creating:
                 marker=marker,
                 run_id=params["run_id"],
                 fingerprint=fingerprint,
-                testimony=self._heard,
+                observations=self._observations,
             )
         )
         reasons += self_address_reasons(params["self_address"], self._host.addresses)
@@ -118,14 +124,15 @@ class Creating:
         )
 
     def _argument_reasons(self) -> list[Reason]:
-        """Reasons from the help of the commands. A drill must also be wiped again, while a recovery must not wait."""
+        """Return reasons from the help of the commands. Only a rehearsal waits until it can be wiped again, too."""
         given = {OPERATION: self._shell.appliance.create_args}
         if self._params["purpose"] == "drill":
             given["reset"] = self._shell.appliance.reset_args
         return vendor.argument_reasons(self._shell, given)
 
     def _config_reasons(self) -> list[Reason]:
-        params, path = self._params, self._source
+        params = self._params
+        path = self._source
         try:
             text = "\n".join(texts.lines(ConfigFile(path, "").read()))
             self._derived = drill_config.derive(text, params["drop_directory"])
@@ -144,14 +151,15 @@ class Creating:
         return reasons + self._address_reasons(self._derived.text)
 
     def _address_reasons(self, text: str) -> list[Reason]:
-        in_config, isolation = virtual_address.addresses_in(text), self._params["isolation"]
+        in_config = virtual_address.addresses_in(text)
+        isolation = self._params["isolation"]
         if not in_config or not self._shell.appliance.virtual_address:
             return []
-        nodes = [*self._host.addresses, *(one["address"] for one in isolation["production_endpoints"])]
+        nodes = [*self._host.addresses, *(endpoint["address"] for endpoint in isolation["production_endpoints"])]
         return virtual_address.reasons(self._source, in_config, service_addresses(isolation), nodes)
 
     def _prepare(self) -> dict[str, t.Any]:
-        """Write the derived configuration and then the marker, before anything starts."""
+        """Write the derived configuration and then the marker, before anything starts. Return the marker."""
         self._write_config()
         marker = {
             "schema": 1,
@@ -160,7 +168,7 @@ class Creating:
             "purpose": self._params["purpose"],
             "created_at": utc_text(time.time()),
             "fingerprint": None,
-            "production_fingerprint": self._heard.log.production,
+            "production_fingerprint": self._observations.log.production,
         }
         write_marker(marker)
         return marker
@@ -174,7 +182,8 @@ class Creating:
 
     def _adopt_config(self) -> None:
         """Make the file of the recovery the ``config.yaml`` of this node, which is applied when backups are enabled."""
-        wanted, config = ConfigFile(self._source, "").read(), ConfigFile(self._params["config"], "")
+        wanted = ConfigFile(self._source, "").read()
+        config = ConfigFile(self._params["config"], "")
         os.makedirs(os.path.dirname(config.path), mode=0o755, exist_ok=True)
         try:
             present = config.read()
@@ -206,7 +215,7 @@ class Creating:
         cluster = self._reader.read(prefer_node=self._host.name)
         member = cluster.member(*self._me.names)
         found = misfits.of_cluster(cluster, self._shell.appliance)
-        self._hint = " ".join(f"{one.code}: {one.message}; {one.remedy}." for one in found)
+        self._hint = " ".join(f"{reason.code}: {reason.message}; {reason.remedy}." for reason in found)
         if not found and member is not None and member.up(True):
             self._hint = f"If its back end needs data to start, set {named('backend_starts_empty')} to false."
             self._hint += f" If pods cannot read their files, set {named('umask')}."
@@ -215,15 +224,13 @@ class Creating:
     def _is_complete(self, member: Member | None) -> bool:
         if member is None:
             return False
-        return topology.whole(member) if self._shell.appliance.backend_starts_empty else member.up(True)
+        return topology.is_healthy(member) if self._shell.appliance.backend_starts_empty else member.up(True)
 
     def _settle(self, marker: dict[str, t.Any], before: dict[str, t.Any], known: str | None) -> Outcome:
-        """Add the fingerprint of the new cluster to the marker."""
+        """Add the fingerprint of the new cluster to the marker, and return the outcome of the module."""
         fingerprint = known or local_fingerprint(self._params["kubeconfig"])
-        if fingerprint is not None and fingerprint in (
-            self._heard.log.production,
-            marker.get("production_fingerprint"),
-        ):
+        production = (self._observations.log.production, marker.get("production_fingerprint"))
+        if fingerprint is not None and fingerprint in production:
             raise Refused(
                 "The cluster on this host has production's fingerprint.", "IS_PRODUCTION", "Do not change it."
             )
@@ -256,7 +263,7 @@ class Creating:
 
 
 def self_address_reasons(self_address: str, own: t.Sequence[str]) -> list[Reason]:
-    """Reason if ``self_address`` is not an address of this host with its prefix length, as ``--self`` requires."""
+    """Return a reason unless ``self_address`` is an address of this host with the prefix length for ``--self``."""
     if "/" not in self_address:
         return Reasons.of(
             "SELF_WITHOUT_MASK",

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Derives the ``config.yaml`` of a trial from that of production, without production's backup destinations. Pure.
+"""Derives the ``config.yaml`` of a new cluster from that of production, without its backup destinations. Pure.
 
 The cron jobs of a new cluster run like those of any other. With production's own ``config.yaml``, they would overwrite
 production's backups [inferred].
@@ -32,13 +32,14 @@ class Derived:
 
 
 def derive(text: str, drop_directory: str | None) -> Derived:
-    """Remove the backup blocks, or point them to the run's own drop directory.
+    """Return the file with its backup blocks removed, or pointed to the run's own drop directory.
 
     A block with an unknown kind of destination is removed in both cases. The rest of the text stays byte for byte.
 
     :raises ConfigTextError: the text cannot be read without guessing (tabs, duplicate keys, ...)
     """
-    removed, redirected = [], []
+    removed = []
+    redirected = []
     for key in BACKUP_BLOCKS:
         block = read_block(text, key)
         if block is None:

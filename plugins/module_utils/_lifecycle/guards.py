@@ -19,14 +19,15 @@ from .._base.appliance import named
 from .._base.names import alike, spellings
 from .._base.reasons import Reason, Reasons
 from .._cluster import quorum, versions
+from .._cluster.event_log import EventLog
 from .._cluster.kubeadm import TOKEN
 from .._cluster.model import Cluster, Member, Party
 from .._cluster.own_membership import MEMBER, UNKNOWN
-from .._cluster.peers import Testimony
+from .._cluster.peers import HostReport, Observations
 
-#: Inventory roles of hosts that may be reset after their removal, and of hosts that a trial may run on.
+#: Inventory roles of hosts that may be reset after their removal, and on which a cluster may be created.
 SET_ASIDE_ROLES = ("dr", "spare", "rollback", "retired")
-TRIAL_ROLES = ("dr", "spare", "rollback")
+NEW_CLUSTER_ROLES = ("dr", "spare", "rollback")
 
 #: etcd changes its members only while a majority of them works: https://etcd.io/docs/latest/op-guide/runtime-configuration
 IF_NODETOOL_FAILS = (
@@ -49,25 +50,26 @@ _REMOVE_THERE = (
 
 @dataclass(frozen=True)
 class ResetCase:
-    """The facts that decide whether a host may be reset.
+    """The facts that decide whether a host may be reset."""
 
-    ``fingerprint``: of the cluster state on this host, None if unreadable. ``marker``: of a trial that this collection
-    created here, None if there is none. ``own_listed``: members that its own control plane lists. ``trial_hosts``:
-    names of the hosts that the inventory declares for trials. ``restored``: whether this host's journal says that a
-    restore into this cluster succeeded.
-    """
-
+    #: this host
     subject: Party
     host_role: str
     membership: str
     membership_why: str
+    #: of the cluster on this host; None if it cannot be read
     fingerprint: str | None
+    #: says that this collection created the cluster on this host; None if there is none
     marker: dict[str, t.Any] | None
+    #: whether clients were redirected to that cluster
     opened: bool
+    #: the members that the control plane of this host lists
     own_listed: tuple[Party, ...]
-    trial_hosts: tuple[str, ...]
+    #: the DR, spare and rollback hosts of the inventory
+    declared_hosts: tuple[str, ...]
     approval: dict[str, t.Any] | None
-    testimony: Testimony
+    observations: Observations
+    #: whether the journal of this host says that a restore into this cluster succeeded
     restored: bool = False
 
     @property
@@ -77,7 +79,7 @@ class ResetCase:
 
 
 def reset_reasons(because: str, case: ResetCase) -> list[Reason]:
-    """Reasons against resetting this host for the given cause."""
+    """Return the reasons against resetting this host for the given cause."""
     table = {
         "planned": _reset_planned,
         "removed": _reset_removed,
@@ -85,33 +87,35 @@ def reset_reasons(because: str, case: ResetCase) -> list[Reason]:
         "retired": _reset_retired,
     }
     if because not in table:
-        told = f"{because!r} is not a valid reason for a reset."
-        return Reasons.of("CAUSE_UNKNOWN", told, f"Use one of {', '.join(table)}.")
+        message = f"{because!r} is not a valid reason for a reset."
+        return Reasons.of("CAUSE_UNKNOWN", message, f"Use one of {', '.join(table)}.")
     return table[because](case)
 
 
-def _is_planned(do: str, node: str, heard: Testimony) -> bool:
-    return heard.planned.get("do") == do and alike(str(heard.planned.get("node")), node)
+def _is_planned(do: str, node: str, observations: Observations) -> bool:
+    """Whether this step on this node comes next in the last plan of this run."""
+    return observations.planned.get("do") == do and alike(str(observations.planned.get("node")), node)
 
 
 def _reset_planned(case: ResetCase) -> list[Reason]:
-    """The planner has decided. Another run may have created or joined another cluster here since."""
-    if not _is_planned("reset", case.subject.name, case.testimony):
-        told = "the last plan in this run does not wipe this host next."
-        return Reasons.of("NOT_PLANNED", told, "Run module plan in this play, and carry out its first step.")
-    if case.fingerprint and case.fingerprint != case.testimony.planned.get("what"):
-        told = "the cluster on this host is not the one that was planned to be wiped."
-        return Reasons.of("OTHER_CLUSTER", told, "Run the playbook again, which plans anew.")
+    """Return a reason unless the plan wipes this cluster next. Another run may have put another one here since."""
+    if not _is_planned("reset", case.subject.name, case.observations):
+        message = "the last plan in this run does not wipe this host next."
+        return Reasons.of("NOT_PLANNED", message, "Run module plan in this play, and carry out its first step.")
+    if case.fingerprint and case.fingerprint != case.observations.planned.get("what"):
+        message = "the cluster on this host is not the one that was planned to be wiped."
+        return Reasons.of("OTHER_CLUSTER", message, "Run the playbook again, which plans anew.")
     return []
 
 
 def _reset_removed(case: ResetCase) -> list[Reason]:
+    """Return the reasons against wiping a host that is said to have been removed from its cluster."""
     reasons = Reasons()
-    heard = case.testimony
+    observations = case.observations
     cluster = _left_cluster(case)
-    recorded = heard.log.has_left(spellings((case.subject.name,)))
+    removal_is_recorded = observations.log.has_left(spellings((case.subject.name,)))
     reasons += _role(case.host_role, SET_ASIDE_ROLES)
-    silent = _silent_production(case, cluster) if not recorded else []
+    silent = [] if removal_is_recorded else _silent_production(case, cluster)
     if silent:
         reasons.add(
             "STRANDED_MEMBER",
@@ -125,8 +129,8 @@ def _reset_removed(case: ResetCase) -> list[Reason]:
             "STILL_MEMBER", f"this host is a member: {case.membership_why}.", "Remove it on another member first."
         )
     elif case.membership == UNKNOWN:
-        reasons.append(_undetermined(case.membership_why, hard=not recorded))
-    if heard.ledger is None:
+        reasons.append(_undetermined(case.membership_why, hard=not removal_is_recorded))
+    if observations.ledger is None:
         reasons.add(
             "LEDGER_MISSING",
             "the recorded member list was not read in this run, so only the lists that members reported are used.",
@@ -134,13 +138,14 @@ def _reset_removed(case: ResetCase) -> list[Reason]:
             hard=False,
         )
     if not silent:
-        reasons += _majority_reasons(case.subject, heard, cluster, recorded)
-    for witness in heard.members_of(None):
+        reasons += _majority_reasons(case.subject, observations, cluster, removal_is_recorded)
+    for report in observations.members_of(None):
         # The host's own report no longer counts if its cluster was wiped later in this run.
-        if witness.lists(case.subject) and not (witness.outdated and witness.party.is_same_as(case.subject)):
+        is_own_old_report = report.outdated and report.party.is_same_as(case.subject)
+        if report.lists(case.subject) and not is_own_old_report:
             reasons.add(
                 "STILL_LISTED",
-                f"{witness.host} still lists this host as a node of its cluster.",
+                f"{report.host} still lists this host as a node of its cluster.",
                 "Remove it on another member, and wait until it is gone from Kubernetes and from the database ring.",
             )
     if case.fingerprint and cluster and case.fingerprint != cluster:
@@ -153,67 +158,81 @@ def _reset_removed(case: ResetCase) -> list[Reason]:
 
 
 def _left_cluster(case: ResetCase) -> str | None:
-    """Fingerprint of the cluster that this host was a node of: production, or a recovery that is not accepted yet."""
-    heard = case.testimony
-    if case.fingerprint and case.fingerprint == heard.log.newest:
+    """Return the fingerprint of the cluster that this host was a node of: production, or an unaccepted recovery."""
+    observations = case.observations
+    if case.fingerprint and case.fingerprint == observations.log.newest:
         return case.fingerprint
-    return heard.log.production or _common_fingerprint(heard)
+    return observations.log.production or _common_fingerprint(observations)
 
 
 def _silent_production(case: ResetCase, cluster: str | None) -> list[str]:
-    """Hosts that got no response from any other recorded node of production; empty if there are fewer than two.
+    """Return the hosts that reached no other recorded node of production; empty if there are fewer than two.
 
     If this host is the only recorded node, it is the one that must not respond.
     """
-    if not cluster or case.fingerprint != cluster or case.testimony.members_of(cluster):
+    if not cluster or case.fingerprint != cluster or case.observations.members_of(cluster):
         return []
-    recorded = case.testimony.recorded_members(cluster)
-    others = [one for one in recorded if not one.is_same_as(case.subject)]
-    places = case.testimony.silent_from(others or recorded) if recorded else []
+    recorded = case.observations.recorded_members(cluster)
+    others = [member for member in recorded if not member.is_same_as(case.subject)]
+    places = case.observations.silent_from(others or recorded) if recorded else []
     return places if len(places) > 1 else []
 
 
-def _majority_reasons(subject: Party, heard: Testimony, cluster: str | None, removed: bool) -> list[Reason]:
-    """Reason if less than a majority of the recorded members reported their state in this run.
+def _majority_reasons(subject: Party, observations: Observations, cluster: str | None, removed: bool) -> list[Reason]:
+    """Return a reason if less than a majority of the recorded members reported their state in this run.
 
     Without a recorded list, all members that the queried hosts list are used. The subject itself is not counted: its
     own state does not matter, and its removal is often recorded only after the reset. The reason is soft if the removal
     is recorded, because production may be gone by then.
     """
-    witnesses = heard.members_of(cluster) if cluster else []
-    recorded = heard.recorded_members(cluster)
-    if not recorded:
-        for witness in witnesses:
-            recorded += [entry for entry in witness.listed if not any(entry.is_same_as(known) for known in recorded)]
-    recorded = [member for member in recorded if not member.is_same_as(subject)]
-    asked = [member for member in recorded if any(member.is_same_as(witness.party) for witness in witnesses)]
-    needed = quorum.needed(len(recorded))
-    if recorded and len(asked) >= needed:
+    reports = observations.members_of(cluster) if cluster else []
+    members = observations.recorded_members(cluster) or _listed_by(reports)
+    others = [member for member in members if not member.is_same_as(subject)]
+    silent = [member.name for member in others if not _has_reported(member, reports)]
+    reported = len(others) - len(silent)
+    needed = quorum.needed(len(others))
+    if reported >= needed:
         return []
-    silent = [member.name for member in recorded if member not in asked]
+    message = (
+        f"{reported} of {len(others)} recorded members reported their state in this run; a majority "
+        f"({needed}) is required"
+    )
+    if silent:
+        message += f"; no response: {', '.join(silent)}"
+    if observations.unusable:
+        message += f"; invalid response: {', '.join(observations.unusable)}"
     return Reasons.of(
         "TOO_FEW_WITNESSES",
-        f"{len(asked)} of {len(recorded)} recorded members reported their state in this run; a majority "
-        f"({needed}) is required"
-        + (f"; no response: {', '.join(silent)}" if silent else "")
-        + (f"; invalid response: {', '.join(heard.unusable)}" if heard.unusable else "")
-        + ".",
+        f"{message}.",
         "Run cluster_info on all members in this play, at most two minutes earlier, and record the member list "
         "in the event log after a removal.",
         hard=not removed,
     )
 
 
-def _common_fingerprint(heard: Testimony) -> str | None:
-    """The cluster of the queried members, if all of them belong to the same one."""
-    found = {witness.fingerprint for witness in heard.members_of(None) if witness.fingerprint}
+def _listed_by(reports: t.Iterable[HostReport]) -> list[Party]:
+    """Return the nodes that the reports list. A node that an earlier report lists is not repeated."""
+    nodes: list[Party] = []
+    for report in reports:
+        new = [node for node in report.listed if not any(map(node.is_same_as, nodes))]
+        nodes += new
+    return nodes
+
+
+def _has_reported(member: Party, reports: t.Iterable[HostReport]) -> bool:
+    return any(member.is_same_as(report.party) for report in reports)
+
+
+def _common_fingerprint(observations: Observations) -> str | None:
+    """Return the cluster of the queried members, if all of them belong to the same one."""
+    found = {report.fingerprint for report in observations.members_of(None) if report.fingerprint}
     return found.pop() if len(found) == 1 else None
 
 
 def _reset_unaccepted(case: ResetCase) -> list[Reason]:
     """Return the reasons against wiping a cluster that this collection created, and that clients never used."""
     return [
-        *_role(case.host_role, TRIAL_ROLES),
+        *_role(case.host_role, NEW_CLUSTER_ROLES),
         *_marker_reasons(case),
         *_production_reasons(case),
         *_opened_reasons(case),
@@ -226,7 +245,7 @@ def _reset_unaccepted(case: ResetCase) -> list[Reason]:
 def _production_reasons(case: ResetCase) -> list[Reason]:
     """Return a reason if the cluster on this host is production, or if nothing says which cluster is production."""
     marker = case.marker or {}
-    production = {case.testimony.log.production, marker.get("production_fingerprint")} - {None, ""}
+    production = {case.observations.log.production, marker.get("production_fingerprint")} - {None, ""}
     if not production:
         return Reasons.of(
             "LEDGER_MISSING",
@@ -244,7 +263,7 @@ def _opened_reasons(case: ResetCase) -> list[Reason]:
     """Return reasons if the cluster was opened to clients, or if the host that would know has not reported."""
     reasons = Reasons()
     marker = case.marker or {}
-    reports = case.testimony.witnesses
+    reports = case.observations.reports
     creator = marker.get("created_on")
     creator_has_reported = any(report.party.name == creator for report in reports)
     if creator and not creator_has_reported:
@@ -271,7 +290,7 @@ def _other_cluster_reasons(case: ResetCase) -> list[Reason]:
     """Return a reason for each member of another cluster that lists this host as a node."""
     return [
         Reason("STILL_LISTED", f"{report.host} lists this host as a node of its cluster.", _REMOVE_THERE)
-        for report in case.testimony.members_of(None)
+        for report in case.observations.members_of(None)
         if report.fingerprint != case.fingerprint and report.lists(case.subject)
     ]
 
@@ -290,7 +309,7 @@ def _recovery_reasons(case: ResetCase) -> list[Reason]:
 
 def _undeclared_member_reasons(case: ResetCase) -> list[Reason]:
     """Return a reason if the cluster has members that the inventory does not declare as DR, spare or rollback hosts."""
-    declared = spellings((case.subject.name, *case.trial_hosts))
+    declared = spellings((case.subject.name, *case.declared_hosts))
     undeclared = sorted(member.name for member in _listed_members(case) if declared.isdisjoint(member.names))
     if not undeclared:
         return []
@@ -302,8 +321,8 @@ def _undeclared_member_reasons(case: ResetCase) -> list[Reason]:
 
 
 def _holds_recovery(case: ResetCase) -> bool:
-    """Whether this cluster holds restored data and is not known to belong to a drill."""
-    log = case.testimony.log
+    """Whether this cluster holds restored data and is not known to belong to a rehearsal."""
+    log = case.observations.log
     if log.generation(case.fingerprint).get("backup"):
         return not log.is_called_off(case.fingerprint)
     drill = log.is_drill(case.fingerprint)
@@ -341,24 +360,23 @@ def _listed_members(case: ResetCase) -> list[Party]:
     """Return the members of the cluster on this host, as this host and the others in that cluster list them."""
     found = list(case.own_listed)
     if case.fingerprint:
-        for witness in case.testimony.members_of(case.fingerprint):
-            found += witness.listed
+        for report in case.observations.members_of(case.fingerprint):
+            found += report.listed
     return found
 
 
 def _reset_retired(case: ResetCase) -> list[Reason]:
-    reasons = Reasons()
-    ledger, log = case.testimony.ledger, case.testimony.log
-    newest = log.newest
-    reasons += _role(case.host_role, ("retired",))
-    if ledger is None:
+    """Return the reasons against wiping a node of an old production, which a newer generation has replaced."""
+    reasons = Reasons(_role(case.host_role, ("retired",)))
+    log = case.observations.log
+    if case.observations.ledger is None:
         reasons.add(
             "LEDGER_MISSING",
             "the event log was not read in this run.",
             "Run module ledger with state: read on the store.",
         )
     own = log.generation(case.fingerprint)
-    if not own or case.fingerprint == newest:
+    if not own or case.fingerprint == log.newest:
         reasons.add(
             "NOT_SUPERSEDED",
             "the event log does not show that the cluster on this host was superseded by a newer one.",
@@ -367,26 +385,7 @@ def _reset_retired(case: ResetCase) -> list[Reason]:
         )
     elif not own.get("fenced"):
         reasons.add("NOT_FENCED", "the event log does not show that the old generation was fenced.", "Fence it first.")
-    if not log.generation(newest).get("accepted"):
-        reasons.add("NOT_ACCEPTED", "the event log does not show that the newer generation was accepted.", "Accept it.")
-    witnesses = case.testimony.members_of(newest) if newest else []
-    healthy = max((len(witness.up) for witness in witnesses), default=0)
-    if healthy < 3:
-        reasons.add(
-            "SUCCESSOR_THIN",
-            f"the newer generation shows {healthy} healthy nodes in this run, 3 are needed.",
-            "Run cluster_info on its members in this play; expand it first.",
-        )
-    backups = (ledger or {}).get("backups", {})
-    verified = [
-        name
-        for name, entry in (backups.items() if isinstance(backups, dict) else ())
-        if entry.get("verdict") == "ok" and entry.get("fingerprint") == newest
-    ]
-    if not verified:
-        reasons.add("NO_VERIFIED_BACKUP", "the newer generation has no verified backup.", "Pull and verify one first.")
-    if any(witness.lists(case.subject) for witness in witnesses):
-        reasons.add("STILL_LISTED", "the newer generation lists this host as a node.", _REMOVE_THERE)
+    reasons += _successor_reasons(case)
     if not case.approved:
         reasons.add(
             "NOT_APPROVED",
@@ -396,12 +395,43 @@ def _reset_retired(case: ResetCase) -> list[Reason]:
     return reasons
 
 
+def _successor_reasons(case: ResetCase) -> list[Reason]:
+    """Return reasons unless the newest generation is accepted, healthy and backed up, and does without this host."""
+    reasons = Reasons()
+    log = case.observations.log
+    newest = log.newest
+    if not log.generation(newest).get("accepted"):
+        reasons.add("NOT_ACCEPTED", "the event log does not show that the newer generation was accepted.", "Accept it.")
+    reports = case.observations.members_of(newest) if newest else []
+    healthy = max((len(report.up) for report in reports), default=0)
+    if healthy < 3:
+        reasons.add(
+            "SUCCESSOR_THIN",
+            f"the newer generation shows {healthy} healthy nodes in this run, 3 are needed.",
+            "Run cluster_info on its members in this play; expand it first.",
+        )
+    if not _has_verified_backup(log, newest):
+        reasons.add("NO_VERIFIED_BACKUP", "the newer generation has no verified backup.", "Pull and verify one first.")
+    if any(report.lists(case.subject) for report in reports):
+        reasons.add("STILL_LISTED", "the newer generation lists this host as a node.", _REMOVE_THERE)
+    return reasons
+
+
+def _has_verified_backup(log: EventLog, fingerprint: str | None) -> bool:
+    """Whether the event log records a verified backup of this cluster."""
+    backups = log.folded.get("backups")
+    if not isinstance(backups, dict):
+        return False
+    return any(entry.get("verdict") == "ok" and entry.get("fingerprint") == fingerprint for entry in backups.values())
+
+
 def _undetermined(why: str, hard: bool = True) -> Reason:
     remedy = "Find out why its control plane neither responds nor refuses connections."
     return Reason("MEMBERSHIP_UNKNOWN", f"cannot determine whether this host is a cluster member: {why}.", remedy, hard)
 
 
 def _role(role: str, allowed: t.Sequence[str]) -> list[Reason]:
+    """Return a reason unless the inventory gives the host one of the allowed roles."""
     if role in allowed:
         return []
     return Reasons.of(
@@ -420,7 +450,7 @@ def removal_reasons(
     here: Party,
     also_dead: t.Sequence[str],
     minimum_size: int,
-    testimony: Testimony,
+    observations: Observations,
 ) -> list[Reason]:
     """Return the reasons why ``target`` may not leave ``cluster`` now, as seen by the member ``here``."""
     reasons = Reasons()
@@ -429,7 +459,7 @@ def removal_reasons(
     size = len(cluster.members)
     target_is_up = target.up(cluster.ring_known)
     # The node that leaves only counts for the quorum of its own removal if the planner has chosen this step.
-    target_votes = target_is_up and _is_planned("remove", target.name, testimony)
+    target_votes = target_is_up and _is_planned("remove", target.name, observations)
     if target.answers_to(here.names):
         reasons.add("SELF_REMOVAL", f"{target.name} is this host itself.", "Run this on another member.")
     if not others:
@@ -466,7 +496,7 @@ def removal_reasons(
             "Add a node first.",
             hard=False,
         )
-    reasons += _view_reasons(cluster, testimony)
+    reasons += _view_reasons(cluster, observations)
     return reasons
 
 
@@ -494,16 +524,16 @@ def _is_named(member: Member, names: t.Sequence[str]) -> bool:
     return member.answers_to(names) or any(alike(member.name, name) for name in names)
 
 
-def _view_reasons(cluster: Cluster, testimony: Testimony) -> list[Reason]:
-    """Reasons if other members list different nodes, except in reports from before the last change in this run."""
+def _view_reasons(cluster: Cluster, observations: Observations) -> list[Reason]:
+    """Return a reason for each member that lists other nodes, unless it reported before the last change."""
     reasons = Reasons()
     mine = {member.name for member in cluster.members}
-    for witness in testimony.members_of(cluster.fingerprint) if cluster.fingerprint else []:
-        theirs = {entry.name for entry in witness.listed}
-        if theirs != mine and not witness.outdated:
+    for report in observations.members_of(cluster.fingerprint) if cluster.fingerprint else []:
+        theirs = {entry.name for entry in report.listed}
+        if theirs != mine and not report.outdated:
             reasons.add(
                 "VIEWS_DIFFER",
-                f"{witness.host} lists different nodes than this member: {', '.join(sorted(theirs ^ mine))}.",
+                f"{report.host} lists different nodes than this member: {', '.join(sorted(theirs ^ mine))}.",
                 "Wait until all members agree, then run this again.",
             )
     return reasons
@@ -515,7 +545,7 @@ def _view_reasons(cluster: Cluster, testimony: Testimony) -> list[Reason]:
 def join_input_reasons(
     token: str | None, peer: str, own_names: t.Iterable[str], members: t.Sequence[str] = ()
 ) -> list[Reason]:
-    """Reasons against a join that follow from its arguments alone; they never contain the token.
+    """Return the reasons against a join that follow from its arguments alone; they never contain the token.
 
     :param token: None if there is none yet
     :param members: names and addresses of the cluster's nodes, if they are known
@@ -542,7 +572,7 @@ def join_input_reasons(
 
 
 def token_reasons(expires: float | None, now: float) -> list[Reason]:
-    """Reason if the token has expired by this host's clock; soft, because the cluster's clock decides.
+    """Return a reason if the token has expired by this host's clock; soft, because the cluster's clock decides.
 
     :param expires: seconds since the epoch, None if unknown
     """
@@ -557,7 +587,7 @@ def token_reasons(expires: float | None, now: float) -> list[Reason]:
 
 
 def version_reasons(own: str | None, cluster: str | None) -> list[Reason]:
-    """A node must run exactly the cluster's release, which must be 3.15 or newer."""
+    """Return reasons if the host or the cluster is too old for disaster recovery, or if their releases differ."""
     reasons = Reasons()
     for whose, version in (("this host", own), ("the cluster", cluster)):
         if version and versions.too_old(version):
@@ -591,16 +621,17 @@ class CreateCase:
     marker: dict[str, t.Any] | None
     run_id: str
     fingerprint: str | None
-    testimony: Testimony
+    observations: Observations
 
 
 def create_reasons(case: CreateCase) -> list[Reason]:
-    """Reasons against creating a cluster on this host; an interrupted creation of the same run may continue."""
+    """Return the reasons against creating a cluster here. An interrupted creation of the same run may continue."""
     reasons = Reasons()
-    own_trial = case.marker is not None and case.marker.get("host") == case.subject.name
-    same_run = own_trial and (case.marker or {}).get("run_id") == case.run_id
-    reasons += _role(case.host_role, TRIAL_ROLES)
-    if case.fingerprint and case.fingerprint == case.testimony.log.production:
+    marker = case.marker or {}
+    # An earlier attempt of this run has left what is on this host.
+    same_run = marker.get("host") == case.subject.name and marker.get("run_id") == case.run_id
+    reasons += _role(case.host_role, NEW_CLUSTER_ROLES)
+    if case.fingerprint and case.fingerprint == case.observations.log.production:
         reasons.add("IS_PRODUCTION", "the state on this host belongs to production.", "Check it manually.")
     if case.membership == MEMBER and not same_run:
         reasons.add(
@@ -617,7 +648,8 @@ def create_reasons(case: CreateCase) -> list[Reason]:
             f"this host holds state that is not of this run: {', '.join(case.state_paths)}.",
             "Reset it first: because of own_trial for an earlier run, because of removed for a former member.",
         )
-    for witness in case.testimony.members_of(None):
-        if witness.lists(case.subject) and not (same_run and witness.fingerprint == case.fingerprint):
-            reasons.add("STILL_LISTED", f"{witness.host} lists this host as a node of its cluster.", _REMOVE_THERE)
+    for report in case.observations.members_of(None):
+        is_of_this_run = same_run and report.fingerprint == case.fingerprint
+        if report.lists(case.subject) and not is_of_this_run:
+            reasons.add("STILL_LISTED", f"{report.host} lists this host as a node of its cluster.", _REMOVE_THERE)
     return reasons

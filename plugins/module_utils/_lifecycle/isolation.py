@@ -17,7 +17,7 @@ from .._cluster.own_membership import Probe
 
 
 def isolation_spec() -> dict[str, t.Any]:
-    """Option ``isolation`` of the doc fragment of the same name."""
+    """Return the option ``isolation`` of the doc fragment of the same name."""
     endpoint = {"address": {"type": "str", "required": True}, "port": {"type": "int", "default": 443}}
     return {
         "isolation": {
@@ -34,7 +34,7 @@ def isolation_spec() -> dict[str, t.Any]:
 
 
 def probe_isolation(isolation: t.Mapping[str, t.Any], own_addresses: t.Iterable[str]) -> list[Reason]:
-    """Try to reach every production endpoint, and resolve the service name on this host; no reasons means isolated.
+    """Return why this host is not isolated: it reaches production, or the service name leads to it.
 
     The endpoints are tried in parallel, so that no result is older than one timeout.
 
@@ -124,7 +124,7 @@ def service_addresses(isolation: t.Mapping[str, t.Any]) -> list[str]:
 
 
 def _addresses_of(text: str) -> list[str]:
-    """The address itself, or the addresses that a name resolves to on this host."""
+    """Return the address itself, or the addresses that a name resolves to on this host."""
     address = names.address(text)
     if address:
         return [address]

@@ -22,7 +22,7 @@ from .._cluster.cluster_reader import ClusterUnavailable, reader_of, wait_until
 from .._cluster.config_file import note_join
 from .._cluster.kubeadm import TOKEN_ANYWHERE
 from .._cluster.model import GUEST_LABEL, Cluster, Member, Party
-from .._cluster.node import TRIAL_MARKER, remove_markers, try_connection, write_marker
+from .._cluster.node import CREATION_MARKER, remove_markers, try_connection, write_marker
 from .._cluster.own_membership import LEFTOVER, MEMBER, NONE
 from . import guards as core
 from . import vendor
@@ -123,11 +123,11 @@ class Joining:
                     "Find out which cluster it serves. Remove and reset it there before it joins another.",
                 )
         elif not under_way:
-            reasons += self._reasons_to_begin(standing, why, {one.code for one in reasons})
+            reasons += self._reasons_to_begin(standing, why, {reason.code for reason in reasons})
         self._accepted = refuse_unless_accepted(reasons, params["accept"], "This host did not join.")
 
     def _reasons_to_begin(self, standing: str, why: str, known: set[str]) -> list[Reason]:
-        """Reasons against starting the join; a peer that is invalid by the ``known`` codes is not contacted."""
+        """Return the reasons against starting. A peer that is invalid by the ``known`` codes is not contacted."""
         params = self._params
         said = params["own_version"] or ""
         reasons = Reasons(core.version_reasons(versions.printed(said) or said, params["cluster_version"]))
@@ -156,7 +156,7 @@ class Joining:
         return reasons + vendor.conflict_reasons(self._shell, OPERATION)
 
     def _argument_reasons(self) -> list[Reason]:
-        """Reasons from the help of the commands. A guest must also be able to leave again, and to be wiped."""
+        """Return reasons from the help of the commands. A guest must also be able to leave again, and to be wiped."""
         settings = self._shell.appliance
         given = {OPERATION: [*settings.join_args, *self._params["extra_args"]]}
         if self._params["guest"]:
@@ -164,13 +164,13 @@ class Joining:
         return vendor.argument_reasons(self._shell, given)
 
     def _prepare_marker(self) -> None:
-        """Copy the marker of the trial that this host joins, or remove old markers if it joins production."""
-        trial = self._params["trial"]
-        if trial:
-            write_marker(dict(trial, host=self._host.name, created_on=trial.get("created_on") or trial.get("host")))
+        """Copy the marker of the unaccepted cluster that this host joins, or remove old ones if it joins production."""
+        marker = self._params["trial"]
+        if marker:
+            write_marker(dict(marker, host=self._host.name, created_on=marker.get("created_on") or marker.get("host")))
         else:
             remove_markers()
-        note_join(os.path.dirname(TRIAL_MARKER))
+        note_join(os.path.dirname(CREATION_MARKER))
 
     def _start_or_attach(self) -> None:
         token = self._params["token"] or ""
@@ -202,7 +202,7 @@ class Joining:
         return outcome
 
     def _has_joined(self, member: Member) -> bool:
-        return topology.whole(member) if self._params["serving"] else member.up(True)
+        return topology.is_healthy(member) if self._params["serving"] else member.up(True)
 
     def _look(self) -> tuple[bool, t.Any]:
         """Return True and the outcome if the join has ended, else False and the current state."""
@@ -271,8 +271,8 @@ class Joining:
                 f"LABELLED_LATE: the database of {member.name} started in {member.ring.datacenter}, not in {wanted}. "
                 "See the vendor's article 'Data Center Labeling'."
             )
-        trial = self._params["trial"]
-        if trial and cluster is not None and cluster.fingerprint != trial["fingerprint"]:
+        marker = self._params["trial"]
+        if marker and cluster is not None and cluster.fingerprint != marker["fingerprint"]:
             raise Refused(
                 "This host joined another cluster than the trial it was meant for.",
                 "OTHER_CLUSTER",
@@ -305,7 +305,7 @@ def _has_failed(status: OperationResult) -> bool:
 
 
 def _seconds(moment: str | None) -> float | None:
-    """Seconds since the epoch of a UTC time as ``join_token`` writes it.
+    """Return the seconds since the epoch of a UTC time as ``join_token`` writes it.
 
     :raises Refused: the time is invalid
     """

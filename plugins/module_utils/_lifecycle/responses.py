@@ -25,11 +25,11 @@ def summarise(results: t.Iterable[Result], clusters: t.Collection[str] = ()) -> 
         ``moving`` (nodes that are joining or leaving) and ``problems`` (host, code and message of all other hosts)
     """
     results = list(results)
-    answers = [one for one in results if one.get("membership")]
+    answers = [result for result in results if result.get("membership")]
     healthy = [
-        one
-        for one in answers
-        if is_healthy_member(one) and (not clusters or one["cluster"].get("fingerprint") in clusters)
+        result
+        for result in answers
+        if is_healthy_member(result) and (not clusters or result["cluster"].get("fingerprint") in clusters)
     ]
     elected: Result = healthy[0] if healthy else {}
     cluster = elected.get("cluster") or {}
@@ -40,7 +40,7 @@ def summarise(results: t.Iterable[Result], clusters: t.Collection[str] = ()) -> 
         "cluster": cluster,
         "marker": elected.get("marker") or {},
         "moving": moving(cluster),
-        "problems": [_problem(one) for one in results if one not in healthy],
+        "problems": [_problem(result) for result in results if result not in healthy],
     }
 
 
@@ -50,12 +50,12 @@ def is_healthy_member(result: Result) -> bool:
 
 
 def host_of(result: Result) -> str:
-    """The inventory host that a result is from."""
+    """Return the inventory host that a result is from."""
     return str(result.get("__witnesses_member") or "")
 
 
 def address_of(result: Result) -> str:
-    """The address of a member that Kubernetes knows."""
+    """Return the address of a member that Kubernetes knows."""
     here = spellings((result.get("host") or {}).get("addresses") or ())
     known = [
         address for node in (result.get("cluster") or {}).get("nodes") or () for address in node.get("addresses") or ()
@@ -72,7 +72,7 @@ def has_quorum(cluster: Result) -> bool:
 
 
 def moving(cluster: Result) -> list[str]:
-    """Nodes that are joining, leaving or stuck half-way: not normal in the ring, or missing there or in Kubernetes."""
+    """Return the nodes whose join or removal is unfinished: not normal in the ring, or not in both lists of nodes."""
     return [
         str(node["name"])
         for node in cluster.get("nodes") or ()
@@ -83,8 +83,9 @@ def moving(cluster: Result) -> list[str]:
 
 
 def _problem(result: Result) -> dict[str, str]:
-    """Why a host is not a healthy member."""
-    host, membership = host_of(result), result.get("membership")
+    """Return why a host is not a healthy member."""
+    host = host_of(result)
+    membership = result.get("membership")
     if not membership:
         code = str(result.get("error_code") or "UNREACHABLE")
         text = str(result.get("msg") or "no response").strip().splitlines()[:1]

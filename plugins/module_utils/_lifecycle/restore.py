@@ -44,7 +44,7 @@ class Step(NamedTuple):
 
 
 def filled_steps(params: Mapping[str, Any], candidate: Candidate) -> list[Step]:
-    """Fill in the operator's steps with the values of a candidate.
+    """Return the operator's steps with the values of a candidate filled in.
 
     Raises :class:`TemplateMissing` if there are no steps, and :class:`Refused` if a placeholder is unknown or the steps
     would not restore a backup.
@@ -76,7 +76,7 @@ def filled_steps(params: Mapping[str, Any], candidate: Candidate) -> list[Step]:
 
 
 def template_reasons(params: Mapping[str, Any], candidates: Sequence[Candidate]) -> list[Reason]:
-    """Reasons why the operator's steps cannot work with any candidate."""
+    """Return why the operator's steps cannot work with any candidate."""
     try:
         for candidate in candidates[:1]:
             filled_steps(params, candidate)
@@ -86,7 +86,7 @@ def template_reasons(params: Mapping[str, Any], candidates: Sequence[Candidate])
 
 
 def secrets_reasons(params: Mapping[str, Any], entry: Mapping[str, Any] | None, host: str) -> list[Reason]:
-    """Reasons why the remaining steps cannot use the file with the Kubernetes secrets of production, if they need it.
+    """Return why the remaining steps cannot use the file with production's Kubernetes secrets, if they need it.
 
     :param entry: the journal of this restore, if it has begun
     """
@@ -97,7 +97,8 @@ def secrets_reasons(params: Mapping[str, Any], entry: Mapping[str, Any] | None, 
     where = f"{path} on {host}"
     try:
         with open(path, "rb") as file:
-            data, mode = file.read(LARGEST), os.fstat(file.fileno()).st_mode
+            data = file.read(LARGEST)
+            mode = os.fstat(file.fileno()).st_mode
     except OSError as error:
         return [Reason("SECRETS_MISSING", f"{where} cannot be read: {error.strerror}", _SECRETS)]
     reasons = Reasons([] if data.strip() else [Reason("SECRETS_MISSING", f"{where} is empty", _SECRETS)])
@@ -105,18 +106,18 @@ def secrets_reasons(params: Mapping[str, Any], entry: Mapping[str, Any] | None, 
         reasons.add("SECRETS_EXPOSED", f"other users can access {where}", f"Run chmod 600 {path} there.")
     wrong = restore_rules.not_secrets(data)
     if is_encrypted(data):
-        told = f"{where} is still encrypted"
-        reasons.add("SECRETS_ENCRYPTED", told, f"{_SECRETS} Accept this if a step decrypts it.", hard=False)
+        message = f"{where} is still encrypted"
+        reasons.add("SECRETS_ENCRYPTED", message, f"{_SECRETS} Accept this if a step decrypts it.", hard=False)
     elif wrong:
-        told = f"{where} has no Kubernetes secrets: it {wrong}"
-        reasons.add("SECRETS_INVALID", told, f"{_SECRETS} Accept this if a step can read it.", hard=False)
+        message = f"{where} has no Kubernetes secrets: it {wrong}"
+        reasons.add("SECRETS_INVALID", message, f"{_SECRETS} Accept this if a step can read it.", hard=False)
     return reasons
 
 
 def choose(
     candidates: Sequence[Candidate], host: restore_rules.Host, params: Mapping[str, Any]
 ) -> tuple[Candidate | None, list[Reason], list[dict[str, Any]]]:
-    """Find the first usable candidate, the reasons accepted for it, and the candidates that were skipped."""
+    """Return the first usable candidate, the reasons accepted for it, and the candidates that were skipped."""
     passed_over: list[dict[str, Any]] = []
     ledger = (params["testimony"] or {}).get("ledger") or {}
     for candidate in candidates:
@@ -131,16 +132,18 @@ def choose(
 
 
 def none_chosen(host: restore_rules.Host, passed_over: Sequence[Mapping[str, Any]], api: Api) -> Refused:
-    """The error if :func:`choose` found no candidate."""
+    """Return the error if :func:`choose` found no candidate."""
     # Another backup would not help if only the host's version is unknown, because its certificate is not trusted.
     message = f"None of the candidates ({len(passed_over)}) can be restored onto {host.name}."
     reasons = [Reason(**reason) for entry in passed_over for reason in entry["reasons"]]
-    code, remedy = "NO_CANDIDATE", ""
+    code = "NO_CANDIDATE"
+    remedy = ""
     answer = health.Answer(None) if host.version else api.ask_health("plain")
     if answer.why:
         message += f" Its version could not be queried: {answer.why}."
     if host.distrusted and {reason.code for reason in reasons} == {"VERSION"}:
-        code, remedy = "API_CERTIFICATE", f"{answer.remedy} To restore without knowing the version, accept VERSION."
+        code = "API_CERTIFICATE"
+        remedy = f"{answer.remedy} To restore without knowing the version, accept VERSION."
     return Refused(
         message,
         code,
@@ -158,7 +161,7 @@ def follow_appliance(params: dict[str, Any], settings: appliance.Appliance) -> N
 
 
 def staged_reasons(candidate: Candidate, data_path: str, factor: float) -> list[Reason]:
-    """Hard reasons if a staged backup differs from the verified one or does not fit; reads every byte."""
+    """Return hard reasons if a staged backup differs from the verified one or does not fit. Reads every byte."""
     if not os.path.exists(candidate.path):
         return [Reason("NOT_STAGED", f"{candidate.id}: there is nothing at {candidate.path}", "Stage it again.")]
     size, hashes = _measure(candidate.path)
@@ -196,7 +199,7 @@ class Journal:
         self.entry: dict[str, Any] | None = read_json(self.path)
 
     def of(self, fingerprint: str | None) -> dict[str, Any] | None:
-        """The entry, if it is about the cluster with this fingerprint."""
+        """Return the entry, if it is about the cluster with this fingerprint."""
         return self.entry if self.entry and self.entry.get("fingerprint") == fingerprint else None
 
     def note(self, **changes: Any) -> None:
@@ -343,21 +346,22 @@ def _nothing_runs(operation: str, operations: Operations) -> None:
 
 
 def _measure(path: str) -> tuple[int, set[str]]:
-    """Size of a staged backup in bytes, and the hashes that may identify it: of the file, and the tree digest."""
+    """Return the bytes of a staged backup, and the hashes that may identify it: of the file, and of the tree."""
     names = [""]
     if os.path.isdir(path):
-        walked = [os.path.join(directory, one) for directory, _names, found in os.walk(path) for one in found]
-        names = [os.path.relpath(one, path) for one in walked]
+        walked = [os.path.join(directory, file) for directory, _names, found in os.walk(path) for file in found]
+        names = [os.path.relpath(file, path) for file in walked]
     entries = []
     for name in names:
         digest, size = _hash(os.path.join(path, name) if name else path)
         entries.append(FileEntry(name or os.path.basename(path), size, 0, digest))
     tree = tree_digest(entries)
-    return sum(one.size for one in entries), {tree} if os.path.isdir(path) else {tree, entries[0].sha256}
+    return sum(entry.size for entry in entries), {tree} if os.path.isdir(path) else {tree, entries[0].sha256}
 
 
 def _hash(path: str) -> tuple[str, int]:
-    digest, size = hashlib.sha256(), 0
+    digest = hashlib.sha256()
+    size = 0
     for piece in pieces(path):
         digest.update(piece)
         size += len(piece)

@@ -12,12 +12,15 @@ from typing import Any, Mapping, Sequence
 
 from .._base import names, texts
 from .._base.reasons import Reason, Reasons
-from .._cluster.peers import Testimony
+from .._cluster.peers import Observations
 from .._store.compatibility import classify, copy_of_record, release_conflict
 
 #: Inventory roles of hosts that may hold a restored cluster.
 ROLES = ("dr", "rollback")
-RUNNING, FAILED, DONE, RESTORED = "running", "failed", "steps_done", "restored"
+RUNNING = "running"
+FAILED = "failed"
+DONE = "steps_done"
+RESTORED = "restored"
 
 ARTICLE = (
     "Fortanix DSM Backup and Restore (SGX: Using SCP, AWS S3 or Azure Blob; Non-SGX), or"
@@ -44,11 +47,11 @@ def not_secrets(data: bytes) -> str:
     text = texts.decode(data)
     if _SECRET.search(text):
         return ""
-    return next((told for pattern, told in _MISTAKEN if re.search(pattern, text, re.MULTILINE)), "")
+    return next((problem for pattern, problem in _MISTAKEN if re.search(pattern, text, re.MULTILINE)), "")
 
 
 def step_reasons(steps: Sequence[Mapping[str, Any]]) -> list[Reason]:
-    """Reasons why the operator's steps cannot restore any backup."""
+    """Return why the operator's steps cannot restore any backup."""
     reasons = Reasons()
     if not any("{archive}" in str(word) or "{directory}" in str(word) for step in steps for word in step["argv"]):
         reasons.add(
@@ -105,7 +108,7 @@ class Host:
 
 
 def candidate_of(option: Mapping[str, Any]) -> Candidate:
-    """Convert an element of the module option ``candidates``."""
+    """Return the candidate that an element of the module option ``candidates`` describes."""
     return Candidate(
         option["id"],
         option["path"],
@@ -118,12 +121,12 @@ def candidate_of(option: Mapping[str, Any]) -> Candidate:
     )
 
 
-def host_reasons(host: Host, heard: Testimony | None) -> list[Reason]:
-    """Reasons why no backup can be restored onto this host.
+def host_reasons(host: Host, observations: Observations | None) -> list[Reason]:
+    """Return why no backup can be restored onto this host.
 
-    :param heard: reports of other hosts, from the action plugin; None if the module was called without it
+    :param observations: reports of other hosts, from the action plugin; None if the module was called without it
     """
-    if heard is None:
+    if observations is None:
         return Reasons.of(
             "TESTIMONY_MISSING",
             "no other host reported its state in this play",
@@ -138,14 +141,16 @@ def host_reasons(host: Host, heard: Testimony | None) -> list[Reason]:
             "Check the inventory groups, and that this is the host you mean.",
         )
     reasons.extend(_cluster_reasons(host))
-    others = {one.fingerprint for one in heard.witnesses if one.party.name != host.name and one.fingerprint}
-    if host.fingerprint is not None and host.fingerprint in others | {heard.log.production}:
+    others = {
+        report.fingerprint for report in observations.reports if report.party.name != host.name and report.fingerprint
+    }
+    if host.fingerprint is not None and host.fingerprint in others | {observations.log.production}:
         reasons.add(
             "IS_PRODUCTION",
             f"the cluster on {host.name} is production, or has other members",
             "Production is never overwritten. Choose a prepared DR node, and create a cluster there.",
         )
-    if heard.log.production is None:
+    if observations.log.production is None:
         reasons.add(
             "LEDGER_MISSING",
             "production's fingerprint was not read from the event log in this play",
@@ -158,7 +163,7 @@ def host_reasons(host: Host, heard: Testimony | None) -> list[Reason]:
 def candidate_reasons(
     candidate: Candidate, host: Host, expected_version: str | None, cluster_id: str | None = None
 ) -> list[Reason]:
-    """Reasons against one candidate for this host, all soft, because trying it on an empty node does no harm.
+    """Return the reasons against a candidate for this host. All are soft: a try on an empty node does no harm.
 
     Details that were not recorded with a sealed master key are no reason: only an attempt shows whether it opens.
 
@@ -185,21 +190,23 @@ def candidate_reasons(
     }
     copy = copy_of_record(candidate.id, record)
     if not copy.sealed_for:
-        told = release_conflict(host.name, copy.version, "", host.version or "")
-        reasons += [_soft("VERSION", f"{candidate.id}: {told}")] if told else []
-        told = f"{candidate.id} does not record a master key that is sealed for {host.name}"
-        return [*reasons, _soft("JOIN_UNKNOWN", told)]
+        conflict = release_conflict(host.name, copy.version, "", host.version or "")
+        if conflict:
+            reasons.append(_soft("VERSION", f"{candidate.id}: {conflict}"))
+        message = f"{candidate.id} does not record a master key that is sealed for {host.name}"
+        return [*reasons, _soft("JOIN_UNKNOWN", message)]
     pair = classify(copy, copy.sealed_for[-1].node, platform_id=host.serial or "", version=host.version or "")
     if pair.kind == "impossible":
-        reasons += [_soft(one.code, f"{candidate.id}: {one.message}") for one in pair.reasons]
+        reasons += [_soft(reason.code, f"{candidate.id}: {reason.message}") for reason in pair.reasons]
     return reasons
 
 
 def journal_reasons(journal: Mapping[str, Any] | None, ids: Sequence[str], steps: Sequence[str]) -> list[Reason]:
-    """Reasons against this restore, from the journal of an earlier one into the same cluster."""
+    """Return the reasons against this restore, from the journal of an earlier one into the same cluster."""
     if journal is None:
         return []
-    state, done = journal.get("state"), journal.get("candidate")
+    state = journal.get("state")
+    done = journal.get("candidate")
     if state == FAILED:
         return Reasons.of(
             "HALF_DONE",
@@ -240,7 +247,7 @@ def _soft(code: str, message: str) -> Reason:
 
 
 def _utc(text: Any) -> str | None:
-    """Convert a time to the UTC format of the store; None if it is not a time with a time zone."""
+    """Return a time in the UTC format of the store; None if it is not a time with a time zone."""
     try:
         moment = datetime.fromisoformat(str(text).replace("Z", "+00:00"))
     except ValueError:

@@ -47,7 +47,9 @@ class Survey:
     """Body of ``appliance_info``."""
 
     def __init__(self, shell: Shell) -> None:
-        self._shell, self._params, self._settings = shell, shell.params, shell.appliance
+        self._shell = shell
+        self._params = shell.params
+        self._settings = shell.appliance
         self._host = shell.host_identity()
 
     def answers(self) -> Answer:
@@ -100,29 +102,31 @@ class Survey:
         except DsmError:
             return found
         settings = workloads.recognised(self._settings)
-        me = next((one for one in members if one.answers_to([self._host.name, *self._host.addresses])), members[0])
+        me = next(
+            (member for member in members if member.answers_to([self._host.name, *self._host.addresses])), members[0]
+        )
         database = [pod for pod in workloads.of(DATABASE, settings) if pod.ready]
         if database:
             found.update(self._of_database(min(database, key=lambda pod: pod.node != me.name), workloads))
         ports = [port for pod in workloads.of(BACKEND, settings) for port in workloads.api_ports(pod)]
         address = self._params["api_address"] or next(iter(me.addresses), me.name)
-        return {**found, **self._of_api(address, ports, [one.name for one in members])}
+        return {**found, **self._of_api(address, ports, [member.name for member in members])}
 
     # -- the database -------------------------------------------------------------------------------------------------
 
     def _of_database(self, pod: Pod, workloads: Workloads) -> Answer:
-        """Try ways to run nodetool until one works, and ask it."""
+        """Return the attempts to run nodetool, and its answers with the first settings that work."""
         attempts: list[Answer] = []
-        for settings in self._ways(pod, workloads, attempts):
-            way = {key: getattr(settings, key) for key in ("database_container", "nodetool", "nodetool_login")}
+        for settings in self._nodetool_settings(pod, workloads, attempts):
+            tried = {key: getattr(settings, key) for key in ("database_container", "nodetool", "nodetool_login")}
             words = pod_roles.nodetool_in(pod, settings)
-            attempts.append({**way, **self._kubectl(*words, "status")})
+            attempts.append({**tried, **self._kubectl(*words, "status")})
             if attempts[-1]["rc"] == 0:
                 others = ("version", "describecluster", "tablestats") if self._params["thorough"] else ()
                 return {"attempts": attempts, "nodetool": {name: self._kubectl(*words, name) for name in others}}
         return {"attempts": attempts}
 
-    def _ways(self, pod: Pod, workloads: Workloads, attempts: t.Sequence[Answer]) -> t.Iterator[Appliance]:
+    def _nodetool_settings(self, pod: Pod, workloads: Workloads, attempts: t.Sequence[Answer]) -> t.Iterator[Appliance]:
         """Yield settings to try. Each depends on the error of the last of the ``attempts``."""
         for container in dict.fromkeys([self._settings.database_container, *workloads.containers(pod)]):
             given = self._settings._replace(database_container=container)
@@ -141,7 +145,7 @@ class Survey:
     # -- the API ------------------------------------------------------------------------------------------------------
 
     def _of_api(self, address: str, of_pods: t.Iterable[int], nodes: t.Sequence[str]) -> Answer:
-        """Find the port of the API, and read its certificates and where its name leads."""
+        """Return the port of the API, its certificates, and where its name leads."""
         ports: list[Answer] = []
         for port in dict.fromkeys([self._settings.api_port, *_USUAL_PORTS, *of_pods]):
             endpoint = Endpoint(address, port, self._params["api_host"])
@@ -155,13 +159,19 @@ class Survey:
     def _of_service(self, address: str, port: int, nodes: t.Sequence[str]) -> Answer:
         unnamed = self._certificates(address, port, "-noservername")
         shown = (name for name in certified_names(unnamed) if "." in name and "*" not in name)
-        others = (one for one in shown if not names.address(one) and not names.matching(one, nodes))
+        others = (
+            shown_name
+            for shown_name in shown
+            if not names.address(shown_name) and not names.matching(shown_name, nodes)
+        )
         name = self._params["api_host"] or next(others, "")
         if not name:
             return {"certificates": {"": unnamed}}
         addresses = node.resolve(name)
         tried = dict.fromkeys([self._settings.port_of_service, port, ASSUMED.api_port] if addresses else ())
-        open_port = next((one for one in tried if node.try_connection(name, one).outcome == "open"), None)
+        open_port = next(
+            (candidate for candidate in tried if node.try_connection(name, candidate).outcome == "open"), None
+        )
         return {
             "certificates": {"": unnamed, name: self._certificates(address, port, "-servername", name)},
             "service": {"name": name, "addresses": addresses, "port": open_port},

@@ -30,7 +30,9 @@ DATA_ROOTS = ("/data", "/var/lib", "/srv", "/mnt")
 LOGIN_SCRIPTS = ("/etc/environment", "/etc/profile.d", "/etc/bash.bashrc", "/root/.bashrc", "/root/.profile")
 #: Directories that are large, and have nothing of what is searched
 _SKIPPED = re.compile(r"\..*|docker|containerd|containers|kubelet|kmsops.*|apt|dpkg|snapd|lost\+found")
-_DEPTH, _MOST_SEARCHED, _MOST_LISTED = 4, 20000, 200
+_DEPTH = 4
+_MOST_SEARCHED = 20000
+_MOST_LISTED = 200
 _KUBECONFIG = re.compile(r"""^\s*(?:export\s+)?KUBECONFIG=["']?(/[\w./-]+)["']?\s*$""", re.MULTILINE)
 _DESTINATION = ("server_ip", "username", "path")
 

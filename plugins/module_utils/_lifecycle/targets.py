@@ -48,7 +48,7 @@ def problems(
     variables: t.Mapping[str, t.Iterable[str]] | None = None,
     identities: t.Mapping[str, t.Iterable[str]] | None = None,
 ) -> list[Reason]:
-    """Find everything that is wrong with the inventory.
+    """Return everything that is wrong with the inventory.
 
     :param needed: groups that must hold a host
     :param host: the host that the operator named
@@ -153,7 +153,7 @@ def _missing_variable_reasons(
 def _in_both(
     groups: Groups, production: str, set_aside: t.Iterable[str], identities: t.Mapping[str, t.Iterable[str]]
 ) -> list[str]:
-    """Production hosts that are also in a ``set_aside`` group, under any name, address or serial number."""
+    """Return the production hosts that are also in a ``set_aside`` group, by name, address or serial number."""
 
     def known_as(host: str) -> frozenset[str]:
         return spellings(filter(None, (host, *identities.get(host, ()))))
@@ -170,7 +170,7 @@ def _in_both(
 def command_reasons(
     commands: t.Mapping[str, t.Any], host: str, hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
 ) -> list[Reason]:
-    """Reasons against commands that name another host than the one that they are run for.
+    """Return the reasons against commands that name another host than the one that they are run for.
 
     A command without any host name is accepted: it may find the host by itself, or act on a whole site.
 
@@ -180,7 +180,7 @@ def command_reasons(
     found = Reasons()
     for variable, command in commands.items():
         words = " ".join(_words(command)).lower()
-        named = [one for one in dict.fromkeys([host, *hosts]) if _named(words, host_names(one, hostvars))]
+        named = [name for name in dict.fromkeys([host, *hosts]) if _named(words, host_names(name, hostvars))]
         if named and host not in named:
             found.add(
                 "COMMAND_NAMES_OTHER_HOST",
@@ -193,17 +193,17 @@ def command_reasons(
 
 
 def host_names(host: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> list[str]:
-    """The names and the address of an inventory host."""
+    """Return the names and the address of an inventory host."""
     known = hostvars[host]
     return [str(name) for name in (host, known.get("dsm_node_name"), known.get("dsm_address")) if name]
 
 
 def _words(command: t.Any) -> list[str]:
-    """Every word of a command, or of a list of steps."""
+    """Return every word of a command, or of a list of steps."""
     if isinstance(command, t.Mapping):
         return _words(command.get("argv"))
     if isinstance(command, (list, tuple)):
-        return [word for one in command for word in _words(one)]
+        return [word for part in command for word in _words(part)]
     return [str(command)] if command else []
 
 

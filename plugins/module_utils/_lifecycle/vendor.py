@@ -29,22 +29,22 @@ EXCLUDES = {
 
 
 def create(self_address: str, config: str, extra_args: t.Sequence[str] = ()) -> list[str]:
-    """Create a cluster on this host. ``self_address`` has a prefix length."""
+    """Return the command that creates a cluster on this host. ``self_address`` has a prefix length."""
     return ["sdkms-cluster", "create", f"--self={self_address}", "--config", config, *extra_args]
 
 
 def join(peer: str, token: str, extra_args: t.Sequence[str]) -> list[str]:
-    """Join this host to the cluster of ``peer``."""
+    """Return the command that joins this host to the cluster of ``peer``."""
     return ["sdkms-cluster", "join", f"--peer={peer}", f"--token={token}", *extra_args]
 
 
 def remove(node: str, extra_args: t.Sequence[str]) -> list[str]:
-    """Remove another node from the cluster of this host."""
+    """Return the command that removes another node from the cluster of this host."""
     return ["sdkms-cluster", "remove", "--node", node, *extra_args]
 
 
 def reset(extra_args: t.Sequence[str]) -> list[str]:
-    """Wipe this host."""
+    """Return the command that wipes this host."""
     return ["sdkms-cluster", "reset", "--delete-data", *extra_args]
 
 
@@ -72,21 +72,19 @@ def help_of(shell: Shell, *command: str) -> str:
 
 
 def argument_reasons(shell: Shell, given: t.Mapping[str, t.Sequence[str]]) -> list[Reason]:
-    """Reasons for the commands that need more arguments than they would get. Only for a host without a cluster.
+    """Return a reason for each command that would lack an argument. Only for a host without a cluster.
 
     :param given: the further arguments of each command
     """
-    lacking = {name: vendor_help.lacking(name, help_of(shell, name), words) for name, words in given.items()}
-    return [
-        Reason(
-            "ARGUMENT_MISSING",
-            f"by its help, sdkms-cluster {name} needs {', '.join(map(str, options))}.",
-            f"Add {' '.join(one.word or str(one) for one in options)} to {appliance.named(f'{name}_args')}.",
-            hard=False,
-        )
-        for name, options in lacking.items()
-        if options
-    ]
+    reasons = []
+    for name, words in given.items():
+        lacking = vendor_help.lacking(name, help_of(shell, name), words)
+        if lacking:
+            message = f"by its help, sdkms-cluster {name} needs {', '.join(map(str, lacking))}."
+            to_add = " ".join(option.word or str(option) for option in lacking)
+            remedy = f"Add {to_add} to {appliance.named(f'{name}_args')}."
+            reasons.append(Reason("ARGUMENT_MISSING", message, remedy, hard=False))
+    return reasons
 
 
 def settings_hint(*keys: str) -> str:
@@ -105,7 +103,7 @@ def run(shell: Shell, argv: t.Sequence[str], **options: t.Any) -> OperationResul
 
 
 def conflict_reasons(shell: Shell, name: str) -> list[Reason]:
-    """Reasons for the running operations on this host that exclude ``name``."""
+    """Return reasons for the running operations on this host that exclude ``name``."""
     return [
         Reason("OPERATION_CONFLICT", f"'{other}' is running on this host.", "Wait for it to finish.")
         for other in EXCLUDES[name]
@@ -114,7 +112,7 @@ def conflict_reasons(shell: Shell, name: str) -> list[Reason]:
 
 
 def failed(name: str, ended: OperationResult, found: str, code: str, remedy: str, **details: t.Any) -> CommandFailed:
-    """Error for a command that did not reach the wanted state; ``found`` describes the actual state."""
+    """Return the error for a command that did not reach the wanted state. ``found`` describes the actual state."""
     output = ended.output_tail.strip()[-300:] or "no output"
     return CommandFailed(
         f"sdkms-cluster {name} ended with exit code {ended.rc}, {found}: {output}",

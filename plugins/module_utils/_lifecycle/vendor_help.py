@@ -69,6 +69,6 @@ def lacking(command: str, text: str, given: t.Iterable[str]) -> list[Option]:
     present = {*ALWAYS[command], *(word.partition("=")[0] for word in given)}
     needed = {name: Option(name, value) for name, value in _OPTION.findall(required)}
     if present.isdisjoint((*_WITHOUT_PROMPTS, "-y")):
-        for name in [one for one in _WITHOUT_PROMPTS if offers(text, one)][:1]:
+        for name in [option for option in _WITHOUT_PROMPTS if offers(text, option)][:1]:
             needed[name] = Option(name)
     return [option for name, option in needed.items() if name not in present]

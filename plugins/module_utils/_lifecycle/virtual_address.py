@@ -39,5 +39,5 @@ def reasons(path: str, in_config: t.Iterable[str], service: t.Iterable[str], nod
     :param nodes: addresses of nodes. If the service name leads to them, it has no virtual address.
     """
     taken = sorted(names.spellings(in_config) & names.spellings(service) - names.spellings(nodes))
-    told = f"{path} has the service address {', '.join(taken)}, which a cluster that is created from it would take"
-    return [Reason(CODE, told, REMEDY, hard=False)] if taken else []
+    message = f"{path} has the service address {', '.join(taken)}, which a cluster that is created from it would take"
+    return [Reason(CODE, message, REMEDY, hard=False)] if taken else []

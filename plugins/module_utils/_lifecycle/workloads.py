@@ -41,7 +41,8 @@ _KEPT: dict[str, t.Any] = {
 }
 #: Labels that name an application
 _NAMING = ("app", "app.kubernetes.io/name", "app.kubernetes.io/component", "component", "k8s-app")
-_CQL_PORT, _BACKEND_PORT = 9042, 4444
+_CQL_PORT = 9042
+_BACKEND_PORT = 4444
 #: Ports of the back end that are not those of the API: between back ends, of health checks, and KMIP
 _OTHER_PORTS = (_BACKEND_PORT, 4445, 5696)
 
@@ -59,7 +60,7 @@ def _kept(value: t.Any, fields: t.Mapping[str, t.Any] | None) -> t.Any:
     if fields is None:
         return value
     if isinstance(value, list):
-        return [_kept(one, fields) for one in value]
+        return [_kept(item, fields) for item in value]
     if isinstance(value, dict):
         return {name: _kept(value[name], below) for name, below in fields.items() if name in value}
     return None
@@ -92,18 +93,20 @@ class Workloads:
 
     def containers(self, pod: Pod) -> list[str]:
         """Return the names of the containers of a pod, those that look like the database first."""
-        ordered = sorted(self._containers(pod), key=lambda one: not _is_database(one))
-        return [str(one.get("name")) for one in ordered]
+        ordered = sorted(self._containers(pod), key=lambda container: not _is_database(container))
+        return [str(container.get("name")) for container in ordered]
 
     def host_paths(self, pod: Pod) -> list[str]:
         """Return the directories of its node that a pod uses."""
         volumes = self._specs[pod.namespace, pod.name].get("volumes") or ()
-        return [str(one["hostPath"]["path"]) for one in volumes if (one.get("hostPath") or {}).get("path")]
+        return [str(volume["hostPath"]["path"]) for volume in volumes if (volume.get("hostPath") or {}).get("path")]
 
     def api_ports(self, pod: Pod) -> list[int]:
         """Return the ports of a pod of the back end that may be that of the API."""
-        ports = [port for container in self._containers(pod) for port in _ports(container)]
-        return [port for port in ports if port not in _OTHER_PORTS]
+        return [port for port in self._ports_of(pod) if port not in _OTHER_PORTS]
+
+    def _ports_of(self, pod: Pod) -> list[int]:
+        return [port for container in self._containers(pod) for port in _ports(container)]
 
     def _containers(self, pod: Pod) -> list[Item]:
         return list(self._specs[pod.namespace, pod.name].get("containers") or ())
@@ -116,7 +119,9 @@ class Workloads:
         others = grouped(((f"{name[1]}-[0-9]+", pod.namespace), str(pod.node)) for pod, name in numbered if name)
         candidates = [*nodes.items(), *others.items()]
         with_backend = {pod.namespace for pod in self._pods if self._is_of_dsm(pod)}
-        best = max(candidates, key=lambda one: (len(set(one[1])), one[0][1] in with_backend), default=None)
+        best = max(
+            candidates, key=lambda candidate: (len(set(candidate[1])), candidate[0][1] in with_backend), default=None
+        )
         return best[0] if best else (settings.database_pods, "")
 
     def _backend(self, settings: Appliance) -> str:
@@ -127,14 +132,14 @@ class Workloads:
 
         def likeness(label: str) -> tuple[bool, int, bool, bool, int]:
             chosen = [pod for pod in pods if label in pod.labels]
-            has_port = all(any(_BACKEND_PORT in _ports(one) for one in self._containers(pod)) for pod in chosen)
+            has_port = all(_BACKEND_PORT in self._ports_of(pod) for pod in chosen)
             nodes = len({pod.node for pod in chosen})
             return has_port, nodes, nodes == len(chosen), "backend" in label, -len(label)
 
         return max(sorted(labels), key=likeness, default=settings.backend_label)
 
     def _is_of_dsm(self, pod: Pod) -> bool:
-        images = [str(one.get("image")) for one in self._containers(pod)]
+        images = [str(container.get("image")) for container in self._containers(pod)]
         return pod.namespace != "kube-system" and bool(re.search(r"sdkms|\bdsm\b", " ".join([pod.name, *images])))
 
 
@@ -144,5 +149,5 @@ def _is_database(container: Item) -> bool:
 
 
 def _ports(container: Item) -> list[int]:
-    found = (one.get(kind) for one in container.get("ports") or () for kind in ("hostPort", "containerPort"))
+    found = (entry.get(kind) for entry in container.get("ports") or () for kind in ("hostPort", "containerPort"))
     return [port for port in found if isinstance(port, int)]

@@ -114,7 +114,7 @@ def test_a_marker_survives_and_is_private(tmp_path, monkeypatch):
     assert [found.name for found in path.parent.iterdir()] == ["trial.json"]
     (tmp_path / "opened.json").touch()
     assert node.read_marker(str(path))["opened"] is True
-    monkeypatch.setattr(node, "TRIAL_MARKER", str(path))
+    monkeypatch.setattr(node, "CREATION_MARKER", str(path))
     node.remove_markers()
     node.remove_markers()
     assert node.read_marker(str(path)) is None

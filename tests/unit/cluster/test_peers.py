@@ -54,7 +54,7 @@ def test_what_a_host_said_before_the_last_change_is_marked(cache, clock):
     clock[0] += 1
     cache.put("cluster_info", "n2", fake_node.witness("n2", "f", ["n1", "n2"]))
     heard = peers.read(cache.for_guards())
-    assert {witness.host: witness.outdated for witness in heard.witnesses} == {"n1": True, "n2": False}
+    assert {report.host: report.outdated for report in heard.reports} == {"n1": True, "n2": False}
 
 
 def test_what_is_older_than_two_minutes_counts_no_more(cache, clock):

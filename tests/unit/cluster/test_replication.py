@@ -25,7 +25,7 @@ def recorded(what: str) -> str:
 
 def test_nodes_that_hold_a_part_of_the_data_are_a_thin_spot() -> None:
     found = cluster(recorded("pod_addresses"))
-    assert replication.is_told(found)
+    assert replication.ring_shows_shares(found)
     assert "172.17.0.5 holds 76.9 %, 172.17.0.4 holds 65.2 %, 172.17.0.6 holds 58 %" in told(found)
     assert "NOT_ALL_DATA" in {spot["code"] for spot in topology.thin_spots(found)} & set(topology.REMEDIES)
 
@@ -33,16 +33,16 @@ def test_nodes_that_hold_a_part_of_the_data_are_a_thin_spot() -> None:
 @pytest.mark.parametrize("name", recordings.names("nodetool", "status"))
 def test_nodes_that_hold_all_data_are_none(name: str) -> None:
     found = cluster(recordings.text("nodetool", name))
-    assert replication.is_told(found) and told(found) == ""
+    assert replication.ring_shows_shares(found) and told(found) == ""
 
 
 def test_without_effective_ownership_nothing_is_told_by_the_ring() -> None:
     found = cluster(recorded("ownership_unknown"))
-    assert not replication.is_told(found) and told(found) == ""
+    assert not replication.ring_shows_shares(found) and told(found) == ""
     # The replication was queried, but Cassandra before 4.0 does not report it.
     assert told(cluster(recorded("ownership_unknown"), replication={})).startswith("COPIES_UNKNOWN: ")
     tokens_only = recorded("pod_addresses").replace("Owns (effective)", "Owns            ")
-    assert not replication.is_told(cluster(tokens_only))
+    assert not replication.ring_shows_shares(cluster(tokens_only))
 
 
 def test_replication_of_keyspaces_as_recorded() -> None:

@@ -72,7 +72,7 @@ def test_layouts(datacenters, expected):
 def test_one_node_that_is_not_well(changes, expected):
     first, second, _third = spread("dc1", "dc2", "dc3")
     assert codes(first, second, member("n2", "dc3", **changes)) == expected
-    whole = topology.whole(member("n2", "dc3", **changes))
+    whole = topology.is_healthy(member("n2", "dc3", **changes))
     assert whole is (expected in (["LABELLED_LATE"], ["MIXED_VERSIONS"]))
 
 

@@ -15,8 +15,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster impor
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import guards
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import ledger
 
-Party, Witness, Testimony = peers.Party, peers.Witness, peers.Testimony
-Testimony.__test__ = False  # pytest would collect it because of its name
+Party, HostReport, Observations = peers.Party, peers.HostReport, peers.Observations
 PRODUCTION, TRIAL, OTHER = "p" * 64, "t" * 64, "o" * 64
 DR = Party("dr1", ("10.0.9.1",))
 N1, N2, N3 = (Party(f"n{i}", (f"10.0.{i}.1",), f"id-{i}") for i in (1, 2, 3))
@@ -26,10 +25,8 @@ def codes(reasons, hard=None):
     return sorted({reason.code for reason in reasons if hard is None or reason.hard is hard})
 
 
-def witness(
-    party, listed=(N1, N2, N3), fingerprint=PRODUCTION, membership="member", up=("n1", "n2", "n3"), marker=None
-):
-    return Witness(party.name, party, membership, fingerprint, tuple(listed), tuple(up), marker)
+def report(party, listed=(N1, N2, N3), fingerprint=PRODUCTION, membership="member", up=("n1", "n2", "n3"), marker=None):
+    return HostReport(party.name, party, membership, fingerprint, tuple(listed), tuple(up), marker)
 
 
 def record(*parties, fingerprint=PRODUCTION, **more):
@@ -84,9 +81,9 @@ def removed(**changes):
         "marker": None,
         "opened": False,
         "own_listed": (),
-        "trial_hosts": (),
+        "declared_hosts": (),
         "approval": None,
-        "testimony": Testimony((witness(N1), witness(N2)), record(N1, N2, N3)),
+        "observations": Observations((report(N1), report(N2)), record(N1, N2, N3)),
     }
     case.update(changes)
     return guards.reset_reasons("removed", guards.ResetCase(**case))
@@ -100,7 +97,7 @@ def removed(**changes):
         {"membership": "none"},
         {"fingerprint": None},
         # The removal is not recorded yet.
-        {"testimony": Testimony((witness(N1), witness(N3)), record(N1, N2, N3, DR))},
+        {"observations": Observations((report(N1), report(N3)), record(N1, N2, N3, DR))},
     ],
 )
 def test_a_removed_node_may_be_reset(changes):
@@ -108,14 +105,14 @@ def test_a_removed_node_may_be_reset(changes):
 
 
 def test_the_host_id_of_a_join_is_found_in_the_ledger():
-    heard = Testimony((), record(N1, joins={"dr1": {"host_id": "id-dr"}, "dr2": {}, "dr3": None}))
-    assert [heard.log.joined(name).get("host_id") for name in ("dr1", "dr2", "dr3", "dr4")] == [
+    observations = Observations((), record(N1, joins={"dr1": {"host_id": "id-dr"}, "dr2": {}, "dr3": None}))
+    assert [observations.log.joined(name).get("host_id") for name in ("dr1", "dr2", "dr3", "dr4")] == [
         "id-dr",
         None,
         None,
         None,
     ]
-    assert Testimony().log.joined("dr1") == {}
+    assert Observations().log.joined("dr1") == {}
 
 
 @pytest.mark.parametrize(
@@ -125,32 +122,32 @@ def test_the_host_id_of_a_join_is_found_in_the_ledger():
         ({"membership": "member"}, "STILL_MEMBER"),
         ({"membership": "unknown"}, "MEMBERSHIP_UNKNOWN"),
         ({"fingerprint": OTHER}, "OTHER_CLUSTER"),
-        ({"testimony": Testimony((), record(N1, N2, N3))}, "TOO_FEW_WITNESSES"),
-        ({"testimony": Testimony((witness(N1),), record(N1, N2, N3))}, "TOO_FEW_WITNESSES"),
-        ({"testimony": Testimony((witness(N1), witness(N1)), record(N1, N2, N3))}, "TOO_FEW_WITNESSES"),
-        ({"testimony": Testimony((witness(N1), witness(Party("x"))), record(N1, N2, N3))}, "TOO_FEW_WITNESSES"),
+        ({"observations": Observations((), record(N1, N2, N3))}, "TOO_FEW_WITNESSES"),
+        ({"observations": Observations((report(N1),), record(N1, N2, N3))}, "TOO_FEW_WITNESSES"),
+        ({"observations": Observations((report(N1), report(N1)), record(N1, N2, N3))}, "TOO_FEW_WITNESSES"),
+        ({"observations": Observations((report(N1), report(Party("x"))), record(N1, N2, N3))}, "TOO_FEW_WITNESSES"),
         (
-            {"testimony": Testimony((witness(N1), witness(N2, fingerprint=OTHER)), record(N1, N2, N3))},
+            {"observations": Observations((report(N1), report(N2, fingerprint=OTHER)), record(N1, N2, N3))},
             "TOO_FEW_WITNESSES",
         ),
         (
-            {"testimony": Testimony((witness(N1), witness(N2, membership="unknown")), record(N1, N2, N3))},
+            {"observations": Observations((report(N1), report(N2, membership="unknown")), record(N1, N2, N3))},
             "TOO_FEW_WITNESSES",
         ),
         (
-            {"testimony": Testimony((witness(N1), witness(N2, membership="leftover")), record(N1, N2, N3))},
+            {"observations": Observations((report(N1), report(N2, membership="leftover")), record(N1, N2, N3))},
             "TOO_FEW_WITNESSES",
         ),
-        ({"testimony": Testimony((witness(N1),), record(N1, N2, N3, DR))}, "TOO_FEW_WITNESSES"),
-        ({"testimony": Testimony((witness(DR),), record(DR))}, "TOO_FEW_WITNESSES"),
+        ({"observations": Observations((report(N1),), record(N1, N2, N3, DR))}, "TOO_FEW_WITNESSES"),
+        ({"observations": Observations((report(DR),), record(DR))}, "TOO_FEW_WITNESSES"),
         (
-            {"testimony": Testimony((witness(N1, listed=(N1, N2, N3, DR)), witness(N2)), record(N1, N2, N3))},
+            {"observations": Observations((report(N1, listed=(N1, N2, N3, DR)), report(N2)), record(N1, N2, N3))},
             "STILL_LISTED",
         ),
         (
             {
-                "testimony": Testimony(
-                    (witness(N1), witness(N2), witness(N3, listed=(Party("x", ("10.0.9.1",)),))), record(N1, N2, N3)
+                "observations": Observations(
+                    (report(N1), report(N2), report(N3, listed=(Party("x", ("10.0.9.1",)),))), record(N1, N2, N3)
                 )
             },
             "STILL_LISTED",
@@ -166,54 +163,58 @@ def test_each_witness_alone_can_forbid_it_by_name_address_or_host_id():
     subject = dataclasses.replace(DR, host_id="id-dr")
     for as_listed in (Party("dr1"), Party("x", ("10.0.9.1",)), Party("y", (), "id-dr")):
         for liar in (N1, N2, N3):
-            heard = tuple(
-                witness(party, listed=(N1, N2, N3, as_listed) if party is liar else (N1, N2, N3))
+            observations = tuple(
+                report(party, listed=(N1, N2, N3, as_listed) if party is liar else (N1, N2, N3))
                 for party in (N1, N2, N3)
             )
-            reasons = removed(subject=subject, testimony=Testimony(heard, record(N1, N2, N3)))
+            reasons = removed(subject=subject, observations=Observations(observations, record(N1, N2, N3)))
             assert codes(reasons) == ["STILL_LISTED"], (as_listed, liar)
 
 
 def test_a_witness_of_another_cluster_that_lists_the_host_forbids_it_too():
-    stranger = witness(Party("z1"), listed=(Party("z1"), DR), fingerprint=OTHER)
-    reasons = removed(testimony=Testimony((witness(N1), witness(N2), stranger), record(N1, N2, N3)))
+    stranger = report(Party("z1"), listed=(Party("z1"), DR), fingerprint=OTHER)
+    reasons = removed(observations=Observations((report(N1), report(N2), stranger), record(N1, N2, N3)))
     assert codes(reasons) == ["STILL_LISTED"]
 
 
 def test_without_a_ledger_the_witnesses_stand_for_it_and_that_is_soft():
-    heard = Testimony((witness(N1), witness(N2)), None)
-    assert codes(removed(testimony=heard)) == ["LEDGER_MISSING"]
-    assert codes(removed(testimony=heard), hard=True) == []
-    one = Testimony((witness(N1),), None)
-    assert codes(removed(testimony=one), hard=True) == ["TOO_FEW_WITNESSES"]
+    observations = Observations((report(N1), report(N2)), None)
+    assert codes(removed(observations=observations)) == ["LEDGER_MISSING"]
+    assert codes(removed(observations=observations), hard=True) == []
+    one = Observations((report(N1),), None)
+    assert codes(removed(observations=one), hard=True) == ["TOO_FEW_WITNESSES"]
 
 
 def test_without_a_ledger_witnesses_of_two_clusters_prove_nothing():
-    heard = Testimony((witness(N1), witness(N2), witness(Party("z"), listed=(Party("z"),), fingerprint=OTHER)), None)
-    assert "TOO_FEW_WITNESSES" in codes(removed(testimony=heard), hard=True)
+    observations = Observations(
+        (report(N1), report(N2), report(Party("z"), listed=(Party("z"),), fingerprint=OTHER)), None
+    )
+    assert "TOO_FEW_WITNESSES" in codes(removed(observations=observations), hard=True)
 
 
 def test_nothing_heard_at_all_is_a_refusal():
-    assert codes(removed(testimony=Testimony()), hard=True) == ["TOO_FEW_WITNESSES"]
+    assert codes(removed(observations=Observations()), hard=True) == ["TOO_FEW_WITNESSES"]
 
 
 def test_witnesses_that_were_not_understood_are_named():
-    heard = Testimony((witness(N1),), record(N1, N2, N3), unusable=("n2",))
-    (reason,) = removed(testimony=heard)
+    observations = Observations((report(N1),), record(N1, N2, N3), unusable=("n2",))
+    (reason,) = removed(observations=observations)
     assert "n2" in reason.message
 
 
 def test_all_reasons_come_at_once():
-    reasons = removed(host_role="production", membership="member", testimony=Testimony())
+    reasons = removed(host_role="production", membership="member", observations=Observations())
     assert codes(reasons) == ["LEDGER_MISSING", "ROLE_FORBIDS", "STILL_MEMBER", "TOO_FEW_WITNESSES"]
 
 
 @given(st.integers(1, 9), st.data())
 def test_a_minority_never_suffices_and_a_majority_always_does(size, data):
     parties = [Party(f"n{i}", (f"10.1.{i}.1",), f"id{i}") for i in range(size)]
-    heard = data.draw(st.lists(st.sampled_from(parties), unique=True))
-    reasons = removed(testimony=Testimony(tuple(witness(party, listed=parties) for party in heard), record(*parties)))
-    assert (reasons == []) is (len(heard) >= quorum.needed(size))
+    observations = data.draw(st.lists(st.sampled_from(parties), unique=True))
+    reasons = removed(
+        observations=Observations(tuple(report(party, listed=parties) for party in observations), record(*parties))
+    )
+    assert (reasons == []) is (len(observations) >= quorum.needed(size))
 
 
 @given(
@@ -222,8 +223,8 @@ def test_a_minority_never_suffices_and_a_majority_always_does(size, data):
     st.sampled_from(["production", "dr", "spare", "rollback", "retired"]),
     st.sampled_from(["removed", "own_trial", "retired"]),
 )
-def test_a_node_that_any_member_lists_is_never_reset(heard, standing, role, because):
-    parties = [party for party in (N1, N2, N3) if party.name in heard]
+def test_a_node_that_any_member_lists_is_never_reset(observations, standing, role, because):
+    parties = [party for party in (N1, N2, N3) if party.name in observations]
     case = guards.ResetCase(
         subject=DR,
         host_role=role,
@@ -233,9 +234,11 @@ def test_a_node_that_any_member_lists_is_never_reset(heard, standing, role, beca
         marker={"run_id": "r", "host": "dr1", "fingerprint": None},
         opened=False,
         own_listed=(),
-        trial_hosts=("dr1",),
+        declared_hosts=("dr1",),
         approval={"by": "a", "reason": "b"},
-        testimony=Testimony(tuple(witness(party, listed=(N1, N2, N3, DR)) for party in parties), record(N1, N2, N3)),
+        observations=Observations(
+            tuple(report(party, listed=(N1, N2, N3, DR)) for party in parties), record(N1, N2, N3)
+        ),
     )
     assert codes(guards.reset_reasons(because, case), hard=True) != []
 
@@ -262,9 +265,9 @@ def own_trial(**changes):
         "marker": MARKER,
         "opened": False,
         "own_listed": (DR, S1, S2),
-        "trial_hosts": ("dr1", "spare1", "spare2"),
+        "declared_hosts": ("dr1", "spare1", "spare2"),
         "approval": None,
-        "testimony": Testimony(),
+        "observations": Observations(),
     }
     case.update(changes)
     return guards.reset_reasons("own_trial", guards.ResetCase(**case))
@@ -274,7 +277,7 @@ def own_trial(**changes):
     "changes",
     [
         {},
-        {"own_listed": (DR,), "trial_hosts": ()},
+        {"own_listed": (DR,), "declared_hosts": ()},
         {"host_role": "rollback"},
         # The trial was interrupted while its cluster was created.
         {"marker": dict(MARKER, fingerprint=None), "own_listed": (), "membership": "leftover"},
@@ -290,7 +293,7 @@ def test_our_own_trial_may_be_reset_with_production_gone(changes):
     [
         ({"host_role": "production"}, "ROLE_FORBIDS"),
         ({"host_role": "retired"}, "ROLE_FORBIDS"),
-        ({"marker": None, "testimony": Testimony((), record(N1))}, "NOT_OUR_TRIAL"),
+        ({"marker": None, "observations": Observations((), record(N1))}, "NOT_OUR_TRIAL"),
         ({"marker": dict(MARKER, host="dr2")}, "MARKER_FOREIGN"),
         ({"marker": dict(MARKER, run_id="")}, "MARKER_INVALID"),
         ({"marker": dict(MARKER, fingerprint=OTHER)}, "OTHER_CLUSTER"),
@@ -298,20 +301,20 @@ def test_our_own_trial_may_be_reset_with_production_gone(changes):
         (
             {
                 "marker": dict(MARKER, production_fingerprint=None),
-                "testimony": Testimony((), record(N1, fingerprint=TRIAL)),
+                "observations": Observations((), record(N1, fingerprint=TRIAL)),
             },
             "IS_PRODUCTION",
         ),
         ({"opened": True}, "WAS_OPENED"),
         ({"marker": dict(MARKER, opened=True)}, "WAS_OPENED"),
         (
-            {"testimony": Testimony((witness(S1, listed=(DR, S1), fingerprint=TRIAL, marker={"opened": True}),))},
+            {"observations": Observations((report(S1, listed=(DR, S1), fingerprint=TRIAL, marker={"opened": True}),))},
             "WAS_OPENED",
         ),
         ({"own_listed": (DR, N1)}, "NOT_A_TRIAL_HOST"),
-        ({"own_listed": (DR, S1), "trial_hosts": ("dr1",)}, "NOT_A_TRIAL_HOST"),
-        ({"testimony": Testimony((witness(S1, listed=(S1, N1), fingerprint=TRIAL),))}, "NOT_A_TRIAL_HOST"),
-        ({"testimony": Testimony((witness(N1, listed=(N1, DR)),))}, "STILL_LISTED"),
+        ({"own_listed": (DR, S1), "declared_hosts": ("dr1",)}, "NOT_A_TRIAL_HOST"),
+        ({"observations": Observations((report(S1, listed=(S1, N1), fingerprint=TRIAL),))}, "NOT_A_TRIAL_HOST"),
+        ({"observations": Observations((report(N1, listed=(N1, DR)),))}, "STILL_LISTED"),
     ],
 )
 def test_each_thing_alone_forbids_a_reset_of_a_trial(changes, code):
@@ -322,9 +325,11 @@ def test_a_host_that_joined_a_trial_wants_to_hear_the_one_that_it_was_created_on
     joined = dict(MARKER, created_on="spare1")
     assert codes(own_trial(marker=joined)) == ["CREATOR_SILENT"]
     assert codes(own_trial(marker=joined), hard=True) == []
-    still_there = Testimony((witness(S1, listed=(DR, S1), fingerprint=TRIAL, marker=MARKER),))
-    already_clean = Testimony((witness(S1, listed=(), fingerprint=None, membership="none"),))
-    assert own_trial(marker=joined, testimony=still_there) == own_trial(marker=joined, testimony=already_clean) == []
+    still_there = Observations((report(S1, listed=(DR, S1), fingerprint=TRIAL, marker=MARKER),))
+    already_clean = Observations((report(S1, listed=(), fingerprint=None, membership="none"),))
+    assert (
+        own_trial(marker=joined, observations=still_there) == own_trial(marker=joined, observations=already_clean) == []
+    )
 
 
 def test_not_knowing_production_is_soft():
@@ -357,16 +362,16 @@ def retired(**changes):
         "marker": None,
         "opened": False,
         "own_listed": (N1, N2, N3),
-        "trial_hosts": (),
+        "declared_hosts": (),
         "approval": {"by": "someone", "reason": "fail back is done"},
-        "testimony": Testimony(
-            (witness(S1, listed=(DR, S1, S2), fingerprint=NEW, up=("dr1", "spare1", "spare2")),), ledger
+        "observations": Observations(
+            (report(S1, listed=(DR, S1, S2), fingerprint=NEW, up=("dr1", "spare1", "spare2")),), ledger
         ),
     }
     ledger_changes = changes.pop("ledger", None)
     if ledger_changes is not None:
         changed = dict(ledger, **ledger_changes) if ledger_changes else None
-        case["testimony"] = dataclasses.replace(case["testimony"], ledger=changed)
+        case["observations"] = dataclasses.replace(case["observations"], ledger=changed)
     case.update(changes)
     return guards.reset_reasons("retired", guards.ResetCase(**case))
 
@@ -415,8 +420,8 @@ def test_a_thin_successor_forbids_retiring(up):
         generations=[{"fingerprint": PRODUCTION, "fenced": True}, {"fingerprint": NEW, "accepted": True}],
         backups={"b1": {"verdict": "ok", "fingerprint": NEW}},
     )
-    thin = Testimony((witness(S1, listed=(DR, S1, S2), fingerprint=NEW, up=up),), ledger)
-    assert codes(retired(testimony=thin)) == ["SUCCESSOR_THIN"]
+    thin = Observations((report(S1, listed=(DR, S1, S2), fingerprint=NEW, up=up),), ledger)
+    assert codes(retired(observations=thin)) == ["SUCCESSOR_THIN"]
 
 
 STORY = (
@@ -460,11 +465,11 @@ def cluster(states, ring_known=True):
     return model.Cluster(model.compose(nodes, [], ring if ring_known else None), ring_known, fingerprint=PRODUCTION)
 
 
-def removal(states, target=0, here=1, also_dead=(), minimum=3, heard=None, ring_known=True):
+def removal(states, target=0, here=1, also_dead=(), minimum=3, observations=None, ring_known=True):
     seen = cluster(states, ring_known)
     member = seen.member(f"10.2.{target}.1")
     return guards.removal_reasons(
-        seen, member, Party(f"n{here}", (f"10.2.{here}.1",)), also_dead, minimum, heard or Testimony()
+        seen, member, Party(f"n{here}", (f"10.2.{here}.1",)), also_dead, minimum, observations or Observations()
     )
 
 
@@ -485,8 +490,8 @@ def test_a_healthy_node_below_the_minimum_is_a_soft_reason():
     ("state", "planned", "expected"), [("up", "n0", []), ("down", "n0", ["QUORUM_LOST"]), ("up", "n9", ["QUORUM_LOST"])]
 )
 def test_a_node_that_is_up_counts_for_its_own_planned_removal(state, planned, expected):
-    heard = Testimony(planned={"do": "remove", "node": planned})
-    assert codes(removal([state, "up"], minimum=1, heard=heard)) == expected
+    observations = Observations(planned={"do": "remove", "node": planned})
+    assert codes(removal([state, "up"], minimum=1, observations=observations)) == expected
 
 
 def test_another_dead_node_must_be_named():
@@ -521,14 +526,14 @@ def test_lost_quorum_says_what_to_do_instead():
 
 def test_a_member_that_sees_other_nodes_forbids_it():
     listed = [Party(f"n{i}", (f"10.2.{i}.1",)) for i in range(4)]
-    agreeing = Testimony((witness(Party("n2"), listed=listed),))
-    differing = Testimony((witness(Party("n2"), listed=listed[:3]),))
-    elsewhere = Testimony((witness(Party("n2"), listed=listed[:3], fingerprint=OTHER),))
-    assert removal(["up"] * 4, heard=agreeing) == []
-    assert codes(removal(["up"] * 4, heard=differing)) == ["VIEWS_DIFFER"]
-    before_the_join = Testimony((dataclasses.replace(differing.witnesses[0], outdated=True),))
-    assert removal(["up"] * 4, heard=before_the_join) == []
-    assert removal(["up"] * 4, heard=elsewhere) == []
+    agreeing = Observations((report(Party("n2"), listed=listed),))
+    differing = Observations((report(Party("n2"), listed=listed[:3]),))
+    elsewhere = Observations((report(Party("n2"), listed=listed[:3], fingerprint=OTHER),))
+    assert removal(["up"] * 4, observations=agreeing) == []
+    assert codes(removal(["up"] * 4, observations=differing)) == ["VIEWS_DIFFER"]
+    before_the_join = Observations((dataclasses.replace(differing.reports[0], outdated=True),))
+    assert removal(["up"] * 4, observations=before_the_join) == []
+    assert removal(["up"] * 4, observations=elsewhere) == []
 
 
 @given(st.lists(st.sampled_from(["up", "down", "joining", "ghost", "ringless"]), min_size=1, max_size=9), st.data())
@@ -584,7 +589,7 @@ def create(**changes):
         "marker": None,
         "run_id": "r1",
         "fingerprint": None,
-        "testimony": Testimony(),
+        "observations": Observations(),
     }
     case.update(changes)
     return codes(guards.create_reasons(guards.CreateCase(**case)))
@@ -623,15 +628,15 @@ def test_a_clean_dr_host_may_create(changes):
             ["DATA_PRESENT"],
         ),
         ({"marker": dict(MARKER, run_id="r0"), "membership": "member"}, ["ALREADY_MEMBER"]),
-        ({"testimony": Testimony((witness(N1, listed=(N1, DR)),))}, ["STILL_LISTED"]),
-        ({"fingerprint": PRODUCTION, "testimony": Testimony((), record(N1))}, ["IS_PRODUCTION"]),
+        ({"observations": Observations((report(N1, listed=(N1, DR)),))}, ["STILL_LISTED"]),
+        ({"fingerprint": PRODUCTION, "observations": Observations((), record(N1))}, ["IS_PRODUCTION"]),
     ],
 )
 def test_each_thing_alone_forbids_a_create(changes, expected):
     assert create(**changes) == expected
 
 
-# -- testimony ---------------------------------------------------------------------------------------------------------
+# -- observations ----------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize("raw", [None, {}, {"witnesses": None}, {"witnesses": []}, "x", {"ledger": {}}])
@@ -655,26 +660,26 @@ def result(name="n1", **changes):
 
 
 def test_a_witness_is_read():
-    heard = peers.read({"witnesses": {"alias": result()}, "ledger": {"folded": record(N1)}})
-    assert heard.members_of(PRODUCTION)[0].party == Party("n1", ("10.0.1.1",))
-    assert heard.members_of(PRODUCTION)[0].up == ("n1",)
-    assert heard.recorded_members() == [N1]
-    assert heard.log.production == PRODUCTION
+    observations = peers.read({"witnesses": {"alias": result()}, "ledger": {"folded": record(N1)}})
+    assert observations.members_of(PRODUCTION)[0].party == Party("n1", ("10.0.1.1",))
+    assert observations.members_of(PRODUCTION)[0].up == ("n1",)
+    assert observations.recorded_members() == [N1]
+    assert observations.log.production == PRODUCTION
 
 
 def test_a_witness_without_a_cluster_is_no_member_of_any():
-    heard = peers.read({"witnesses": {"dr1": result("dr1", cluster=None, membership="none")}})
-    assert heard.members_of(None) == []
-    assert len(heard.witnesses) == 1
+    observations = peers.read({"witnesses": {"dr1": result("dr1", cluster=None, membership="none")}})
+    assert observations.members_of(None) == []
+    assert len(observations.reports) == 1
 
 
 @pytest.mark.parametrize(
     "broken", [{}, None, [], {"host": {}}, result(host=None), result(cluster={"nodes": [{"x": 1}]})]
 )
 def test_a_witness_that_is_not_understood_counts_for_nothing_and_is_named(broken):
-    heard = peers.read({"witnesses": {"n1": broken, "n2": result("n2")}})
-    assert heard.unusable == ("n1",)
-    assert [witness.host for witness in heard.witnesses] == ["n2"]
+    observations = peers.read({"witnesses": {"n1": broken, "n2": result("n2")}})
+    assert observations.unusable == ("n1",)
+    assert [report.host for report in observations.reports] == ["n2"]
 
 
 @pytest.mark.parametrize("ledger", [None, {}, {"folded": None}, {"folded": []}, "x"])

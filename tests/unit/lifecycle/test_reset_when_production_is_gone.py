@@ -46,7 +46,9 @@ def silent(*places):
 
 
 def reset(because, events, witnesses=None, health=None, **more):
-    heard = peers.read({"witnesses": witnesses or {}, "health": health or {}, "ledger": {"folded": folded(*events)}})
+    observations = peers.read(
+        {"witnesses": witnesses or {}, "health": health or {}, "ledger": {"folded": folded(*events)}}
+    )
     given = {
         "subject": DR,
         "host_role": "dr",
@@ -56,9 +58,9 @@ def reset(because, events, witnesses=None, health=None, **more):
         "marker": None,
         "opened": False,
         "own_listed": (),
-        "trial_hosts": ("dr1",),
+        "declared_hosts": ("dr1",),
         "approval": None,
-        "testimony": heard,
+        "observations": observations,
         **more,
     }
     reasons = guards.reset_reasons(because, guards.ResetCase(**given))

@@ -53,17 +53,17 @@ def cluster_seen(
         "nodes": nodes
         and [
             {
-                "name": one.name,
-                "addresses": list(one.addresses),
-                "datacenter": one.datacenter,
-                "backend": _backend(one, pods),
+                "name": node.name,
+                "addresses": list(node.addresses),
+                "datacenter": node.datacenter,
+                "backend": _backend(node, pods),
             }
-            for one in nodes
+            for node in nodes
         ],
         "ring": ring
         and [
-            {"address": one.address, "code": one.code, "datacenter": one.datacenter}
-            for one in _at_nodes(ring, nodes or [], pods)
+            {"address": entry.address, "code": entry.code, "datacenter": entry.datacenter}
+            for entry in _at_nodes(ring, nodes or [], pods)
         ],
         "problems": [text for text in (problem, silence) if text],
     }
@@ -84,8 +84,10 @@ def _at_nodes(ring: t.Iterable[RingNode], nodes: t.Sequence[Member], pods: t.Ite
         if pod.app == "cassandra" and pod.address and pod.node in first
     }
     return [
-        one if names.spelling(one.address) in own else replace(one, address=homes.get(one.address, one.address))
-        for one in ring
+        entry
+        if names.spelling(entry.address) in own
+        else replace(entry, address=homes.get(entry.address, entry.address))
+        for entry in ring
     ]
 
 

@@ -40,8 +40,8 @@ class _Offer(t.NamedTuple):
     added: dict[str, t.Any]
 
 
-def with_ways_on(refusal: t.Sequence[str]) -> list[str]:
-    """Return the lines of a refusal with the command for each way on."""
+def with_remedy_commands(refusal: t.Sequence[str]) -> list[str]:
+    """Return the lines of a refusal with the command for each remedy that it offers."""
     own = {number: _without_commands(text) for number, text in enumerate(refusal) if not _ABOUT_ANOTHER.search(text)}
     offers = [offer for number, text in own.items() for offer in _offers(number, text)]
     together = _needed_together(offers, refusal)
@@ -52,22 +52,22 @@ def with_ways_on(refusal: t.Sequence[str]) -> list[str]:
         for number, text in own.items()
         for found in _AGAIN.finditer(text)
     ]
-    told = list(refusal)
+    lines = list(refusal)
     for line, end, added in sorted([*offers, *repetitions[-1:]], key=lambda offer: offer.end, reverse=True):
         then = "Then: " if own[line][:end].endswith("\0") else ""
-        told[line] = f"{told[line][:end]} {then}{command(THIS_RUN, **added)}{told[line][end:]}"
+        lines[line] = f"{lines[line][:end]} {then}{command(THIS_RUN, **added)}{lines[line][end:]}"
     if not repetitions and any(_SWITCH_OFF.search(text) for text in own.values()):
-        told.append(f"After switching off, run this again: {command(THIS_RUN)}")
+        lines.append(f"After switching off, run this again: {command(THIS_RUN)}")
     if len(together) > 1:
         added = {}
         for offer in together:
             added = grown(added, offer.added)
-        told.append(f"With all these options: {command(THIS_RUN, **added)}")
-    return told
+        lines.append(f"With all these options: {command(THIS_RUN, **added)}")
+    return lines
 
 
 def _without_commands(text: str) -> str:
-    """Blank out the whole commands in a line. All other words keep their places."""
+    """Return the line with its whole commands blanked out. All other words keep their places."""
     return COMMAND.sub(lambda found: "\0" * len(found[0]), text)
 
 
