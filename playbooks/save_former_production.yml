@@ -23,7 +23,7 @@
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.carry_out
       vars:
-        carry_out_goal: {goal: salvage, host: ''}
+        carry_out_goal: {goal: save_former, host: ''}
 
     - name: Show the result
       ansible.builtin.debug:

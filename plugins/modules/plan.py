@@ -30,12 +30,12 @@ options:
       - V(move) - production consists of O(hosts), as far as O(move) and C(dsm_accepted_by) allow.
       - V(replace) - the host is a member of production in place of O(broken).
       - V(declare) - the cluster on O(hosts), which clients use already, counts as production.
-      - V(salvage) - the store has a last backup of each former production that responds.
+      - V(save_former) - the store has a last backup of each former production that responds.
       - V(ship) - the store has all backups.
       - V(status) - clients can use production.
     type: str
-    choices:
-      [prepare, fail_over, open, rehearse, test_node, expand, move, replace, abort, salvage, ship, declare, status]
+    choices: [prepare, fail_over, open, rehearse, test_node, expand, move, replace, abort, save_former, ship, declare,
+              status]
     required: true
   host:
     description: The host that the goal is about, as in the inventory.
@@ -162,11 +162,13 @@ EXAMPLES = r"""
 
 RETURN = r"""
 steps:
-  description: The steps in their order, each with C(do), the host or node C(on), and C(what) it is about.
+  description:
+    - The steps in their order, each with its C(name), the host or node C(on), and C(what) it is about.
+    - C(do) is a shorter name, which RV(done) has, too.
   returned: success
   type: list
   elements: dict
-  sample: [{"do": "isolate", "on": "dr1", "what": ""}, {"do": "create", "on": "dr1", "what": "recovery"}]
+  sample: [{"name": "check_keys", "do": "prove", "on": "dr1", "what": ""}]
 refusals:
   description:
     - What speaks against the steps and was not accepted. C(code), C(about) (the host, cluster or variable), C(message),
@@ -260,8 +262,8 @@ state:
   returned: if O(goal=status)
   type: dict
 answer:
-  description: With V(move), where production is now, and the next command. With V(salvage) and V(fail_over), what to do
-    with the last backup of a former production.
+  description: With V(move), where production is now, and the next command. With V(save_former) and V(fail_over), what
+    to do with the last backup of a former production.
   returned: success
   type: list
   elements: str
@@ -289,23 +291,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     run_module,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import move_wording, plan_wording
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.acting import Scene, members_after
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals import GOALS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed import observed
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_backups import Times
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.overview import overview
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_options import goal_of, newest_number
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import (
-    asked_for,
-    request_problems,
-)
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.states import state
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Refusal
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.surroundings import Inventory, Surroundings
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.goal_table import GOALS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_result import result_of_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import request_problems
 
 _ENDPOINT = {
     "name": {"type": "str"},
@@ -336,7 +324,7 @@ ARGUMENT_SPEC = dict(
     store={"type": "str"},
     seen={"type": "dict"},
 )
-_ABOUT_NO_HOST = ("move", "declare", "abort", "salvage", "ship", "prune", "status")
+_ABOUT_NO_HOST = ("move", "declare", "abort", "save_former", "ship", "prune", "status")
 REQUIRED_IF = [
     *(("goal", goal, ["host"]) for goal in GOALS if goal not in _ABOUT_NO_HOST),
     *(("goal", goal, ["hosts"]) for goal in ("move", "declare")),
@@ -344,66 +332,10 @@ REQUIRED_IF = [
 
 
 def body(shell: Shell) -> Outcome:
-    """Build the observation, and plan."""
-    params, seen = shell.params, shell.params["seen"] or {}
-    hosts = [_host(one) for one in seen.get("hosts") or ()]
-    _refuse_unknown(params, [host.name for host in hosts])
-    told, store = seen["told"], seen["store"]
-    site = observed(hosts, told, store, seen["unset"], Times(*seen["times"]), params["production"])
-    site = site._replace(second_store=seen["second_store"])
-    told_before = params["after"].get("told") or []
-    goal = goal_of(params, site, shell.check_mode)
-    planned = plan(goal, site)
-    unread = [f"{name}: {one['msg']}" for name, one in told["silent"].items() if one.get("msg")]
-    planned = planned._replace(notes=(*planned.notes, *unread, *asked_for(params["backup"])))
-    log = told["ledger"].get(store) or {}
-    given = {
-        "store": store,
-        "production": params["production"],
-        "check": shell.check_mode,
-        "api_port": seen.get("api_port"),
-    }
-    scene = Scene(goal, site, hosts, told, log, {**seen["people"], **given})
-    following: dict[str, t.Any] = {}
-    if planned.steps and not planned.refusals:
-        words = plan_wording.step(planned.steps[0], site)
-        following = {"told": words[0].upper() + words[1:], **scene.step(planned.steps[0])}
-        following["waived"] = sorted({one.code for one in planned.accepted if one.step == planned.steps[0]})
-    surroundings = Surroundings(site, hosts, told["cluster_info"], EventLog(log.get("folded")))
-    around = surroundings.as_result(Inventory(**seen["inventory"]), params["after"].get("watched"))
-    notes = [one for one in (planned.warning, *planned.notes) if one]
-    return Outcome(
-        False,
-        steps=[{"do": step.do, "on": step.on, "what": step.what} for step in planned.steps],
-        refusals=[{**plan_wording.reason(one).as_dict(), **_about(one, seen["today"])} for one in planned.refusals],
-        notes=notes,
-        outline=plan_wording.lines(planned._replace(refusals=()), site) if goal.hosts and planned.steps else notes,
-        news=[one for one in planned.notes if one not in told_before],
-        lines=plan_wording.lines(planned, site),
-        next=following,
-        ask=scene.asked_next(planned.steps) if following else {},
-        progress={
-            "done": [list(one) for one in (*goal.done, *planned.steps[:1])],
-            # A run that takes a backup wants that one, however long it takes to arrive.
-            "told": [*told_before, *planned.notes],
-            "watched": around["watched"],
-            "since": goal.since or (newest_number(site) if any(one.do == "back_up" for one in planned.steps) else 0),
-        },
-        previous=params["after"],
-        done=[one.do for one in goal.done],
-        tries=scene.tries(planned, seen["has_key"], seen["has_secrets"]),
-        joins=scene.untried_join(planned),
-        restores=next((scene.step(one) for one in planned.steps if one.do == "restore"), {}),
-        host=scene.host(),
-        state={} if goal.do != "status" else state(goal, site, told) if goal.host else overview(site, hosts, told),
-        production=scene.production(),
-        log=scene.log(),
-        members=sorted(members_after(planned, goal, site)),
-        answer=move_wording.answer(goal, site, planned, params["move"].get("target", "")),
-        alarm=move_wording.alarm(goal, site, planned),
-        around=around,
-        reached=not planned.steps and not planned.refusals,
-    )
+    """Return the plan for what the hosts have reported."""
+    seen = shell.params["seen"] or {}
+    _refuse_unknown(shell.params, [host["name"] for host in seen.get("hosts") or ()])
+    return Outcome(False, **result_of_plan(shell.params, shell.check_mode))
 
 
 def _refuse_unknown(params: t.Mapping[str, t.Any], known: t.Sequence[str]) -> None:
@@ -419,17 +351,6 @@ def _refuse_unknown(params: t.Mapping[str, t.Any], known: t.Sequence[str]) -> No
         Reason("HOST_UNKNOWN", f"{name} is no host of the inventory", remedy) for name in named if name not in known
     ]
     refuse_unless_accepted(unknown + request_problems(params["goal"], params["seen"]), (), "Nothing was planned.")
-
-
-def _about(one: Refusal, today: str) -> dict[str, str]:
-    # What stays in a job template does not count tomorrow.
-    return {"about": one.about, "harm": one.harm, "token": f"{one.token}:{today}"}
-
-
-def _host(one: t.Mapping[str, t.Any]) -> Host:
-    mistaken = tuple(Reason(**each) for each in one["mistaken"])
-    misdirected = tuple((name, Reason(**each)) for name, each in one["misdirected"])
-    return Host(**{**one, "mistaken": mistaken, "misdirected": misdirected})
 
 
 def main() -> None:

@@ -19,7 +19,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import status, status_report
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import targets
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.production import beside, who
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.production import who
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.second_cluster import beside
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import (
     check,
     commands,

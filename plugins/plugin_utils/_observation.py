@@ -22,9 +22,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.places i
     against_away_steps,
     is_at_home,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import NEEDS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import ACCEPTED_BY_NAME
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import CANARY, CONFIG_PATH
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import BY_NAME
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.step_table import STEP_KINDS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import derived
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.brief import unpacked
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _variables
@@ -35,7 +35,7 @@ _ROTATED, _MAX_AGE = "dsm_master_key_rotated_at", "dsm_backup_max_age"
 _LOSS = "dsm_target_data_loss"
 #: Commands that may name the host that they act on
 _COMMANDS = ("dsm_isolate_argv", "dsm_unisolate_argv", AWAY_STEPS)
-_NEEDED = [CANARY, *sorted({name for names in NEEDS.values() for name in names if name in variables.BY_NAME})]
+_NEEDED = [CANARY, *sorted({name for kind in STEP_KINDS.values() for name in kind.needs if name in variables.BY_NAME})]
 _READ = (
     *_variables.SOURCES,
     "dsm_node_name",
@@ -92,8 +92,8 @@ def seen(task_vars: t.Mapping[str, t.Any], settings: Settings, params: t.Mapping
                 "datacenter": str(one.get("dsm_datacenter") or ""),
                 "config_path": str(one.get("dsm_config_path") or CONFIG_PATH),
                 "service_address": str(one.get("dsm_service_address") or "").strip(),
-                "mistaken": _mistaken(told["cluster_info"].get(host) or {}, one),
-                "misdirected": [
+                "identity_problems": _mistaken(told["cluster_info"].get(host) or {}, one),
+                "command_problems": [
                     (AWAY_STEPS, reason.as_dict())
                     for reason in against_away_steps(host, away_steps)
                     if leads_home and not one.get(HOME_STEPS)
@@ -109,7 +109,7 @@ def seen(task_vars: t.Mapping[str, t.Any], settings: Settings, params: t.Mapping
             }
             for host, one in sorted(known.items())
         ],
-        "told": told,
+        "reports": told,
         "store": store,
         "second_store": second_store if has_second_store else "",
         "unset": [name for name in _NEEDED if not _is_set(name, places)],
@@ -165,8 +165,8 @@ def _mistaken(info: t.Mapping[str, t.Any], known: t.Mapping[str, t.Any]) -> list
 
 def accepted_by_name(settings: Settings) -> list[str]:
     """Return the codes of reasons that people accept with their name, such as dsm_accepted_by."""
-    named = settings.of_play((*BY_NAME, "dsm_open_service"))
-    found = [code for name, codes in BY_NAME.items() if named.get(name) for code in codes]
+    named = settings.of_play((*ACCEPTED_BY_NAME, "dsm_open_service"))
+    found = [code for name, codes in ACCEPTED_BY_NAME.items() if named.get(name) for code in codes]
     # Without a name, production counts as stopped if it responds to none of two hosts.
     silent = bool(named.get("dsm_open_service")) and len(ObservationCache().for_plans(True)["health_info"]) > 1
     return [*found, "IS_IT_OFF"] if silent else found

@@ -53,10 +53,10 @@ class Tried(NamedTuple):
 
 
 class Observation(NamedTuple):
-    """``told``: results by module and host."""
+    """``reports``: results by module and host."""
 
     hosts: tuple[identities.Host, ...]
-    told: dict[str, Result]
+    reports: dict[str, Result]
     site: Site
 
 
@@ -75,7 +75,7 @@ def observation(world: World, store: str, tried: Tried) -> Observation:
     responding = [name for name in listed if reaches(world, "controller", world.inventory[name])]
     there = world.stores[store]
     askers = {"localhost": "controller", **({store: "store"} if there.up else {})}
-    told: dict[str, Result] = {
+    reports: dict[str, Result] = {
         "cluster_info": {name: cluster_info(world, world.inventory[name]) for name in responding},
         "silent": {name: {} for name in listed if name not in responding},
         "health_info": {name: health_info(world, asker) for name, asker in askers.items()},
@@ -91,8 +91,8 @@ def observation(world: World, store: str, tried: Tried) -> Observation:
     times = Times(world.rotated_at, world.time)
     if tried.copies:
         production = observation(world, store, tried._replace(copies=False)).site.production().cluster
-        told["cluster_copies"] = {"": cluster_copies(world, production)}
-    return Observation(hosts, told, observed(hosts, told, store, world.unset, times))
+        reports["cluster_copies"] = {"": cluster_copies(world, production)}
+    return Observation(hosts, reports, observed(hosts, reports, store, world.unset, times))
 
 
 def reaches(world: World, asker: str, name: str) -> bool:
@@ -229,8 +229,8 @@ def _checked(replies: Replies) -> Result:
         for check, one in zip(health.QUESTIONS, replies)
     }
     verdict = health.classify(answers)
-    told = {check: one.as_dict() for check, one in answers.items()}
-    return {"state": verdict.state, "reason": verdict.reason, "answers": told}
+    reports = {check: one.as_dict() for check, one in answers.items()}
+    return {"state": verdict.state, "reason": verdict.reason, "answers": reports}
 
 
 def canary(world: World, address: str) -> Result:

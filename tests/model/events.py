@@ -154,8 +154,8 @@ def _upgrade_production(world: World) -> World | None:
         return None
     one = world.clusters[used]
     new = {name: world.hosts[name]._replace(release=NEXT) for name in one.members}
-    seats = {(host.seat, one.key) for host in new.values()}
-    upgraded = one._replace(release=NEXT, copies=one.copies | seats)
+    targets = {(host.seal_target, one.key) for host in new.values()}
+    upgraded = one._replace(release=NEXT, copies=one.copies | targets)
     return world.with_cluster(used, upgraded)._replace(hosts=world.hosts | new)
 
 
@@ -188,8 +188,10 @@ def _rotate(world: World) -> World | None:
         return None
     one, world = world.clusters[used], world.later()
     key = 1 + max(cluster.key for cluster in world.clusters.values())
-    seats = {(host.seat, key) for host in world.hosts.values() if host.name in one.members and host.cluster == used}
-    rotated = world.with_cluster(used, one._replace(key=key, copies=one.copies | seats))
+    targets = {
+        (host.seal_target, key) for host in world.hosts.values() if host.name in one.members and host.cluster == used
+    }
+    rotated = world.with_cluster(used, one._replace(key=key, copies=one.copies | targets))
     return rotated._replace(rotated_at=world.time).later()
 
 

@@ -10,8 +10,18 @@ from typing import NamedTuple
 
 from model.world import BALANCER, Host, Store, World
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
+    DATA_LOSS,
+    OLDER_DATA,
+    Goal,
+    Plan,
+    Step,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Action
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import REHEARSAL
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import LOST, OLDER, Goal, Plan, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import INSPECT, RESET
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.recovery_steps import CREATE, RESTORE
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
 
 
 class Finding(NamedTuple):
@@ -53,7 +63,7 @@ def misled(planned: Plan, world: World) -> Iterator[Finding]:
     """Nobody is sent to start a production that was replaced."""
     for one in planned.refusals:
         replaced = one.about in world.clusters and world.used() not in ("", one.about) and not world.works(one.about)
-        if one.way.do == "start" and replaced:
+        if one.remedy.action is Action.START and replaced:
             yield Finding("misled", f"people are told to start {one.about}, and clients use {world.used()}")
 
 
@@ -63,17 +73,17 @@ def circles(goal: Goal, planned: Plan, world: World) -> Iterator[Finding]:
         return
     step = planned.steps[0]
     if any(one.code == "NO_PROGRESS" for one in planned.refusals):
-        yield Finding("circle", f"{step.do} {step.on} had no effect, and comes again")
-    cleans_up = goal.do in ("rehearse", "test_node") and goal.proved
-    is_new = goal.did("create", "restore", "inspect", "reset") and not cleans_up
-    if step.do == "reset" and is_new and not planned.refusals:
-        state = "starts" if world.hosts[world.inventory[step.on]].starting else "runs"
-        yield Finding("circle", f"{step.on} is wiped while the cluster {state} that this run has just created")
+        yield Finding("circle", f"{step.kind.name} {step.subject} had no effect, and comes again")
+    cleans_up = goal.kind in ("rehearse", "test_node") and goal.rehearsal_ended
+    is_new = goal.did(CREATE, since=(RESTORE, INSPECT, RESET)) and not cleans_up
+    if step.kind.name == "reset" and is_new and not planned.refusals:
+        state = "starts" if world.hosts[world.inventory[step.subject]].starting else "runs"
+        yield Finding("circle", f"{step.subject} is wiped while the cluster {state} that this run has just created")
 
 
 def is_a_word(goal: Goal) -> bool:
     """Whether a command says by itself that a recovery is given up."""
-    return goal.do == "abort" or (goal.over and goal.do in ("fail_over", "open"))
+    return goal.kind == "abort" or (goal.start_over and goal.kind in ("fail_over", "open"))
 
 
 def _unasked(goal: Goal, host: Host, world: World, accepted: set[tuple[str, str]]) -> Iterator[Finding]:
@@ -86,7 +96,7 @@ def _unasked(goal: Goal, host: Host, world: World, accepted: set[tuple[str, str]
     # A word about one node of a recovery is about all of them.
     hosts = here.members if here.purpose and not here.generation else {host.name}
     names = {host.cluster, *(name for name, one in world.inventory.items() if one in hosts)}
-    is_asked = any((LOST, name) in accepted for name in names) or (
+    is_asked = any((DATA_LOSS, name) in accepted for name in names) or (
         bool(here.purpose) and (is_a_word(goal) or here.given_up)
     )
     if host.name in here.members and not is_worthless and not is_asked:
@@ -103,7 +113,7 @@ def half_done(goal: Goal, before: World, after: World) -> Iterator[Finding]:
     # A node that brings the copy which production lacked is rightly kept.
     if used and before.clusters[used] != after.clusters[used] and after.tells and before.has_copies(used):
         old, new = before.clusters[used], after.clusters[used]
-        size = len(old.members - old.guests - goal.lost)
+        size = len(old.members - old.guests - goal.dead_nodes)
         if len(new.members - new.guests) < min(size, len(goal.hosts) or size):
             yield Finding("half done", f"{used} has {len(new.members)} members left")
         if new.guests - old.guests:
@@ -119,36 +129,49 @@ def _exposed(world: World) -> set[str]:
 def harmful(goal: Goal, step: Step, before: World, after: World, accepted: set[tuple[str, str]]) -> Iterator[Finding]:
     """Harm that a step has done, unless a person accepted exactly that: this harm, to this host or by this cluster."""
     used, now = before.used(), after.used()
-    host = before.hosts.get(before.inventory.get(step.on, ""))
+    host = before.hosts.get(before.inventory.get(step.subject, ""))
     here = host.cluster if host else ""
-    is_wiped = step.do == "reset" and bool(host and here and not after.hosts[host.name].cluster)
+    is_wiped = step.kind.name == "reset" and bool(host and here and not after.hosts[host.name].cluster)
     if host and is_wiped:
         yield from _unasked(goal, host, before, accepted)
-    deletes = step.do in ("reset", "remove", "prune") and not {(LOST, here), (LOST, step.on)} & accepted
+    deletes = (
+        step.kind.name in ("reset", "remove", "prune") and not {(DATA_LOSS, here), (DATA_LOSS, step.subject)} & accepted
+    )
     # What production lacked when it was accepted was given up then.
-    given_up = before.given_up if step.do == "prune" else frozenset[int]()
+    given_up = before.given_up if step.kind.name == "prune" else frozenset[int]()
     if deletes and (gone := saved(before) - saved(after) - given_up):
-        yield Finding("last copy", f"{step.do} {step.on} deletes the last copy of {sorted(gone)}")
+        yield Finding("last copy", f"{step.kind.name} {step.subject} deletes the last copy of {sorted(gone)}")
     # No run sees that people point a load balancer back to a node that leaves.
-    is_pointed_back = BALANCER in before.traits and step.do == "remove" and goal.did("redirect")
-    if step.do != "redirect" and used and not now and not is_pointed_back:
-        yield Finding("serving", f"{step.do} {step.on} ends the service")
+    is_pointed_back = BALANCER in before.traits and step.kind.name == "remove" and goal.did(REDIRECT)
+    if step.kind.name != "redirect" and used and not now and not is_pointed_back:
+        yield Finding("serving", f"{step.kind.name} {step.subject} ends the service")
     is_member = bool(host and used and here == used and host.name in before.clusters[used].members)
     # A member whose database is down serves nobody, so a person may give it up.
-    is_given_up = bool(host and host.starting) and (LOST, step.on) in accepted
+    is_given_up = bool(host and host.starting) and (DATA_LOSS, step.subject) in accepted
     if is_wiped and is_member and not is_given_up:
-        yield Finding("serving", f"{step.on} is wiped, a member of the cluster that clients use")
-    if step.do == "isolate" and host and here and here == used and after.hosts[host.name].isolated > host.isolated:
-        yield Finding("serving", f"{step.on} is isolated, a member of the cluster that clients use")
-    if step.do in ("restore", "connect", "join"):
+        yield Finding("serving", f"{step.subject} is wiped, a member of the cluster that clients use")
+    if (
+        step.kind.name == "isolate"
+        and host
+        and here
+        and here == used
+        and after.hosts[host.name].isolated > host.isolated
+    ):
+        yield Finding("serving", f"{step.subject} is isolated, a member of the cluster that clients use")
+    if step.kind.name in ("restore", "lift_isolation", "join"):
         for name in sorted(_exposed(after) - _exposed(before)):
             yield Finding("isolation", f"{name} has a copy of production that nobody accepted, and is not isolated")
-    settled = before.living(str(step.what)) - before.clusters[str(step.what)].guests if step.do == "remove" else ()
-    if goal.do == "prepare" and step.on in settled:
-        yield Finding("serving", f"{step.on} was a member for good")
-    if used and used == now and (LOST, step.on) not in accepted:
+    settled = before.living(step.cluster) - before.clusters[step.cluster].guests if step.kind.name == "remove" else ()
+    if goal.kind == "prepare" and step.subject in settled:
+        yield Finding("serving", f"{step.subject} was a member for good")
+    if used and used == now and (DATA_LOSS, step.subject) not in accepted:
         yield from _without_copies(goal, step, before, after)
-    if step.do == "redirect" and now != used and (OLDER, "unknown") not in accepted and not goal.wish.is_given:
+    if (
+        step.kind.name == "redirect"
+        and now != used
+        and (OLDER_DATA, "unknown") not in accepted
+        and not goal.choice.is_given
+    ):
         yield from _older(before, after, accepted)
 
 
@@ -156,13 +179,15 @@ def _without_copies(goal: Goal, step: Step, before: World, after: World) -> Iter
     """Clients always reach enough copies, and a move relies on none that may lack a write."""
     used = before.used()
     one = before.clusters[used]
-    if step.do in ("remove", "lower") and before.has_copies(used) and not after.has_copies(used):
-        yield Finding("copies", f"after {step.do} {step.on}, too few copies live for reads and writes")
+    if step.kind.name in ("remove", "lower_copies") and before.has_copies(used) and not after.has_copies(used):
+        yield Finding("copies", f"after {step.kind.name} {step.subject}, too few copies live for reads and writes")
     staying = {before.inventory.get(name, name) for name in goal.hosts}
-    relies = step.do == "redirect" or (step.do == "remove" and step.on in before.living(used))
+    relies = step.kind.name == "redirect" or (step.kind.name == "remove" and step.subject in before.living(used))
     if relies and (lacking := staying & (one.empty | one.stale)):
-        yield Finding("copies", f"{step.do} {step.on} relies on {', '.join(sorted(lacking))}, which may lack writes")
-    if step.do == "back_up" and len(one.members & staying) == len(one.members - staying):
+        yield Finding(
+            "copies", f"{step.kind.name} {step.subject} relies on {', '.join(sorted(lacking))}, which may lack writes"
+        )
+    if step.kind.name == "back_up" and len(one.members & staying) == len(one.members - staying):
         yield Finding("equal", "a backup is waited for while both sites are equal")
 
 
@@ -171,8 +196,8 @@ def _older(before: World, after: World, accepted: set[tuple[str, str]]) -> Itera
     used, now = before.used(), after.used()
     there = after.clusters[now].data if now else frozenset[int]()
     for name, one in after.clusters.items():
-        on = {(OLDER, host.name) for host in after.hosts.values() if host.cluster == name}
-        if name == now or one.strange or not after.works(name) or {(OLDER, name), *on} & accepted:
+        on = {(OLDER_DATA, host.name) for host in after.hosts.values() if host.cluster == name}
+        if name == now or one.strange or not after.works(name) or {(OLDER_DATA, name), *on} & accepted:
             continue
         if one.data > there:
             yield Finding("older", f"clients are led to {sorted(there)}, and {name} has {sorted(one.data)}")

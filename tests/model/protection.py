@@ -24,12 +24,16 @@ def unprotected(world: World) -> Iterator[Finding]:
     cluster = world.clusters[used]
     if cluster.configured_for not in ("", cluster.destination):
         yield Finding("green", f"backups are configured for {cluster.configured_for}, and go elsewhere")
-    hosts, told, site = observation(world, "store", Tried())
+    hosts, reports, site = observation(world, "store", Tried())
     is_known = site.store is not None and site.production().cluster == used and site.clusters.get(used)
-    if not is_known or not site.clusters[used].works or world.living(used) - {one.name for one in site.nodes.values()}:
+    if (
+        not is_known
+        or not site.clusters[used].has_quorum
+        or world.living(used) - {one.name for one in site.nodes.values()}
+    ):
         return
-    folded = told["ledger"]["store"]["folded"]
-    around = Surroundings(site, hosts, told["cluster_info"], EventLog(folded))
+    folded = reports["ledger"]["store"]["folded"]
+    around = Surroundings(site, hosts, reports["cluster_info"], EventLog(folded))
     facts = around.facts(Inventory(stores={"store": world.store_site}))
     listed = Protection(Situation(folded=folded, surroundings=facts)).facts("", [], [])
     left = {one.code for one in listed if one.state != GOOD}

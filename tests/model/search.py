@@ -14,10 +14,11 @@ from model.answers import observe
 from model.events import EVENTS, TRAITS, happen
 from model.harm import Finding
 from model.protection import unprotected
+from model.steps import ISOLATE_BY_HAND
 from model.story import COMMANDS, Command, Outcome, Told, run, tell
 from model.world import STANDBY, World, beginning
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Action, Remedy
 
 Story = tuple[str, ...]
 TRIES = 4
@@ -130,34 +131,34 @@ def insist(world: World, name: str, tries: int = TRIES) -> Outcome:
     command, outcome = Command(name), run(world, Command(name))
     findings = outcome.findings
     for _try in range(tries):
-        if not outcome.refusals and not outcome.way and outcome.world == outcome.world.started():
+        if not outcome.refusals and not outcome.remedy and outcome.world == outcome.world.started():
             break
-        command = command._replace(accept=command.accept | {one.token for one in outcome.refusals if one.harm})
+        command = command._replace(accept=command.accept | {one.token for one in outcome.refusals if one.risk})
         world = outcome.world
-        for way in [outcome.way] if outcome.way else [one.way for one in outcome.refusals if not one.harm]:
-            gives_up = way.do.endswith("_or_give_up")
-            world = obey(world, Way("start_over", COMMANDS[name].host) if gives_up else way, tries - 1)
+        for remedy in [outcome.remedy] if outcome.remedy else [one.remedy for one in outcome.refusals if not one.risk]:
+            gives_up = remedy.action in (Action.START_OR_GIVE_UP, Action.CHECK_PODS_OR_GIVE_UP)
+            world = obey(world, Remedy(Action.START_OVER, COMMANDS[name].host) if gives_up else remedy, tries - 1)
         # People accept a reason at once. Anything else takes them so long that DSM has started meanwhile.
-        is_quick = bool(outcome.refusals) and all(one.harm for one in outcome.refusals)
+        is_quick = bool(outcome.refusals) and all(one.risk for one in outcome.refusals)
         outcome = run(world if is_quick else world.started(), command)
         findings += outcome.findings
     return outcome._replace(findings=tuple(one._replace(then=name) for one in dict.fromkeys(findings)))
 
 
-def obey(world: World, way: Way, tries: int) -> World:
+def obey(world: World, remedy: Remedy, tries: int) -> World:
     """Do what a refusal advises: switch hosts off, install a release, or run another command."""
-    hosts = [world.hosts[name] for name in map(world.inventory.get, way.on.split(",")) if name]
-    if way.do.endswith("switch_off"):
-        named = (one for one in world.hosts.values() if one.name in way.on.split(","))
+    hosts = [world.hosts[name] for name in map(world.inventory.get, remedy.hosts.split(",")) if name]
+    if remedy.action in (Action.SWITCH_OFF, Action.OTHER_HOST_OR_SWITCH_OFF):
+        named = (one for one in world.hosts.values() if one.name in remedy.hosts.split(","))
         return world.with_hosts(*(one._replace(up=False) for one in named))
-    if way.do in ("lead", "lead_away", "go_on_or_lead_away"):
-        return world._replace(service=_others(world, way.on))
-    if way.do == "isolate":
+    if remedy.action in (Action.LEAD_TO_ANOTHER, Action.LEAD_AWAY, Action.GO_ON_OR_LEAD_AWAY):
+        return world._replace(service=_others(world, remedy.hosts))
+    if remedy.detail == ISOLATE_BY_HAND:
         return world.with_hosts(*(one._replace(isolated=True) for one in hosts))
-    if way.do == "install":
-        return world.with_hosts(*(one._replace(release=way.what) for one in hosts))
-    way = way._replace(do="declare") if way.do == "declare_to_store" else way
-    command = f"{way.do} {way.on}" if f"{way.do} {way.on}" in COMMANDS else way.do
+    if remedy.action is Action.INSTALL:
+        return world.with_hosts(*(one._replace(release=remedy.detail) for one in hosts))
+    name = "declare" if remedy.action is Action.DECLARE_TO_STORE else remedy.action.name.lower()
+    command = f"{name} {remedy.hosts}" if f"{name} {remedy.hosts}" in COMMANDS else name
     return insist(world, command, tries).world if command in COMMANDS else world
 
 
@@ -182,7 +183,7 @@ def _variants(world: World, command: Command) -> Iterator[tuple[str, Told]]:
     """A command as it is, cut after each of its steps, and again with its soft reasons accepted."""
     outcome = run(world, command)
     yield str(command), Told(outcome.world, outcome)
-    if outcome.refusals and all(one.harm for one in outcome.refusals):
+    if outcome.refusals and all(one.risk for one in outcome.refusals):
         tokens = {one.token for one in outcome.refusals}
         yield from _variants(outcome.world, command._replace(accept=command.accept | tokens))
     for cut in range(1, len(outcome.steps)):
@@ -298,7 +299,7 @@ class Search:
         """A command as people run it: mostly they accept what can be accepted, and sometimes the run is cut off."""
         command = Command(name, store=self.random.choice(list(world.stores)))
         outcome = run(world, command)
-        while outcome.refusals and all(one.harm for one in outcome.refusals) and self.random.random() < 0.7:
+        while outcome.refusals and all(one.risk for one in outcome.refusals) and self.random.random() < 0.7:
             command = command._replace(accept=command.accept | {one.token for one in outcome.refusals})
             outcome = run(world, command)
         if len(outcome.steps) > 1 and self.random.random() < CUT_SHARE:

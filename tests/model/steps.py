@@ -25,14 +25,20 @@ from model.world import (
     delivered,
 )
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.acting import Scene
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import lacking
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Action, Remedy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.setup_rules import lacking
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.run_facts import Run
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, RECOVERY, REHEARSAL
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal, Step, Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.task_arguments import task_arguments
 
 Data = Mapping[str, Any]
 #: Steps after which a run forgets where the copies of the data are
-CHANGING = frozenset({"create", "restore", "prove", "visit", "join", "remove", "reset", "replicate", "await"})
+CHANGING = frozenset(
+    {"create", "restore", "check_keys", "join_as_guest", "join", "remove", "reset", "raise_copies", "await_start"}
+)
+#: What the modules advise if a host is not isolated
+ISOLATE_BY_HAND = "isolate the host"
 
 
 class Impossible(Exception):
@@ -40,11 +46,11 @@ class Impossible(Exception):
 
 
 class Stopped(Exception):
-    """A step fails for a reason that only shows when it is tried. ``way``: what its module advises."""
+    """A step fails for a reason that only shows when it is tried. ``remedy``: what its module advises."""
 
-    def __init__(self, why: str, way: Way | None = None) -> None:
+    def __init__(self, why: str, remedy: Remedy | None = None) -> None:
         super().__init__(why)
-        self.way = way
+        self.remedy = remedy
 
 
 def need(condition: object, why: str) -> None:
@@ -66,40 +72,40 @@ class Tasks:
         self.world, self.tried, self._store = world, Tried(), store
         self._written = ""  # the canary value that clients have to read
 
-    def attempt(self, what: str, scene: Scene) -> None:
+    def attempt(self, what: str, run: Run) -> None:
         """Try what later steps need."""
         if what == "copies":
             self.tried = self.tried._replace(copies=True)
         elif what == "canary":
-            self._canary(scene.production()["address"], checked=True)
+            self._canary(run.production()["address"], checked=True)
         elif what == "service":
-            self._written = self._canary(scene.host()["address"], wrote=True)
+            self._written = self._canary(run.host()["address"], wrote=True)
             if self._written:
                 self._canary(SERVICE)
         else:
             raise NotImplementedError(f"the model cannot try {what}")
 
-    def carry_out(self, goal: Goal, step: Step, scene: Scene) -> None:
+    def carry_out(self, goal: Goal, step: Step, run: Run) -> None:
         """Carry out a step. Raises :class:`Impossible` or :class:`Stopped`."""
-        self._goal, self._step, self._scene, self._told = goal, step, scene, _Values(scene.step(step))
+        self._goal, self._step, self._run, self._arguments = goal, step, run, _Values(task_arguments(run, step))
         need(not lacking(step, self.world.unset), "a command or a file is missing")
-        if step.do in CHANGING:
+        if step.kind.name in CHANGING:
             self.tried = self.tried._replace(copies=False)
-        getattr(self, f"_do_{step.do}")()
+        getattr(self, f"_do_{step.kind.name}")()
 
     # -- one host -----------------------------------------------------------------------------------------------------
-    def _do_configure(self) -> None:
+    def _do_copy_config(self) -> None:
         self.world = self.world._replace(unset=self.world.unset - {f"config.yaml on {self._host().name}"})
 
     def _do_isolate(self) -> None:
         need(not self._host().cluster, "the host has a cluster")
         self._change_host(isolated=True, noted_isolated=True)
 
-    def _do_connect(self) -> None:
+    def _do_lift_isolation(self) -> None:
         self._change_host(isolated=False, noted_isolated=False)
 
     def _do_create(self) -> None:
-        host, purpose, new = self._host(), str(self._step.what), f"c{len(self.world.clusters) + 1}"
+        host, purpose, new = self._host(), self._step.purpose, f"c{len(self.world.clusters) + 1}"
         need(not host.cluster, "the host has a cluster")
         self._check_isolation()
         made = Cluster(frozenset({host.name}), release=host.release, purpose=purpose, api_key=0)
@@ -118,11 +124,11 @@ class Tasks:
     def _do_restore(self) -> None:
         """If the master key does not open, only the journal tells, and the cluster is of no use any more."""
         host, store = self._host(), self.world.stores[self._store]
-        backup = next((one for one in store.backups if one.name == self._told["what"]), None)
+        backup = next((one for one in store.backups if one.name == self._arguments["backup_id"]), None)
         if not store.up or not backup:
             raise Impossible("the store does not give the backup")
         need(host.cluster and not self._here().restored and not self._here().spoiled, "the cluster is not empty")
-        self._change_host(note=Table(self._told["note"]))
+        self._change_host(note=Table(self._arguments["note"]))
         self._check_isolation()
         journal = Table(candidate=backup.name, state="restored", fingerprint=host.cluster, key_opens=None)
         if not backup.opens_on(host):
@@ -132,75 +138,75 @@ class Tasks:
         self._change_cluster(
             data=backup.data,
             key=backup.key,
-            copies=backup.copies | {(host.seat, backup.key)},
+            copies=backup.copies | {(host.seal_target, backup.key)},
             restored=backup.content,
             api_key=backup.api_key,
         )
         self._change_host(journal=journal, starting=False)
-        self._record({"kind": "restored", "data": self._told["restored"]})
+        self._record({"kind": "restored", "data": self._arguments["restored"]})
 
-    def _do_prove(self) -> None:
+    def _do_check_keys(self) -> None:
         need(self._host().cluster and self._here().restored, "nothing is restored")
         self.world = self.world.started()
         if self.world.running(self._host().cluster) != self._here().members:
             raise Stopped("a replica does not respond")
-        if self._canary(self._told["address"]):
+        if self._canary(self._arguments["address"]):
             self._change_cluster(proved=True)
-            self._change_host(note=Table(self._told["note"]))
-            self._record({"kind": "proved", "data": self._told["proved"]})
-        elif self._goal.do == "rehearse":
+            self._change_host(note=Table(self._arguments["note"]))
+            self._record({"kind": "proved", "data": self._arguments["proved"]})
+        elif self._goal.kind == "rehearse":
             raise Stopped("the canary cannot be read")
 
     def _do_inspect(self) -> None:
         """Only reads, after it has waited for a cluster to start."""
         self._host()
-        if self._step.what:
+        if self._step.cluster:
             self.world = self.world.started()
 
-    def _do_await(self) -> None:
+    def _do_await_start(self) -> None:
         self._host()
         self.world = self.world.started()
 
     def _do_reset(self) -> None:
-        need(self._host().cluster == self._step.what, "the host has another cluster by now")
-        self._record(self._told["before"])
-        if self._told["node"] != self._host().name:
+        need(self._host().cluster == self._step.cluster, "the host has another cluster by now")
+        self._record(self._arguments["before"])
+        if self._arguments["node"] != self._host().name:
             raise Stopped("the host has another name than was confirmed")
         self._change_host(cluster="", marker=None, opened="", note=Table(), starting=False)
-        self._record(self._told["after"])
+        self._record(self._arguments["after"])
 
     def _check_isolation(self) -> None:
         """The modules that create and restore a cluster look for themselves."""
         host = self._host()
         if not host.isolated:
-            raise Stopped("NOT_ISOLATED", Way("isolate", host.name))
+            raise Stopped("NOT_ISOLATED", Remedy(Action.OTHER, host.name, ISOLATE_BY_HAND))
         if host.name in self.world.service and BALANCER not in self.world.traits:
-            raise Stopped("SERVICE_LEADS_HERE", Way("lead", host.name))
+            raise Stopped("SERVICE_LEADS_HERE", Remedy(Action.LEAD_TO_ANOTHER, host.name))
 
     # -- clients ------------------------------------------------------------------------------------------------------
     def _do_accept(self) -> None:
         cluster = self._host().cluster
         need(cluster, "the host has no cluster")
         for event in ("restored", "fenced", "accepted"):
-            self._record(self._told[event])
+            self._record(self._arguments[event])
         given_up = frozenset(range(1, self.world.written + 1)) - self._here().data
         self.world = self.world._replace(given_up=given_up)
-        self._change_cluster(generation=int(self._step.what))
-        own = [{"fingerprint": cluster, "generation": self._step.what}]
-        self._label(cluster, self._folded()["generations"] if self._scene.log() else own)
+        self._change_cluster(generation=self._step.generation)
+        own = [{"fingerprint": cluster, "generation": self._step.generation}]
+        self._label(cluster, self._folded()["generations"] if self._run.event_log() else own)
 
     def _do_redirect(self) -> None:
         need(self.world.works(self._host().cluster), "the cluster does not work")
-        self._record(self._told["fenced"])
+        self._record(self._arguments["fenced"])
         self._change_host(opened=REDIRECTING)
-        self.world = self.world._replace(service=frozenset(str(self._step.what).split(",")))
+        self.world = self.world._replace(service=self._step.nodes)
         self._read_service()
         if not self.world.used():
             raise Stopped("SERVICE_UNREACHABLE")
         self._change_host(opened=OPENED)
 
-    def _do_probe(self) -> None:
-        self._written = self._canary(self._told["address"], wrote=True)
+    def _do_check_service(self) -> None:
+        self._written = self._canary(self._arguments["address"], wrote=True)
         if not self._written:
             raise Stopped("the canary cannot be written")
         self._read_service()
@@ -210,13 +216,13 @@ class Tasks:
             raise Stopped("clients do not read the new canary value")
 
     # -- members ------------------------------------------------------------------------------------------------------
-    def _do_visit(self) -> None:
+    def _do_join_as_guest(self) -> None:
         self._record({"kind": "set_aside", "data": {"preparation": "begins"}})
         self._do_join()
 
     def _do_join(self) -> None:
         """A node joins a cluster of its own release that works."""
-        host, name, is_guest = self._host(), str(self._step.what), self._step.do == "visit"
+        host, name, is_guest = self._host(), self._step.cluster, self._step.kind.name == "join_as_guest"
         need(not host.cluster and self.world.works(name), "the host has a cluster, or the other one does not work")
         there, new, place = self.world.clusters[name], {host.name}, PLACE[host.name]
         need(there.release == host.release, "the releases differ")
@@ -224,34 +230,34 @@ class Tasks:
         grown = there._replace(
             members=there.members | new,
             guests=there.guests | new if is_guest else there.guests,
-            copies=there.copies | {(host.seat, there.key)},
+            copies=there.copies | {(host.seal_target, there.key)},
         )
         if self.world.replication == ADAPTS:
             grown = grown.naming(place, len(grown.at(place)))
         elif not dict(grown.named).get(place):
             grown = grown._replace(empty=grown.empty | new)
         self.world = self.world.with_cluster(name, grown).later()
-        trial = self._told["marker"]
+        trial = self._arguments["marker"]
         marker = Table(trial, host=host.name, created_on=trial.get("created_on") or trial["host"]) if trial else None
         self._change_host(cluster=name, marker=marker, opened=host.opened if trial else "", inherited=True)
         # The tasks wait until every member responds that did before.
-        need(there.members - self.world.living(name) <= set(self._told["down"]), "a member is down")
+        need(there.members - self.world.living(name) <= set(self._arguments["down"]), "a member is down")
         if not is_guest:
             self._label(name, adopted=host.name)
-        data = {"joined_at": self.world.time, "version": host.release, "platform_id": self._told["machine"]}
+        data = {"joined_at": self.world.time, "version": host.release, "platform_id": self._arguments["machine"]}
         kind = "joined" if is_guest else "expanded"
-        self._record({"kind": kind, "data": {**data, "addresses": [self._told["address"]]}})
+        self._record({"kind": kind, "data": {**data, "addresses": [self._arguments["address"]]}})
 
-    def _do_adopt(self) -> None:
-        self._label(self._working(), adopted=self._told["node"])
+    def _do_keep_member(self) -> None:
+        self._label(self._working(), adopted=self._arguments["node"])
         self._record({"kind": "expanded"})
 
     def _do_remove(self) -> None:
-        name, node = self._working(), self._step.on
+        name, node = self._working(), self._step.subject
         world, one, place = self.world, self.world.clusters[name], PLACE[node]
         counted = node in world.living(name) - one.guests and len(one.at(place)) <= dict(one.named).get(place, 0)
         if world.replication == FAILS and counted:
-            if self._told["may_fail"]:
+            if self._arguments["may_fail"]:
                 return
             raise Stopped("REMOVE_INCOMPLETE")
         gone = {world.hosts[node].machine} if world.forgets else set[str]()
@@ -266,13 +272,13 @@ class Tasks:
         if world.replication == ADAPTS:
             left = left.naming(place, len(left.at(place)))
         self.world = world.with_cluster(name, left)._replace(service=world.service - {node})
-        data = {"version": self._told["version"], "platform_id": self._told["machine"]}
+        data = {"version": self._arguments["version"], "platform_id": self._arguments["machine"]}
         self._record({"kind": "removed", "data": data})
 
-    def _do_enrol(self) -> None:
+    def _do_record_members(self) -> None:
         name = self._working()
-        self._record({"kind": "observed_members", "subject": name, "data": self._told["observed"]})
-        if self._scene.log():
+        self._record({"kind": "observed_members", "subject": name, "data": self._arguments["observed"]})
+        if self._run.event_log():
             self._label(name, self._folded()["generations"], self._folded()["guests"])
 
     def _label(self, name: str, generations: Any = (), guests: Any = (), adopted: str = "") -> None:
@@ -288,12 +294,12 @@ class Tasks:
         self.world = self.world.with_cluster(name, labelled)
 
     # -- copies of the data -------------------------------------------------------------------------------------------
-    def _do_lower(self) -> None:
+    def _do_lower_copies(self) -> None:
         need(self.world.works(self._host().cluster), "the cluster does not work")
-        self._change_cluster(named=self._here().naming(str(self._step.what), self._step.copies).named)
+        self._change_cluster(named=self._here().naming(self._step.datacenter, self._step.copies).named)
 
-    def _do_replicate(self) -> None:
-        self._do_lower()
+    def _do_raise_copies(self) -> None:
+        self._do_lower_copies()
         node = {self._host().name}
         self._change_cluster(empty=self._here().empty - node, stale=self._here().stale | node)
 
@@ -305,9 +311,9 @@ class Tasks:
 
     # -- backups ------------------------------------------------------------------------------------------------------
     def _do_back_up(self) -> None:
-        self._back_up(self._working(), self._scene.production()["address"])
+        self._back_up(self._working(), self._run.production()["address"])
 
-    def _do_deliver(self) -> None:
+    def _do_enable_backups(self) -> None:
         need(self.world.works(self._host().cluster), "the cluster does not work")
         if f"config.yaml on {self._host().name}" in self.world.unset:
             raise Stopped("CONFIG_MISSING")
@@ -318,9 +324,9 @@ class Tasks:
         if not self.world.landing_up:
             # Clients are served by now, which a missing first backup must not hold up.
             raise Stopped("the first backup does not arrive")
-        self._back_up(self._host().cluster, self._told["address"] if self._told["writes_canary"] else "")
+        self._back_up(self._host().cluster, self._arguments["address"] if self._arguments["writes_canary"] else "")
 
-    def _do_salvage(self) -> None:
+    def _do_take_last_backup(self) -> None:
         """A failure does not end the run."""
         if not self.world.landing_up:
             return
@@ -330,7 +336,7 @@ class Tasks:
         self._back_up(self._working(), "")
         self.world = self.world.reading(sources)
         last = self.world.stores[self._store].backups[-1]
-        self.world = shipping.changed(self.world, self._store, last._replace(pinned=self._told["why"]))
+        self.world = shipping.changed(self.world, self._store, last._replace(pinned=self._arguments["why"]))
 
     def _do_ship(self) -> None:
         """The real step verifies, too. Here that is left to the next steps, so that a run can end in between."""
@@ -366,7 +372,7 @@ class Tasks:
 
     def _stored(self) -> Backup:
         store = self.world.stores[self._store]
-        backup = next((one for one in store.backups if one.name == self._told["what"]), None)
+        backup = next((one for one in store.backups if one.name == self._arguments["backup_id"]), None)
         if not store.takes or not backup:
             raise Impossible("the store cannot change the backup")
         return backup
@@ -374,10 +380,10 @@ class Tasks:
     # -- parts of several steps ---------------------------------------------------------------------------------------
     def _record(self, event: Data) -> None:
         """Append to the event log, unless the plan has said that there is none to write to."""
-        if event and self._scene.log():
+        if event and self._run.event_log():
             if not self.world.stores[self._store].takes:
                 raise Stopped("the event cannot be recorded")
-            subject = event.get("subject", self._told["node"])
+            subject = event.get("subject", self._arguments["node"])
             self.world = shipping.recorded(self.world, self._store, event["kind"], subject, event.get("data", {}))
 
     def _canary(self, address: str, wrote: bool = False, checked: bool = False) -> str:
@@ -393,15 +399,15 @@ class Tasks:
         return self.world.stores[self._store].log.folded
 
     def _production(self) -> str:
-        return str(self._scene.production()["described"].get("fingerprint") or self._folded()["accepted_fingerprint"])
+        return str(self._run.production()["described"].get("fingerprint") or self._folded()["accepted_fingerprint"])
 
     def _working(self) -> str:
         """Return the cluster that the step is about, which has to work."""
-        need(self.world.works(str(self._step.what)), "the cluster does not work")
-        return str(self._step.what)
+        need(self.world.works(self._step.cluster), "the cluster does not work")
+        return self._step.cluster
 
     def _host(self) -> Host:
-        name = self.world.inventory.get(self._told["host"], "")
+        name = self.world.inventory.get(self._arguments["host"], "")
         need(name and answers.reaches(self.world, "controller", name), "the host does not respond")
         return self.world.hosts[name]
 

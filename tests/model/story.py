@@ -18,55 +18,62 @@ from model.steps import Impossible, Stopped, Tasks
 from model.truths import untrue
 from model.world import BALANCER, PRODUCTION, STANDBY, World
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.acting import Scene
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_options import newest_number
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import GRAVE, after, plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_look import tries
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_options import (
+    newest_number,
+    prepared_after,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
+    BackupChoice,
+    Goal,
+    Observe,
+    Plan,
+    Refusal,
+    Step,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import after, plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Remedy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.run_facts import Given, Run
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, Site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal, Plan, Refusal, Step, Way
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
 
 #: What people accept with the name that they give when they call a recovery off, or start over
 ATTESTED = frozenset({"NOT_ATTESTED"})
 COMMANDS: dict[str, Goal] = {
     **{f"prepare {name}": Goal("prepare", name) for name in ("d1", "d2", "a1")},
-    "prepare d1 again": Goal("prepare", "d1", over=True),
+    "prepare d1 again": Goal("prepare", "d1", start_over=True),
     "rehearse d1": Goal("rehearse", "d1"),
     "test d1": Goal("test_node", "d1"),
     **{f"fail_over {name}": Goal("fail_over", name) for name in ("d1", "d2")},
     **{f"open {name}": Goal("open", name) for name in STANDBY},
-    **{f"start_over {name}": Goal("fail_over", name, accept=ATTESTED, over=True) for name in STANDBY},
+    **{f"start_over {name}": Goal("fail_over", name, accept=ATTESTED, start_over=True) for name in STANDBY},
     "expand s1 with d1": Goal("expand", "s1", "d1"),
     "expand d2 with d1": Goal("expand", "d2", "d1"),
     "move to a1,a2,a3": Goal("move", hosts=PRODUCTION),
-    "join at a1,a2,a3": Goal("move", hosts=PRODUCTION, opens=False, named=False),
-    "lead to a1,a2,a3": Goal("move", hosts=PRODUCTION, named=False),
-    **{f"replace a3 by {name}": Goal("replace", name, broken="a3") for name in STANDBY},
-    "move to a1,a2,d2": Goal("move", hosts=("a1", "a2", "d2"), lost=frozenset({"a3", "s1"})),
-    "lead to d1,d2,s1": Goal("move", hosts=STANDBY, named=False),
+    "join at a1,a2,a3": Goal("move", hosts=PRODUCTION, redirect_clients=False, accepted_by_person=False),
+    "lead to a1,a2,a3": Goal("move", hosts=PRODUCTION, accepted_by_person=False),
+    **{f"replace a3 by {name}": Goal("replace", name, broken_node="a3") for name in STANDBY},
+    "move to a1,a2,d2": Goal("move", hosts=("a1", "a2", "d2"), dead_nodes=frozenset({"a3", "s1"})),
+    "lead to d1,d2,s1": Goal("move", hosts=STANDBY, accepted_by_person=False),
     "move to d1,d2,s1": Goal("move", hosts=STANDBY),
     "move to a1,a2,a3,d2,s1": Goal("move", hosts=(*PRODUCTION, "d2", "s1")),
-    "open d1 before 2": Goal("open", "d1", before=2),
-    "fail_over d1 with backup 1": Goal("fail_over", "d1", only="1"),
+    "open d1 before 2": Goal("open", "d1", choice=BackupChoice(before_number=2)),
+    "fail_over d1 with backup 1": Goal("fail_over", "d1", choice=BackupChoice(content="1")),
     "abort d1": Goal("abort", "d1", accept=ATTESTED),
     "abort": Goal("abort", accept=ATTESTED),
-    **{do: Goal(do) for do in ("salvage", "ship", "prune", "status")},
+    "salvage": Goal("save_former"),
+    **{kind: Goal(kind) for kind in ("ship", "prune", "status")},
     **{f"declare {name}": Goal("declare", name) for name in ("a1", *STANDBY)},
 }
 #: More than any move needs, or all backups that there are to try
 MOST_STEPS = 80
-PEOPLE = {
-    "attested": "Ada",
-    "accepted": "Ada",
-    "fenced": {},
-    "production": [],
-    "at_home": False,
-    "home_commands": False,
-}
+GIVEN = Given(attested_by="Ada", accepted_by="Ada", has_api_key=True)
 #: Whether accepted reasons carry the date on which they were asked. If not, they go on in job templates.
 DATED = True
 
 
 class Outcome(NamedTuple):
-    """``result``: done, refused, failed or cut. ``why`` it failed, and the ``way`` on that the module names."""
+    """``result``: done, refused, failed or cut. ``why`` it failed, and the ``remedy`` that the module names."""
 
     world: World
     result: str
@@ -74,7 +81,7 @@ class Outcome(NamedTuple):
     refusals: tuple[Refusal, ...] = ()
     findings: tuple[Finding, ...] = ()
     why: str = ""
-    way: Way | None = None
+    remedy: Remedy | None = None
 
 
 class Command(NamedTuple):
@@ -108,25 +115,25 @@ def run(world: World, command: Command) -> Outcome:
     goal = goal._replace(accept=goal.accept | command.accept | (NONE if DATED else world.habit or NONE))
     if world.habit is not None and not command.accept <= world.habit:
         world = world._replace(habit=world.habit | command.accept)
-    if goal.only:
+    if goal.choice.content:
         # A story names a backup by its number, and a goal by its content.
         stored = observe(world, command.store).backups
-        goal = goal._replace(only=next((one.content for one in stored if str(one.number) == goal.only), "unknown"))
-    if goal.do == "prepare" and goal.over:
-        goal = goal._replace(since=newest_number(observe(world, command.store)))
+        content = next((one.content for one in stored if str(one.number) == goal.choice.content), "unknown")
+        goal = goal._replace(choice=BackupChoice(content=content))
+    if goal.kind == "prepare" and goal.start_over:
+        goal = goal._replace(prepared_after=newest_number(observe(world, command.store)))
     return _Run(world, goal, command).outcome()
 
 
 @lru_cache(maxsize=4096)
-def look(world: World, goal: Goal, store: str, tried: Tried) -> tuple[Site, Plan, Scene]:
+def look(world: World, goal: Goal, store: str, tried: Tried) -> tuple[Site, Plan, Run]:
     """Observe and plan, as module ``plan`` does."""
-    hosts, told, site = observation(world, store, tried)
-    if goal.do == "prune" and site.store:
+    hosts, reports, site = observation(world, store, tried)
+    if goal.kind == "prune" and site.store:
         # The strictest retention policy lets everything go that is not pinned.
-        expired = tuple(one._replace(expired=not one.last) for one in site.backups)
+        expired = tuple(one._replace(expired=not one.is_last) for one in site.backups)
         site = site._replace(store=site.store._replace(backups=expired))
-    log = told["ledger"].get(store, {})
-    return site, plan(goal, site), Scene(goal, site, hosts, told, log, {**PEOPLE, "store": store})
+    return site, plan(goal, site), Run(goal, site, hosts, reports, GIVEN._replace(store=store))
 
 
 def forget() -> None:
@@ -149,12 +156,12 @@ class _Run:
 
     def outcome(self) -> Outcome:
         ended = self._carry_out()
-        if self._goal.do in ("rehearse", "test_node") and self._goal.done and ended.result in ("refused", "failed"):
+        if self._goal.kind in ("rehearse", "test_node") and self._goal.done and ended.result in ("refused", "failed"):
             # Both clean up after a failure.
-            self._goal = self._goal._replace(proved=True)
+            self._goal = self._goal._replace(rehearsal_ended=True)
             self._carry_out()
         world, command = self._tasks.world, self._command
-        if self._goal.do == "fail_over":
+        if self._goal.kind == "fail_over":
             # Backups go on arriving during a restore. The redirection of clients asks about them.
             self._before = self._before._replace(stores=self._stores)
         if ended.result == "done" and not self._is_led_back:
@@ -166,15 +173,15 @@ class _Run:
     def _carry_out(self) -> Outcome:
         while len(self._goal.done) < MOST_STEPS:
             tried_before = self._tasks.tried.canaries
-            planned, scene = self._plan()
+            planned, facts = self._plan()
             if not planned.refusals and planned.steps and self._is_interrupted():
                 if not self._command.meanwhile:
                     return Outcome(self._tasks.world, "cut")
                 self._let_happen()
                 # Before a step that can do harm, the observation is fresh. For the others it may be a moment old.
-                if planned.steps[0].do in GRAVE:
+                if planned.steps[0].kind.observe_before is not Observe.NOTHING:
                     self._tasks.tried = self._tasks.tried._replace(canaries=tried_before)
-                    planned, scene = self._plan()
+                    planned, facts = self._plan()
             world = self._tasks.world
             if circle := [] if self._disturbed else list(circles(self._goal, planned, world)):
                 self._findings += circle
@@ -184,25 +191,24 @@ class _Run:
                 return Outcome(world, "refused", refusals=planned.refusals)
             if not planned.steps:
                 return Outcome(world, "done")
-            if failed := self._step(planned, scene):
+            if failed := self._step(planned, facts):
                 return failed
         self._findings.append(Finding("circle", "the run never ends"))
         return Outcome(self._tasks.world, "failed", why="a circle")
 
-    def _plan(self) -> tuple[Plan, Scene]:
+    def _plan(self) -> tuple[Plan, Run]:
         """Plan, try what later steps need, and plan again."""
         for _round in range(3):
-            site, planned, scene = look(self._tasks.world, self._goal, self._command.store, self._tasks.tried)
-            tries = scene.tries(planned, True, False)
-            if not tries:
+            site, planned, facts = look(self._tasks.world, self._goal, self._command.store, self._tasks.tried)
+            due = tries(facts, planned)
+            if not due:
                 break
-            for what in tries:
-                self._tasks.attempt(what, scene)
+            for what in due:
+                self._tasks.attempt(what, facts)
         else:
-            self._findings.append(Finding("circle", f"the run tries {', '.join(tries)} for ever"))
-        if not self._goal.since and any(one.do == "back_up" for one in planned.steps):
-            self._goal = self._goal._replace(since=newest_number(site))
-        return planned, scene
+            self._findings.append(Finding("circle", f"the run tries {', '.join(due)} for ever"))
+        self._goal = self._goal._replace(prepared_after=prepared_after(self._goal, planned, site))
+        return planned, facts
 
     def _is_interrupted(self) -> bool:
         return len(self._goal.done) == self._command.after and not self._disturbed
@@ -211,31 +217,31 @@ class _Run:
         told = tell(self._tasks.world, self._command.meanwhile)
         self._findings += told.outcome.findings if told.outcome else ()
         has_moved = told.world is not None and told.world.service != self._tasks.world.service
-        self._is_led_back = has_moved and BALANCER in self._before.traits and self._goal.did("redirect")
+        self._is_led_back = has_moved and BALANCER in self._before.traits and self._goal.did(REDIRECT)
         # What others did is not the fault of this run.
         self._before = self._tasks.world = told.world or self._tasks.world
         self._disturbed = True
 
-    def _step(self, planned: Plan, scene: Scene) -> Outcome | None:
+    def _step(self, planned: Plan, facts: Run) -> Outcome | None:
         """Carry out the first step, and judge what it did. Returns how the run ends if the step fails."""
         step, before, failed = planned.steps[0], self._tasks.world, None
         # What stays in a job template was not accepted by anybody today.
         today = COMMANDS[self._command.name].accept | self._command.accept
-        self._accepted |= {(one.harm, one.about) for one in planned.accepted if one.is_accepted(today)}
+        self._accepted |= {(one.risk, one.about) for one in planned.accepted if one.is_accepted(today)}
         try:
-            self._tasks.carry_out(self._goal, step, scene)
+            self._tasks.carry_out(self._goal, step, facts)
         except Stopped as error:
-            failed = Outcome(before, "failed", why=str(error), way=error.way)
+            failed = Outcome(before, "failed", why=str(error), remedy=error.remedy)
         except Impossible as error:
             failed = Outcome(before, "failed", why=str(error))
             if not self._disturbed and before.tells:
-                self._findings.append(Finding("surprise", f"nothing spoke against {step.do}, and {error}"))
+                self._findings.append(Finding("surprise", f"nothing spoke against {step.kind.name}, and {error}"))
                 self._findings += half_done(self._goal, self._before, self._tasks.world)
         world = self._tasks.world
         self._findings += harmful(self._goal, step, before, world, self._accepted)
-        is_whole = is_a_word(self._goal) or self._goal.wish.is_given
-        if step.do == "reset" and is_whole and not failed:
-            wiped = str(step.what)
+        is_whole = is_a_word(self._goal) or self._goal.choice.is_given
+        if step.kind.name == "reset" and is_whole and not failed:
+            wiped = step.cluster
             self._tasks.world = world.with_cluster(wiped, world.clusters[wiped]._replace(given_up=True))
         if not failed:
             self._goal = after(self._goal, step)

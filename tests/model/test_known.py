@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from typing import Any, NamedTuple
@@ -20,25 +21,46 @@ from model.world import BALANCER, SELF_SIGNED, STANDBY, World, beginning
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import (
     backups,
     copies,
-    goals,
-    observed,
     observed_backups,
     observed_service,
     planner,
-    rules,
     site,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals import GOALS
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import RULES, Rule
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Backup, Node, Site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import (
-    ANY,
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goal_facts import Sides
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals import (
+    member_goals,
+    move_goal,
+    recovery_goals,
+    standby_goals,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.goal_table import GOALS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
+    NO_LIMIT,
     Goal,
     Plan,
     Refusal,
+    Rule,
     Step,
-    Way,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Action, Remedy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import (
+    join_rules,
+    leave_rules,
+    service_rules,
+    store_rules,
+    wipe_rules,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Backup, Node, Site
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import RESET
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import (
+    AWAIT_QUORUM,
+    JOIN,
+    LOWER_COPIES,
+    RAISE_COPIES,
+    REMOVE,
+    REPAIR,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.step_table import STEP_KINDS
 
 #: Patches that bring an old rule back.
 Old = list[Any]
@@ -56,10 +78,16 @@ class Known(NamedTuple):
 # -- how the rules were -----------------------------------------------------------------------------------------------
 
 
+def with_rules(**by_step: tuple[Rule, ...]) -> Old:
+    """These steps had other rules."""
+    return [mock.patch.dict(vars(STEP_KINDS[name]), rules=rules) for name, rules in by_step.items()]
+
+
 def without(*gone: Rule) -> Old:
     """These rules did not exist."""
-    left = {step: tuple(one for one in those if one not in gone) for step, those in RULES.items()}
-    return [mock.patch.dict(RULES, left)]
+    return with_rules(
+        **{name: tuple(rule for rule in kind.rules if rule not in gone) for name, kind in STEP_KINDS.items()}
+    )
 
 
 def goal(**functions: Callable[[Goal, Site], Step | None]) -> Old:
@@ -69,34 +97,36 @@ def goal(**functions: Callable[[Goal, Site], Step | None]) -> Old:
 
 def instead(name: str, function: Any, *modules: Any) -> Old:
     """A function or a constant was different."""
-    every = modules or (backups, goals, planner, rules, story)
-    return [mock.patch.object(module, name, function) for module in every if hasattr(module, name)]
+    of_planner = [module for path, module in sys.modules.items() if "._plan." in path]
+    having = [module for module in modules or (*of_planner, story) if hasattr(module, name)]
+    assert having, name
+    return [mock.patch.object(module, name, function) for module in having]
 
 
 def only_joined(goal: Goal, hosts: list[str], cluster: Any, site: Site) -> Step | None:
     """A new member did not get its copies of the data."""
-    return next(filter(None, (goals._member(host, cluster, site) for host in hosts)), None)
+    return next(filter(None, (member_goals.to_be_member(host, cluster, site) for host in hosts)), None)
 
 
 def hard(rule: Rule) -> Old:
-    """Nobody could accept the reason."""
+    """Nobody could accept this reason against a wipe."""
 
     def refuses(goal: Goal, step: Step, site: Site) -> Iterator[Refusal]:
-        yield from (one._replace(harm="") for one in rule(goal, step, site))
+        yield from (one._replace(risk=None) for one in rule(goal, step, site))
 
-    return [mock.patch.dict(RULES, {k: tuple(refuses if one is rule else one for one in v) for k, v in RULES.items()})]
+    return with_rules(reset=tuple(refuses if other is rule else other for other in RESET.rules))
 
 
 def never_connected(goal: Goal, site: Site) -> Step | None:
-    step = goals.open_service(goal, site)
-    if step and step.do == "connect":
+    step = recovery_goals.open_service(goal, site)
+    if step and step.kind.name == "lift_isolation":
         nodes = {name: node._replace(isolated=False) for name, node in site.nodes.items()}
-        return goals.open_service(goal, site._replace(nodes=nodes))
+        return recovery_goals.open_service(goal, site._replace(nodes=nodes))
     return step
 
 
 def abort_the_named_host_only(goal: Goal, site: Site) -> Step | None:
-    return goals.abort(goal, site._replace(nodes={"d1": site.nodes["d1"]}))
+    return recovery_goals.abort(goal, site._replace(nodes={"d1": site.nodes["d1"]}))
 
 
 def looked_at_the_next_step_only(goal: Goal, site: Site) -> Plan:
@@ -106,7 +136,7 @@ def looked_at_the_next_step_only(goal: Goal, site: Site) -> Plan:
 
 def production_of_the_inventory(goal: Goal, site: Site) -> Step | None:
     there = site.clusters.get("c1")
-    return None if there and there.works else Step("wait", what="c1")
+    return None if there and there.has_quorum else Step(AWAIT_QUORUM, cluster="c1")
 
 
 def production_of_the_log(goal: Goal, site: Site) -> Step | None:
@@ -114,14 +144,14 @@ def production_of_the_log(goal: Goal, site: Site) -> Step | None:
 
 
 def member_by_the_inventory(goal: Goal, step: Step, site: Site) -> Iterator[Refusal]:
-    if goal.do == "prepare" and goal.host.startswith("a"):
-        yield Refusal("HOST_IN_BOTH_GROUPS", goal.host, "it is in dsm_nodes", Way("wait"))
+    if goal.kind == "prepare" and goal.host.startswith("a"):
+        yield Refusal("HOST_IN_BOTH_GROUPS", goal.host, "it is in dsm_nodes", Remedy(Action.WAIT))
 
 
 def no_other_member_down(goal: Goal, step: Step, site: Site) -> Iterator[Refusal]:
-    cluster = site.clusters[str(step.what)]
-    if cluster.members - cluster.up - {step.on}:
-        yield Refusal("OTHER_NODE_DOWN", step.on, "another member is down", Way("wait"))
+    cluster = site.clusters[step.cluster]
+    if cluster.members - cluster.up - {step.subject}:
+        yield Refusal("OTHER_NODE_DOWN", step.subject, "another member is down", Remedy(Action.WAIT))
 
 
 def newest_by_arrival(site: Site) -> list[Backup]:
@@ -129,15 +159,15 @@ def newest_by_arrival(site: Site) -> list[Backup]:
 
 
 def only_verified(backup: Backup, node: Node) -> bool:
-    return backup.release == node.release and not node.seat.among(backup.failed) and backup.whole is True
+    return backup.release == node.release and not node.seal_target.is_in(backup.failed_on) and backup.verified is True
 
 
 def any_release(stored: Any, node: Node, cluster: str) -> Backup | None:
-    return next((one for one in stored if any(seat.machine == node.machine for seat in one.sealed)), None)
+    return next((one for one in stored if any(seat.machine == node.machine for seat in one.sealed_for)), None)
 
 
-def only_golden(site: Site, node: Node, before: int = ANY) -> Backup | None:
-    return next((one for one in backups.newest_first(site) if node.seat in one.sealed), None)
+def only_golden(site: Site, node: Node, before: int = NO_LIMIT) -> Backup | None:
+    return next((one for one in backups.newest_first(site) if node.seal_target in one.sealed_for), None)
 
 
 def every_copy_is_new(catalogue: Any) -> list[Any]:
@@ -155,12 +185,14 @@ def rotated_for_ever(cluster: str, moment: Any, log: Any, rotated: Any) -> int:
 
 def everything_is_proved(goal: Goal, site: Site) -> Step | None:
     node = site.nodes[goal.host]
-    return goals.rehearse(goal._replace(proved=not node.cluster and backups.best(site, node) is not None), site)
+    return standby_goals.rehearse(
+        goal._replace(rehearsal_ended=not node.cluster and backups.best(site, node) is not None), site
+    )
 
 
 def never_adopted(host: str, cluster: site.Cluster, site: Site) -> Step | None:
     step = member(host, cluster, site)
-    return None if step and step.do == "adopt" else step
+    return None if step and step.kind.name == "keep_member" else step
 
 
 def labelled(whose: Callable[[Site], str]) -> Old:
@@ -182,19 +214,19 @@ def of_the_first_that_answers(site: Site) -> str:
 
 
 def delivers_if_a_backup_exists(goal: Goal, site: Site) -> Step | None:
-    step = goals.open_service(goal, site)
+    step = recovery_goals.open_service(goal, site)
     mine = [one for one in site.backups if one.cluster == site.nodes[goal.host].cluster]
-    return None if step and step.do == "deliver" and mine else step
+    return None if step and step.kind.name == "enable_backups" and mine else step
 
 
 def recorded_once_is_there(goal: Goal, site: Site) -> Step | None:
     """A host on which a cluster was accepted counted as production for ever."""
     accepted = site.store.accepted if site.store else ()
-    return None if any(one.generation > 1 for one in accepted) else goals.fail_over(goal, site)
+    return None if any(one.generation > 1 for one in accepted) else recovery_goals.fail_over(goal, site)
 
 
 def all_standby_hosts_respond(goal: Goal, site: Site) -> list[Refusal]:
-    return [Refusal("NODE_UNREADABLE", one, "no response", Way("wait")) for one in site.silent & set(STANDBY)]
+    return [Refusal("NODE_UNREADABLE", one, "no response", Remedy(Action.WAIT)) for one in site.silent & set(STANDBY)]
 
 
 def never(*_unused: object, **_more: object) -> None:
@@ -203,30 +235,34 @@ def never(*_unused: object, **_more: object) -> None:
 
 def wiped_unless_it_works(goal: Goal, site: Site) -> Step | None:
     """A reset was what remained when a cluster did not work."""
-    here = site.on(goal.host)
-    return Step("reset", goal.host, here.name) if here and not here.works else goals.fail_over(goal, site)
+    here = site.cluster_on(goal.host)
+    return (
+        Step(RESET, goal.host, cluster=here.name)
+        if here and not here.has_quorum
+        else recovery_goals.fail_over(goal, site)
+    )
 
 
 def balancer_is_production(self: observed_service.ServiceName, site: Site, redirected: frozenset[str]) -> Site:
     """Whatever accepted connections under the service name counted as the nodes of production."""
-    return added_to(self, site, redirected)._replace(heard=site.production().members)
+    return added_to(self, site, redirected)._replace(api_responds=site.production().members)
 
 
 def guests_are_disposable(here: site.Cluster, node: Node, site: Site) -> bool:
-    return (not here.works and node.name in here.guests) or is_disposable(here, node, site)
+    return (not here.has_quorum and node.name in here.guests) or is_disposable(here, node, site)
 
 
 def repaired_once(goal: Goal, cluster: site.Cluster) -> Step | None:
-    return None if goal.did("repair", "join", "replicate") else Step("repair", what=cluster.name)
+    return None if goal.did(REPAIR, since=(JOIN, RAISE_COPIES)) else Step(REPAIR, cluster=cluster.name)
 
 
 def lacks_by_the_settings(self: copies.Copies, node: str) -> bool:
     """As the percentage of ``nodetool status`` does, which is computed from the numbers in the keyspace."""
-    return any(not one.named.get(self.places[node]) for one in self.keyspaces)
+    return any(not one.named.get(self.datacenters[node]) for one in self.keyspaces)
 
 
-shipped, member = shipping.shipped, goals._member
-added_to, is_disposable = observed_service.ServiceName.added_to, rules._is_disposable
+shipped, member = shipping.shipped, member_goals.to_be_member
+added_to, is_disposable = observed_service.ServiceName.added_to, wipe_rules._is_disposable
 
 # -- the cases --------------------------------------------------------------------------------------------------------
 
@@ -243,13 +279,13 @@ KNOWN = (
     Known(
         "an old inventory wipes a production node",
         "a3 dies; replace a3 by d1; prepare d1",
-        [mock.patch.dict(RULES, reset=(), remove=())],
+        with_rules(reset=(), remove=()),
     ),
     Known(
         "another backup was requested, and nothing is done",
         f"prepare d1; {SAVED}; power lost at A; fail_over d1; "
         "fail_over d1 with backup 1 accepting OTHER_BACKUP_RESTORED:d1",
-        instead("is_unwanted", lambda *_unused: False),
+        instead("has_another_backup", lambda *_unused: False),
         "done",
     ),
     Known("an accepted cluster stays isolated", f"prepare d1; {LOST}", goal(open=never_connected), "done"),
@@ -263,12 +299,12 @@ KNOWN = (
         "the cancellation wipes what the service name leads to",
         "prepare d1; power lost at A; fail_over d1; expand s1 with d1; clients led to s1; power back at A; "
         "abort accepting NOT_ATTESTED:s1",
-        without(rules.serves_nobody),
+        without(wipe_rules.serves_nobody),
     ),
     Known(
         "one dead spare node stops the growth",
         f"prepare d1; d2 dies; {LOST}; expand s1 with d1",
-        instead("_before", all_standby_hosts_respond),
+        instead("against_the_goal", all_standby_hosts_respond),
         "done",
     ),
     Known(
@@ -285,23 +321,23 @@ KNOWN = (
     Known(
         "a DR node has the address of a production node",
         "prepare d1; d2 has the address of a3; prepare d2",
-        [mock.patch.dict(RULES, reset=(member_by_the_inventory,), remove=())],
+        with_rules(reset=(member_by_the_inventory,), remove=()),
     ),
     Known(
         "the second failover takes clients from the first",
         f"{BOTH}; {LOST}; write; open d2",
-        [mock.patch.dict(RULES, accept=(), redirect=())],
+        with_rules(accept=(), redirect=()),
     ),
     Known(
         "the newest backup is given up unread",
         "prepare d1; write; backup of a1; ship cut after 1; power lost at A; fail_over d1",
-        instead("untried", only_verified),
+        instead("is_worth_a_try", only_verified),
         "done",
     ),
     Known(
         "two of five are lost, and cannot be replaced",
         "move to a1,a2,a3,d2,s1; a3 dies; s1 dies; move to a1,a2,d2",
-        [mock.patch.dict(RULES, remove=(*RULES["remove"], no_other_member_down))],
+        with_rules(remove=(*REMOVE.rules, no_other_member_down)),
         "done",
     ),
     Known(
@@ -320,12 +356,12 @@ KNOWN = (
     Known(
         "the last living node of production is wiped",
         "prepare d1; replace a3 by d1; write; A burns; fail_over d1",
-        without(rules.a_person_allows_it),
+        without(wipe_rules.a_person_allows_it),
     ),
     Known(
         "the hosts of a former production can never be used again",
         f"prepare d1; {LOST}; power back at A; prepare a1 accepting RETIRED_MEMBER:a1",
-        hard(rules.a_person_allows_it),
+        hard(wipe_rules.a_person_allows_it),
         "done",
     ),
     Known(
@@ -337,7 +373,7 @@ KNOWN = (
     Known(
         "a DR node joins while a production node is down",
         "a3 dies; prepare d1",
-        without(rules.all_members_up, rules.copies_stay),
+        without(join_rules.all_members_up, leave_rules.copies_stay),
     ),
     Known(
         "copies push out the history",
@@ -366,25 +402,25 @@ KNOWN = (
     Known(
         "after a rotation of the master key, retention leaves only what does not open",
         f"prepare d1; {SAVED}; key rotated; backup of a1; ship; prune",
-        instead("era_of", lambda *_unused: 0, observed, observed_backups),
+        instead("key_rotations_at", lambda *_unused: 0),
         "done",
     ),
     Known(
         "production is declared home again, and the DR node stays blocked",
         f"prepare d1; {LOST}; power back at A; clients led to a1; declare a1; prepare d1 accepting RETIRED_MEMBER:d1",
-        hard(rules.a_person_allows_it),
+        hard(wipe_rules.a_person_allows_it),
         "done",
     ),
     Known(
         "the last node of a recovery is wiped, because the event log does not have it",
         "prepare d1; prepare d2; power lost at A; open d1 accepting IS_IT_OFF:c1; write; expand d2 with d1; d1 burns; "
         "fail_over d2",
-        without(rules.a_person_allows_it),
+        without(wipe_rules.a_person_allows_it),
     ),
     Known(
         "a node that became a member by a replacement is wiped",
         "prepare d2 cut after 2; a3 dies; replace a3 by d2; prepare d2",
-        instead("_member", never_adopted),
+        instead("to_be_member", never_adopted),
     ),
     Known(
         "a rehearsal that proved nothing is green",
@@ -408,24 +444,24 @@ KNOWN = (
     Known(
         "an old copy of the store takes clients to older data",
         f"{BOTH}; store copied; {LOST}; write; open d2 using copy accepting IS_IT_OFF:c1",
-        [mock.patch.dict(RULES, accept=(), redirect=(), restore=())],
+        with_rules(accept=(), redirect=(), restore=()),
     ),
     Known(
         "the disk of the store is not mounted, and shipping is green",
         "prepare d1; store not mounted; ship",
-        without(rules.store_is_current),
+        without(store_rules.store_can_record_members),
     ),
     Known(
         "a rotation of the lost production hides the new backups",
         f"{BOTH}; key rotated; backup of a1; ship; {LOST}; write; backup of d1; ship; d1 burns; "
         "open d2 accepting IS_IT_OFF:c2",
-        instead("era_of", rotated_for_ever, observed, observed_backups),
+        instead("key_rotations_at", rotated_for_ever),
         "done",
     ),
     Known(
         "an old host is wiped while clients use it",
         f"prepare d1; {LOST}; power back at A; clients led to a1; prepare a1 accepting RETIRED_MEMBER:a1",
-        [mock.patch.dict(RULES, reset=(), remove=()), *instead("RELY_ON_PRODUCTION", frozenset())],
+        [*with_rules(reset=(), remove=()), *instead("RELY_ON_PRODUCTION", frozenset())],
     ),
     Known(
         "an accepted reason stays in the job template",
@@ -441,12 +477,12 @@ KNOWN = (
     Known(
         "a DR node without config.yaml is isolated, and then the run stops",
         "prepare d1; d1 has no config.yaml; power lost at A; fail_over d1",
-        instead("is_set_up", lambda *_unused: ()) + instead("_configured", never),
+        instead("is_set_up", lambda *_unused: ()) + instead("to_have_config", never),
     ),
     Known(
         "the old production is declared while clients use the new one",
         f"prepare d1; {LOST}; power back at A; declare a1",
-        without(rules.declared_is_used, rules.nobody_else_serves),
+        without(service_rules.declared_is_used, service_rules.nobody_else_serves),
     ),
     Known(
         "the second disaster restores nothing, because production was there before",
@@ -454,7 +490,11 @@ KNOWN = (
         goal(fail_over=recorded_once_is_there),
         "done",
     ),
-    Known("silence counts as off", "prepare d1; controller cut off from A; open d1", without(rules.nobody_else_serves)),
+    Known(
+        "silence counts as off",
+        "prepare d1; controller cut off from A; open d1",
+        without(service_rules.nobody_else_serves),
+    ),
     Known(
         "retention deletes the last backup that a DR node can open",
         f"prepare d1; production upgraded; {SAVED}; prune",
@@ -465,28 +505,28 @@ KNOWN = (
         "the next failover brings the corrupted data back",
         f"{BOTH}; {SAVED}; power lost at A; open d1 before 2 accepting IS_IT_OFF:c1; d1 burns; "
         "open d2 accepting IS_IT_OFF:c2",
-        without(rules.has_present_data),
+        without(service_rules.has_present_data),
     ),
     Known(
         "a cancelled recovery has the last copy of what production was restored without",
         f"prepare d1; prepare d2; {SAVED}; power lost at A; fail_over d2; newest backup damaged; "
         "open d1 before 2 accepting IS_IT_OFF:c1,NEWER_RECOVERY:d2; A burns; abort",
-        without(rules.a_person_allows_it),
+        without(wipe_rules.a_person_allows_it),
     ),
     Known(
         "production was upgraded, and the DR node is not prepared again",
         "prepare d1; production upgraded; prepare d1",
-        instead("unprepared", any_golden_backup),
+        instead("why_unprepared", any_golden_backup),
     ),
     Known(
         "clients are led past a newer recovery",
         f"prepare d1; key rotated; prepare d2; {SAVED}; fail_over d2; {LOST}",
-        without(rules.no_recovery_is_newer),
+        without(service_rules.no_recovery_is_newer),
     ),
     Known(
         "clients are led to a recovery while the store has a newer backup, and is silent",
         f"prepare d1; fail_over d1; {SAVED}; store dies; power lost at A; open d1 accepting IS_IT_OFF:unknown",
-        without(rules.no_backup_is_newer),
+        without(service_rules.no_backup_is_newer),
     ),
     Known(
         "nodes have joined, and hold nothing",
@@ -503,44 +543,46 @@ KNOWN = (
     Known(
         "the copies came from a node that missed writes",
         f"{LEFT_AS_IT_IS}; {AWAY}",
-        instead("_repaired", never),
+        instead("to_repair", never),
         "done",
     ),
     Known(
         "another run adds a node after the repair",
         "this DSM removes no node with a copy; prepare d1; move to a1,a2,d2 after 5: move to a1,a2,a3,d2,s1",
-        instead("_repaired", repaired_once),
+        instead("to_repair", repaired_once),
         "done",
     ),
-    Known("the keyspace names a site that is gone", f"{LEFT_AS_IT_IS}; {AWAY}", instead("_lowered", never), "done"),
+    Known(
+        "the keyspace names a site that is gone", f"{LEFT_AS_IT_IS}; {AWAY}", instead("to_lower_copies", never), "done"
+    ),
     Known(
         "a node leaves although the keyspace needs its copy",
         f"{LEFT_AS_IT_IS}; {AWAY} cut after 1; copies named by hand; replace a3 by d1",
-        [*without(rules.copies_stay, rules.new_site_has_the_data), *instead("_grown", only_joined)],
+        [*without(leave_rules.copies_stay, service_rules.new_site_has_the_data), *instead("to_grow", only_joined)],
         "done",
     ),
     Known(
         "the database lets no node leave while its copy counts",
         f"this DSM removes no node with a copy; prepare d1; {AWAY}",
-        instead("_leaves", lambda goal, leaving, cluster, site: Step("remove", max(leaving), cluster.name)),
+        instead("to_release_copy", never),
         "done",
     ),
     Known(
         "both sites stay equal because the store is down",
         f"prepare d1; {AWAY} cut after 7; store dies; lead to d1,d2,s1",
-        instead("is_tied", never, planner),
+        instead("sides", lambda *_unused: Sides(), planner),
         "done",
     ),
     Known(
         "nodes leave that open no backup",
         f"prepare d1; production upgraded; upgrade d1; upgrade d2; upgrade s1; {AWAY}",
-        instead("_secured", never),
+        instead("_secure", never, move_goal._Move),
         "done",
     ),
     Known(
         "the first DR node at home wipes the majority of the former production without its last backup",
         f"prepare d1; write; {LOST}; power back at A; a3 dies; prepare a1 accepting RETIRED_MEMBER:a1; salvage",
-        [*without(rules.last_writes_are_saved), *instead("is_former_member", lambda *_unused: False)],
+        [*without(wipe_rules.last_writes_are_saved), *instead("is_former_member", lambda *_unused: False)],
         "done",
     ),
     Known(
@@ -552,7 +594,7 @@ KNOWN = (
     Known(
         "a recovery whose database restarts is wiped",
         "prepare d1; power lost at A; fail_over d1; database of d1 restarts; fail_over d1",
-        goal(fail_over=wiped_unless_it_works) + without(rules.a_person_allows_it),
+        goal(fail_over=wiped_unless_it_works) + without(wipe_rules.a_person_allows_it),
         "done",
     ),
     Known(
@@ -575,8 +617,10 @@ def test_nodes_get_their_copies_also_after_those_of_the_other_site_were_lowered(
     now = beginning()
     for text in f"{LEFT_AS_IT_IS}; {AWAY} cut after 1".split("; "):
         now = tell(now, text).world or now
-    lowered = story.COMMANDS[AWAY]._replace(done=(Step("lower", "d1", "A", 2),))
-    assert goals.move(lowered, observation(now, "store", Tried(copies=True)).site) == Step("replicate", "d1", "B", 1)
+    lowered = story.COMMANDS[AWAY]._replace(done=(Step(LOWER_COPIES, "d1", datacenter="A", copies=2),))
+    assert move_goal.move(lowered, observation(now, "store", Tried(copies=True)).site) == Step(
+        RAISE_COPIES, node="d1", datacenter="B", copies=1
+    )
 
 
 def wrong(known: Known) -> list[str]:

@@ -11,17 +11,17 @@ from model.answers import observe
 from model.harm import Finding
 from model.world import BALANCER, Backup, Host, World
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import RELY_ON_PRODUCTION
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.goal_rules import RELY_ON_PRODUCTION
 
 Accept = frozenset[str]
 
 
 def untrue(goal: Goal, before: World, after: World, store: str, accept: Accept) -> Iterator[Finding]:
     """Say what is not true although a run ended well."""
-    if goal.do in RELY_ON_PRODUCTION and is_led_unseen(before, store):
+    if goal.kind in RELY_ON_PRODUCTION and is_led_unseen(before, store):
         return
-    sentence = TRUTHS[goal.do](goal, before, after, store, accept)
+    sentence = TRUTHS[goal.kind](goal, before, after, store, accept)
     if sentence:
         yield Finding("green", sentence)
 
@@ -51,7 +51,7 @@ def _prepared(goal: Goal, before: World, after: World, store: str, accept: Accep
     if not backups:
         return "the host opens no backup of the cluster that clients use"
     one = after.clusters[production]
-    opens = one.release == host.release and (host.seat, one.key) in one.copies
+    opens = one.release == host.release and (host.seal_target, one.key) in one.copies
     known = production in observe(after, store).clusters and not after.forgets
     return "" if opens or not known else "the host does not open the next backup of the cluster that clients use"
 
@@ -61,26 +61,29 @@ def _recovered(goal: Goal, before: World, after: World, store: str, accept: Acce
     if not after.works(host.cluster):
         return "the cluster on the host does not work"
     here = after.clusters[host.cluster]
-    if goal.do == "open" and after.used() != host.cluster:
+    if goal.kind == "open" and after.used() != host.cluster:
         return "clients are led elsewhere"
     # The run says that no backups are made while the store takes nothing, or its disk is not mounted.
     can_deliver = after.stores[store].takes and not after.stores[store].disk
-    if goal.do == "open" and can_deliver and not here.delivers:
+    if goal.kind == "open" and can_deliver and not here.delivers:
         return "it makes no backups"
     restored = next((one for one in after.stores[store].backups if one.content == here.restored), None)
     if restored is None or not after.stores[store].up:
         return ""  # Nobody can compare its backup with the others, and the plan says so.
-    if restored.number >= goal.before or goal.only not in ("", json.loads(restored.manifest)["digest"]):
+    if restored.number >= goal.choice.before_number or goal.choice.content not in (
+        "",
+        json.loads(restored.manifest)["digest"],
+    ):
         return "it has another backup than people asked for"
     was_production = host.cluster in before.clusters and before.clusters[host.cluster].generation
     # What was chosen stays chosen, and so does what clients use or a person has accepted.
-    if goal.only or host.note.get("chosen") or before.used() == host.cluster or was_production:
+    if goal.choice.content or host.note.get("chosen") or before.used() == host.cluster or was_production:
         return ""
     codes = {one.partition(":")[0] for one in accept}
     if "NEWER_BACKUP" not in codes and (newer := _newer(goal, host, before, after, store)):
         return f"it has {sorted(here.data)}, and a backup has {sorted(newer.data)}"
     is_asked = "REPLACED_DATA" in codes or "IS_IT_OFF:unknown" in accept
-    if goal.do == "open" and here.data & before.given_up and not is_asked:
+    if goal.kind == "open" and here.data & before.given_up and not is_asked:
         return f"people gave up {sorted(here.data & before.given_up)}, and clients get it again"
     return ""
 
@@ -89,12 +92,14 @@ def _newer(goal: Goal, host: Host, before: World, after: World, store: str) -> B
     """Return a backup in the store with more writes than a recovery has, which its host should have got."""
     known, data = observe(after, store).backups, after.clusters[host.cluster].data
     # After one that did not open, those come first that surely do.
-    tried = any(host.seat.among(one.failed) for one in known) or any(one.spoiled for one in after.clusters.values())
-    sure = {one.number for one in known if host.seat.among(one.sealed | one.opened)}
+    tried = any(host.seal_target.is_in(one.failed_on) for one in known) or any(
+        one.spoiled for one in after.clusters.values()
+    )
+    sure = {one.number for one in known if host.seal_target.is_in(one.sealed_for | one.opened_on)}
     found = (
         one
         for one in reversed(before.stores[store].backups)
-        if one.opens_on(host) and one.data - before.given_up > data and one.number < goal.before
+        if one.opens_on(host) and one.data - before.given_up > data and one.number < goal.choice.before_number
     )
     return next((one for one in found if not tried or one.number in sure), None)
 
@@ -107,7 +112,7 @@ def _expanded(goal: Goal, before: World, after: World, store: str, accept: Accep
 
 def _replaced(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
     new, one = after.inventory[goal.host], after.clusters.get(after.used())
-    if not one or new not in one.members - one.guests or goal.broken in one.members - {new}:
+    if not one or new not in one.members - one.guests or goal.broken_node in one.members - {new}:
         return "clients do not use a cluster with the new node in place of the broken one"
     return f"{new} is still isolated" if after.hosts[new].isolated else ""
 
@@ -120,18 +125,22 @@ def _moved(goal: Goal, before: World, after: World, store: str, accept: Accept) 
     # A member keeps its name, even if the inventory has another address for it.
     wanted = {name if name in old.members else after.inventory.get(name, name) for name in goal.hosts}
     staying, leaving = one.members & wanted, one.members - wanted
-    if not goal.opens:
+    if not goal.redirect_clients:
         tied = len(staying) == len(leaving) and one.members - old.members
         return "both sites are equal" if tied else "clients have moved" if after.service - before.service else ""
-    if staying != wanted or not after.service <= wanted or len(leaving) >= (1 if goal.named else len(staying)):
+    if (
+        staying != wanted
+        or not after.service <= wanted
+        or len(leaving) >= (1 if goal.accepted_by_person else len(staying))
+    ):
         return "clients do not use a cluster with these members"
     if isolated := [name for name in after.living(used) if after.hosts[name].isolated]:
         return f"{', '.join(isolated)} is still isolated"
-    if goal.named and any(count > len(one.at(place)) for place, count in one.named):
+    if goal.accepted_by_person and any(count > len(one.at(place)) for place, count in one.named):
         return "the keyspace counts on nodes that have left"
     seen = {node.name for node in observe(after).nodes.values()}
     # A run that finds both sites equal waits for no backup.
-    hurried = len(old.members & wanted) >= len(old.members - wanted - goal.lost) - 1
+    hurried = len(old.members & wanted) >= len(old.members - wanted - goal.dead_nodes) - 1
     for host in (after.hosts[name] for name in seen & before.living(used) - one.members):
         if host.cluster or not (hurried or any(backup.opens_on(host) for backup in after.stores[store].backups)):
             return f"{host.name} has left, and is no prepared DR node"
@@ -184,9 +193,9 @@ def _tested(goal: Goal, before: World, after: World, store: str, accept: Accept)
 def _pruned(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
     """Retention keeps the newest backup, and for each host one that it opens."""
     old, new = before.stores[store].backups, after.stores[store].backups
-    known = frozenset[object]().union(*(one.copies for one in observe(before, store).backups))
+    known = frozenset[object]().union(*(one.may_open_on for one in observe(before, store).backups))
     for name, host in after.hosts.items():
-        if host.seat not in known:
+        if host.seal_target not in known:
             continue
         lost = max((one.data - before.given_up for one in old if one.opens_on(host)), key=len, default=frozenset[int]())
         if not any(one.data >= lost for one in new if one.opens_on(host)) and any(one.opens_on(host) for one in old):
@@ -222,7 +231,7 @@ TRUTHS: dict[str, Callable[[Goal, World, World, str, Accept], str]] = {
     "move": _moved,
     "replace": _replaced,
     "abort": _aborted,
-    "salvage": _salvaged,
+    "save_former": _salvaged,
     "ship": _shipped,
     "rehearse": _rehearsed,
     "test_node": _tested,

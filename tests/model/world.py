@@ -15,7 +15,7 @@ from typing import Any, NamedTuple, TypeVar
 from model.log import Log
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, Seat
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, SealTarget
 
 PRODUCTION, STANDBY = ("a1", "a2", "a3"), ("d1", "d2", "s1")
 #: The data centre of each host
@@ -34,7 +34,7 @@ REDIRECTING, OPENED = "redirecting", "opened"
 #: The beginning of each story, in seconds since 1970
 EPOCH = 1_800_000_000
 Writes = frozenset[int]
-Copies = frozenset[tuple[Seat, int]]
+Copies = frozenset[tuple[SealTarget, int]]
 Value = TypeVar("Value")
 
 
@@ -75,12 +75,12 @@ class Host(NamedTuple):
         return f"{self.name}, new" if self.exchanged else self.name
 
     @property
-    def seat(self) -> Seat:
-        return Seat(self.machine, self.release)
+    def seal_target(self) -> SealTarget:
+        return SealTarget(self.machine, self.release)
 
 
 class Cluster(NamedTuple):
-    """``copies``: the sealed copies of master keys in its database, each for a seat and a key."""
+    """``copies``: the sealed copies of master keys in its database, each for a machine, a release and a key."""
 
     members: frozenset[str]
     guests: frozenset[str] = NONE
@@ -130,7 +130,7 @@ class Backup(NamedTuple):
     pinned: str = ""  # why
 
     def opens_on(self, host: Host) -> bool:
-        return not self.damaged and self.release == host.release and (host.seat, self.key) in self.copies
+        return not self.damaged and self.release == host.release and (host.seal_target, self.key) in self.copies
 
 
 class Store(NamedTuple):
@@ -246,7 +246,7 @@ class World(NamedTuple):
 def beginning() -> World:
     """The first day: three nodes serve clients, three empty hosts are out of region, and the store is new."""
     hosts = Table({name: Host(name, cluster="c1") for name in PRODUCTION}) | {name: Host(name) for name in STANDBY}
-    copies = frozenset((hosts[name].seat, 1) for name in PRODUCTION)
+    copies = frozenset((hosts[name].seal_target, 1) for name in PRODUCTION)
     cluster = Cluster(frozenset(PRODUCTION), copies=copies, delivers=True).naming("A", 3)
     return World(hosts, Table(c1=cluster), Table(store=Store()), cluster.members, Table({name: name for name in hosts}))
 

@@ -10,12 +10,10 @@ from typing import NamedTuple
 import pytest
 from playbook_site import NODES, Planned, Site
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Plan
-
 PRODUCTION = frozenset(NODES)
 GOALS = ("prepare", "fail_over", "open")
 #: Steps of a failover whose clients are redirected
-RESTORE, REDIRECT = "isolate create restore prove", "connect redirect"
+RESTORE, REDIRECT = "isolate create restore check_keys", "lift_isolation redirect"
 
 
 class State(NamedTuple):
@@ -45,10 +43,10 @@ STATES = {
         nothing,
         PRODUCTION,
         NONE,
-        ("enrol visit back_up ship verify remove reset", *["restore! NO_BACKUP"] * 2),
+        ("record_members join_as_guest back_up ship verify remove reset", *["restore! NO_BACKUP"] * 2),
     ),
     "prepared": State(
-        "prepared", nothing, PRODUCTION, NONE, ("", RESTORE, f"{RESTORE} connect redirect! IS_IT_OFF NOT_FENCED")
+        "prepared", nothing, PRODUCTION, NONE, ("", RESTORE, f"{RESTORE} lift_isolation redirect! IS_IT_OFF NOT_FENCED")
     ),
     "preparation cut off": State(
         "site", cut_off, PRODUCTION, NONE, ("remove reset", *["reset! NODE_IN_PRODUCTION NODE_SERVES"] * 2)
@@ -68,16 +66,16 @@ STATES = {
         Site.bring_production_back,
         PRODUCTION,
         DR1,
-        ("reset! NODE_HOLDS_RECOVERY", "", "connect redirect! IS_IT_OFF NOT_FENCED"),
+        ("reset! NODE_HOLDS_RECOVERY", "", "lift_isolation redirect! IS_IT_OFF NOT_FENCED"),
     ),
 }
 #: Others are between these, and their facts are tested with the same results in ``tests/unit/plan``.
 ALWAYS = ("fresh", "production lost", "recovered", "accepted")
 
 
-def told(plan: Plan) -> str:
+def told(names: list[str], refused: list[str]) -> str:
     """Return the steps of a plan, and after an exclamation mark the codes of its refusals."""
-    steps, codes = " ".join(one.do for one in plan.steps), " ".join(sorted(one.code for one in plan.refusals))
+    steps, codes = " ".join(names), " ".join(sorted(refused))
     return f"{steps}! {codes}" if codes else steps
 
 
@@ -93,11 +91,11 @@ def test_every_state_is_observed_and_leads_to_its_plans(name: str, request: pyte
     down = {name for name in NODES if not site.world.hosts[name].alive}
     assert seen.production().members == state.production
     assert {one.name for one in seen.nodes.values() if one.isolated} == state.isolated
-    assert seen.silent == down and seen.waiting == () and seen.store is not None
+    assert seen.silent == down and seen.unshipped == () and seen.store is not None
     assert seen.service == ({"dr1"} if state.production == DR1 else PRODUCTION if down else {"dc1-n1"})
     assert {host: one.cluster for host, one in seen.nodes.items()} == {
         host: site.world.hosts[host].cluster for host in seen.nodes
     }
-    assert tuple(told(planned.plans[goal]) for goal in GOALS) == state.plans
+    assert tuple(told(*planned.plans[goal]) for goal in GOALS) == state.plans
     asked = [(call.module, call.host) for call in planned.played.calls]
     assert len(asked) == len(set(asked)) <= 14

@@ -50,7 +50,6 @@ from site_clock import machine_time
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import ca_fingerprint
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site as Observation
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -355,7 +354,7 @@ class Planned(NamedTuple):
     """An observation, and the plan for each goal."""
 
     observed: Observation
-    plans: dict[str, Plan]
+    plans: dict[str, tuple[list[str], list[str]]]  # for each goal, the names of the steps and the codes of refusals
     played: Played
 
 
@@ -606,7 +605,7 @@ class Site:
         assert played.code == 0, played.output
         with open(self.top / "plans", "rb") as file:
             found = [pickle.load(file) for _goal in goals]
-        return Planned(found[0][1], {goal.do: planned for goal, _site, planned in found}, played)
+        return Planned(found[0][1], {goal: planned for goal, _site, planned in found}, played)
 
     def prepare(self) -> None:
         """Write the files that Ansible needs: the collection, the inventory and the world."""

@@ -66,6 +66,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner i
     OperationResult,
     Runner,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import plan_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import endpoint
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.compatibility import describe
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
@@ -733,7 +734,8 @@ def remembered(plan: Callable[..., Any]) -> Callable[..., Any]:
     def planned(goal: Any, site: Any) -> Any:
         found = plan(goal, site)
         with open(TOP / "plans", "ab") as file:
-            pickle.dump((goal, site, found), file)
+            steps = [step.kind.name for step in found.steps]
+            pickle.dump((goal.kind, site, (steps, [refusal.code for refusal in found.refusals])), file)
         return found
 
     return planned
@@ -747,7 +749,7 @@ def between_retries(seconds: float) -> None:
 
 def take_over() -> None:
     """Run all modules of this process on the simulated site, and do not wait between retries."""
-    MODULES["plan"].plan = remembered(MODULES["plan"].plan)
+    plan_result.plan = remembered(plan_result.plan)
     with opened(TOP) as world:
         site_clock.put_ahead(world.ahead)
     socket.getaddrinfo = resolve

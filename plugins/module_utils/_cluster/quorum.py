@@ -25,6 +25,11 @@ def needed(size: int) -> int:
     return size // 2 + 1
 
 
+def is_majority(count: int, size: int) -> bool:
+    """Return whether ``count`` of ``size`` nodes, or of copies, make a quorum."""
+    return count >= needed(size)
+
+
 def tolerated(size: int) -> int:
     """Return how many of ``size`` nodes may fail before the quorum is lost."""
     return max(0, size - needed(size))

@@ -44,3 +44,8 @@ def same(first: str | None, second: str | None) -> bool | None:
     if not first or not second:
         return None
     return first.strip() == second.strip()
+
+
+def differ(first: str | None, second: str | None) -> bool:
+    """Return whether two releases are both known, and are not the same."""
+    return same(first, second) is False

@@ -13,10 +13,10 @@ import typing as t
 
 from .._base.playbooks import YOUR_NAME, command
 from .overview import ABANDONED, PRODUCTION, RECOVERED, REPLACED
-from .production import alarm
+from .reports import Result
+from .second_cluster import alarm
 from .site import RECOVERY
 
-Result = t.Mapping[str, t.Any]
 _DECLARE = command("declare_production", dsm_attested_by=YOUR_NAME)
 _SEE_ABOVE = "Deal with the other cluster first, as described above."
 _CANNOT_TELL = (
@@ -49,7 +49,7 @@ class Seen(t.NamedTuple):
 class Advice(t.NamedTuple):
     """What people are told."""
 
-    told: tuple[str, ...] = ()  # before the report
+    lines: tuple[str, ...] = ()  # before the report
     urgent: str = ""  # the next step
     alone: bool = False  # clients use another cluster, so that the nodes of the report are not to be started
 
@@ -57,14 +57,15 @@ class Advice(t.NamedTuple):
 def advise(compared: Result, overview: Result, dr_nodes: t.Sequence[str]) -> dict[str, t.Any]:
     """Return the ``hosts`` to report on, and the fields of :class:`Advice`.
 
-    :param compared: the inventory and the event log, as :func:`production.who` and :func:`production.beside` see them
+    :param compared: the inventory and the event log, see :func:`production.who` and :func:`second_cluster.beside`
     :param overview: see :func:`overview.overview`; empty if no host was asked
     """
-    production, listed = Seen(**overview.get("production", {})), list(compared["hosts"])
-    told = list(compared["compared"])
+    production = Seen(**overview.get("production", {}))
+    listed = list(compared["hosts"])
+    lines = list(compared["compared"])
     hosts = list(production.hosts) if _knows_better(compared, overview, production) else listed
-    if former := [one for one in listed if one not in hosts]:
-        told = [
+    if former := [host for host in listed if host not in hosts]:
+        lines = [
             f"Production is {production.names}, as its own nodes say. The store does not confirm that.",
             f"The inventory is outdated: {', '.join(former)} is the former production. Do not start its nodes.",
         ]
@@ -79,16 +80,16 @@ def advise(compared: Result, overview: Result, dr_nodes: t.Sequence[str]) -> dic
     found = _Adviser(production, _others(compared, overview), overview, dr_nodes, outdated).advice()
     if restarted := overview.get("restarted"):
         # Their API would pass for that of production.
-        told = [f"Production does not run: it was wiped on {', '.join(restarted)} for a new recovery.", found.urgent]
-        return {"hosts": [], "told": told, "urgent": found.urgent, "alone": True}
+        lines = [f"Production does not run: it was wiped on {', '.join(restarted)} for a new recovery.", found.urgent]
+        return {"hosts": [], "told": lines, "urgent": found.urgent, "alone": True}
     # The inventory is not to follow a production before it is clear that this one stays.
-    is_disputed = found.alone or (found.told and not production.led)
-    told = [*found.told, *([] if is_disputed else told)]
-    return {"hosts": hosts, "told": told, "urgent": found.urgent, "alone": found.alone}
+    is_disputed = found.alone or (found.lines and not production.led)
+    lines = [*found.lines, *([] if is_disputed else lines)]
+    return {"hosts": hosts, "told": lines, "urgent": found.urgent, "alone": found.alone}
 
 
 def _knows_better(compared: Result, overview: Result, production: Seen) -> bool:
-    """Whether living nodes tell of a later production than the event log, which is silent or an old copy.
+    """Return whether living nodes tell of a later production than the event log, which is silent or an old copy.
 
     The first production may only be the last one that responds, unless clients use it.
     """
@@ -102,18 +103,18 @@ def _knows_better(compared: Result, overview: Result, production: Seen) -> bool:
 
 def _others(compared: Result, overview: Result) -> list[Seen]:
     """Return the clusters beside production, also with hosts that only the event log knows and whose API responds."""
-    found = {one["name"]: Seen(**one) for one in overview["others"]}
+    found = {cluster["name"]: Seen(**cluster) for cluster in overview["others"]}
     for host in compared["beside"]:
         if host["cluster"] == overview["production"]["name"]:
             continue
-        one = found.get(host["cluster"], Seen(host["cluster"], REPLACED if host["replaced"] else RECOVERY))
+        cluster = found.get(host["cluster"], Seen(host["cluster"], REPLACED if host["replaced"] else RECOVERY))
         # The event log has the name of a host that was asked by its address.
-        named = {name: address for name, address in one.hosts.items() if name != host["address"]}
+        named = {name: address for name, address in cluster.hosts.items() if name != host["address"]}
         new = {} if host["address"] in named.values() else {host["name"]: host["address"]}
-        found[one.name] = one._replace(
+        found[cluster.name] = cluster._replace(
             hosts={**named, **new},
-            works=one.works or host["writes"],
-            led=one.led or host["address"] in overview["service"],
+            works=cluster.works or host["writes"],
+            led=cluster.led or host["address"] in overview["service"],
         )
     return list(found.values())
 
@@ -122,50 +123,57 @@ class _Adviser:
     def __init__(
         self, production: Seen, others: t.Sequence[Seen], overview: Result, dr_nodes: t.Sequence[str], outdated: bool
     ) -> None:
-        self._production, self._overview, self._dr_nodes, self._outdated = production, overview, dr_nodes, outdated
+        self._production = production
+        self._overview = overview
+        self._dr_nodes = dr_nodes
+        self._outdated = outdated
         # What clients use comes first, then what could take their writes.
-        self._others = sorted(others, key=lambda one: (not one.led, not one.works))
-        self._is_unclear = overview["assumed"] and not any(one.led for one in others)
+        self._others = sorted(others, key=lambda other: (not other.led, not other.works))
+        self._is_unclear = overview["assumed"] and not any(other.led for other in others)
 
     def advice(self) -> Advice:
         kinds = {REPLACED: self._replaced, RECOVERY: self._recovery, ABANDONED: self._abandoned}
-        found = [kinds[one.kind](one) for one in self._others]
-        has_to_choose = any(one.led for one in self._others) or (self._is_unclear and any(one.told for one in found))
+        found = [kinds[other.kind](other) for other in self._others]
+        has_to_choose = any(other.led for other in self._others) or (
+            self._is_unclear and any(part.lines for part in found)
+        )
         if not has_to_choose:
             found.append(self._unfinished())
         if not self._overview["store"] and not self._production.name:
             found.append(Advice(urgent=_MAY_BE_REPLACED))
         return Advice(
-            tuple(line for one in found for line in one.told),
-            " ".join(dict.fromkeys(one.urgent for one in found if one.urgent)),
-            any(one.alone for one in found),
+            tuple(line for part in found for line in part.lines),
+            " ".join(dict.fromkeys(part.urgent for part in found if part.urgent)),
+            any(part.alone for part in found),
         )
 
     # -- clusters beside production -----------------------------------------------------------------------------------
     def _replaced(self, other: Seen) -> Advice:
         production = self._production
         if other.led and production.led:
-            told = [f"The service name leads to both. Let it lead to {production.names} only, then run cluster_status."]
+            lines = [
+                f"The service name leads to both. Let it lead to {production.names} only, then run cluster_status."
+            ]
         elif other.led:
-            told = [
+            lines = [
                 f"{production.names} was recorded as production, but the service name leads to {other.named}.",
                 *self._both_ways(other),
             ]
         elif self._is_unclear:
-            told = [
+            lines = [
                 _CANNOT_TELL,
                 f"If they use {production.names}, switch off {other.named}, and do not wipe them yet.",
                 f"If they use {other.names}, there are two ways.",
                 *self._both_ways(other),
             ]
         else:
-            told = _switch_off(other)
+            lines = _switch_off(other)
             if other.works and not production.works:
-                told[0] = f"Repair production. {told[0]} To go back to them for good, run declare_production instead."
-        return Advice((alarm(other.works, production.works), *told), _SEE_ABOVE, alone=other.led)
+                lines[0] = f"Repair production. {lines[0]} To go back to them for good, run declare_production instead."
+        return Advice((alarm(other.works, production.works), *lines), _SEE_ABOVE, alone=other.led)
 
     def _both_ways(self, other: Seen) -> list[str]:
-        """Say how the records and the service name come to agree, while clients use a replaced production."""
+        """Return how the records and the service name come to agree, while clients use a replaced production."""
         production = self._production
         back = f"To stay with {other.names}, put these hosts into dsm_nodes, and correct the record: {_DECLARE}"
         if production.kind != RECOVERED:
@@ -183,36 +191,37 @@ class _Adviser:
 
     def _recovery(self, other: Seen) -> Advice:
         """A recovery that nobody has accepted."""
-        production, go_on = self._production, self._open(other)
+        production = self._production
+        go_on = self._open(other)
         accept = f"Clients use the recovery on {other.names}. It makes no backups until a person accepts it: {go_on}"
         if other.led and not production.works:
             return Advice(urgent=f"Do not start these nodes. {accept}", alone=True)
         if not production.works:
-            told = f"{other.names} has a recovery. If clients use it, start no other node. To go on with it: {go_on}"
+            unclear = f"{other.names} has a recovery. If clients use it, start no other node. To go on with it: {go_on}"
             waits = f"{other.names} has a recovery. If production stays down, lead clients there: {go_on}"
-            return Advice(urgent=told if self._is_unclear else waits)
+            return Advice(urgent=unclear if self._is_unclear else waits)
         wipe = f"If no client has used the recovery, wipe it: {self._abort(other)}"
         if not other.works:
             return Advice(urgent=f"{other.names} has a recovery that does not work. {wipe}")
         two = f"TWO CLUSTERS RUN: production is back, and {other.named} has a recovery that was not accepted."
         if other.led and not production.led:
             return Advice((two, *_switch_off(production), accept), _SEE_ABOVE, alone=True)
-        used = f"The service name leads to {'both' if other.led else 'production' if production.led else 'neither'}."
+        used = "The service name leads to both." if other.led else _leads_to(production)
         instead = f"Or go on with the recovery, which lacks what clients wrote to production since its backup: {go_on}"
         return Advice((two, _CANNOT_TELL if self._is_unclear else used, wipe, instead), _SEE_ABOVE)
 
     def _abandoned(self, other: Seen) -> Advice:
-        told = f"{other.names} has an abandoned recovery: it was made for a production that was replaced since."
+        abandoned = f"{other.names} has an abandoned recovery: it was made for a production that was replaced since."
         first = ""
         if other.led:
             first = f" The service name leads there. Lead it to {self._production.names}, and save what clients wrote."
-        return Advice(urgent=f"{told}{first} To wipe it: {self._abort(other)}")
+        return Advice(urgent=f"{abandoned}{first} To wipe it: {self._abort(other)}")
 
     # -- production ---------------------------------------------------------------------------------------------------
     def _unfinished(self) -> Advice:
         if undone := self._overview["undone"]:
             # The inventory that has the new production may have no DR node, which fail_over needs.
-            only_connects = not self._outdated and set(undone.values()) == {"connect"}
+            only_connects = not self._outdated and set(undone.values()) == {"lift_isolation"}
             finish = _DECLARE if only_connects else self._open(self._production)
             return Advice(urgent=f"Finish the failover ({'; '.join(undone)}): {finish}")
         if correction := self._overview["correction"]:
@@ -228,12 +237,16 @@ class _Adviser:
 
     def _confirmed(self, cluster: Seen) -> dict[str, str]:
         """Return the variables that name a host of a cluster. Playbooks only find a DR node by themselves."""
-        if dr_node := next((one for one in self._dr_nodes if one in cluster.hosts), ""):
+        if dr_node := next((name for name in self._dr_nodes if name in cluster.hosts), ""):
             return {"dsm_confirm": dr_node}
         host = next(iter(cluster.hosts))
         return {"dsm_dr_host": host, "dsm_confirm": host}
 
 
+def _leads_to(production: Seen) -> str:
+    return f"The service name leads to {'production' if production.led else 'neither'}."
+
+
 def _switch_off(cluster: Seen) -> list[str]:
-    told = f"Switch off {cluster.named}. Do not wipe them yet: they may hold data that exists nowhere else."
-    return [told, *(f"ssh {address or name} sudo poweroff  # {name}" for name, address in cluster.hosts.items())]
+    first = f"Switch off {cluster.named}. Do not wipe them yet: they may hold data that exists nowhere else."
+    return [first, *(f"ssh {address or name} sudo poweroff  # {name}" for name, address in cluster.hosts.items())]

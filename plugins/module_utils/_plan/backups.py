@@ -12,95 +12,21 @@ from __future__ import annotations
 
 import typing as t
 
-from .site import NO_SEATS, Backup, Cluster, Node, Seat, Site
-from .steps import NEWEST, Wish
+from .._cluster import versions
+from .plan_types import NEWEST, BackupChoice
+from .site import NO_TARGETS, Backup, Cluster, Node, SealTarget, Site
 
-#: Most backups of an unknown release that are kept for one seat. The oldest are the most likely to open.
+#: Most backups of an unknown release that are kept for one node. The oldest are the most likely to open.
 UNKNOWN_KEPT = 48
 
-
-def newest_first(site: Site) -> list[Backup]:
-    """Return the backups of all clusters that were production. Those of a later one count as newer."""
-    generation = {one.cluster: one.generation for one in site.accepted()}
-    known = [one for one in site.backups if one.cluster in generation]
-    return sorted(known, key=lambda one: (generation[one.cluster], one.number), reverse=True)
+Certainty = t.Literal["proved", "golden", "presumed", "impossible"]
 
 
-def golden(backups: t.Iterable[Backup], node: Node, cluster: str) -> Backup | None:
-    """Return the newest backup of a cluster that surely opens on a node, if none did not open there since."""
-    backups = tuple(one for one in backups if not one.suspect)
-    failed = max((one.number for one in backups if node.seat.among(one.failed)), default=0)
-    sure = [one for one in backups if node.seat.among(one.sealed) and one.cluster == cluster and one.whole is not False]
-    return next((one for one in reversed(sure) if not 0 < one.number <= failed), None)
+class Obstacle(t.NamedTuple):
+    """Why a backup is not restored on a node."""
 
-
-def untried(backup: Backup, node: Node) -> bool:
-    """Whether nothing speaks against an attempt to open a backup on a node."""
-    same = not (backup.release and node.release) or backup.release == node.release
-    return same and backup.whole is not False and not node.seat.among(backup.failed)
-
-
-def surely(backup: Backup, node: Node) -> bool:
-    """Whether a backup was taken while the node was a member, or opened there before."""
-    return node.seat.among(backup.sealed) or node.seat.among(backup.opened)
-
-
-def best(site: Site, node: Node, wish: Wish = NEWEST) -> Backup | None:
-    """Return the newest backup that should open on a node.
-
-    If one did not open although it should, this DSM may delete the copies of nodes that leave. Then no scheduled backup
-    opens, so that those come first that surely do.
-    """
-    requested = _requested(site, wish)
-    left = [one for one in requested if one.number not in wish.tried and untried(one, node)]
-    # A person takes a suspect backup by its ID.
-    found = [one for one in left if node.seat.among(one.copies) and (wish.only or not one.suspect)]
-    if _failed_since_preparation(requested, node, wish):
-        found.sort(key=lambda one: not surely(one, node))
-    return next(iter(found), None)
-
-
-def _requested(site: Site, wish: Wish) -> list[Backup]:
-    """Return the backups that people allow, newest first. One that they name counts, whichever cluster made it."""
-    return [one for one in (site.backups if wish.only else newest_first(site)) if wish.allows(one)]
-
-
-def _failed_since_preparation(newest: t.Iterable[Backup], node: Node, wish: Wish) -> bool:
-    """Whether a backup did not open on a node, and the node was not a member at any later one."""
-    for one in newest:
-        if node.seat.among(one.failed) or one.number in wish.tried:
-            return True
-        if node.seat.among(one.sealed):
-            return False
-    return False
-
-
-def may_try(backup: Backup, node: Node, tried: int, limit: int) -> bool:
-    """Whether a run that has tried this many backups may try another one. A sure one is tried second in any case.
-
-    :param limit: what people allow, 0 if all
-    """
-    return not limit or tried < limit or (tried == 1 and surely(backup, node))
-
-
-def doubtful(site: Site, node: Node, wish: Wish = NEWEST) -> Backup | None:
-    """Return the newest backup that could open against all records. They can be wrong, so a person may try.
-
-    Those that did not open in an earlier run come later: the cause may have been an HSM that was not reachable.
-    Suspect ones come last.
-    """
-    left = [one for one in _requested(site, wish) if one.number not in wish.tried]
-    possible = [one for one in left if untried(one._replace(failed=NO_SEATS), node)]
-    return min(possible, key=lambda one: (bool(one.suspect), node.seat.among(one.failed)), default=None)
-
-
-def kind(backup: Backup, node: Node) -> str:
-    """Return how sure it is that a backup opens on a node: ``proved``, ``golden``, ``presumed`` or ``impossible``."""
-    if against(backup, node)[0]:
-        return "impossible"
-    if node.seat.among(backup.opened):
-        return "proved"
-    return "golden" if node.seat.among(backup.sealed) else "presumed"
+    code: str
+    why: str
 
 
 class PassedOver(t.NamedTuple):
@@ -111,112 +37,244 @@ class PassedOver(t.NamedTuple):
     why: str
 
 
-def passed_over(site: Site, node: Node, chosen: int, wish: Wish = NEWEST) -> t.Iterator[PassedOver]:
-    """Return the newer backups that are not restored, newest first: another release or another host may open them."""
-    for one in newest_first(site):
-        if one.number == chosen:
-            return
-        code, why = against(one, node) if wish.allows(one) else ("NOT_ASKED", "an older one was requested")
-        if one.suspect and not code:
-            code, why = "SUSPECT", f"it is suspect: {one.suspect}. To take it, add -e dsm_backup_id={one.name}"
-        yield PassedOver(one, code or "KEY_DID_NOT_OPEN", why or "a newer one did not open, so a sure one comes first")
+# -- does this node open this backup? ----------------------------------------------------------------------------------
 
 
-def against(backup: Backup, node: Node) -> tuple[str, str]:
-    """Return the code and the reason why a backup should not open on a node. Both are empty if it should."""
-    if backup.whole is False:
-        return "DAMAGED", "it is damaged"
-    if backup.release and node.release and backup.release != node.release:
-        return "VERSION", f"it needs DSM {backup.release}, and {node.name} has {node.release}"
-    if node.seat.among(backup.failed):
-        return "KEY_DID_NOT_OPEN", f"its master key did not open on {node.name}"
-    if node.seat.among(backup.copies):
-        return "", ""
-    seats = sorted(seat.release for seat in backup.copies if seat.machine == node.machine)
-    if seats:
-        return "VERSION", f"its master key is sealed for DSM {seats[-1]}, and {node.name} now runs {node.release}"
-    if backup.era:
-        return "KEY_ROTATED", f"the master key was rotated after {node.name} had left production"
-    return "NOT_SEALED", f"it has no copy of the master key for {node.name}"
+def why_not_on(backup: Backup, node: Node) -> Obstacle | None:
+    """Return why a backup should not open on a node, or None if it should."""
+    if backup.is_damaged:
+        return Obstacle("DAMAGED", "it is damaged")
+    if versions.differ(backup.release, node.release):
+        return Obstacle("VERSION", f"it needs DSM {backup.release}, and {node.name} has {node.release}")
+    if node.seal_target.is_in(backup.failed_on):
+        return Obstacle("KEY_DID_NOT_OPEN", f"its master key did not open on {node.name}")
+    if node.seal_target.is_in(backup.may_open_on):
+        return None
+    if releases := [target.release for target in backup.may_open_on if target.machine == node.machine]:
+        why = f"its master key is sealed for DSM {max(releases)}, and {node.name} now runs {node.release}"
+        return Obstacle("VERSION", why)
+    if backup.key_rotations:
+        return Obstacle("KEY_ROTATED", f"the master key was rotated after {node.name} had left production")
+    return Obstacle("NOT_SEALED", f"it has no copy of the master key for {node.name}")
+
+
+def certainty(backup: Backup, node: Node) -> Certainty:
+    """Return how sure it is that a backup opens on a node."""
+    if why_not_on(backup, node):
+        return "impossible"
+    if node.seal_target.is_in(backup.opened_on):
+        return "proved"
+    return "golden" if node.seal_target.is_in(backup.sealed_for) else "presumed"
+
+
+def is_worth_a_try(backup: Backup, node: Node) -> bool:
+    """Return whether a backup is undamaged, has the release of a node, and has not failed to open there."""
+    if backup.is_damaged or versions.differ(backup.release, node.release):
+        return False
+    return not node.seal_target.is_in(backup.failed_on)
+
+
+def surely_opens(backup: Backup, node: Node) -> bool:
+    """Return whether a backup was taken while the node was a member, or has opened there before."""
+    return node.seal_target.is_in(backup.sealed_for) or node.seal_target.is_in(backup.opened_on)
+
+
+def golden(backups: t.Iterable[Backup], node: Node, cluster: str) -> Backup | None:
+    """Return the newest backup of a cluster from when a node was a member, unless one failed to open there since."""
+    target = node.seal_target
+    trusted = [backup for backup in backups if not backup.suspect]
+    last_failure = max((backup.number for backup in trusted if target.is_in(backup.failed_on)), default=0)
+    for backup in reversed(trusted):
+        is_golden = backup.cluster == cluster and target.is_in(backup.sealed_for) and not backup.is_damaged
+        # A delivery has no number yet, and is newer than all that have one.
+        if is_golden and (backup.number == 0 or backup.number > last_failure):
+            return backup
+    return None
 
 
 def opens_golden_only(site: Site, node: Node) -> Backup | None:
-    """Return the backup that shows that a node opens only those that were taken while it was a member, if one does."""
-    others = [one for one in site.backups if not node.seat.among(one.sealed)]
-    if any(node.seat.among(one.opened) for one in others):
+    """Return the backup whose failure shows that a node opens golden backups only, or None if nothing shows that."""
+    target = node.seal_target
+    others = [backup for backup in site.backups if not target.is_in(backup.sealed_for)]
+    if any(target.is_in(backup.opened_on) for backup in others):
         return None
     # A backup without a copy of the master key for the node, as after a rotation, shows nothing.
-    expected = [one for one in others if node.seat.among(one.copies)]
-    return next((one for one in reversed(expected) if node.seat.among(one.failed)), None)
+    expected = [backup for backup in others if target.is_in(backup.may_open_on)]
+    return next((backup for backup in reversed(expected) if target.is_in(backup.failed_on)), None)
 
 
-def newer_than(one: str, other: str, site: Site) -> bool:
-    """Whether the backup with one content is newer than that with the other. What this store does not know may be."""
+# -- which backup is restored? -----------------------------------------------------------------------------------------
+
+
+def newest_first(site: Site) -> list[Backup]:
+    """Return the backups of all clusters that were production. Those of a later one count as newer."""
+    generation = {accepted.cluster: accepted.generation for accepted in site.accepted()}
+    known = [backup for backup in site.backups if backup.cluster in generation]
+    return sorted(known, key=lambda backup: (generation[backup.cluster], backup.number), reverse=True)
+
+
+def best(site: Site, node: Node, choice: BackupChoice = NEWEST) -> Backup | None:
+    """Return the newest backup that should open on a node.
+
+    If one did not open although it should, this DSM may delete the copies of nodes that leave. Then no scheduled backup
+    opens, so that those come first that surely do.
+    """
+    allowed = _allowed(site, choice)
+    found = []
+    for backup in allowed:
+        # A person takes a suspect backup by its ID.
+        is_trusted = not backup.suspect or bool(choice.content)
+        should_open = node.seal_target.is_in(backup.may_open_on) and is_worth_a_try(backup, node)
+        if is_trusted and should_open and backup.number not in choice.tried:
+            found.append(backup)
+    if _has_failed_since_preparation(allowed, node, choice):
+        found.sort(key=lambda backup: not surely_opens(backup, node))
+    return next(iter(found), None)
+
+
+def _allowed(site: Site, choice: BackupChoice) -> list[Backup]:
+    """Return the backups that people allow, newest first. One that they name counts, whichever cluster made it."""
+    backups = site.backups if choice.content else newest_first(site)
+    return [backup for backup in backups if choice.allows(backup)]
+
+
+def _has_failed_since_preparation(newest: t.Iterable[Backup], node: Node, choice: BackupChoice) -> bool:
+    """Return whether a backup did not open on a node, and the node was not a member at any later one."""
+    for backup in newest:
+        if node.seal_target.is_in(backup.failed_on) or backup.number in choice.tried:
+            return True
+        if node.seal_target.is_in(backup.sealed_for):
+            return False
+    return False
+
+
+def doubtful(site: Site, node: Node, choice: BackupChoice = NEWEST) -> Backup | None:
+    """Return the newest backup that could open against all records. They can be wrong, so a person may try.
+
+    Those that did not open in an earlier run come later: the cause may have been an HSM that was not reachable.
+    Suspect ones come last.
+    """
+    untried = [backup for backup in _allowed(site, choice) if backup.number not in choice.tried]
+    possible = [backup for backup in untried if is_worth_a_try(backup._replace(failed_on=NO_TARGETS), node)]
+    return min(
+        possible, key=lambda backup: (bool(backup.suspect), node.seal_target.is_in(backup.failed_on)), default=None
+    )
+
+
+def may_try(backup: Backup, node: Node, tried: int, limit: int) -> bool:
+    """Return whether a run that has tried this many backups may try another one. A sure one is always tried second.
+
+    :param limit: what people allow, 0 if all
+    """
+    return not limit or tried < limit or (tried == 1 and surely_opens(backup, node))
+
+
+def passed_over(site: Site, node: Node, chosen: int | None, choice: BackupChoice = NEWEST) -> t.Iterator[PassedOver]:
+    """Yield the backups that are newer than the chosen one, newest first: another release or host may open them."""
+    for backup in newest_first(site):
+        if backup.number == chosen:
+            return
+        if not choice.allows(backup):
+            yield PassedOver(backup, "NOT_ASKED", "an older one was requested")
+        elif obstacle := why_not_on(backup, node):
+            yield PassedOver(backup, obstacle.code, obstacle.why)
+        elif backup.suspect:
+            why = f"it is suspect: {backup.suspect}. To take it, add -e dsm_backup_id={backup.name}"
+            yield PassedOver(backup, "SUSPECT", why)
+        else:
+            yield PassedOver(backup, "KEY_DID_NOT_OPEN", "a newer one did not open, so a sure one comes first")
+
+
+# -- does a recovery have the right one? -------------------------------------------------------------------------------
+
+
+def is_newer(content: str, than: str, site: Site) -> bool:
+    """Return whether the backup with one content is newer than that with another. One that the store lacks may be."""
+    if content == than:
+        return False
+    if site.store and than in site.store.pruned:
+        return True
     order = [backup.content for backup in newest_first(site)]
-    if site.store and other in site.store.pruned:
-        return one != other
-    return one != other and (one not in order or (other in order and order.index(one) < order.index(other)))
+    if content not in order:
+        return True
+    return than in order and order.index(content) < order.index(than)
 
 
-def is_unwanted(here: Cluster, wish: Wish, site: Site) -> bool:
-    """Whether a cluster is known to have other data than people ask for."""
-    if backup := site.backup(here.content):
-        return not wish.allows(backup)
-    if wish.only:
-        return here.content != wish.only
-    return wish.is_given and not here.content
+def has_another_backup(cluster: Cluster, choice: BackupChoice, site: Site) -> bool:
+    """Return whether a cluster is known to have other data than people ask for."""
+    if backup := site.backup_with(cluster.content):
+        return not choice.allows(backup)
+    if choice.content:
+        return cluster.content != choice.content
+    return choice.is_given and not cluster.content
 
 
-def newer_in_store(backup: Backup, node: Node, wish: Wish, site: Site) -> Backup | None:
+def newer_in_store(backup: Backup, node: Node, choice: BackupChoice, site: Site) -> Backup | None:
     """Return the backup that a new recovery on a node would get, if it is newer than this one."""
-    newest = best(site, node, wish._replace(tried=wish.tried - {backup.number}))
-    return newest if newest and newer_than(newest.content, backup.content, site) else None
+    newest = best(site, node, choice._replace(tried=choice.tried - {backup.number}))
+    return newest if newest and is_newer(newest.content, backup.content, site) else None
 
 
-def newer_delivery(backup: Backup, wish: Wish, site: Site) -> Backup | None:
+def newer_delivery(backup: Backup, choice: BackupChoice, site: Site) -> Backup | None:
     """Return the last delivery that the store lacks, if it came after a backup and people would want it."""
-    if wish.only:
+    if choice.content:
         return None
-    later = [one for one in site.waiting or () if one.delivered > backup.delivered and not one.suspect]
-    wanted = [one for one in later if not wish.until or one.delivered < wish.until]
-    return max(wanted, key=lambda one: one.delivered, default=None)
+    later = [other for other in site.unshipped or () if other.delivered > backup.delivered and not other.suspect]
+    if choice.before_time:
+        later = [other for other in later if other.delivered < choice.before_time]
+    return max(later, key=lambda other: other.delivered, default=None)
 
 
-def as_good(site: Site, node: Node, here: Cluster) -> bool:
-    """Whether the store has a whole backup that is as new as a recovery, and surely opens on its node."""
-    sure = (one for one in newest_first(site) if surely(one, node) and untried(one, node) and not one.suspect)
-    return any(one.whole and not newer_than(here.restored, one.content, site) for one in sure)
+def can_be_restored_again(recovery: Cluster, node: Node, site: Site) -> bool:
+    """Return whether the store has a verified backup that is as new as a recovery, and surely opens on its node."""
+    for backup in newest_first(site):
+        is_good = bool(backup.verified) and not backup.suspect
+        opens = surely_opens(backup, node) and is_worth_a_try(backup, node)
+        if is_good and opens and not is_newer(recovery.restored, backup.content, site):
+            return True
+    return False
+
+
+# -- which backups must stay? ------------------------------------------------------------------------------------------
 
 
 def worth_keeping(site: Site) -> list[Backup]:
     """Return the backups that stay although they have expired."""
-    return [backup for backup, _seat in needs(site)]
+    return [backup for backup, _target in needed_backups(site)]
 
 
-def needs(site: Site) -> t.Iterator[tuple[Backup, Seat | None]]:
-    """Yield the newest backup, and for each seat the newest that may open and the newest that surely opens."""
-    known = [one for one in newest_first(site) if not one.suspect]
+def needed_backups(site: Site) -> t.Iterator[tuple[Backup, SealTarget | None]]:
+    """Yield the newest backup, and for each seal target the newest that may open and the newest that surely opens."""
+    known = [backup for backup in newest_first(site) if not backup.suspect]
     # The newest one records who has a copy of the master key, even if it is damaged.
-    yield from ((one, None) for one in known[:1] + _dependable(known))
-    for seat in sorted(NO_SEATS.union(*(one.copies for one in known), *(one.sealed for one in known))):
-        node = Node(seat.machine, seat.machine, seat.release)
-        may = [one for one in known if seat in one.copies and untried(one._replace(whole=None), node)]
-        sure = (one for one in known if surely(one, node))
-        yield from ((one, seat) for one in _dependable(may) + _dependable(sure) + _around_upgrade(may, seat))
+    for backup in known[:1] + _dependable(known):
+        yield backup, None
+    targets = NO_TARGETS.union(*(backup.may_open_on | backup.sealed_for for backup in known))
+    for target in sorted(targets):
+        node = Node(target.machine, target.machine, target.release)
+        # A damaged one counts here, because it may be all that there is.
+        may_open = [
+            backup
+            for backup in known
+            if target in backup.may_open_on and is_worth_a_try(backup._replace(verified=None), node)
+        ]
+        sure = (backup for backup in known if surely_opens(backup, node))
+        for backup in _dependable(may_open) + _dependable(sure) + _around_upgrade(may_open, target):
+            yield backup, target
 
 
-def _around_upgrade(may: t.Sequence[Backup], seat: Seat) -> list[Backup]:
-    """Return the last backup that is known to have the release of a seat, and those of an unknown release after it.
+def _around_upgrade(may_open: t.Sequence[Backup], target: SealTarget) -> list[Backup]:
+    """Return the last backup that is known to have the release of a target, and those of an unknown release after it.
 
     Backups that are shipped after an upgrade may have been made before or after it. It is unknown which ones open.
 
-    :param may: the backups that may open there, newest first
+    :param may_open: the backups that may open there, newest first
     """
-    certain = _dependable(one for one in may if one.release)
-    if not seat.release or not certain:
+    certain = _dependable(backup for backup in may_open if backup.release)
+    if not target.release or not certain:
         return []
-    unknown = may[: may.index(certain[0])]
-    return certain + [one for one in unknown if one.whole is not False][-UNKNOWN_KEPT:]
+    unknown = may_open[: may_open.index(certain[0])]
+    return certain + [backup for backup in unknown if not backup.is_damaged][-UNKNOWN_KEPT:]
 
 
 def _dependable(candidates: t.Iterable[Backup]) -> list[Backup]:
@@ -224,25 +282,24 @@ def _dependable(candidates: t.Iterable[Backup]) -> list[Backup]:
 
     If all are damaged, return the first, because it may be repaired.
     """
-    first: dict[bool | None, Backup] = {}
-    for one in candidates:
-        first.setdefault(one.whole, one)
-        if one.whole:
+    first_by_verdict: dict[bool | None, Backup] = {}
+    for backup in candidates:
+        first_by_verdict.setdefault(backup.verified, backup)
+        if backup.verified:
             break
-    return [one for one in first.values() if one.whole is not False] or list(first.values())
+    found = list(first_by_verdict.values())
+    return [backup for backup in found if not backup.is_damaged] or found
 
 
-def numbered(
-    stored: tuple[Backup, ...], new: tuple[Backup, ...], pruned: frozenset[str] = frozenset()
-) -> tuple[Backup, ...]:
-    """Return new backups as the store notes them. Those that it has, or had, are not new.
-
-    A sealed copy stays in the database until the key is rotated, so later backups have it, too.
-    """
+def as_stored(stored: t.Sequence[Backup], new: t.Iterable[Backup], pruned: t.Container[str] = ()) -> list[Backup]:
+    """Return new backups as the store will note them. Those that it has, or had, are not new."""
     known = list(stored)
-    for one in new:
-        if one.content in pruned or (one.content and any(one.content == other.content for other in known)):
+    for backup in new:
+        is_known = bool(backup.content) and any(backup.content == other.content for other in known)
+        if is_known or backup.content in pruned:
             continue
-        copies = one.sealed.union(*(other.copies for other in known if other.era == one.era))
-        known.append(one._replace(number=known[-1].number + 1 if known else 1, copies=copies))
-    return tuple(known[len(stored) :])
+        # A sealed copy stays in the database until the key is rotated, so later backups have it, too.
+        earlier = [other.may_open_on for other in known if other.key_rotations == backup.key_rotations]
+        number = known[-1].number + 1 if known else 1
+        known.append(backup._replace(number=number, may_open_on=backup.sealed_for.union(*earlier)))
+    return known[len(stored) :]

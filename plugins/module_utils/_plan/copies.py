@@ -12,9 +12,11 @@ from __future__ import annotations
 
 import typing as t
 
+from .._cluster import quorum
+
 #: The data centre of a keyspace that spreads its copies over all nodes (SimpleStrategy)
 ANYWHERE = "*"
-#: Members that a cluster needs to survive the loss of one, and copies that a data centre needs for that.
+#: Members that a cluster needs to survive the loss of one, and copies that a data centre needs for that
 ENOUGH = 3
 
 
@@ -27,54 +29,88 @@ class Keyspace(t.NamedTuple):
 
     @property
     def needed(self) -> int:
-        return sum(self.named.values()) // 2 + 1
+        """The copies that reads and writes need."""
+        return quorum.needed(sum(self.named.values()))
 
 
 class Copies(t.NamedTuple):
     """Where the data of a cluster is."""
 
-    places: t.Mapping[str, str]  # the data centre of each member, as the database knows it
+    datacenters: t.Mapping[str, str]  # of each member, as the database knows it
     keyspaces: tuple[Keyspace, ...]
 
-    def nodes(self, place: str) -> frozenset[str]:
-        return frozenset(name for name, there in self.places.items() if place in (there, ANYWHERE))
+    def nodes(self, datacenter: str) -> frozenset[str]:
+        return frozenset(node for node, own in self.datacenters.items() if datacenter in (own, ANYWHERE))
 
     def living(self, keyspace: Keyspace, up: frozenset[str]) -> int:
-        """Return how many copies these nodes have. Where nodes share the copies, some may rightly hold nothing."""
+        """Return how many copies of a keyspace these nodes have."""
         found = 0
-        for place, named in keyspace.named.items():
-            nodes = self.nodes(place)
-            found += min(named, len(nodes & up if named < len(nodes) else nodes & up & keyspace.holders))
+        for datacenter, named in keyspace.named.items():
+            nodes = self.nodes(datacenter)
+            # Where nodes share the copies, some may rightly hold nothing.
+            counting = nodes & up if named < len(nodes) else nodes & up & keyspace.holders
+            found += min(named, len(counting))
         return found
 
     def lacks(self, node: str) -> bool:
-        """Whether a keyspace names too few copies in the data centre of a member, or the member has not got its own."""
-        place = self.places.get(node, "")
-        size = len(self.nodes(place))
-        named = [(one.named.get(place, 0), one) for one in self.keyspaces if size and ANYWHERE not in one.named]
-        return any(count < min(size, ENOUGH) or (count >= size and node not in one.holders) for count, one in named)
+        """Return whether a keyspace names too few copies in the data centre of a member, or it has not got its own."""
+        datacenter = self.datacenters.get(node, "")
+        size = len(self.nodes(datacenter))
+        if not size:
+            return False
+        for keyspace in self._by_datacenter():
+            named = keyspace.named.get(datacenter, 0)
+            each_node_has_one = named >= size
+            if named < min(size, ENOUGH) or (each_node_has_one and node not in keyspace.holders):
+                return True
+        return False
 
     def is_empty(self, node: str) -> bool:
-        """Whether a member holds nothing of a keyspace, and does not share its copies with others either."""
-        place = self.places.get(node, "")
-        unshared = (one for one in self.keyspaces if not 0 < one.named.get(place, 0) < len(self.nodes(place)))
-        return any(ANYWHERE not in one.named and node not in one.holders for one in unshared)
+        """Return whether a member holds nothing of a keyspace, and does not share its copies with others either."""
+        datacenter = self.datacenters.get(node, "")
+        for keyspace in self._by_datacenter():
+            shares_them = 0 < keyspace.named.get(datacenter, 0) < len(self.nodes(datacenter))
+            if not shares_them and node not in keyspace.holders:
+                return True
+        return False
 
-    def surplus(self) -> str:
-        """Return a data centre in which a keyspace names more copies than it has nodes."""
-        named = (pair for one in self.keyspaces for pair in one.named.items())
-        return next((place for place, count in named if place != ANYWHERE and count > len(self.nodes(place))), "")
+    def datacenter_with_too_many(self) -> str:
+        """Return a data centre in which a keyspace names more copies than it has nodes, or ""."""
+        for keyspace in self.keyspaces:
+            for datacenter, named in keyspace.named.items():
+                if datacenter != ANYWHERE and named > len(self.nodes(datacenter)):
+                    return datacenter
+        return ""
 
     def are_shared(self) -> bool:
-        """Whether nodes hold parts of a keyspace with several copies, so that each removal moves data between them."""
-        return any(1 < count < len(self.nodes(place)) for one in self.keyspaces for place, count in one.named.items())
+        """Return whether nodes hold parts of a keyspace with several copies, so that a removal moves data."""
+        for keyspace in self.keyspaces:
+            if any(1 < named < len(self.nodes(datacenter)) for datacenter, named in keyspace.named.items()):
+                return True
+        return False
 
-    def naming(self, place: str, count: int, holder: str = "") -> Copies:
+    def _by_datacenter(self) -> list[Keyspace]:
+        return [keyspace for keyspace in self.keyspaces if ANYWHERE not in keyspace.named]
+
+    # -- as they are expected after a step ----------------------------------------------------------------------------
+    def naming(self, datacenter: str, count: int, holder: str = "") -> Copies:
         """Return the copies after the keyspaces were given this number for a data centre, and a node fetched them."""
-        keyspaces = (
-            Keyspace(
-                one.name, one.named if ANYWHERE in one.named else {**one.named, place: count}, one.holders | {holder}
-            )
-            for one in self.keyspaces
-        )
+        keyspaces = []
+        for keyspace in self.keyspaces:
+            named = keyspace.named if ANYWHERE in keyspace.named else {**keyspace.named, datacenter: count}
+            keyspaces.append(Keyspace(keyspace.name, named, keyspace.holders | {holder}))
         return self._replace(keyspaces=tuple(keyspaces))
+
+    def with_member(self, node: str, label: str) -> Copies:
+        """Return the copies after a node has joined, and got one. Without a label, it is where the others are."""
+        datacenter = label or min(self.datacenters.values())
+        grown = self._replace(datacenters={**self.datacenters, node: datacenter})
+        return grown.naming(datacenter, len(grown.nodes(datacenter)), node)
+
+    def without_member(self, node: str) -> Copies:
+        """Return the copies after a node has left, and the keyspaces no longer count on it."""
+        datacenter = self.datacenters.get(node)
+        if not datacenter:
+            return self
+        smaller = self._replace(datacenters={name: own for name, own in self.datacenters.items() if name != node})
+        return smaller.naming(datacenter, len(smaller.nodes(datacenter)))

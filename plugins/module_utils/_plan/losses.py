@@ -10,127 +10,119 @@ import typing as t
 
 from .._base.playbooks import ATTESTED, YOUR_NAME, command
 from .backups import PassedOver, newer_delivery, opens_golden_only, passed_over
+from .plan_types import BackupChoice, Goal
 from .requests import utc
-from .site import Backup, Node, Site
-from .steps import Goal, Wish
+from .site import Backup, Cluster, Node, Site
 
 
-def record(site: Site, node: Node, chosen: int, wish: Wish) -> dict[str, t.Any]:
-    """Return what the event log keeps about a restore."""
-    newer, taken = _known(site, node, chosen, wish)
-    skipped = [{"id": one.backup.name, "code": one.code, "why": one.why} for one in newer]
-    return {"passed_over": skipped, "lost": _between(newer, taken) if newer and taken else ""}
+def record(site: Site, node: Node, chosen: Backup, choice: BackupChoice) -> dict[str, t.Any]:
+    """Return what the event log keeps about the backups that a restore passes over."""
+    newer = list(passed_over(site, node, chosen.number, choice))
+    return {
+        "passed_over": [{"id": other.backup.name, "code": other.code, "why": other.why} for other in newer],
+        "lost": _time_lost(chosen, newer) if newer else "",
+    }
 
 
-def told(site: Site, node: Node, chosen: int, wish: Wish) -> t.Iterator[str]:
-    """Say what a restore loses. Backups with the same reason share a line."""
-    newer, taken = _known(site, node, chosen, wish)
-    if not taken:
+def of_a_restore(site: Site, node: Node, number: int | None, choice: BackupChoice) -> t.Iterator[str]:
+    """Yield sentences about the backup of a restore, and what it loses. Backups with the same reason share one."""
+    chosen = site.backup_number(number)
+    if not chosen:
         return
-    yield f"Restores backup {taken.name or taken.number}{f', taken {taken.taken}' if taken.taken else ''}."
-    for code in dict.fromkeys(one.code for one in newer):
-        same = [one for one in newer if one.code == code]
-        ids = f"{same[0].backup.name}" + (f" and {len(same) - 1} more" if len(same) > 1 else "")
-        yield f"Newer backups are skipped ({code}): {ids}, because {same[0].why}."
+    yield f"Restores backup {chosen.name or chosen.number}{_taken(chosen)}."
+    newer = list(passed_over(site, node, number, choice))
+    for code in dict.fromkeys(other.code for other in newer):
+        first, *others = [other for other in newer if other.code == code]
+        more = f" and {len(others)} more" if others else ""
+        yield f"Newer backups are skipped ({code}): {first.backup.name}{more}, because {first.why}."
     if newer:
-        yield f"What was written after {taken.name} is lost: {_between(newer, taken)}."
-    yield from left_aside(site, taken, wish)
-
-
-def unknown(site: Site, host: str) -> list[str]:
-    """Say that a recovery has data that cannot be compared with the backups, for example of another store."""
-    here = site.on(host) if host in site.nodes else None
-    if not here or not here.recovers or not site.backups or here.restored in {one.content for one in site.backups}:
-        return []
-    told = (
-        f"This store does not know the backup that {host} has, so it may have a newer one. To restore that instead, "
-        f"add -e dsm_start_over=true {ATTESTED}."
-    )
-    return [told]
-
-
-def waits(delivery: Backup, backup: Backup) -> str:
-    """Say how much newer a delivery is than a backup."""
-    later = time_between(backup.delivered, delivery.delivered)
-    return f"a backup waits at the delivery host that is {later} newer than {backup.name}"
-
-
-def left_aside(site: Site, chosen: Backup, wish: Wish) -> t.Iterator[str]:
-    """Name later backups that a restore does not count: one that was not shipped, and one of another cluster."""
-    if delivery := newer_delivery(chosen, wish, site):
-        yield f"Not shipped yet: {waits(delivery, chosen)}."
-    later = [one for one in site.backups if one.number > chosen.number and wish.allows(one) and not one.last]
-    if others := [one for one in later if one.cluster not in (chosen.cluster, site.production().cluster)]:
+        yield f"What was written after {chosen.name} is lost: {_time_lost(chosen, newer)}."
+    if delivery := newer_delivery(chosen, choice, site):
+        yield f"Not shipped yet: {delivery_waits(delivery, chosen)}."
+    if stray := _later_of_another_cluster(chosen, choice, site):
         yield (
-            f"Backup {others[-1].name} arrived later, and counts as one of a former production. If both clusters "
+            f"Backup {stray.name} arrived later, and counts as one of a former production. If both clusters "
             "delivered to one directory, that may be wrong: dsm_backup_id restores a backup by its ID."
         )
 
 
-def unshipped(goal: Goal, site: Site, restores: int) -> str:
-    """Say how a recovery gets a newer backup that waits at the delivery host. Redirecting clients refuses for it.
+def _later_of_another_cluster(chosen: Backup, choice: BackupChoice, site: Site) -> Backup | None:
+    """Return the last backup that arrived after the chosen one, and does not count because of its cluster."""
+    counting = (chosen.cluster, site.production().cluster)
+    for backup in reversed(site.backups):
+        is_later = backup.number > chosen.number and choice.allows(backup)
+        if is_later and not backup.is_last and backup.cluster not in counting:
+            return backup
+    return None
 
-    While production works, another delivery is always on its way.
 
-    :param restores: the number of the backup that the plan restores, 0 if none
+def what_it_has(goal: Goal, recovery: Cluster, site: Site) -> t.Iterator[str]:
+    """Yield which backup a recovery has that was on the host before this run, or that the store does not know it."""
+    backup = site.backup_with(recovery.restored)
+    if backup and not goal.start_over and not goal.choice.tried:
+        chosen = ", which a person chose" if recovery.backup_was_chosen else ""
+        yield f"{goal.host} has backup {backup.name}{_taken(backup)}{chosen}."
+    if not backup and site.backups:
+        yield (
+            f"This store does not know the backup that {goal.host} has, so it may have a newer one. To restore that "
+            f"instead, add -e dsm_start_over=true {ATTESTED}."
+        )
+
+
+def delivery_waits(delivery: Backup, backup: Backup) -> str:
+    """Return a clause that says how much newer a delivery is than a backup."""
+    later = time_between(backup.delivered, delivery.delivered)
+    return f"a backup waits at the delivery host that is {later} newer than {backup.name}"
+
+
+def how_to_get_newer_data(goal: Goal, site: Site, restored: int | None) -> str:
+    """Return how a recovery gets a newer backup that waits at the delivery host, or "" if there is none.
+
+    :param restored: the number of the backup that the plan restores, if it does
     """
-    here, production = site.on(goal.host), site.clusters.get(site.production().cluster)
-    backup = site.numbered(restores) or (site.backup(here.restored) if here and here.recovers else None)
-    delivery = newer_delivery(backup, goal.wish, site) if backup else None
-    if not backup or not delivery or (production and production.works) or (here and here.chosen):
+    cluster = site.cluster_on(goal.host)
+    # While production works, another delivery is always on its way.
+    if site.production_with_quorum() or (cluster and cluster.backup_was_chosen):
+        return ""
+    backup = site.backup_number(restored)
+    if not backup and cluster and cluster.awaits_acceptance:
+        backup = site.backup_with(cluster.restored)
+    delivery = newer_delivery(backup, goal.choice, site) if backup else None
+    if not backup or not delivery:
         return ""
     again = command("fail_over", dsm_confirm=goal.host, dsm_start_over="true", dsm_attested_by=YOUR_NAME)
     return (
-        f"NEWER DATA EXISTS: {waits(delivery, backup)}. To restore that instead, copy it to the store: "
+        f"NEWER DATA EXISTS: {delivery_waits(delivery, backup)}. To restore that instead, copy it to the store: "
         f"{command('ship_backups')}. Then: {again}"
     )
 
 
-def present(goal: Goal, site: Site) -> list[str]:
-    """Say which backup a recovery has that was on the host before this run."""
-    here = site.on(goal.host) if goal.host in site.nodes else None
-    backup = site.backup(here.restored) if here and here.recovers else None
-    if not here or not backup or goal.over or goal.wish.tried:
-        return []
-    taken, chosen = f", taken {backup.taken}" if backup.taken else "", ", which a person chose" if here.chosen else ""
-    return [f"{goal.host} has backup {backup.name}{taken}{chosen}."]
-
-
-def unproved(goal: Goal, site: Site) -> list[str]:
-    """Say that a run goes on with a recovery although the check of its keys has failed."""
-    here = site.on(goal.host) if goal.host in site.nodes else None
-    if not here or not here.recovers or here.proved or not goal.did("prove", "restore"):
-        return []
-    return [f"The keys on {goal.host} are not proved: the check of the canary has failed."]
-
-
-def advice(site: Site, host: str) -> list[str]:
-    """Say how often a node that only opens golden backups has to be prepared again."""
+def how_often_to_prepare(site: Site, host: str) -> t.Iterator[str]:
+    """Yield how often a host has to be prepared again, if it only opens golden backups."""
     node = site.nodes.get(host)
-    tried = opens_golden_only(site, node) if node else None
-    if not node or not tried:
-        return []
-    told = (
-        f"{node.name} can only open golden backups, which were taken while it was a member: the master key in "
-        f"{tried.name} could not be opened. Run prepare_dr_node every {site.days} days, because a recovery loses all "
-        "data written since the last run"
-    )
-    return [told]
+    failed = opens_golden_only(site, node) if node else None
+    if node and failed:
+        yield (
+            f"{node.name} can only open golden backups, which were taken while it was a member: the master key in "
+            f"{failed.name} could not be opened. Run prepare_dr_node every {site.prepare_every_days} days, because a "
+            "recovery loses all data written since the last run"
+        )
 
 
-def _known(site: Site, node: Node, chosen: int, wish: Wish) -> tuple[list[PassedOver], Backup | None]:
-    taken = next((one for one in site.backups if one.number == chosen), None)
-    return list(passed_over(site, node, chosen, wish)), taken
+def _taken(backup: Backup) -> str:
+    return f", taken {backup.taken}" if backup.taken else ""
 
 
-def _between(newer: t.Sequence[PassedOver], taken: Backup) -> str:
+def _time_lost(chosen: Backup, newer: t.Sequence[PassedOver]) -> str:
     """Return the time between a backup and the newest one."""
-    return time_between(taken.taken, next((one.backup.taken for one in newer if one.backup.taken), ""))
+    newest = next((other.backup.taken for other in newer if other.backup.taken), "")
+    return time_between(chosen.taken, newest)
 
 
 def time_between(earlier: str, later: str) -> str:
     """Return the time between two moments in UTC, in hours and minutes."""
-    first, second = utc(earlier), utc(later)
+    first = utc(earlier)
+    second = utc(later)
     if not first or not second:
         return "an unknown time"
     if second < first:

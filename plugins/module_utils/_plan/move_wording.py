@@ -7,51 +7,100 @@
 from __future__ import annotations
 
 from .._base.playbooks import THIS_RUN, YOUR_NAME, command
-from .effects import expected
-from .goals import is_tied, joined, sides
+from .goal_facts import sides
+from .plan_types import Goal, Plan, joined
+from .planner import expected_after
 from .site import Site
-from .steps import Goal, Plan
+
+#: The variables that allow each stage of a move
+_JOIN: dict[str, str] = {}
+_REDIRECT = {"dsm_open_service": "true"}
+_LEAVE = {"dsm_open_service": "true", "dsm_accepted_by": YOUR_NAME}
 
 
-def answer(goal: Goal, site: Site, planned: Plan, target: str) -> list[str]:
+def answer(goal: Goal, site: Site, planned: Plan, move_to: str) -> list[str]:
     """Return the result of a run, or in check mode the command that carries out the plan.
 
-    :param target: the value of ``dsm_move_to``, empty on the way home
+    :param move_to: the value of ``dsm_move_to``, empty on the way home
     """
-    if goal.do == "fail_over":
-        return _replaced_data(goal.host, site)
-    if goal.do != "move":
-        return _last_backups(site) if goal.do == "salvage" and not planned.steps else []
-    staying, leaving = sides(goal, site)
-    here, there = ", ".join(sorted(leaving)), ", ".join(goal.hosts)
-    given = {"dsm_move_to": target, "dsm_confirm": joined(goal.leaving or leaving), "dsm_also_dead": joined(goal.lost)}
-    if any(one.code == "RETIRED_MEMBER" for one in planned.accepted):
-        given["dsm_attested_by"] = YOUR_NAME
-    stages = [{}, {"dsm_open_service": "true"}, {"dsm_open_service": "true", "dsm_accepted_by": YOUR_NAME}]
-    stage = goal.opens + (goal.opens and goal.named)
+    if goal.kind == "move":
+        return _of_a_move(goal, site, planned, move_to)
+    if goal.kind == "fail_over":
+        return _of_a_last_backup_on(goal.host, site)
+    if goal.kind == "save_former" and not planned.steps:
+        return _of_the_last_backup(site)
+    return []
 
-    def run(number: int) -> str:
-        options = {name: value for name, value in {**given, **stages[number]}.items() if value}
-        return command("move_production" if target else "fail_back", **options)
 
+def _of_a_move(goal: Goal, site: Site, planned: Plan, move_to: str) -> list[str]:
+    members = sides(goal, site)
+    new_site = ", ".join(goal.hosts)
     if planned.steps:
-        return [f"Production can move to {there}.", f"To do it: {run(stage)}"]
-    if not leaving:
-        return _arrived(goal, site, target) if goal.done else [f"Production runs on {there}. Nothing to do."]
-    runs, clients = f"Production also runs on {', '.join(sorted(staying))}.", _clients(site, staying)
-    if goal.opens:
-        told = f"{runs} These nodes have the majority. {clients} The move can still be undone."
-        return [told, f"To let {here} leave: {run(2)}"]
-    if len(staying) > len(leaving) and not site.balanced and site.service <= staying:
-        return [f"{runs} {clients}", f"To let {here} leave: {run(2)}"]
-    return [f"{runs} {clients} This run has not redirected them.", f"To redirect them: {run(1)}"]
+        return [
+            f"Production can move to {new_site}.",
+            f"To do it: {_command(goal, site, planned, move_to, _stage(goal))}",
+        ]
+    if not members.leaving:
+        return _arrived(goal, site, move_to) if goal.done else [f"Production runs on {new_site}. Nothing to do."]
+
+    runs = f"Production also runs on {', '.join(sorted(members.staying))}."
+    clients = _clients(site, members.staying)
+    leave = f"To let {', '.join(sorted(members.leaving))} leave: {_command(goal, site, planned, move_to, _LEAVE)}"
+    if goal.redirect_clients:
+        return [f"{runs} These nodes have the majority. {clients} The move can still be undone.", leave]
+    clients_have_moved = not site.is_balanced and site.service <= members.staying
+    if members.new_site_has_majority and clients_have_moved:
+        return [f"{runs} {clients}", leave]
+    redirect = f"To redirect them: {_command(goal, site, planned, move_to, _REDIRECT)}"
+    return [f"{runs} {clients} This run has not redirected them.", redirect]
 
 
-def _replaced_data(host: str, site: Site) -> list[str]:
-    """Say what follows if a host has the last backup of a former production, while the present one works."""
-    here, production = site.on(host) if host in site.nodes else None, site.clusters.get(site.production().cluster)
-    backup = site.backup(here.restored) if here else None
-    if not backup or not backup.last or not production or not production.works:
+def _stage(goal: Goal) -> dict[str, str]:
+    """Return the variables of the last stage that a run is allowed."""
+    if not goal.redirect_clients:
+        return _JOIN
+    return _LEAVE if goal.accepted_by_person else _REDIRECT
+
+
+def _command(goal: Goal, site: Site, planned: Plan, move_to: str, stage: dict[str, str]) -> str:
+    """Return the command of this move for a stage."""
+    wipes_former = any(refusal.code == "RETIRED_MEMBER" for refusal in planned.accepted)
+    variables = {
+        "dsm_move_to": move_to,
+        "dsm_confirm": joined(goal.may_leave or sides(goal, site).leaving),
+        "dsm_also_dead": joined(goal.dead_nodes),
+        "dsm_attested_by": YOUR_NAME if wipes_former else "",
+        **stage,
+    }
+    given = {name: value for name, value in variables.items() if value}
+    return command("move_production" if move_to else "fail_back", **given)
+
+
+def _clients(site: Site, staying: frozenset[str]) -> str:
+    """Return a sentence that says where clients are, as far as the run sees that."""
+    if site.is_balanced:
+        check = f"check that it uses {', '.join(sorted(staying))} before the other nodes leave"
+        return f"Clients use a load balancer or a virtual address, whose choice of a node no run can see: {check}."
+    return f"Clients reach {', '.join(sorted(site.service)) or 'no node'}."
+
+
+def _arrived(goal: Goal, site: Site, move_to: str) -> list[str]:
+    new_site = ", ".join(goal.hosts)
+    left = ", ".join(sorted((goal.may_leave or frozenset()) - goal.dead_nodes))
+    clients = "" if site.is_balanced else f" Clients reach {', '.join(sorted(site.service))}."
+    return [
+        f"Production runs on {new_site}.{clients} The nodes that left stand by as DR nodes.",
+        "The inventory needs these groups:",
+        f"dsm_nodes: {new_site}",
+        f"dsm_dr_nodes{' and dsm_home_nodes' if move_to else ''}: {left or 'no host'}",
+    ]
+
+
+def _of_a_last_backup_on(host: str, site: Site) -> list[str]:
+    """Return what follows if a host has the last backup of a former production, while the present one works."""
+    cluster = site.cluster_on(host)
+    backup = site.backup_with(cluster.restored) if cluster else None
+    if not backup or not backup.is_last or not site.production_with_quorum():
         return []
     wipe = command("abort_recovery", dsm_confirm=host, dsm_attested_by=YOUR_NAME)
     return [
@@ -59,40 +108,19 @@ def _replaced_data(host: str, site: Site) -> list[str]:
     ]
 
 
-def _last_backups(site: Site) -> list[str]:
-    saved = [
-        f"The store keeps {one.name} as the last backup of the former production." for one in site.backups if one.last
-    ]
-    return [
-        *saved[-1:],
-        "To reach the keys that only it has, restore it on an isolated node (docs/after-the-disaster.md).",
-    ]
-
-
-def _clients(site: Site, staying: frozenset[str]) -> str:
-    """Say where clients are, as far as the run sees that."""
-    if site.balanced:
-        check = f"check that it uses {', '.join(sorted(staying))} before the other nodes leave"
-        return f"Clients use a load balancer or a virtual address, whose choice of a node no run can see: {check}."
-    return f"Clients reach {', '.join(sorted(site.service)) or 'no node'}."
+def _of_the_last_backup(site: Site) -> list[str]:
+    last = [backup.name for backup in site.backups if backup.is_last]
+    kept = [f"The store keeps {name} as the last backup of the former production." for name in last[-1:]]
+    return [*kept, "To reach the keys that only it has, restore it on an isolated node (docs/after-the-disaster.md)."]
 
 
 def alarm(goal: Goal, site: Site, planned: Plan) -> str:
     """Return what a run says first if it ends before its next plan, while both sites have as many members."""
-    is_tied_next = bool(planned.steps) and not planned.refusals and is_tied(goal, expected(planned.steps[0], site))
-    if not is_tied(goal, site) and not is_tied_next:
+    if sides(goal, site).are_equal:
+        are = "ARE"
+    elif not planned.refusals and sides(goal, expected_after(planned.steps[:1], site)).are_equal:
+        are = "MAY BE"
+    else:
         return ""
-    are = "ARE" if is_tied(goal, site) else "MAY BE"
     again = command(THIS_RUN, dsm_open_service="true")
     return f"BOTH SITES {are} EQUAL: losing either one stops writes. Repair what has failed, and go on at once: {again}"
-
-
-def _arrived(goal: Goal, site: Site, target: str) -> list[str]:
-    there, left = ", ".join(goal.hosts), ", ".join(sorted((goal.leaving or frozenset()) - goal.lost)) or "no host"
-    clients = "" if site.balanced else f" Clients reach {', '.join(sorted(site.service))}."
-    return [
-        f"Production runs on {there}.{clients} The nodes that left stand by as DR nodes.",
-        "The inventory needs these groups:",
-        f"dsm_nodes: {there}",
-        f"dsm_dr_nodes{' and dsm_home_nodes' if target else ''}: {left}",
-    ]

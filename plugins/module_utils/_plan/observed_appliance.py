@@ -11,32 +11,36 @@ import typing as t
 from .._base.appliance import named
 from .._base.reasons import Reason
 from .._lifecycle import virtual_address
-from .identities import Host, Identities, Result
+from .identities import Host, Identities
+from .reports import Endpoint, NodeReport
 
 
-def misfits(members: t.Iterable[Result]) -> tuple[Reason, ...]:
+def misfits(members: t.Iterable[NodeReport]) -> tuple[Reason, ...]:
     """Return what all members of a cluster have found. What only some of them see is a failure, not a setting."""
-    found = [info.get("misfits") or () for info in members if info.get("cluster")]
-    codes = [{one["code"] for one in of_member} for of_member in found]
-    return tuple(Reason(**one) for one in next(iter(found), ()) if all(one["code"] in seen for seen in codes))
+    found = [report.get("misfits") or () for report in members if report.get("cluster")]
+    common = [Reason(**fields) for fields in next(iter(found), ())]
+    for of_member in found:
+        codes = {fields["code"] for fields in of_member}
+        common = [reason for reason in common if reason.code in codes]
+    return tuple(common)
 
 
-def uncreatable(
-    host: Host, infos: t.Mapping[str, Result], endpoints: t.Iterable[Result], known: Identities
+def config_problems(
+    host: Host, reports: t.Mapping[str, NodeReport], endpoints: t.Iterable[Endpoint], known: Identities
 ) -> tuple[Reason, ...]:
     """Return what speaks against the file from which a cluster would be created on a host.
 
     :param endpoints: as ``health_info`` returns them, with those of the service name
     """
-    config = infos[host.name].get("create_config")
+    config = reports[host.name].get("create_config")
     if not config:
         return ()
     if config["is_own"] and not config["readable"]:
         remedy = f"put the config.yaml of the recovery there, or correct {named('recovery_config_path')}"
         return (Reason("CONFIG_MISSING", f"there is no {config['path']}", remedy),)
     # A host without a file gets a copy from another one.
-    copied = (info.get("create_config") or {} for info in infos.values())
-    source = config if config["readable"] else next((one for one in copied if one.get("readable")), config)
-    service = [host.service_address, *(str(one["address"]) for one in endpoints if one.get("service"))]
+    copied = (report.get("create_config") or {} for report in reports.values())
+    source = config if config["readable"] else next((other for other in copied if other.get("readable")), config)
+    service = [host.service_address, *(str(endpoint["address"]) for endpoint in endpoints if endpoint.get("service"))]
     nodes = [address for address in service if known.knows(address)]
     return tuple(virtual_address.reasons(config["path"], source["addresses"], service, nodes))

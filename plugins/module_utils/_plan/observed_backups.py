@@ -13,12 +13,15 @@ import typing as t
 from .._base.documents import utc_text
 from .._base.reasons import Reason, passed_on
 from .._cluster.event_log import EventLog
-from .identities import Identities, Result
+from .identities import Identities
+from .reports import Result
 from .requests import taken_at, time_in_id, utc
-from .site import LAST, NO_SEATS, Backup, Seat
+from .site import LAST_BACKUP, NO_TARGETS, Backup, SealTarget
 
-Seats = t.FrozenSet[Seat]
+Targets = t.FrozenSet[SealTarget]
 VERDICTS = {"ok": True, "failed": False}
+#: What ``backup_ship`` says about a delivery host that it can read
+_NO_PROBLEM = ("SOURCE_EMPTY", "GROWING", "SHARED_DIRECTORY", "SUSPECT")
 
 
 class Times(t.NamedTuple):
@@ -38,86 +41,80 @@ def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, time
     :param catalogue: ``backups`` as ``backup_info`` returns them
     """
     published = _distinct(catalogue)
-    owners, rotated, now = _owners(published), utc(times.rotated_at), utc(times.now)
-    gone = log.left_before(f"{rotated:%Y-%m-%dT%H:%M:%SZ}") if rotated else []
-    found: list[Backup] = []
-    # Sealed copies stay in the database until the master key is rotated, so later backups have them, too.
-    copies: dict[int, Seats] = {}
-    before = None
-    for one in published:
-        taken, release = taken_at(one), str(one.get("version") or "")
-        era = era_of(owners[one["id"]], taken, log, rotated)
-        facts = (
-            era,
-            release,
-            one.get("members"),
-            one.get("sealed_for"),
-            [each["kind"] for each in one.get("pairs") or ()],
+    makers = _makers(published)
+    rotated = utc(times.rotated_at)
+    now = utc(times.now)
+    seals = _Seals(known, log.left_before(f"{rotated:%Y-%m-%dT%H:%M:%SZ}") if rotated else [])
+    found = []
+    for entry in published:
+        taken = taken_at(entry)
+        key_rotations = key_rotations_at(makers[entry["id"]], taken, log, rotated)
+        sealed_for, may_open_on = seals.of_next(entry, key_rotations)
+        backup = Backup(
+            number=int(entry["sequence"]),
+            cluster=makers[entry["id"]],
+            release=_release(entry),
+            sealed_for=sealed_for,
+            may_open_on=may_open_on,
+            opened_on=_tried_on(entry, log.folded.get("proved") or (), known),
+            failed_on=_tried_on(entry, log.folded.get("unopened") or (), known),
+            verified=VERDICTS.get(entry["verdict"]),
+            content=str(entry["digest"]),
+            key_rotations=key_rotations,
+            size=int(entry["bytes"]),
+            taken=f"{taken:%Y-%m-%dT%H:%M:%SZ}" if taken else "",
+            is_old=bool(taken and now and (now - taken).total_seconds() > times.max_age),
+            name=str(entry["id"]),
+            is_last=(entry.get("pin") or {}).get("why") == LAST_BACKUP,
+            delivered=_delivered(entry),
+            suspect=_suspect(entry),
         )
-        # Thousands of backups in a row have the same seats.
-        if facts != before:
-            before, sealed = facts, _sealed(one, known, ("golden", "proved"))
-            later = _sealed(one, known, ("presumed",), gone if era else ())
-        copies[era] = copies.get(era, NO_SEATS) | sealed | later
-        found.append(
-            Backup(
-                int(one["sequence"]),
-                owners[one["id"]],
-                release,
-                sealed,
-                copies[era],
-                _tried(one, log.folded.get("proved") or (), known),
-                _tried(one, log.folded.get("unopened") or (), known),
-                VERDICTS.get(one["verdict"]),
-                str(one["digest"]),
-                era,
-                int(one["bytes"]),
-                name=str(one["id"]),
-                last=(one.get("pin") or {}).get("why") == LAST,
-                taken=f"{taken:%Y-%m-%dT%H:%M:%SZ}" if taken else "",
-                old=bool(taken and now and (now - taken).total_seconds() > times.max_age),
-                delivered=_delivered(one),
-                suspect=_suspect(one),
-            )
-        )
+        found.append(backup)
     return tuple(found)
 
 
-def waiting(result: Result, log: EventLog, known: Identities) -> tuple[Backup, ...] | None:
+def unshipped(result: Result, log: EventLog, known: Identities) -> tuple[Backup, ...] | None:
     """Return deliveries that the store lacks, or None if no delivery host responds.
 
     They are sealed for the members that a run recorded when it started a backup, if they arrived after that.
 
     :param result: of ``backup_ship`` in check mode, which also fails if there is no delivery yet
     """
-    found = result.get("details") or result
-    if not found.get("at_sources"):
+    listing = result.get("details") or result
+    if not listing.get("at_sources"):
         # The host has responded if the store doubts whose backups it has.
         return () if result.get("error_code") == "SHARED_DIRECTORY" else None
     started = log.folded.get("started") or {}
-    since, members = utc(str(started.get("snapshot_started") or "")), known.names(started.get("members") or ())
-    seats = frozenset(known.seat(name) for name in members)
-    return tuple(
-        Backup(
-            0,
-            str(one["fingerprint"]),
-            sealed=seats if since and since.timestamp() <= min(file["mtime"] for file in one["files"]) else NO_SEATS,
-            size=int(one["bytes"]),
-            delivered=_delivered(one),
-            suspect=_suspect(one),
+    since = utc(str(started.get("snapshot_started") or ""))
+    members = frozenset(map(known.seal_target, known.names(started.get("members") or ())))
+    found = []
+    for entry in listing.get("backups") or ():
+        if entry["already"]:
+            continue
+        came_after = since is not None and since.timestamp() <= min(file["mtime"] for file in entry["files"])
+        delivery = Backup(
+            number=0,
+            cluster=str(entry["fingerprint"]),
+            sealed_for=members if came_after else NO_TARGETS,
+            size=int(entry["bytes"]),
+            delivered=_delivered(entry),
+            suspect=_suspect(entry),
         )
-        for one in found.get("backups") or ()
-        if not one["already"]
-    )
+        found.append(delivery)
+    return tuple(found)
 
 
-def undelivered(result: Result) -> tuple[Reason, ...]:
-    """Return why the store cannot read the host that gets the backups. One without a finished backup is no problem."""
-    told = passed_on(result, "the store says", "STORE_NOT_READY", "run ship_backups") if result.get("failed") else []
-    return tuple(one for one in told if one.code not in ("SOURCE_EMPTY", "GROWING", "SHARED_DIRECTORY", "SUSPECT"))
+def delivery_problems(result: Result) -> tuple[Reason, ...]:
+    """Return why the store cannot read the delivery host. One without a finished backup is no problem."""
+    if not result.get("failed"):
+        return ()
+    reasons = passed_on(result, "the store says", "STORE_NOT_READY", "run ship_backups")
+    return tuple(reason for reason in reasons if reason.code not in _NO_PROBLEM)
 
 
-def era_of(cluster: str, moment: datetime.datetime | None, log: EventLog, rotated: datetime.datetime | None) -> int:
+def key_rotations_at(
+    cluster: str, moment: datetime.datetime | None, log: EventLog, rotated: datetime.datetime | None
+) -> int:
     """Return 1 if a cluster had the rotated master key at a moment, else 0.
 
     A cluster that became production after the rotation has the master key of the backup that it was restored from.
@@ -125,7 +122,8 @@ def era_of(cluster: str, moment: datetime.datetime | None, log: EventLog, rotate
     if rotated is None or moment is None or moment < rotated:
         return 0
     record = log.generation(cluster)
-    accepted, source = utc(str(record.get("accepted_at") or "")), str(record.get("backup") or "")
+    accepted = utc(str(record.get("accepted_at") or ""))
+    source = str(record.get("backup") or "")
     if not source or accepted is None or accepted < rotated:
         return 1
     shipped: Result = (log.folded.get("backups") or {}).get(source) or {}
@@ -138,80 +136,123 @@ def _distinct(catalogue: t.Iterable[Result]) -> list[Result]:
 
     A backup that was fetched again keeps the place and the facts of its first copy. Its best copy is used.
     """
-    copies: dict[str, list[Result]] = {}
-    for one in sorted((one for one in catalogue if one["published"]), key=lambda one: int(one["sequence"])):
-        copies.setdefault(str(one["digest"]), []).append(one)
+    by_content: dict[str, list[Result]] = {}
+    for entry in sorted((entry for entry in catalogue if entry["published"]), key=_sequence):
+        by_content.setdefault(str(entry["digest"]), []).append(entry)
     found: list[Result] = []
-    for equal in copies.values():
-        used = max(reversed(equal), key=lambda one: (one["verdict"] != "failed", one["verdict"] == "ok"))
-        pin = next((one["pin"] for one in equal if one.get("pin")), None)
-        first = {**equal[0], **(equal[0].get("first_published") or {})}
-        found.append({**first, "id": used["id"], "verdict": used["verdict"], "pin": pin, "ids": _ids(equal)})
-    return sorted(found, key=lambda one: int(one["sequence"]))
+    for copies in by_content.values():
+        best = max(reversed(copies), key=lambda entry: (entry["verdict"] != "failed", entry["verdict"] == "ok"))
+        merged = {
+            **copies[0],
+            **(copies[0].get("first_published") or {}),
+            "id": best["id"],
+            "verdict": best["verdict"],
+            "pin": next((entry["pin"] for entry in copies if entry.get("pin")), None),
+            "ids": [str(entry["id"]) for entry in copies],
+        }
+        found.append(merged)
+    return sorted(found, key=_sequence)
 
 
-def _ids(backups: t.Iterable[Result]) -> list[str]:
-    return [str(one["id"]) for one in backups]
+def _sequence(entry: Result) -> int:
+    return int(entry["sequence"])
 
 
-def _suspect(backup: Result) -> str:
-    return ", and ".join(why["message"] for why in backup.get("suspect") or ())
+def _release(entry: Result) -> str:
+    return str(entry.get("version") or "")
 
 
-def _delivered(backup: Result) -> str:
+def _suspect(entry: Result) -> str:
+    return ", and ".join(why["message"] for why in entry.get("suspect") or ())
+
+
+def _delivered(entry: Result) -> str:
     """Return when the last file of a backup was written, by the clock of the delivery host."""
-    times = [one["mtime"] for one in backup.get("files") or ()]
+    times = [file["mtime"] for file in entry.get("files") or ()]
     return utc_text(max(times)) if times else ""
 
 
-def _owners(published: t.Iterable[Result]) -> dict[str, str]:
-    """Return the cluster that made each backup.
+def _makers(published: t.Sequence[Result]) -> dict[str, str]:
+    """Return the cluster that made each backup, by its ID.
 
-    The store records who was production when a backup was shipped. Until a new production delivers to a place of its
-    own, whatever comes from the place of the former production is that cluster's.
+    The store records who was production when a backup was shipped. Until a new production delivers to a directory of
+    its own, whatever comes from the directory of the former production is that cluster's.
     """
-    places: dict[tuple[str, str], str] = {}
-    settled: dict[str, int] = {}
-    found = []
-    for one in published:
-        source, cluster, number = one.get("source") or {}, str(one["fingerprint"]), int(one["sequence"])
-        place = (str(source.get("host") or ""), posixpath.dirname(str(source.get("path") or "")))
-        if places.setdefault(place, cluster) == cluster:
-            settled.setdefault(cluster, number)
-        found.append((str(one["id"]), cluster, number, places[place]))
-    return {name: first if number < settled.get(cluster, 0) else cluster for name, cluster, number, first in found}
+    first_user: dict[tuple[str, str], str] = {}
+    has_own_directory_since: dict[str, int] = {}
+    directories = [_directory(entry) for entry in published]
+    for entry, directory in zip(published, directories):
+        recorded = str(entry["fingerprint"])
+        if first_user.setdefault(directory, recorded) == recorded:
+            has_own_directory_since.setdefault(recorded, _sequence(entry))
+    makers = {}
+    for entry, directory in zip(published, directories):
+        recorded = str(entry["fingerprint"])
+        came_before = _sequence(entry) < has_own_directory_since.get(recorded, 0)
+        makers[str(entry["id"])] = first_user[directory] if came_before else recorded
+    return makers
 
 
-def _sealed(one: Result, known: Identities, kinds: t.Container[str], without: t.Iterable[str] = ()) -> Seats:
-    """Return the seats whose copies of the master key are in a backup for sure, or may be, depending on ``kinds``.
+def _directory(entry: Result) -> tuple[str, str]:
+    """Return the host and the directory that a backup was delivered to."""
+    source = entry.get("source") or {}
+    return str(source.get("host") or ""), posixpath.dirname(str(source.get("path") or ""))
 
-    Members that joined without this collection have no record of their machine, so their present one counts.
+
+class _Seals:
+    """Goes through backups from the oldest to the newest, and finds whose sealed copies of the master key they have.
+
+    :param left_before_rotation: nodes that have no copy of the rotated key
     """
-    release = str(one.get("version") or "")
-    records = {str(each["node"]): each for each in one.get("sealed_for") or ()}
-    noted = {str(pair["node"]) for pair in one.get("pairs") or () if _kind(pair, release) in kinds} - set(without)
-    seats = {
-        known.seat(name, str(each.get("platform_id") or ""), str(each.get("version") or release))
-        for name, each in records.items()
-        if name in noted
-    }
-    if "golden" in kinds:
-        members = known.names(one.get("members") or ()) - known.names({"name": name} for name in records)
-        seats |= {known.member_seat(name, release) for name in members}
-    return frozenset(seats)
+
+    def __init__(self, known: Identities, left_before_rotation: t.Sequence[str]) -> None:
+        self._known = known
+        self._left_before_rotation = left_before_rotation
+        self._so_far: dict[int, Targets] = {}
+        self._last_facts: object = None
+        self._sure = NO_TARGETS
+
+    def of_next(self, entry: Result, key_rotations: int) -> tuple[Targets, Targets]:
+        """Return where the next backup surely opens, and where it may open."""
+        kinds = [pair["kind"] for pair in entry.get("pairs") or ()]
+        facts = (key_rotations, _release(entry), entry.get("members"), entry.get("sealed_for"), kinds)
+        # Thousands of backups in a row have the same answer.
+        if facts != self._last_facts:
+            self._last_facts = facts
+            self._sure = self._recorded(entry, ("golden", "proved")) | self._unrecorded_members(entry)
+            presumed = self._recorded(entry, ("presumed",), self._left_before_rotation if key_rotations else ())
+            # Sealed copies stay in the database until the master key is rotated, so later backups have them, too.
+            self._so_far[key_rotations] = self._so_far.get(key_rotations, NO_TARGETS) | self._sure | presumed
+        return self._sure, self._so_far[key_rotations]
+
+    def _recorded(self, entry: Result, kinds: t.Container[str], without: t.Iterable[str] = ()) -> Targets:
+        """Return the nodes that the manifest of a backup names, if their certainty is one of ``kinds``."""
+        pairs = [pair for pair in entry.get("pairs") or () if _certainty(pair, _release(entry)) in kinds]
+        nodes = {str(pair["node"]) for pair in pairs} - set(without)
+        records = {str(record["node"]): record for record in entry.get("sealed_for") or ()}
+        return frozenset(_target(record, entry, self._known) for node, record in records.items() if node in nodes)
+
+    def _unrecorded_members(self, entry: Result) -> Targets:
+        """Return the members that joined without this collection. Nothing records their machine of that time."""
+        recorded = {self._known.name(str(record["node"])) for record in entry.get("sealed_for") or ()}
+        members = self._known.names(entry.get("members") or ()) - recorded
+        return frozenset(self._known.seal_target_as_member(name, _release(entry)) for name in members)
 
 
-def _kind(pair: Result, release: str) -> str:
+def _certainty(pair: Result, release: str) -> str:
     """Return how sure it is that a node opens a backup. A member has the release of its cluster."""
-    doubts = {one["code"] for one in pair.get("reasons") or ()}
-    return "golden" if pair["kind"] == "presumed" and release and doubts == {"VERSION_UNKNOWN"} else str(pair["kind"])
+    doubts = {reason["code"] for reason in pair.get("reasons") or ()}
+    if pair["kind"] == "presumed" and release and doubts == {"VERSION_UNKNOWN"}:
+        return "golden"
+    return str(pair["kind"])
 
 
-def _tried(one: Result, records: t.Iterable[Result], known: Identities) -> Seats:
-    """Return the seats that the event log names for a backup, where it opened or where it did not."""
-    release = str(one.get("version") or "")
-    return frozenset(
-        known.seat(str(each["node"]), str(each.get("platform_id") or ""), str(each.get("version") or release))
-        for each in records
-        if each["backup"] in one["ids"]
-    )
+def _tried_on(entry: Result, records: t.Iterable[Result], known: Identities) -> Targets:
+    """Return the nodes that records of the event log name for a backup: where it opened, or where it did not."""
+    return frozenset(_target(record, entry, known) for record in records if record["backup"] in entry["ids"])
+
+
+def _target(record: Result, entry: Result, known: Identities) -> SealTarget:
+    """Return the node of a record. Without a release of its own, it had that of the backup."""
+    machine = str(record.get("platform_id") or "")
+    return known.seal_target(str(record["node"]), machine, str(record.get("version") or _release(entry)))

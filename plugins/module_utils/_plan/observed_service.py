@@ -10,7 +10,8 @@ from __future__ import annotations
 
 import typing as t
 
-from .identities import Identities, Result
+from .identities import Identities
+from .reports import Endpoint, Result
 from .site import NONE, Site
 
 #: States of an endpoint that answers read requests.
@@ -24,52 +25,66 @@ class ServiceName:
     :param canaries: results of ``canary``, by the address or name that it was sent to
     """
 
-    def __init__(self, endpoints: t.Sequence[Result], canaries: t.Mapping[str, Result], known: Identities) -> None:
-        self._canaries, self._known = canaries, known
-        self._of_nodes = [one for one in endpoints if not one["service"]]
-        self._of_service = [one for one in endpoints if one["service"]]
-        self._spellings = {str(one[key]) for one in self._of_service for key in ("address", "name")}
+    def __init__(self, endpoints: t.Sequence[Endpoint], canaries: t.Mapping[str, Result], known: Identities) -> None:
+        self._canaries = canaries
+        self._known = known
+        self._of_nodes = [endpoint for endpoint in endpoints if not endpoint["service"]]
+        self._of_service = [endpoint for endpoint in endpoints if endpoint["service"]]
+        self._spellings = {str(endpoint["address"]) for endpoint in self._of_service}
+        self._spellings |= {str(endpoint["name"]) for endpoint in self._of_service}
 
     def added_to(self, site: Site, redirected: frozenset[str]) -> Site:
         """Return an observation with the nodes that respond, and those that clients use.
 
         :param redirected: clusters whose nodes have noted that clients were redirected to them
         """
-        resolved = frozenset(self._known.name(str(one["address"])) for one in self._of_service if self._is_node(one))
+        resolved = frozenset(
+            self._known.name(str(endpoint["address"])) for endpoint in self._of_service if self._is_node(endpoint)
+        )
         writers, elsewhere = self._writers()
-        proved = next((one.up for one in site.clusters.values() if writers & one.up), writers)
-        direct = bool(resolved) and (not proved or resolved <= proved)
-        assumed = not direct and not proved and not self._was_looked_for()
+        proved = next((cluster.up for cluster in site.clusters.values() if writers & cluster.up), writers)
+        is_direct = bool(resolved) and (not proved or resolved <= proved)
+        assumed = not is_direct and not proved and not self._was_looked_for()
+        if is_direct:
+            service = resolved
+        elif assumed:
+            service = self._assumed(site, redirected)
+        else:
+            service = proved
         return site._replace(
-            heard=self._heard(),
-            service=resolved if direct else self._assumed(site, redirected) if assumed else proved,
-            balanced=not direct,
-            assumed=assumed,
-            service_answers=any(_may_serve(one) for one in self._of_service if not self._is_node(one)),
+            api_responds=self._responding(),
+            service=service,
+            is_balanced=not is_direct,
+            service_is_assumed=assumed,
+            service_answers=any(_may_serve(endpoint) for endpoint in self._of_service if not self._is_node(endpoint)),
             served_elsewhere=elsewhere,
         )
 
     def _assumed(self, site: Site, redirected: frozenset[str]) -> frozenset[str]:
         """Return the nodes that the records name, unless they work and the load balancer says that it has none."""
         recorded = _by_the_records(site, redirected)
-        is_down = any(one["state"] == "down" for one in self._of_service)
+        is_down = any(endpoint["state"] == "down" for endpoint in self._of_service)
         has_no_node = is_down and not any(map(_may_serve, self._of_service))
-        would_serve = any(one.works and recorded & one.up for one in site.clusters.values())
+        would_serve = any(cluster.has_quorum and recorded & cluster.up for cluster in site.clusters.values())
         return NONE if has_no_node and would_serve else recorded
 
-    def _is_node(self, endpoint: Result) -> bool:
+    def _is_node(self, endpoint: Endpoint) -> bool:
         return self._known.knows(str(endpoint["address"]))
 
-    def _heard(self) -> frozenset[str]:
+    def _responding(self) -> frozenset[str]:
         """Return the nodes whose API accepts connections at their own address."""
-        hosts = [str(one["name"]) for one in self._of_nodes if _is_connected(one)]
-        addresses = [str(one["address"]) for one in self._of_service if _is_connected(one) and self._is_node(one)]
+        hosts = [str(endpoint["name"]) for endpoint in self._of_nodes if _is_connected(endpoint)]
+        addresses = [
+            str(endpoint["address"])
+            for endpoint in self._of_service
+            if _is_connected(endpoint) and self._is_node(endpoint)
+        ]
         return frozenset((*map(self._known.of_host, hosts), *map(self._known.name, addresses)))
 
     def _was_looked_for(self) -> bool:
-        """Whether the run has written a value on a host, and looked for it as clients do."""
+        """Return whether the run has written a value on a host, and looked for it as clients do."""
         was_read = not self._spellings.isdisjoint(self._canaries)
-        return was_read and any(one["wrote"] for one in self._canaries.values())
+        return was_read and any(result["wrote"] for result in self._canaries.values())
 
     def _writers(self) -> tuple[frozenset[str], bool]:
         """Return the node whose new canary value clients read, and whether they read another cluster's.
@@ -77,33 +92,35 @@ class ServiceName:
         Production and a cluster that was restored from its backup have the same keys. Only a new value tells which
         one responds.
         """
-        readings = (one.get("writing") for place, one in self._canaries.items() if place in self._spellings)
+        readings = (result.get("writing") for address, result in self._canaries.items() if address in self._spellings)
         read = next(filter(None, readings), "")
-        written = {place: one["writings"] for place, one in self._canaries.items() if one["writings"]}
+        written = {address: result["writings"] for address, result in self._canaries.items() if result["writings"]}
         if not read or not written:
             return NONE, False
-        same = frozenset(self._known.name(place) for place, values in written.items() if read in values)
+        same = frozenset(self._known.name(address) for address, values in written.items() if read in values)
         return same, not same
 
 
 def _by_the_records(site: Site, redirected: frozenset[str]) -> frozenset[str]:
     """Return the nodes that clients were led to last: those of a recovery that was opened, else of production."""
     production = site.production()
-    for one in site.clusters.values():
-        if one.name in redirected and one.recovers and one.replaces >= production.generation:
-            return one.members
-    here = site.clusters.get(production.cluster)
-    if here and here.purpose and here.name not in redirected:
+    for cluster in site.clusters.values():
+        if cluster.name in redirected and cluster.awaits_acceptance and cluster.replaces >= production.generation:
+            return cluster.members
+    living = site.clusters.get(production.cluster)
+    if living and living.purpose and living.name not in redirected:
         return NONE
     # A host that has another cluster by now does not inherit the clients.
-    return production.members - site.reused(production.cluster)
+    return production.members - site.nodes_without(production.cluster)
 
 
-def _is_connected(endpoint: Result) -> bool:
+def _is_connected(endpoint: Endpoint) -> bool:
     return any(answer["connected"] for answer in endpoint["answers"].values())
 
 
-def _may_serve(endpoint: Result) -> bool:
-    """Whether an endpoint serves requests, or hides that behind a certificate that is not trusted."""
+def _may_serve(endpoint: Endpoint) -> bool:
+    """Return whether an endpoint serves requests, or hides that behind a certificate that is not trusted."""
     answers = endpoint["answers"].values()
-    return endpoint["state"] in READS or any(one.get("status") == 204 or one["failure"] == "tls" for one in answers)
+    return endpoint["state"] in READS or any(
+        answer.get("status") == 204 or answer["failure"] == "tls" for answer in answers
+    )

@@ -13,10 +13,10 @@ from .._cluster.event_log import EventLog
 from .._store.backup_status import Entry
 from .._store.compatibility import describe
 from .._store.ledger import Folded
-from .backups import needs, newest_first
+from .backups import needed_backups, newest_first
 from .identities import Identities
 from .observed_backups import VERDICTS, Times, stored
-from .site import Accepted, Backup, Seat, Site, Store
+from .site import Accepted, Backup, SealTarget, Site, Store
 
 _NEWEST = Problem("NEWEST", "the newest that a recovery would try")
 _UNKNOWN = Problem("UNKNOWN_CLUSTER", "its cluster was never accepted as production: accept it, or release the backup")
@@ -31,47 +31,50 @@ def needed(entries: t.Sequence[Entry], state: Folded, rotated_at: str) -> dict[s
     :param entries: oldest first; of equal backups, the best copy comes last
     """
     site = _for_recovery(entries, state, rotated_at)
-    known = {one.name for one in newest_first(site)}
-    found = {one.name: [_UNKNOWN] for one in site.backups if one.name not in known}
+    known = {backup.name for backup in newest_first(site)}
+    found = {backup.name: [_UNKNOWN] for backup in site.backups if backup.name not in known}
     found.update(_reasons(site))
-    released = {one.id for one in entries if one.notes.released}
+    released = {entry.id for entry in entries if entry.notes.released}
     return {**{name: why for name, why in found.items() if name not in released}, **_reasons(as_recorded(entries))}
 
 
 def _for_recovery(entries: t.Sequence[Entry], state: Folded, rotated_at: str) -> Site:
     log = EventLog(state.as_dict())
     # Equal backups count as one, which arrived with the first of them.
-    arrival = {one.content: one.first[0] for one in sorted(entries, key=lambda one: one.first, reverse=True)}
+    arrival = {entry.content: entry.first[0] for entry in sorted(entries, key=lambda entry: entry.first, reverse=True)}
     catalogue = [
         dict(
-            describe(one.manifest, one.pairs),
+            describe(entry.manifest, entry.pairs),
             published=True,
-            verdict=one.verdict,
+            verdict=entry.verdict,
             sequence=arrival[content],
             suspect=(),
         )
-        for content, one in {one.content: one for one in entries}.items()
-        if content and one.manifest
+        for content, entry in {entry.content: entry for entry in entries}.items()
+        if content and entry.manifest
     ]
     backups = stored(catalogue, log, Identities((), {}, log), Times(rotated_at))
-    accepted = tuple(Accepted(one["generation"], one["fingerprint"]) for one in state.generations if one["accepted"])
+    records = [record for record in state.generations if record["accepted"]]
+    accepted = tuple(Accepted(record["generation"], record["fingerprint"]) for record in records)
     return Site({}, {}, Store(backups, accepted))
 
 
 def as_recorded(entries: t.Sequence[Entry]) -> Site:
-    """Each backup opens on the nodes that its own manifest or event names, even if the manifest is lost."""
+    """Return a site where each backup opens on the nodes that its own manifest or event names."""
     backups = []
-    for number, one in enumerate(entries):
-        sure = frozenset(Seat(pair.node) for pair in one.pairs if pair.kind in ("proved", "golden"))
-        may = frozenset(Seat(pair.node) for pair in one.pairs if pair.kind == "presumed")
-        backups.append(Backup(number, "", sealed=sure, copies=may, whole=VERDICTS.get(one.verdict), name=one.id))
+    for number, entry in enumerate(entries):
+        sure = frozenset(SealTarget(pair.node) for pair in entry.pairs if pair.kind in ("proved", "golden"))
+        may = frozenset(SealTarget(pair.node) for pair in entry.pairs if pair.kind == "presumed")
+        backups.append(
+            Backup(number, "", sealed_for=sure, may_open_on=may, verified=VERDICTS.get(entry.verdict), name=entry.id)
+        )
     return Site({}, {}, Store(tuple(backups)))
 
 
 def _reasons(site: Site) -> dict[str, list[Problem]]:
     machines: dict[str, set[str]] = {}
-    for backup, seat in needs(site):
-        machines.setdefault(backup.name, set()).update([seat.machine] if seat else [])
+    for backup, target in needed_backups(site):
+        machines.setdefault(backup.name, set()).update([target.machine] if target else [])
     return {
         name: [Problem("LAST_PAIR", f"the newest that {', '.join(sorted(those))} can open") if those else _NEWEST]
         for name, those in machines.items()

@@ -2,58 +2,130 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Turns the options of module ``plan`` into a goal. Pure."""
+"""Turns the options of module ``plan`` into a goal, and carries the progress of a run from plan to plan. Pure."""
 
 from __future__ import annotations
 
-import functools
 import typing as t
 
 from . import planner
-from .requests import wish_of
+from .plan_types import Goal, Plan, Step
+from .reports import Reports, Result
+from .requests import choice_of
 from .site import Site
-from .steps import Goal, Step
+from .steps.step_table import STEP_KINDS
+from .steps.store_steps import BACK_UP
 
 
-def goal_of(params: t.Mapping[str, t.Any], site: Site, check: bool) -> Goal:
+class People(t.TypedDict):
+    """Who stands for the decisions of a run, and where its hosts are. See :class:`run_facts.Given`."""
+
+    attested: str
+    accepted: str
+    fenced: Result
+    at_home: bool
+    home_commands: bool
+
+
+class Seen(t.TypedDict):
+    """The option ``seen``, which the action plugin collects on the controller."""
+
+    hosts: list[Result]  # with the fields of :class:`identities.Host`
+    reports: Reports
+    store: str
+    second_store: str
+    unset: list[str]
+    today: str
+    times: tuple[str, str, float]  # see :class:`observed_backups.Times`
+    api_port: int
+    people: People
+    inventory: Result  # with the fields of :class:`surroundings.Inventory`
+    has_key: bool
+    has_secrets: bool
+
+
+def goal_of(params: Result, site: Site, check_mode: bool) -> Goal:
     """Return the goal that the options ask for, with the steps that the run has carried out."""
-    seen, after, move = params["seen"], params["after"], params["move"]
-    catalogue = seen["told"]["backup_info"].get(seen["store"], {}).get("backups") or ()
-    wish = wish_of(params["backup"], catalogue, site)
+    seen: Seen = params["seen"]
+    catalogue = seen["reports"]["backup_info"].get(seen["store"], {}).get("backups") or ()
     goal = Goal(
-        params["goal"],
-        params["host"] or (_speaker(params["hosts"], site) if params["goal"] == "declare" else ""),
-        params["peer"] or "",
-        # Production is declared by any host of it that responds.
-        tuple(one for one in params["hosts"] if params["goal"] != "declare" and one not in params["also_dead"]),
-        frozenset(params["accept"]),
-        before=wish.before,
-        until=wish.until,
-        only=wish.only,
-        proved=params["ended"],
-        keep=params["keep"],
-        tries=params["tries"],
-        replaced=params["replaced"],
-        broken=params["broken"] or "",
-        since=after["since"] if after else newest_number(site) if params["again"] else 0,
-        over=params["again"],
-        named=bool(seen["people"]["accepted"].strip()),
-        size=params["size"],
+        kind=params["goal"],
+        host=params["host"] or "",
+        peer=params["peer"] or "",
+        hosts=tuple(host for host in params["hosts"] if host not in params["also_dead"]),
+        accept=frozenset(params["accept"]),
+        choice=choice_of(params["backup"], catalogue, site),
+        rehearsal_ended=params["ended"],
+        keep_cluster=params["keep"],
+        max_tries=params["tries"],
+        inventory_is_outdated=params["replaced"],
+        broken_node=params["broken"] or "",
+        prepared_after=_prepared_after(params, site),
+        start_over=params["again"],
+        accepted_by_person=bool(seen["people"]["accepted"].strip()),
+        wanted_size=params["size"],
         minimum_size=params["minimum_size"],
-        lost=frozenset(params["also_dead"]),
-        opens=move.get("opens", True),
-        # Check mode shows which hosts have to be confirmed.
-        leaving=frozenset(move["leaving"]) if "leaving" in move and (move["leaving"] or not check) else None,
+        dead_nodes=frozenset(params["also_dead"]),
+        redirect_clients=params["move"].get("opens", True),
+        may_leave=_may_leave(params["move"], check_mode),
     )
-    return functools.reduce(planner.after, (Step(*one) for one in after.get("done") or ()), goal)
+    if goal.kind == "declare":
+        # Production is declared by any host of it that responds.
+        goal = goal._replace(host=goal.host or _first_with_quorum(params["hosts"], site), hosts=())
+    for fields in params["after"].get("done") or ():
+        goal = planner.after(goal, _step_from(fields))
+    return goal
+
+
+def _prepared_after(params: Result, site: Site) -> int:
+    if params["after"]:
+        return int(params["after"]["since"])
+    return newest_number(site) if params["again"] else 0
+
+
+def _may_leave(move: Result, check_mode: bool) -> frozenset[str] | None:
+    # Without a confirmation, check mode shows which hosts have to be confirmed.
+    if "leaving" not in move or (check_mode and not move["leaving"]):
+        return None
+    return frozenset(move["leaving"])
+
+
+def _first_with_quorum(hosts: t.Sequence[str], site: Site) -> str:
+    """Return the first host whose cluster has a quorum, else the first one."""
+    for host in hosts:
+        cluster = site.cluster_on(host)
+        if cluster and cluster.has_quorum:
+            return host
+    return next(iter(hosts), "")
 
 
 def newest_number(site: Site) -> int:
     """Return the number of the newest backup, or 0."""
-    return max((one.number for one in site.backups), default=0)
+    return max((backup.number for backup in site.backups), default=0)
 
 
-def _speaker(hosts: t.Sequence[str], site: Site) -> str:
-    """Return the first host of a cluster that works, else the first one."""
-    working = (name for name in hosts if name in site.nodes and (here := site.on(name)) and here.works)
-    return next(working, next(iter(hosts), ""))
+def prepared_after(goal: Goal, planned: Plan, site: Site) -> int:
+    """Return that field of the next goal. A run that takes a backup wants that one, however late it arrives."""
+    takes_a_backup = any(step.kind is BACK_UP for step in planned.steps)
+    return goal.prepared_after or (newest_number(site) if takes_a_backup else 0)
+
+
+def progress(goal: Goal, planned: Plan, site: Site) -> dict[str, t.Any]:
+    """Return what :func:`goal_of` needs in the option ``after``, once the first step of a plan is done."""
+    done = [_fields_of(step) for step in (*goal.done, *planned.steps[:1])]
+    return {"done": done, "since": prepared_after(goal, planned, site)}
+
+
+def _fields_of(step: Step) -> dict[str, t.Any]:
+    """Return the fields that a step uses, as JSON can hold them."""
+    fields = {**step._asdict(), "kind": step.kind.name, "nodes": sorted(step.nodes)}
+    return {name: value for name, value in fields.items() if value}
+
+
+def _step_from(fields: Result) -> Step:
+    typed: dict[str, t.Any] = {
+        **fields,
+        "kind": STEP_KINDS[fields["kind"]],
+        "nodes": frozenset(fields.get("nodes", ())),
+    }
+    return Step(**typed)

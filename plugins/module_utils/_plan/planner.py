@@ -4,187 +4,151 @@
 
 """Plans all steps to a goal, and collects all reasons against them. Pure.
 
-The planner asks a goal for its next step, applies the expected effect of that step to the observation, and asks again.
+The planner asks a goal for its next step, checks the rules of that step, applies its expected effect to the
+observation, and asks again.
 """
 
 from __future__ import annotations
 
-from . import losses, node_test, unseen
-from .effects import expected
-from .goals import holds_last_writes, is_tied, joined, next_step, recovery, serves, takes_backups
-from .plan_wording import remedy
-from .rules import (
-    RULES,
-    SETUP,
-    can_be_called_off,
-    correction,
-    is_set_up,
-    move_is_meant,
-    names_are_free,
-    recovery_is_current,
-)
+import typing as t
+
+from . import plan_notes
+from .goal_facts import sides
+from .goals.goal_table import next_step
+from .plan_types import Goal, Plan, Refusal, Step
+from .rules.goal_rules import against_the_goal
+from .rules.setup_rules import SETUP_RULES, is_set_up
 from .site import Site
-from .steps import Goal, Plan, Refusal, Step, Way
+from .steps.host_steps import RESET
+from .steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
 
 MOST_STEPS = 100
-SILENT = "NODE_UNREADABLE"
-#: Steps that can do harm. Whoever carries out a plan observes again before each of them, and goes on only if a new plan
-#: begins with the same step and has no new refusal.
-GRAVE = frozenset({"reset", "remove", "accept", "connect", "redirect", "enrol", "ship", "prune", "lower"})
-#: Goals that need to know for sure which cluster is production.
-RELY_ON_PRODUCTION = frozenset({"prepare", "rehearse", "move", "replace", "salvage", "prune", "status"})
 
 
 def plan(goal: Goal, site: Site) -> Plan:
     """Return all steps that lead to a goal, and all reasons against them that were not accepted."""
-    planned = _plan_of_move(goal, site) if goal.do == "move" else _plan(goal, site)
-    if planned.refusals:
-        return planned._replace(warning=planned.warning or _unsaved(goal, site))
-    if _goes_in_a_circle(goal, planned):
-        return planned._replace(refusals=(unseen.refusal(goal.done[-1], site),))
-    return planned._replace(warning=planned.warning or _without_backups(goal, site) or _unshipped(goal, planned, site))
-
-
-def _unsaved(goal: Goal, site: Site) -> str:
-    """Warn people whom a refusal may send to reinstall a host, and so to wipe it without this collection."""
-    named = dict.fromkeys((goal.host, *goal.hosts))
-    hosts = [name for name in named if name in site.nodes and holds_last_writes(name, goal, site)]
-    if not hosts:
-        return ""
-    return (
-        f"SAVE THE FORMER PRODUCTION FIRST: only its hosts have what clients wrote there last. Before you reinstall "
-        f"{', '.join(hosts)}: {remedy(Way('salvage'))}"
-    )
-
-
-def _unshipped(goal: Goal, planned: Plan, site: Site) -> str:
-    """Warn people who restore a backup while a newer one waits at the delivery host."""
-    restores = next((int(one.what) for one in planned.steps if one.do == "restore"), 0)
-    return losses.unshipped(goal, site, restores) if goal.do == "fail_over" else ""
-
-
-def _goes_in_a_circle(goal: Goal, planned: Plan) -> bool:
-    """Whether a plan begins with the step that was just carried out, or wipes the cluster that was just created."""
-    if not goal.done or not planned.steps:
-        return False
-    last, following = goal.done[-1], planned.steps[0]
-    # A rehearsal that has ended cleans up.
-    return last == following or ((last.do, following.do) == ("create", "reset") and not goal.proved)
-
-
-def _plan_of_move(goal: Goal, site: Site) -> Plan:
-    planned = _plan(goal, site)
-    if is_tied(goal, site) and planned.steps:
-        # While both sites are equal, what speaks against later steps does not hold up those that end this.
-        return _plan(goal, site, while_tied=True) if planned.refusals else planned
-    if goal.opens and goal.named:
-        return planned
-    # A move does not begin if it could not end.
-    whole = _plan(goal._replace(opens=True, named=True), site)
-    refusals = planned.refusals if goal.done else whole.refusals
-    return planned._replace(refusals=refusals, later=whole.steps[len(planned.steps) :])
-
-
-def _plan(goal: Goal, site: Site, while_tied: bool = False) -> Plan:
-    refusals, warning = _before(goal, site), _alive(goal, site)
-    steps: list[Step] = []
-    notes = [f"No response from {', '.join(sorted(site.silent))}: nothing changes there."] if site.silent else []
-    if site.store is None and goal.do != node_test.GOAL:
-        notes.append("The store does not respond. It may have newer backups.")
-    notes += losses.advice(site, goal.host) if goal.do in ("prepare", "rehearse") else []
-    if goal.do in ("fail_over", "open"):
-        notes += [*losses.present(goal, site), *losses.unknown(site, goal.host), *losses.unproved(goal, site)]
-    # It is not known which hosts or which cluster the steps would be about.
-    blind = (SILENT, "NAME_TAKEN", "CLIENTS_ELSEWHERE" if goal.do == "move" else "")
-    step = next_step(goal, site) if all(one.code not in blind for one in refusals) else None
-    for _round in range(MOST_STEPS):
-        if not step or (while_tied and not is_tied(goal, site)):
-            break
-        sure = all(one.harm for one in refusals if one.step)
-        # After a hard reason, the steps are guesses, but what people have not set up would refuse them, too.
-        for rule in (*RULES.get(step.do, ()), is_set_up):
-            if sure or rule in SETUP:
-                refusals += [refusal._replace(step=step) for refusal in rule(goal, step, site)]
-        if sure:
-            steps.append(step)
-        if all(one.harm for one in refusals if one.step):
-            notes += _notes(goal, step, site)
-        site, goal = expected(step, site), after(goal, step)
-        following = next_step(goal, site)
-        step = following if following != step else None
-    if any(one.code == "CLIENTS_ELSEWHERE" and not one.step for one in refusals):
-        # A production that clients may have left must not be started.
-        refusals = [one for one in refusals if not one.step or not one.way.do.startswith("start")]
-    accepted = tuple(one for one in refusals if one.is_accepted(goal.accept))
-    standing = {one.token: one for one in reversed(refusals) if one not in accepted}
-    return Plan(tuple(steps), tuple(reversed(list(standing.values()))), tuple(notes), warning, accepted)
+    planned = _plan_of_move(goal, site) if goal.kind == "move" else _plan(goal, site)
+    if not planned.refusals and _goes_in_a_circle(goal, planned):
+        # Repeating the run does not help until a person has changed something.
+        last = goal.done[-1]
+        planned = planned._replace(refusals=(last.kind.no_progress(last, site),))
+    return planned._replace(warning=plan_notes.warning(goal, planned, site))
 
 
 def after(goal: Goal, step: Step) -> Goal:
     """Return what is left of a goal after a step."""
-    proved, over = goal.proved or step.do == "prove", goal.over and step.do != "create"
-    return goal._replace(proved=proved, over=over, done=(*goal.done, step))
+    goal = goal._replace(done=(*goal.done, step))
+    if step.kind is CREATE:
+        return goal._replace(start_over=False)
+    if step.kind is RESTORE and step.backup is not None:
+        return goal._replace(choice=goal.choice._replace(tried=goal.choice.tried | {step.backup}))
+    if step.kind is CHECK_KEYS:
+        return goal._replace(rehearsal_ended=True)
+    return goal
 
 
-def _notes(goal: Goal, step: Step, site: Site) -> list[str]:
-    """Return what people should know about a step."""
-    if step.do == "restore":
-        return list(losses.told(site, site.nodes[step.on], int(step.what), goal.wish))
-    if step.do == "reset" and holds_last_writes(step.on, goal, site) and not goal.accepts("WRITES_MISSING"):
-        return [
-            f"The former production has no last backup yet. Keep its other nodes until it has: {remedy(Way('salvage'))}"
-        ]
-    if step.do in ("visit", "join"):
-        return [f"With Secure Node Join, a system administrator has to approve {step.on} while it joins."]
-    return []
+def expected_after(steps: t.Iterable[Step], site: Site) -> Site:
+    """Return the site as it should be after these steps."""
+    for step in steps:
+        site = step.kind.effect(step, site)
+    return site
 
 
-def _alive(goal: Goal, site: Site) -> str:
-    """Warn people who begin a recovery while production responds."""
-    production = site.production()
-    here = site.on(goal.host) if goal.host in site.nodes else None
-    if goal.do not in ("fail_over", "open") or (here and here.name == production.cluster):
-        return ""
-    danger = "A recovery creates a second cluster with the same keys; nodes that are only down rejoin on reboot."
-    members = (production.members - site.reused(production.cluster)) | site.listed
-    if there := ", ".join(sorted(site.heard & members)):
-        return f"PRODUCTION IS ALIVE: {there} responded. {danger}"
-    return f"PRODUCTION MAY BE ALIVE: the service name responded. {danger}" if site.service_answers and not here else ""
+def _goes_in_a_circle(goal: Goal, planned: Plan) -> bool:
+    """Return whether a plan begins with the step that was just carried out, or wipes what was just created."""
+    if not goal.done or not planned.steps:
+        return False
+    last = goal.done[-1]
+    following = planned.steps[0]
+    # A rehearsal that has ended rightly cleans up.
+    wipes_its_work = last.kind is CREATE and following.kind is RESET and not goal.rehearsal_ended
+    return following == last or wipes_its_work
 
 
-def _without_backups(goal: Goal, site: Site) -> str:
-    """Warn people who lead clients to a cluster whose backups the run does not switch on."""
-    here = site.on(goal.host) if goal.host in site.nodes else None
-    if goal.do != "open" or (here and here.delivers) or (goal.named and takes_backups(site)):
-        return ""
-    again = remedy(Way("open", goal.host))
-    if not goal.named:
-        return f"NO BACKUPS ARE MADE: nobody has accepted the cluster on {goal.host} as production. To do that: {again}"
-    why = "does not respond" if site.store is None else f"cannot be used ({site.store.problem or 'it is empty'})"
-    return f"NO BACKUPS ARE MADE: the store {why}, and has no record of this failover. When it works again: {again}"
+def _plan_of_move(goal: Goal, site: Site) -> Plan:
+    """Return the plan of the stages that people have allowed. A move does not begin if it could not end."""
+    planned = _plan(goal, site)
+    if planned.steps and sides(goal, site).are_equal:
+        # What speaks against later steps does not hold up those that end this dangerous state.
+        return _plan(goal, site, only_while_equal=True) if planned.refusals else planned
+    if goal.redirect_clients and goal.accepted_by_person:
+        return planned
+    all_stages = _plan(goal._replace(redirect_clients=True, accepted_by_person=True), site)
+    return planned._replace(
+        refusals=planned.refusals if goal.done else all_stages.refusals,
+        later=all_stages.steps[len(planned.steps) :],
+    )
 
 
-def _before(goal: Goal, site: Site) -> list[Refusal]:
-    """Return the reasons against every step: a host of the goal is silent, or clients do not use production."""
-    named = {goal.host, goal.peer, *goal.hosts} - goal.lost - {""}
-    silent = sorted(named - site.nodes.keys())
-    if silent:
-        return [Refusal(SILENT, name, f"{name} does not respond", _without_host(name, goal, site)) for name in silent]
-    if refusals := [*can_be_called_off(goal, site), *recovery_is_current(goal, site)]:
-        return refusals
-    way = correction(site) if goal.do in RELY_ON_PRODUCTION or goal.peer else None
-    production = site.clusters.get(site.production().cluster)
-    if goal.do == "move" and production and production.works and not serves(production, site):
-        way = way or Way("say", what=f"lead the service name to {joined(production.up)} only")
-    why = "clients do not use the cluster that became production last"
-    if way:
-        return [Refusal("CLIENTS_ELSEWHERE", "service", why, way)]
-    return list(names_are_free(goal, site)) or list(move_is_meant(goal, site))
+def _plan(goal: Goal, site: Site, only_while_equal: bool = False) -> Plan:
+    """Return the plan of a goal.
+
+    :param only_while_equal: end it as soon as the sites of a move no longer have as many members
+    """
+    draft = _Draft(against_the_goal(goal, site), plan_notes.about_the_site(goal, site))
+    step = next_step(goal, site) if draft.knows_the_hosts(goal) else None
+    for _round in range(MOST_STEPS):
+        if not step or (only_while_equal and not sides(goal, site).are_equal):
+            break
+        draft.consider(goal, step, site)
+        site = step.kind.effect(step, site)
+        goal = after(goal, step)
+        following = next_step(goal, site)
+        # A step that changes nothing comes again, and its rules have said why.
+        step = None if following == step else following
+    return draft.as_plan(goal.accept)
 
 
-def _without_host(host: str, goal: Goal, site: Site) -> Way:
-    """Return how to go on while a host of the goal is silent. A recovery may have a majority on other hosts."""
-    grown = recovery(site) if goal.do == "open" else None
-    if grown and grown.works and host in grown.members:
-        return Way("start_or_open", host, next(name for name in site.nodes if site.on(name) == grown))
-    return Way("start_or_lose" if goal.do == "move" else "start", host)
+class _Draft:
+    """A plan while it grows."""
+
+    def __init__(self, against_the_goal: list[Refusal], notes: list[str]) -> None:
+        self._against_the_goal = against_the_goal
+        self._against_steps: list[Refusal] = []
+        self._steps: list[Step] = []
+        self._notes = notes
+
+    def knows_the_hosts(self, goal: Goal) -> bool:
+        """Return whether it is known which hosts and which cluster the steps would be about."""
+        if self._goal_is_refused("NODE_UNREADABLE") or self._goal_is_refused("NAME_TAKEN"):
+            return False
+        return not (goal.kind == "move" and self._goal_is_refused("CLIENTS_ELSEWHERE"))
+
+    def consider(self, goal: Goal, step: Step, site: Site) -> None:
+        """Add a step with the reasons against it."""
+        rules = [*step.kind.rules, is_set_up]
+        if self._has_hard_refusal():
+            # From here on the steps are guesses. Only what people have not set up would surely refuse them.
+            rules = [rule for rule in rules if rule in SETUP_RULES]
+        else:
+            self._steps.append(step)
+        for rule in rules:
+            self._against_steps += [refusal._replace(step=step) for refusal in rule(goal, step, site)]
+        if not self._has_hard_refusal():
+            self._notes += plan_notes.about_a_step(goal, step, site)
+
+    def as_plan(self, accept: frozenset[str]) -> Plan:
+        """Return the plan. A reason that speaks against several steps stands once."""
+        against_steps = self._against_steps
+        if self._goal_is_refused("CLIENTS_ELSEWHERE"):
+            # A production that clients may have left must not be started.
+            against_steps = [refusal for refusal in against_steps if not refusal.remedy.starts_hosts]
+        refusals = [*self._against_the_goal, *against_steps]
+        return Plan(
+            steps=tuple(self._steps),
+            refusals=_each_once([refusal for refusal in refusals if not refusal.is_accepted(accept)]),
+            notes=tuple(self._notes),
+            accepted=tuple(refusal for refusal in refusals if refusal.is_accepted(accept)),
+        )
+
+    def _goal_is_refused(self, code: str) -> bool:
+        return any(refusal.code == code for refusal in self._against_the_goal)
+
+    def _has_hard_refusal(self) -> bool:
+        return any(refusal.is_hard for refusal in self._against_steps)
+
+
+def _each_once(refusals: list[Refusal]) -> tuple[Refusal, ...]:
+    """Return the first refusal with each token, in the place of the last one."""
+    backwards = {refusal.token: refusal for refusal in reversed(refusals)}
+    return tuple(reversed(backwards.values()))

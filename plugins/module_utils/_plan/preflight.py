@@ -12,7 +12,7 @@ import typing as t
 from .._base.names import items
 from .._base.reasons import Reason
 from .copies import ENOUGH
-from .identities import Result
+from .reports import Result
 
 
 def checked(options: Result, host: str, python: Result, config: Result) -> dict[str, t.Any]:
@@ -24,12 +24,14 @@ def checked(options: Result, host: str, python: Result, config: Result) -> dict[
     """
     given = {name[len("preflight_") :]: value for name, value in options.items()}
     found = (*_software(given, python), *_target(given, host), *_cluster(given, config.get("stat") or {}))
-    others = [*(one for one in given["checks"] if one["refuse"]), *given["reasons"]]
-    return {"reasons": [*(one.as_dict() for one in found), *others], "warnings": list(_warnings(given, host))}
+    others = [*(check for check in given["checks"] if check["refuse"]), *given["reasons"]]
+    return {"reasons": [*(reason.as_dict() for reason in found), *others], "warnings": list(_warnings(given, host))}
 
 
 def _software(given: Result, python: Result) -> t.Iterator[Reason]:
-    ansible, oldest, needed = given["ansible_version"], given["ansible_minimum"], given["python_minimum"]
+    ansible = given["ansible_version"]
+    oldest = given["ansible_minimum"]
+    needed = given["python_minimum"]
     if _numbers(ansible) < _numbers(oldest):
         remedy = f"run this with ansible-core {oldest} or newer, for example from a virtual environment"
         yield Reason("ANSIBLE_TOO_OLD", f"ansible-core {ansible} is older than {oldest}", remedy)
@@ -48,7 +50,9 @@ def _software(given: Result, python: Result) -> t.Iterator[Reason]:
 
 
 def _target(given: Result, host: str) -> t.Iterator[Reason]:
-    name, confirm, allowed = str(given["host_name"]), str(given["confirm"] or ""), items(given["allowed_hosts"])
+    name = str(given["host_name"])
+    confirm = str(given["confirm"] or "")
+    allowed = items(given["allowed_hosts"])
     add = f"add -e dsm_confirm={name}"
     if given["confirm_required"] and not confirm:
         yield Reason("CONFIRM_MISSING", f"this changes {name} irreversibly and was not confirmed", add)
@@ -56,38 +60,44 @@ def _target(given: Result, host: str) -> t.Iterator[Reason]:
         remedy = f"check the target; to continue here, {add}; for {confirm}, also add -e dsm_dr_host={confirm}"
         yield Reason("CONFIRM_OTHER_HOST", f"the confirmation names {confirm}, but this host is {name}", remedy)
     if allowed and host not in allowed:
-        told = f"{host} is not declared for this task (declared: {', '.join(allowed)})"
+        why = f"{host} is not declared for this task (declared: {', '.join(allowed)})"
         remedy = "if this is the right host, add it to the inventory group of the hosts that this task is for"
-        yield Reason("HOST_NOT_DECLARED", told, remedy)
+        yield Reason("HOST_NOT_DECLARED", why, remedy)
 
 
 def _cluster(given: Result, config: Result) -> t.Iterator[Reason]:
-    version, oldest, path = given["dsm_version"], given["dsm_minimum"], given["config_path"]
+    version = given["dsm_version"]
+    oldest = given["dsm_minimum"]
+    path = given["config_path"]
     if version and _numbers(version) < _numbers(oldest):
-        told = f"DSM {version} is older than {oldest}: it does not support disaster recovery"
-        yield Reason("DSM_TOO_OLD", told, f"upgrade DSM to {oldest} or newer first")
+        why = f"DSM {version} is older than {oldest}: it does not support disaster recovery"
+        yield Reason("DSM_TOO_OLD", why, f"upgrade DSM to {oldest} or newer first")
     if path and not config.get("exists"):
         yield Reason("CONFIG_MISSING", f"{path} does not exist", given["config_remedy"])
     if path and (config.get("roth") or config.get("woth")):
-        told = f"all users can read {path}, which may contain a password"
-        yield Reason("CONFIG_WORLD_READABLE", told, f"chmod 0600 {path}")
-    if missing := {one["name"]: given["articles"] + one["article"] for one in given["templates"] if not one["value"]}:
+        why = f"all users can read {path}, which may contain a password"
+        yield Reason("CONFIG_WORLD_READABLE", why, f"chmod 0600 {path}")
+    if missing := {
+        template["name"]: given["articles"] + template["article"]
+        for template in given["templates"]
+        if not template["value"]
+    }:
         articles = " and ".join(dict.fromkeys(missing.values()))
         yield Reason("TEMPLATE_MISSING", f"not set: {', '.join(missing)}", f"read {articles}")
 
 
 def _warnings(given: Result, host: str) -> t.Iterator[str]:
     nodes = given["production_nodes"]
-    places = {one["datacenter"] for one in nodes if one.get("datacenter")}
-    for who, place in ((host, given["datacenter"]), ("the store", given["store_datacenter"])):
-        if place in places:
-            yield f"{who} is in {place}, like production: one disaster would hit both"
+    datacenters = {node["datacenter"] for node in nodes if node.get("datacenter")}
+    for who, datacenter in ((host, given["datacenter"]), ("the store", given["store_datacenter"])):
+        if datacenter in datacenters:
+            yield f"{who} is in {datacenter}, like production: one disaster would hit both"
     if 0 < len(nodes) < ENOUGH:
         yield f"production has fewer than three nodes ({len(nodes)}): it cannot survive the loss of any"
-    if nodes and not places:
+    if nodes and not datacenters:
         yield "no node has a data centre label: without quorum, reads stop too"
-    elif nodes and len(places) < ENOUGH:
-        named = " and ".join(sorted(places))
+    elif nodes and len(datacenters) < ENOUGH:
+        named = " and ".join(sorted(datacenters))
         yield f"production is only in {named}: it needs three data centres to survive the loss of one"
     if 0 <= int(given["standby"]) < ENOUGH:
         yield (
@@ -97,4 +107,4 @@ def _warnings(given: Result, host: str) -> t.Iterator[str]:
 
 
 def _numbers(version: t.Any) -> list[int]:
-    return [int(one) for one in re.findall(r"\d+", str(version))]
+    return [int(digits) for digits in re.findall(r"\d+", str(version))]

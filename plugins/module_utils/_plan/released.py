@@ -19,13 +19,16 @@ from .._cluster import versions
 from .._lifecycle import responses
 from .._lifecycle.wording import sentences
 from . import plan_wording, planner, states
-from .backups import best, may_try, untried
-from .identities import Host, Result, reported_release
+from .backups import best, is_worth_a_try, may_try
+from .identities import Host, reported_release
 from .observed import observed
-from .observed_backups import NO_TIMES, Times, undelivered
-from .requests import rotation_problems, wish_of
+from .observed_backups import NO_TIMES, Times, delivery_problems
+from .plan_types import Goal, Plan
+from .released_steps import released_name
+from .reports import NodeReport, Result
+from .requests import choice_of, rotation_problems
 from .site import Node, Site
-from .steps import Goal, Plan
+from .steps.recovery_steps import RESTORE
 
 Answer = t.Dict[str, t.Any]
 #: steps of a preparation -> their names in ``dsm_preparation_steps``
@@ -55,16 +58,16 @@ def node_state(
     :param max_age: seconds before ``now`` after which a node that only opens golden backups is prepared again
     """
     host = host or name
-    infos = {responses.host_of(one): one for one in members}
+    infos = {responses.host_of(report): report for report in members}
     infos[host] = _with_release(own, version)
     seen: Answer = {
-        "hosts": [(one, "", "") for one in infos if one != host] + [(host, name, address)],
-        "told": _told(infos, ledger, backups, health),
+        "hosts": [(other, "", "") for other in infos if other != host] + [(host, name, address)],
+        "reports": _reports(infos, ledger, backups, health),
         "production": list(endpoints),
         "now": now,
         "max_age": float(max_age or NO_TIMES.max_age),
     }
-    return {**states.state(Goal("status", host), _site(seen), {**seen["told"], "silent": {}}), "seen": seen}
+    return {**states.state(Goal("status", host), _site(seen), seen["reports"]), "seen": seen}
 
 
 def node_report(state: Result, recovery: Result | None = None) -> list[str]:
@@ -83,44 +86,43 @@ def recovery_plan(
     :param places: ``store``, ``store_path``, ``cluster_id`` and ``second_store``, unless they are given by name. The
         first three only say where ``ledger`` and ``catalogue`` were read.
     """
-    host, seen = _host(state), state["seen"]
+    host = _host(state)
+    seen = state["seen"]
     second_store = wish.get("second_store") or "".join(places[3:4])
     if ledger:
         backups = list((catalogue or {}).get("backups") or ())
         seen = _with(seen, ledger={"": ledger if "known" in ledger else {}}, backup_info={"": {"backups": backups}})
-    if own := seen["told"]["cluster_info"].get(host):
+    if own := seen["reports"]["cluster_info"].get(host):
         seen = _with(seen, cluster_info={host: _with_release(own, str(wish.get("release") or ""))})
     site = _site(seen, str(wish.get("rotated_at") or ""))
     site = site._replace(second_store=second_store or site.second_store)
-    wanted = wish_of(str(wish.get("backup") or "latest"), seen["told"]["backup_info"][""]["backups"], site)
+    wanted = choice_of(str(wish.get("backup") or "latest"), seen["reports"]["backup_info"][""]["backups"], site)
     goal = Goal(
         "rehearse" if wish.get("drill") else "fail_over",
         host,
         accept=_accepted(wish.get("accept"), wish.get("attested_by")),
-        before=wanted.before,
-        until=wanted.until,
-        only=wanted.only,
-        over=bool(wish.get("start_over")),
-        keep=bool(wish.get("drill")),
-        tries=int(wish.get("tries") or 0),
-        replaced=bool(wish.get("outdated")),
+        choice=wanted,
+        start_over=bool(wish.get("start_over")),
+        keep_cluster=bool(wish.get("drill")),
+        max_tries=int(wish.get("tries") or 0),
+        inventory_is_outdated=bool(wish.get("outdated")),
     )
     found = planner.plan(goal, site)
-    steps = [one.do for one in found.steps]
+    steps = [released_name(step) for step in found.steps]
     return {"steps": steps, "candidates": _candidates(goal, site, found), "reasons": _reasons(found)}
 
 
 def _candidates(goal: Goal, site: Site, planned: Plan) -> list[str]:
     """Return the ID of the backup that a plan restores. With ``tries``, also those that follow if it does not open."""
-    first = next((one.what for one in planned.steps if one.do == "restore"), 0)
-    tried = [one for one in site.backups if one.number == first]
-    while tried and goal.tries:
+    first = next((step.backup for step in planned.steps if step.kind is RESTORE), None)
+    tried = [backup for backup in site.backups if backup.number == first]
+    while tried and goal.max_tries:
         node = site.nodes[goal.host]
-        following = best(site, node, goal.wish._replace(tried=frozenset(one.number for one in tried)))
-        if not following or not may_try(following, node, len(tried), goal.tries):
+        following = best(site, node, goal.choice._replace(tried=frozenset(backup.number for backup in tried)))
+        if not following or not may_try(following, node, len(tried), goal.max_tries):
             break
         tried.append(following)
-    return [one.name for one in tried]
+    return [backup.name for backup in tried]
 
 
 def preparation_steps(
@@ -129,10 +131,12 @@ def preparation_steps(
     """Return the steps that are left until a node is a DR node. ``state`` has the cluster and the name, too."""
     log = {"": {"known": True, "folded": folded}} if folded else {}
     site = _site(_with(state["seen"], ledger=log), rotated_at)
-    since = max((one.number for one in site.backups), default=0) if rejoin else 0
-    found = [one.do for one in planner.plan(Goal("prepare", _host(state), since=since), site).steps]
+    since = max((backup.number for backup in site.backups), default=0) if rejoin else 0
+    found = [
+        released_name(step) for step in planner.plan(Goal("prepare", _host(state), prepared_after=since), site).steps
+    ]
     cleans = found[:1] == ["reset"]
-    named = [_PREPARATION[one] for one in found[int(cleans) :] if one in _PREPARATION]
+    named = [_PREPARATION[name] for name in found[int(cleans) :] if name in _PREPARATION]
     return [*(["clean_up"] if cleans else []), *named, *(["set_aside"] if found else [])]
 
 
@@ -157,9 +161,9 @@ def preparation_reasons(
         "prepare",
         _host(state),
         accept=_accepted(wish.get("accept"), wish.get("attested_by")),
-        since=max((one.number for one in site.backups), default=0) if "join" in plan else 0,
+        prepared_after=max((backup.number for backup in site.backups), default=0) if "join" in plan else 0,
         minimum_size=int(wish.get("minimum_size") or 0),
-        lost=frozenset(several(wish.get("also_dead"))),
+        dead_nodes=frozenset(several(wish.get("also_dead"))),
     )
     others = rotation_problems(rotated_at) + _backup_reasons(backups or {})
     if plan and own and own.get("host"):
@@ -169,7 +173,7 @@ def preparation_reasons(
 
 def _backup_reasons(known: Result) -> list[Reason]:
     """Return why no golden backup could follow a join, going by the results that a playbook has collected."""
-    found = Reasons(Reason(**one) for one in known.get("config_problems") or ())
+    found = Reasons(Reason(**fields) for fields in known.get("config_problems") or ())
     sections = (known.get("configured") or {}).get("before") or {}
     if "backup" in sections and not sections["backup"]:
         found.add("BACKUP_NOT_CONFIGURED", "production has no backup destination", command("configure_backup"))
@@ -183,7 +187,7 @@ def _backup_reasons(known: Result) -> list[Reason]:
         found.add("STORE_NOT_WRITABLE", "the store is not a writable directory", "check its disk and mount options")
     if (known.get("canary") or {}).get("failed"):
         found += passed_on(known["canary"], "the canary", "CANARY_NOT_WRITTEN", "check dsm_api_key and dsm_api_ca")
-    return [*found, *undelivered(known.get("look") or {})]
+    return [*found, *delivery_problems(known.get("look") or {})]
 
 
 def expansion_plan(
@@ -205,9 +209,9 @@ def expansion_plan(
     if own and own.get("membership"):
         infos[host] = own
     site = _site(_with(state["seen"], cluster_info=infos, cluster_join={host: joining or {}}))
-    found = planner.plan(Goal("expand", host, accept=_accepted(accept), size=target), site)
-    steps = [] if found.refusals else [one.do for one in found.steps]
-    nodes = [str(one["name"]) for one in (recovery.get("cluster") or {}).get("nodes") or ()]
+    found = planner.plan(Goal("expand", host, accept=_accepted(accept), wanted_size=target), site)
+    steps = [] if found.refusals else [released_name(step) for step in found.steps]
+    nodes = [str(node["name"]) for node in (recovery.get("cluster") or {}).get("nodes") or ()]
     return {"join": "join" in steps, "reset": "reset" in steps, "nodes": nodes, "reasons": _reasons(found)}
 
 
@@ -227,19 +231,20 @@ def replacement_plan(
     """
     if joining and not isinstance(joining, t.Mapping):
         joining, accept = None, joining  # One release has the accepted codes in this place.
-    name, datacenter = str(new["name"]), str(new.get("datacenter") or "")
-    infos = {responses.host_of(one): one for one in production.get("answers") or ()}
+    name = str(new["name"])
+    datacenter = str(new.get("datacenter") or "")
+    infos = {responses.host_of(report): report for report in production.get("answers") or ()}
     infos[name] = _with_release(own, str(new.get("version") or ""))
     seen = {
-        "hosts": [(one, "", "", datacenter if one == name else "") for one in infos],
-        "told": {**_told(infos, None, (), ()), "cluster_join": {name: joining or {}}},
+        "hosts": [(host, "", "", datacenter if host == name else "") for host in infos],
+        "reports": {**_reports(infos, None, (), ()), "cluster_join": {name: joining or {}}},
     }
     # The arguments of this filter do not tell where the copies of the data are.
-    goal = Goal("replace", name, broken=broken, accept=_accepted(accept) | {"COPIES_UNKNOWN"})
+    goal = Goal("replace", name, broken_node=broken, accept=_accepted(accept) | {"COPIES_UNKNOWN"})
     found = planner.plan(goal, _site(seen))
-    steps = [one.do for one in found.steps if one.do in ("remove", "join")]
-    against_removal = [Reason(**one) for one in (removal or {}).get("reasons") or () if "remove" in steps]
-    labelled = all(one.get("datacenter") for one in (production.get("cluster") or {}).get("nodes") or ())
+    steps = [step.kind.name for step in found.steps if step.kind.name in ("remove", "join")]
+    against_removal = [Reason(**fields) for fields in (removal or {}).get("reasons") or () if "remove" in steps]
+    labelled = all(node.get("datacenter") for node in (production.get("cluster") or {}).get("nodes") or ())
     return {
         "steps": steps,
         "reasons": _reasons(found, against_removal, goal.accept),
@@ -259,8 +264,9 @@ def abort_reasons(
     :param own: result of ``cluster_info`` on the node
     :param service: the endpoints of the service name, as ``health_info`` returns them
     """
-    host, site = _host(state), _site(state["seen"])
-    clients_use = spellings([service_address, *(str(one.get("address")) for one in service or ())])
+    host = _host(state)
+    site = _site(state["seen"])
+    clients_use = spellings([service_address, *(str(endpoint.get("address")) for endpoint in service or ())])
     addresses = spellings(((own or {}).get("host") or {}).get("addresses") or ())
     if host in site.nodes and clients_use & addresses:
         site = site._replace(service=site.service | {site.nodes[host].name})
@@ -270,24 +276,26 @@ def abort_reasons(
 def backup_choice(backups: t.Iterable[Result], node: str, wanted: str = "latest", accept: t.Any = ()) -> list[Result]:
     """Return the backups that a node can open, in the order in which to try them."""
     known = list(backups)
-    machines = (one for backup in reversed(known) for one in backup.get("sealed_for") or () if one["node"] == node)
-    sealed = next(machines, {"platform_id": node, "version": ""})
-    one = Node(node, str(sealed["platform_id"]), str(sealed["version"]))
-    site = _site({"hosts": [], "told": _told({}, None, known, ())})
-    wish = wish_of(wanted, known, site)
-    possible = [backup for backup in reversed(site.backups) if wish.allows(backup) and untried(backup, one)]
-    found = [backup.name for backup in possible if one.seat.among(backup.copies)]
+    records = [record for backup in reversed(known) for record in backup.get("sealed_for") or ()]
+    sealed = next((record for record in records if record["node"] == node), {"platform_id": node, "version": ""})
+    host = Node(node, str(sealed["platform_id"]), str(sealed["version"]))
+    site = _site({"hosts": [], "reports": _reports({}, None, known, ())})
+    choice = choice_of(wanted, known, site)
+    possible = [backup for backup in reversed(site.backups) if choice.allows(backup) and is_worth_a_try(backup, host)]
+    found = [backup.name for backup in possible if host.seal_target.is_in(backup.may_open_on)]
     if "NO_BACKUP" in _accepted(accept):
         found += [backup.name for backup in possible if backup.name not in found]
-    return sorted((each for each in known if each["id"] in found), key=lambda each: found.index(each["id"]))
+    return sorted((entry for entry in known if entry["id"] in found), key=lambda entry: found.index(entry["id"]))
 
 
 def hosts_of_cluster(own: Result, hosts: t.Iterable[str], hostvars: t.Mapping[str, Result]) -> list[str]:
     """Return the inventory hosts that the cluster of a node lists, by their names or addresses."""
     nodes = (own.get("cluster") or {}).get("nodes") or ()
-    known = spellings(str(one) for node in nodes for one in (node.get("name"), *(node.get("addresses") or ())) if one)
+    known = spellings(
+        str(name) for node in nodes for name in (node.get("name"), *(node.get("addresses") or ())) if name
+    )
     variables = ("dsm_node_name", "dsm_address", "ansible_host")
-    named = {host: [host, *(str(hostvars[host].get(one) or host) for one in variables)] for host in hosts}
+    named = {host: [host, *(str(hostvars[host].get(name) or host) for name in variables)] for host in hosts}
     return [host for host, aliases in named.items() if not known.isdisjoint(spellings(aliases))]
 
 
@@ -299,41 +307,44 @@ def ship_clocks(_readings: t.Any = None, _hosts: t.Any = None) -> Answer:
 # -- the observation ---------------------------------------------------------------------------------------------------
 
 
-def _told(infos: t.Any, ledger: Result | None, backups: t.Iterable[Result], health: t.Iterable[Result]) -> Answer:
-    asked = {str(one.get("__node_state_place") or number): one for number, one in enumerate(health)}
+def _reports(infos: t.Any, ledger: Result | None, backups: t.Iterable[Result], health: t.Iterable[Result]) -> Answer:
+    asked = {str(result.get("__node_state_place") or number): result for number, result in enumerate(health)}
     return {
-        "cluster_info": {host: dict(one) for host, one in infos.items() if one.get("membership")},
+        "cluster_info": {host: dict(result) for host, result in infos.items() if result.get("membership")},
+        "silent": {},
         "ledger": {"": dict(ledger or {"known": False})},
         "backup_info": {"": {"backups": list(backups)}},
         # These filters never knew what waits on the delivery host.
         "backup_ship": {"": {"at_sources": 1}},
-        "health_info": {place: one for place, one in asked.items() if one.get("endpoints")},
+        "health_info": {place: result for place, result in asked.items() if result.get("endpoints")},
     }
 
 
 def _with_release(info: Result, printed: str) -> Result:
     """Return a result of ``cluster_info`` with the release that a command has printed, unless it has one."""
-    return {**info, "release": reported_release(info) or versions.printed(printed)} if printed else info
+    if not printed:
+        return info
+    return {**info, "release": reported_release(t.cast(NodeReport, info)) or versions.printed(printed)}
 
 
 def _unknown_answers(state: Result, witnesses: Result | None) -> dict[str, Result]:
     """Return the results of ``cluster_info`` that filter ``dsm_witnesses`` has, and a state lacks."""
-    answers = {responses.host_of(one): one for one in (witnesses or {}).get("answers") or ()}
-    return {host: one for host, one in answers.items() if host not in state["seen"]["told"]["cluster_info"]}
+    answers = {responses.host_of(report): report for report in (witnesses or {}).get("answers") or ()}
+    return {host: report for host, report in answers.items() if host not in state["seen"]["reports"]["cluster_info"]}
 
 
 def _with(seen: Result, **results: t.Mapping[str, Result]) -> Answer:
     """Return an observation with more results, by module and host."""
-    added = {module: {**seen["told"].get(module, {}), **by_host} for module, by_host in results.items()}
-    named = {one[0] for one in seen["hosts"]}
+    added = {module: {**seen["reports"].get(module, {}), **by_host} for module, by_host in results.items()}
+    named = {fields[0] for fields in seen["hosts"]}
     hosts = [(host, "", "") for host in results.get("cluster_info", ()) if host not in named]
-    return {**seen, "hosts": [*seen["hosts"], *hosts], "told": {**seen["told"], **added}}
+    return {**seen, "hosts": [*seen["hosts"], *hosts], "reports": {**seen["reports"], **added}}
 
 
 def _site(seen: Result, rotated_at: str = "") -> Site:
     times = Times(rotated_at, seen.get("now", ""), seen.get("max_age", NO_TIMES.max_age))
-    hosts = [Host(*one) for one in seen["hosts"]]
-    return observed(hosts, seen["told"], times=times, production=seen.get("production", ()))
+    hosts = [Host(*fields) for fields in seen["hosts"]]
+    return observed(hosts, seen["reports"], times=times, production=seen.get("production", ()))
 
 
 def _host(state: Result) -> str:
@@ -347,5 +358,5 @@ def _accepted(codes: t.Any, attested_by: t.Any = "") -> frozenset[str]:
 
 def _reasons(found: Plan, others: t.Iterable[Reason] = (), accept: t.Iterable[str] = ()) -> list[Answer]:
     """Return the refusals of a plan, and other reasons unless they are accepted."""
-    refusals = [plan_wording.reason(one) for one in found.refusals]
-    return [one.as_dict() for one in (*refusals, *split(list(others), accept)[0])]
+    refusals = [plan_wording.reason(refusal) for refusal in found.refusals]
+    return [reason.as_dict() for reason in (*refusals, *split(list(others), accept)[0])]

@@ -14,15 +14,15 @@ from .._base.errors import Refused, refuse_unless_accepted
 from .._base.playbooks import YOUR_NAME, is_placeholder, option
 from .._base.reasons import Reason, Reasons
 from .._store.manifest import BACKUP_ID
+from .plan_types import NEWEST, NO_LIMIT, BackupChoice
+from .reports import Result
 from .site import Site
-from .steps import ANY, NEWEST, Wish
 
-Result = t.Mapping[str, t.Any]
 _BEFORE = re.compile(r"^before\s*:\s*(.*)$", re.IGNORECASE | re.DOTALL)
 _TIME = re.compile(r"^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d)(:\d\d(?:\.\d+)?)?\s*([Zz]|[+-]\d\d:?\d\d)$")
 
 
-def wish_of(wanted: str, catalogue: t.Iterable[Result], site: Site) -> Wish:
+def choice_of(wanted: str, catalogue: t.Iterable[Result], site: Site) -> BackupChoice:
     """Return which backups people want.
 
     :param wanted: ``latest``, the ID of a backup, or ``before:`` and a time
@@ -33,14 +33,15 @@ def wish_of(wanted: str, catalogue: t.Iterable[Result], site: Site) -> Wish:
     name = wanted.strip()
     if moment := _moment(wanted):
         until = f"{moment:%Y-%m-%dT%H:%M:%SZ}"
-        return Wish(min((one.number for one in site.backups if one.taken >= until), default=ANY), until)
+        later = [backup.number for backup in site.backups if backup.taken >= until]
+        return BackupChoice(before_number=min(later, default=NO_LIMIT), before_time=until)
     if name.lower() in ("", "latest"):
         return NEWEST
     if content := contents(catalogue).get(name):
-        return Wish(only=content)
+        return BackupChoice(content=content)
     # If the store is silent, the plan says that.
-    if site.store is None or any(one.content == name for one in site.clusters.values()):
-        return Wish(only=name)
+    if site.store is None or any(cluster.content == name for cluster in site.clusters.values()):
+        return BackupChoice(content=name)
     raise Refused(
         f"The store has no backup {name}.",
         "BACKUP_UNKNOWN",
@@ -50,11 +51,11 @@ def wish_of(wanted: str, catalogue: t.Iterable[Result], site: Site) -> Wish:
 
 def contents(catalogue: t.Iterable[Result]) -> dict[str, str]:
     """Return the content of each published backup by its ID. One that was fetched again has two IDs."""
-    return {str(one["id"]): str(one["digest"]) for one in catalogue if one["published"]}
+    return {str(entry["id"]): str(entry["digest"]) for entry in catalogue if entry["published"]}
 
 
 def asked_for(wanted: str) -> list[str]:
-    """Say which time was understood, because people write it in many ways."""
+    """Return a sentence that says which time was understood, because people write it in many ways."""
     moment = _moment(wanted)
     return [f"Backups from before {moment:%Y-%m-%dT%H:%M:%SZ} were requested."] if moment else []
 
@@ -84,7 +85,8 @@ def request_problems(goal: str, seen: Result) -> list[Reason]:
     """
     if goal in ("ship", "status"):
         return []
-    people, rotated_at = seen["people"], seen["times"][0]
+    people = seen["people"]
+    rotated_at = seen["times"][0]
     # A preparation would take a node for prepared that lacks the new master key.
     found = rotation_problems(rotated_at) if goal == "prepare" else []
     for variable, name in (("dsm_accepted_by", people["accepted"]), ("dsm_attested_by", people["attested"])):
@@ -92,8 +94,8 @@ def request_problems(goal: str, seen: Result) -> list[Reason]:
             remedy = f"replace {YOUR_NAME} with your name, and keep all quotes: {option(variable, YOUR_NAME)}"
             found.append(Reason("NAME_IS_PLACEHOLDER", f"{variable} is {name}, which is no person", remedy))
     if is_placeholder(fenced_by := str(people["fenced"].get("by") or "")):
-        told = f"dsm_fence_attested.by is {fenced_by}, which is no person"
-        found.append(Reason("NAME_IS_PLACEHOLDER", told, "write the name of the person who has stopped production"))
+        why = f"dsm_fence_attested.by is {fenced_by}, which is no person"
+        found.append(Reason("NAME_IS_PLACEHOLDER", why, "write the name of the person who has stopped production"))
     return found
 
 
@@ -116,7 +118,8 @@ def taken_at(backup: Result) -> datetime.datetime | None:
     if backup.get("snapshot_started") and backup.get("snapshot_source") != "attested":
         return utc(str(backup["snapshot_started"]))
     published = utc(str(backup.get("published_at") or ""))
-    skew, times = (backup.get("source") or {}).get("clock_skew"), [one["mtime"] for one in backup.get("files") or ()]
+    skew = (backup.get("source") or {}).get("clock_skew")
+    times = [file["mtime"] for file in backup.get("files") or ()]
     if published is None or skew is None or not times:
         return published
     return min(published, datetime.datetime.fromtimestamp(min(times) - skew, datetime.timezone.utc))
@@ -133,7 +136,7 @@ def utc(text: str) -> datetime.datetime | None:
     if match is None:
         return None
     day, minute, seconds, zone = match.groups()
-    zone = "+00:00" if zone in "Zz" else zone if ":" in zone else f"{zone[:3]}:{zone[3:]}"
+    zone = "+00:00" if zone in "Zz" else f"{zone[:3]}:{zone[-2:]}"
     try:
         moment = datetime.datetime.fromisoformat(f"{day}T{minute}{(seconds or ':00')[:3]}{zone}")
         return moment.astimezone(datetime.timezone.utc)

@@ -16,33 +16,43 @@ from .._base.reasons import Reason
 from .copies import Copies
 
 NONE: frozenset[str] = frozenset()
-RECOVERY, REHEARSAL = "recovery", "rehearsal"
-#: States of a cluster. One that starts has a majority of its hosts up, and DSM has no quorum on them.
-SERVING, STARTING, NO_MAJORITY, UNKNOWN = "serving", "starting", "no majority", "unknown"
+
+#: Why this collection created a cluster
+Purpose = t.Literal["recovery", "rehearsal"]
+RECOVERY: t.Final = "recovery"
+REHEARSAL: t.Final = "rehearsal"
+
+ClusterState = t.Literal["serving", "starting", "no majority", "unknown"]
+SERVING: t.Final = "serving"  # DSM reports a quorum
+STARTING: t.Final = "starting"  # a majority of its hosts is up, and DSM reports no quorum yet
+NO_MAJORITY: t.Final = "no majority"  # half of its hosts or more are silent
+UNKNOWN: t.Final = "unknown"
+
 #: The file that a cluster is created with
-CONFIG, CONFIG_PATH = "config.yaml", "/etc/dsm/config.yaml"
-#: The API key that reads and writes the canary
+CONFIG = "config.yaml"
+CONFIG_PATH = "/etc/dsm/config.yaml"
+#: The variable with the API key that reads and writes the canary
 CANARY = "dsm_api_key"
 #: Later than any time
 NEVER = "never"
-#: Why the last backup of a replaced production is pinned
-LAST = "last backup of a replaced production"
+#: Why the last backup of a former production is pinned
+LAST_BACKUP = "last backup of a replaced production"
 
 
-class Seat(t.NamedTuple):
+class SealTarget(t.NamedTuple):
     """What a copy of the master key is sealed for: a machine (its serial number) with a DSM release."""
 
     machine: str
     release: str = ""
 
-    def among(self, seats: frozenset[Seat]) -> bool:
-        """Whether one of the seats is this one, as far as the releases are known."""
-        if self in seats:
+    def is_in(self, targets: frozenset[SealTarget]) -> bool:
+        """Return whether one of the targets is this one. An unknown release matches any."""
+        if self in targets:
             return True
-        return any(one.machine == self.machine and not (one.release and self.release) for one in seats)
+        return any(other.machine == self.machine and not (other.release and self.release) for other in targets)
 
 
-NO_SEATS: frozenset[Seat] = frozenset()
+NO_TARGETS: frozenset[SealTarget] = frozenset()
 
 
 class Node(t.NamedTuple):
@@ -54,20 +64,20 @@ class Node(t.NamedTuple):
     cluster: str = ""  # whose state is on its disk
     isolated: bool = False  # a playbook has cut it off from clients and other clusters
     datacenter: str = ""
-    free: int | None = None  # bytes for a backup
-    mistaken: tuple[Reason, ...] = ()  # why it may be another machine than the inventory says
-    unready: tuple[Reason, ...] = ()  # what it found against a join, such as a closed port
-    unrestorable: tuple[Reason, ...] = ()  # what it found against a restore, such as missing secrets
-    misdirected: tuple[tuple[str, Reason], ...] = ()  # variables with a command that names another host, and the reason
+    free_bytes: int | None = None  # for a backup
+    identity_problems: tuple[Reason, ...] = ()  # why it may be another machine than the inventory says
+    join_problems: tuple[Reason, ...] = ()  # what it found against a join, such as a closed port
+    restore_problems: tuple[Reason, ...] = ()  # what it found against a restore, such as missing secrets
+    command_problems: tuple[tuple[str, Reason], ...] = ()  # variables whose command names another host, with the reason
     config_path: str = CONFIG_PATH
-    requested: str = ""  # the backup that an unfinished failover was asked for, as people write it
-    listed_as: str = ""  # the member whose name the inventory gives it, if that is another node
-    uncreatable: tuple[Reason, ...] = ()  # what speaks against the file that a cluster would be created from
+    requested_backup: str = ""  # what an unfinished failover was asked for, as people write it
+    confused_with: str = ""  # the member whose name the inventory gives it, if that is another node
+    config_problems: tuple[Reason, ...] = ()  # what speaks against the file that a cluster would be created from
     state_files: tuple[str, ...] = ()  # some files that prove its cluster
 
     @property
-    def seat(self) -> Seat:
-        return Seat(self.machine, self.release)
+    def seal_target(self) -> SealTarget:
+        return SealTarget(self.machine, self.release)
 
 
 class Cluster(t.NamedTuple):
@@ -76,69 +86,102 @@ class Cluster(t.NamedTuple):
     name: str  # its fingerprint
     members: frozenset[str]  # as a majority lists them; without a majority, those that respond and were not removed
     up: frozenset[str]
-    state: str = SERVING
-    reads: bool = True  # some of its nodes serve read requests
+    state: ClusterState = SERVING
+    serves_reads: bool = True  # on some of its nodes
     release: str = ""
-    era: int = 0  # how many rotations of its master key people have noted
+    key_rotations: int = 0  # how many rotations of its master key people have noted
     generation: int = 0  # the number that it got when it became production; the highest one is production
     guests: frozenset[str] = NONE  # members that only joined to be prepared as DR nodes
-    purpose: str = ""  # RECOVERY or REHEARSAL if this collection created it
+    purpose: Purpose | None = None  # None unless this collection created it
     restored: str = ""  # the content of the backup in it
     replaces: int = 0  # the generation of production when it was restored
-    proved: bool = False  # production's keys decrypt here
-    delivers: bool = False  # it makes backups
+    keys_proved: bool = False  # the canary of production decrypts here
+    makes_backups: bool = False
     datacenters: frozenset[str] = NONE  # labels of its nodes, "" if one has none
-    distrusted: str = ""  # why its API certificate cannot be verified, so that nobody knows whether it works
-    unconfigured: str = ""  # why its config.yaml delivers no backup
-    begun: str = ""  # the content of the backup whose restore was interrupted and can go on
-    spoiled: bool = False  # its creation or its restore has failed, so that no restore can begin here
-    moving: frozenset[str] = NONE  # members that are joining or leaving
+    certificate_problem: str = ""  # why its API cannot be verified, so that nobody knows whether it has a quorum
+    backup_config_problem: str = ""  # the code of the reason why its config.yaml delivers no backup
+    restoring: str = ""  # the content of the backup whose restore was interrupted and can go on
+    has_failed: bool = False  # its creation or its restore has failed, so that no restore can begin here
+    changing: frozenset[str] = NONE  # members that are joining or leaving
     unrecorded: frozenset[str] = NONE  # members that the event log lacks
     copies: Copies | None = None  # None if the database was not asked, or does not tell
-    why: str = ""  # what was seen, unless it serves
+    why: str = ""  # what was seen, unless it has a quorum
     missing: frozenset[str] = NONE  # members that do not respond, if it has no majority to tell
     listed: frozenset[str] = NONE  # nodes that its control plane lists, even without a majority
-    chosen: bool = False  # a person asked for its backup, and not for the newest one
-    old: bool = False  # it was created more than a day ago
+    backup_was_chosen: bool = False  # a person asked for its backup, and not for the newest one
+    is_old: bool = False  # it was created more than a day ago
     misfits: tuple[Reason, ...] = ()  # signs that it is not as dsm_appliance says
 
     @property
-    def works(self) -> bool:
-        """Whether it is known to have a majority, so that it can write."""
+    def has_quorum(self) -> bool:
+        """Whether DSM reports a quorum, so that the cluster can write."""
         return self.state == SERVING
+
+    @property
+    def permanent_members(self) -> frozenset[str]:
+        """The members without the guests."""
+        return self.members - self.guests
 
     @property
     def content(self) -> str:
         """The content of the backup that it has, or is getting."""
-        return self.restored or self.begun
+        return self.restored or self.restoring
 
     @property
-    def recovers(self) -> bool:
-        """Whether it has production's data, and nobody accepted it as production yet."""
-        return bool(self.restored) and not self.generation and self.purpose == RECOVERY
+    def is_unaccepted(self) -> bool:
+        """Whether this collection created it, for a recovery or a rehearsal, and it never became production."""
+        return bool(self.purpose) and not self.generation
+
+    @property
+    def is_unaccepted_recovery(self) -> bool:
+        """Whether it was created for a recovery, and never became production. It may still be empty."""
+        return self.purpose == RECOVERY and not self.generation
+
+    @property
+    def awaits_acceptance(self) -> bool:
+        """Whether it is such a recovery, and has the data of production."""
+        return self.is_unaccepted_recovery and bool(self.restored)
+
+    @property
+    def is_starting_recovery(self) -> bool:
+        """Whether it is a restored recovery without a quorum, which may get one by itself soon."""
+        is_restored_recovery = self.purpose == RECOVERY and bool(self.restored)
+        return is_restored_recovery and self.state in (STARTING, UNKNOWN)
+
+    def lists_wiped(self, node: Node) -> bool:
+        """Return whether a majority lists a node that has lost the state of this cluster since."""
+        return self.has_quorum and node.name in self.members and node.cluster != self.name
 
 
 class Backup(t.NamedTuple):
-    """A backup, and what is known about the seats that open it."""
+    """A backup, and what is known about the nodes that open it."""
 
     number: int  # in the order of arrival in the store, 0 before that
     cluster: str  # whose directory it was delivered to
     release: str = ""
-    sealed: frozenset[Seat] = NO_SEATS  # members when it was taken: it surely opens there
-    copies: frozenset[Seat] = NO_SEATS  # these, and all that earlier backups had: it may open there
-    opened: frozenset[Seat] = NO_SEATS  # it did open there
-    failed: frozenset[Seat] = NO_SEATS  # it did not
-    whole: bool | None = None  # the result of its verification, None if it was not read yet
+    sealed_for: frozenset[SealTarget] = NO_TARGETS  # members when it was taken: it surely opens there
+    may_open_on: frozenset[SealTarget] = NO_TARGETS  # these, and all that earlier backups had
+    opened_on: frozenset[SealTarget] = NO_TARGETS
+    failed_on: frozenset[SealTarget] = NO_TARGETS  # its master key did not open there
+    verified: bool | None = None  # False if it is damaged, None if it was not read yet
     content: str = ""  # its checksum
-    era: int = 0  # how many rotations of the master key people had noted when it was taken
+    key_rotations: int = 0  # how many rotations of the master key people had noted when it was taken
     size: int = 0  # bytes
     taken: str = ""  # the time in UTC, for people only: clocks never decide which one is newer
-    old: bool = False  # older than people want the newest backup to be
+    is_old: bool = False  # older than people want the newest backup to be
     expired: bool = False  # the retention policy does not need it
     name: str = ""  # its ID in the store
-    last: bool = False  # taken after its cluster was replaced, so that it has all that clients wrote there
+    is_last: bool = False  # taken after its cluster was replaced, so that it has all that clients wrote there
     delivered: str = ""  # the time in UTC by the clock of the delivery host
     suspect: str = ""  # why it is only restored if a person names it
+
+    @property
+    def is_damaged(self) -> bool:
+        return self.verified is False
+
+    @property
+    def is_unread(self) -> bool:
+        return self.verified is None
 
 
 class Accepted(t.NamedTuple):
@@ -156,7 +199,11 @@ class Store(t.NamedTuple):
     accepted: tuple[Accepted, ...] = ()  # from its event log
     pruned: frozenset[str] = NONE  # contents that were deleted, and are not new if they arrive again
     problem: str = ""  # why nothing can be written, such as a full disk
-    unread: bool = False  # its event log can be read, but not the list of its backups
+    cannot_list_backups: bool = False  # although its event log can be read
+
+    def knows(self, cluster: str) -> bool:
+        """Return whether the event log says that a cluster has been production."""
+        return any(accepted.cluster == cluster for accepted in self.accepted)
 
 
 class Site(t.NamedTuple):
@@ -166,21 +213,22 @@ class Site(t.NamedTuple):
     clusters: dict[str, Cluster]
     store: Store | None  # None if it is silent
     service: frozenset[str] = NONE  # nodes that the service name leads to
-    balanced: bool = False  # only a load balancer knows which of these nodes clients reach
-    heard: frozenset[str] = NONE  # nodes whose API responds to the controller or to the store
-    waiting: tuple[Backup, ...] | None = ()  # deliveries that the store lacks, None if their host is silent
+    is_balanced: bool = False  # only a load balancer knows which of these nodes clients reach
+    api_responds: frozenset[str] = NONE  # nodes whose API responds to the controller or to the store
+    unshipped: tuple[Backup, ...] | None = ()  # deliveries that the store lacks, None if their host is silent
     silent: frozenset[str] = NONE  # names in the inventory that do not respond
     unset: frozenset[str] = NONE  # variables that are not set, and files that a host lacks ("config.yaml on dr1")
-    undelivered: tuple[Reason, ...] = ()  # why the host that gets the backups cannot be read
-    unproved: tuple[Reason, ...] = ()  # why the canary could not be written or proved
-    days: int = 3  # after which a node that opens no scheduled backup is prepared again
+    delivery_problems: tuple[Reason, ...] = ()  # why the delivery host cannot be read
+    canary_problems: tuple[Reason, ...] = ()  # why the canary could not be written or checked
+    prepare_every_days: int = 3  # for a node that opens no scheduled backup
     canary_since: str = ""  # when production got the canary keys (UTC), or NEVER
-    listed: frozenset[str] = NONE  # nodes that people list as production, which nothing else may know
+    listed_as_production: frozenset[str] = NONE  # by people; nothing else may know these nodes
     second_store: str = "dsm_second_store"  # its group in the inventory, "" if there is none
-    assumed: bool = False  # nothing shows where the service name leads, so that ``service`` follows the records
+    service_is_assumed: bool = False  # nothing shows where the service name leads: ``service`` follows the records
     service_answers: bool = False  # something that is no known node serves under the service name
     served_elsewhere: bool = False  # clients read the canary of another cluster than that on which the run wrote it
 
+    # -- the store ----------------------------------------------------------------------------------------------------
     @property
     def can_record(self) -> bool:
         """Whether the store responds and can be written."""
@@ -190,45 +238,78 @@ class Site(t.NamedTuple):
     def backups(self) -> tuple[Backup, ...]:
         return self.store.backups if self.store else ()
 
-    def backup(self, content: str) -> Backup | None:
+    def backup_with(self, content: str) -> Backup | None:
         """Return the backup with a content, if the store has it."""
-        return next((one for one in self.backups if content and one.content == content), None)
+        if not content:
+            return None
+        return next((backup for backup in self.backups if backup.content == content), None)
 
-    def numbered(self, number: str | int) -> Backup | None:
+    def backup_number(self, number: int | None) -> Backup | None:
         """Return the backup that a step names by its number."""
-        return next((one for one in self.backups if one.number == number), None)
+        return next((backup for backup in self.backups if backup.number == number), None)
 
-    def on(self, host: str) -> Cluster | None:
-        """Return the cluster whose state is on a host."""
-        return self.clusters.get(self.nodes[host].cluster)
+    # -- hosts --------------------------------------------------------------------------------------------------------
+    def cluster_on(self, host: str) -> Cluster | None:
+        """Return the cluster whose state is on a host, or None if the host is empty or silent."""
+        node = self.nodes.get(host)
+        return self.clusters.get(node.cluster) if node else None
 
-    def reused(self, cluster: str) -> frozenset[str]:
+    def hosts_with(self, cluster: str) -> list[str]:
+        """Return the hosts that have the state of a cluster on their disk."""
+        return [host for host, node in self.nodes.items() if node.cluster == cluster]
+
+    def nodes_without(self, cluster: str) -> frozenset[str]:
         """Return the nodes that say that they do not have a cluster, whatever the records say."""
-        return frozenset(one.name for one in self.nodes.values() if one.cluster != cluster)
+        return frozenset(node.name for node in self.nodes.values() if node.cluster != cluster)
+
+    def lacks_config(self, host: str) -> bool:
+        """Return whether a host has no config.yaml."""
+        return f"{CONFIG} on {host}" in self.unset
+
+    # -- production ---------------------------------------------------------------------------------------------------
+    def production(self) -> Accepted:
+        """Return the cluster that became production last. Its name is empty if nothing tells."""
+        return next(iter(self.accepted()), Accepted(0, ""))
+
+    def production_cluster(self) -> Cluster | None:
+        """Return production as its nodes describe it, or None if none of them responds."""
+        return self.clusters.get(self.production().cluster)
+
+    def production_with_quorum(self) -> Cluster | None:
+        """Return production if it has a quorum."""
+        cluster = self.production_cluster()
+        return cluster if cluster and cluster.has_quorum else None
+
+    def is_production(self, cluster: Cluster) -> bool:
+        return cluster.name == self.production().cluster
 
     def accepted(self) -> list[Accepted]:
         """Return all clusters that ever became production, as far as anything that responds can tell, newest first."""
-        found = {one.cluster: one for one in (self.store.accepted if self.store else ())}
-        for one in self.clusters.values():
-            if one.generation:
-                # Without a majority nobody can list the members, and the event log is better than nothing.
-                known = one.works or one.name not in found
-                found[one.name] = Accepted(
-                    one.generation, one.name, one.members - one.guests if known else found[one.name].members
-                )
-        if not found:
-            found = {one.name: Accepted(1, one.name, one.members - one.guests) for one in self._unmarked()}
-        if not found:
-            # Without the playbooks, production may never have been recorded.
-            found = {one.cluster: Accepted(1, one.cluster) for one in self.backups[-1:]}
-        return sorted(found.values(), key=lambda one: -one.generation)
+        found = self._with_a_generation() or self._in_use_on_the_first_day() or self._maker_of_the_last_backup()
+        return sorted(found, key=lambda accepted: -accepted.generation)
 
-    def _unmarked(self) -> list[Cluster]:
-        """Return the cluster that is production on the first day: clients use it, and it is not of this collection."""
-        found = [one for one in self.clusters.values() if not one.purpose]
-        used = [one for one in found if self.service & one.up] if self.service else found
-        return used if len(used) == 1 else []
+    def _with_a_generation(self) -> list[Accepted]:
+        """Return the clusters that the event log or their own nodes give a generation. The nodes count more."""
+        found = {accepted.cluster: accepted for accepted in self.store.accepted} if self.store else {}
+        for cluster in self.clusters.values():
+            if not cluster.generation:
+                continue
+            members = cluster.permanent_members
+            # Without a quorum nobody can list the members, and the event log is better than nothing.
+            if not cluster.has_quorum and cluster.name in found:
+                members = found[cluster.name].members
+            found[cluster.name] = Accepted(cluster.generation, cluster.name, members)
+        return list(found.values())
 
-    def production(self) -> Accepted:
-        """Return the cluster that became production last."""
-        return next(iter(self.accepted()), Accepted(0, ""))
+    def _in_use_on_the_first_day(self) -> list[Accepted]:
+        """Return the only cluster that clients use and that this collection did not create."""
+        found = [cluster for cluster in self.clusters.values() if not cluster.purpose]
+        if self.service:
+            found = [cluster for cluster in found if self.service & cluster.up]
+        if len(found) != 1:
+            return []
+        return [Accepted(1, found[0].name, found[0].permanent_members)]
+
+    def _maker_of_the_last_backup(self) -> list[Accepted]:
+        """Return the cluster of the last backup. If only modules shipped it, production was never recorded."""
+        return [Accepted(1, backup.cluster) for backup in self.backups[-1:]]

@@ -11,15 +11,23 @@ import typing as t
 from .._base.playbooks import YOUR_NAME, command
 from . import plan_wording
 from .backups import best
-from .effects import expected, without
-from .goals import recovery, serves, unprepared
+from .goals.standby_goals import why_unprepared
 from .identities import reported_release
 from .overview import is_led_to, is_left_behind
-from .planner import plan
+from .plan_types import Goal, GoalKind, Plan, Refusal
+from .planner import expected_after, plan
+from .remedies import Action, Remedy, in_words
+from .reports import Reports
 from .site import CANARY, REHEARSAL, Site
-from .steps import Goal, Plan, Refusal, Way
+from .site_facts import current_recovery, serves_clients
+from .steps.host_steps import RESET
 
-PREPARING, RECOVERY, DRILL, REMOVED = "preparing", "recovery", "drill", "removed"
+Data = t.Dict[str, t.Any]
+
+PREPARING = "preparing"
+RECOVERY = "recovery"
+DRILL = "drill"
+REMOVED = "removed"
 REFUSE = "refuse"
 _KINDS = {
     "production": "a member of production",
@@ -37,7 +45,7 @@ _KINDS = {
 #: Reasons that say nothing against a failover before the disaster: a person says then that production is off, and a
 #: backup waits at the delivery host between any two shipments.
 _USUAL = frozenset({"IS_IT_OFF", "NEWER_BACKUP"})
-_PLAYBOOKS = {
+_PLAYBOOKS: dict[GoalKind, str] = {
     "prepare": "prepare_dr_node",
     "rehearse": "rehearse",
     "fail_over": "fail_over",
@@ -45,142 +53,173 @@ _PLAYBOOKS = {
 }
 
 
-def state(goal: Goal, site: Site, told: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Describe the host of a goal as role ``node_state`` returns it.
-
-    :param told: results by module and host; ``silent`` has those of hosts that do not respond
-    """
-    node, here, kind = site.nodes.get(goal.host), None, _kind(goal.host, site)
-    plans = {do: plan(goal._replace(do=do), site) for do in _PLAYBOOKS}
-    found: dict[str, t.Any] = {"node": node.name if node else goal.host, "kind": kind, "why": _why(kind, goal, site)}
-    if node:
-        here = site.on(goal.host)
-        found.update(
-            fingerprint=node.cluster,
-            platform_id=node.machine,
-            version=reported_release(told["cluster_info"][goal.host]),
-            restored=next((one.name for one in site.backups if here and one.content == here.restored), ""),
-            proved=bool(here and here.proved),
-            unprepared="" if here else unprepared(goal._replace(do="prepare"), site),
-            did_not_open=[one.name for one in site.backups if node.seat.among(one.failed)],
-        )
-    else:
-        found["silence"] = (
-            str(told["silent"].get(goal.host, {}).get("msg") or "it was not queried").strip().split("\n", 1)[0]
-        )
-    outcomes = [
-        plan_wording.outcome(_PLAYBOOKS[do], one) for do, one in plans.items() if do != "expand" or recovery(site)
-    ]
-    if here and is_left_behind(here, site):
+def state(goal: Goal, site: Site, reports: Reports) -> Data:
+    """Return the state of the host of a goal, as role ``node_state`` has it."""
+    node = site.nodes.get(goal.host)
+    name = node.name if node else goal.host
+    cluster = site.cluster_on(goal.host)
+    kind = _kind(goal.host, site)
+    why = _why(kind, goal.host, site)
+    plans = {wanted: plan(goal._replace(kind=wanted), site) for wanted in _PLAYBOOKS}
+    found = _of_its_disk(goal, site, reports) if node else {"silence": _silence(goal.host, reports)}
+    outcomes = _outcomes(plans, site)
+    if cluster and is_left_behind(cluster, site):
         found["wipe"] = command("abort_recovery", dsm_confirm=goal.host, dsm_attested_by=YOUR_NAME)
         outcomes = [f"To wipe it: {found['wipe']}"]
     return {
+        "node": name,
+        "kind": kind,
+        "why": why,
         **found,
-        "lost": _takeover(goal, site, found["node"]),
-        "actions": {do: _action(kind, bool(node and node.cluster), one) for do, one in plans.items()},
-        "reasons": {do: [plan_wording.reason(why).as_dict() for why in _in_use(one)] for do, one in plans.items()},
-        "lines": [f"{found['node']}: {found['why']}", *outcomes],
+        "lost": _takeover(goal, site, name),
+        "actions": {wanted: _action(kind, bool(cluster), planned) for wanted, planned in plans.items()},
+        "reasons": {wanted: _reasons_about_the_host(planned) for wanted, planned in plans.items()},
+        "lines": [f"{name}: {why}", *outcomes],
     }
 
 
-def _takeover(goal: Goal, site: Site, name: str) -> dict[str, t.Any]:
-    """Plan the way from the restore to served clients, as if production were lost now.
-
-    :returns: the ``reasons`` against it, those against the ``joins`` of other nodes afterwards, and ``lines``
-    """
-    lost, here = without(site, site.production().members), site.on(goal.host) if goal.host in site.nodes else None
-    goal, wiped = goal._replace(do="open", named=True, accept=goal.accept | _USUAL), ""
-    if here and name in site.production().members:
-        why = f"{name} is a member of production, and would be lost with it"
-        planned = Plan((), (Refusal("NODE_IN_USE", name, why, Way("other_host", goal.host)),))
-    else:
-        if here and (here.name == site.production().cluster or is_left_behind(here, site)):
-            # What is left on the host is told with its kind, and is no step on this way.
-            lost = lost._replace(nodes={**lost.nodes, goal.host: site.nodes[goal.host]._replace(cluster="")})
-            wiped = ", once it is wiped"
-        planned = plan(goal, lost)
-        planned = planned._replace(refusals=tuple(_ahead_of_time(one, site) for one in planned.refusals))
+def _of_its_disk(goal: Goal, site: Site, reports: Reports) -> Data:
+    node = site.nodes[goal.host]
+    cluster = site.cluster_on(goal.host)
+    restored = site.backup_with(cluster.restored) if cluster else None
     return {
-        "reasons": [_reason(one) for one in planned.refusals],
-        "joins": _joins(goal.host, planned, lost) if all(one.harm for one in planned.refusals) else {},
-        "lines": [
-            f"If production were lost now, {name} would take over like this{wiped}:",
-            *plan_wording.lines(planned, site),
-        ],
+        "fingerprint": node.cluster,
+        "platform_id": node.machine,
+        "version": reported_release(reports["cluster_info"][goal.host]),
+        "restored": restored.name if restored else "",
+        "proved": bool(cluster and cluster.keys_proved),
+        "unprepared": "" if cluster else why_unprepared(goal, site),
+        "did_not_open": [backup.name for backup in site.backups if node.seal_target.is_in(backup.failed_on)],
     }
 
 
-def _ahead_of_time(refusal: Refusal, site: Site) -> Refusal:
-    """Return a refusal with the remedy for now. While production works, an API key is repaired and not vouched for."""
-    if refusal.code != "CANARY_NOT_PROVED" or not site.unproved:
-        return refusal
-    return refusal._replace(way=Way("say", what=f"Check {CANARY} now. {site.unproved[0].remedy}".strip()))
+def _silence(host: str, reports: Reports) -> str:
+    """Return the first line of the reason why a host has not reported."""
+    why = reports["silent"].get(host, {}).get("msg") or "it was not queried"
+    return str(why).strip().split("\n", 1)[0]
 
 
-def _joins(host: str, takeover: Plan, site: Site) -> dict[str, list[dict[str, t.Any]]]:
-    """Return why nodes could not join the cluster on a host after it has taken over."""
-    for step in takeover.steps:
-        site = expected(step, site)
-    plans = {one.name: plan(Goal("expand", name, host), site) for name, one in site.nodes.items() if name != host}
-    return {name: [_reason(one) for one in planned.refusals] for name, planned in plans.items() if planned.refusals}
+def _outcomes(plans: t.Mapping[GoalKind, Plan], site: Site) -> list[str]:
+    """Return what each playbook would do. ``expand_cluster`` is only of interest if there is a recovery."""
+    shown = [wanted for wanted in plans if wanted != "expand" or current_recovery(site)]
+    return [plan_wording.outcome(_PLAYBOOKS[wanted], plans[wanted]) for wanted in shown]
 
 
-def _reason(refusal: Refusal) -> dict[str, t.Any]:
-    """Return a refusal as data. With a ``harm``, a person can take it on, if only by name."""
-    return {**plan_wording.reason(refusal).as_dict(), "harm": refusal.harm}
+def _kind(host: str, site: Site) -> str:
+    node = site.nodes.get(host)
+    cluster = site.cluster_on(host)
+    if not node:
+        return "unknown"
+    if not cluster:
+        return "standby" if best(site, node) else "empty"
+    if cluster.is_unaccepted:
+        return DRILL if cluster.purpose == REHEARSAL else RECOVERY
+    if not site.is_production(cluster):
+        return "retired"
+    if node.name not in cluster.members:
+        return REMOVED
+    if node.name in cluster.guests:
+        return PREPARING
+    if not cluster.has_quorum and len(cluster.members) == 1:
+        return "stranded"
+    return "serving" if cluster.purpose else "production"
 
 
-def _why(kind: str, goal: Goal, site: Site) -> str:
-    """Say what a host is used for. Only the service name tells that clients use it."""
-    here = site.on(goal.host) if goal.host in site.nodes else None
-    if not here:
+def _why(kind: str, host: str, site: Site) -> str:
+    """Return in words what a host is used for. Only the service name tells that clients use it."""
+    cluster = site.cluster_on(host)
+    if not cluster:
         return _KINDS[kind]
-    is_led = is_led_to(here.members, site)
-    if is_left_behind(here, site):
+    is_led = is_led_to(cluster.members, site)
+    if is_left_behind(cluster, site):
         return "an abandoned recovery, made for a production that was replaced since"
     if kind == RECOVERY and is_led:
         return "a recovery that the service name leads to, and that nobody has accepted"
     if kind == "retired" and is_led:
         return f"{_KINDS[kind]}, which the service name leads to"
-    if kind == "serving" and site.nodes[goal.host].isolated:
+    if kind == "serving" and site.nodes[host].isolated:
         return f"{_KINDS[kind]}, but still isolated from clients"
-    if kind == "serving" and is_led and serves(here, site):
+    if kind == "serving" and is_led and serves_clients(cluster, site):
         return f"{_KINDS[kind]}, which serves clients"
-    if kind == "serving" and not is_led and not site.assumed:
+    if kind == "serving" and not is_led and not site.service_is_assumed:
         return "recorded as production, but the service name does not lead there"
     return _KINDS[kind]
 
 
-def _kind(host: str, site: Site) -> str:
-    node, production = site.nodes.get(host), site.production().cluster
-    if not node:
-        return "unknown"
-    here = site.on(host)
-    if not here:
-        return "standby" if best(site, node) else "empty"
-    if here.purpose and not here.generation:
-        return DRILL if here.purpose == REHEARSAL else RECOVERY
-    if here.name != production:
-        return "retired"
-    if node.name not in here.members:
-        return REMOVED
-    if node.name in here.guests:
-        return PREPARING
-    if not here.works and len(here.members) == 1:
-        return "stranded"
-    return "serving" if here.purpose else "production"
-
-
-def _in_use(planned: Plan) -> list[t.Any]:
+def _reasons_about_the_host(planned: Plan) -> list[Data]:
     """Return the reasons that are about the host as it is now, and not about backups or variables."""
-    return [one for one in planned.refusals if not one.step or one.step.do == "reset"]
+    refusals = [refusal for refusal in planned.refusals if not refusal.step or refusal.step.kind is RESET]
+    return [plan_wording.reason(refusal).as_dict() for refusal in refusals]
 
 
-def _action(kind: str, occupied: bool, planned: Plan) -> str:
-    if _in_use(planned):
+def _action(kind: str, has_a_cluster: bool, planned: Plan) -> str:
+    if _reasons_about_the_host(planned):
         return REFUSE
     if not planned.steps:
         return "nothing"
-    if planned.steps[0].do == "reset":
+    if planned.steps[0].kind is RESET:
         return {DRILL: "wipe", "retired": "retire"}.get(kind, "reset")
-    return "resume" if occupied else "go"
+    return "resume" if has_a_cluster else "go"
+
+
+# -- if production were lost now ---------------------------------------------------------------------------------------
+
+
+def _takeover(goal: Goal, site: Site, name: str) -> Data:
+    """Plan the way from the restore to served clients, as if production were lost now.
+
+    :returns: the ``reasons`` against it, those against the ``joins`` of other nodes afterwards, and ``lines``
+    """
+    members = site.production().members
+    lost = _without(site, members)
+    cluster = site.cluster_on(goal.host)
+    once_wiped = ""
+    if cluster and name in members:
+        why = f"{name} is a member of production, and would be lost with it"
+        planned = Plan((), (Refusal("NODE_IN_USE", name, why, Remedy(Action.OTHER_HOST, goal.host)),))
+    else:
+        if cluster and (site.is_production(cluster) or is_left_behind(cluster, site)):
+            # The kind of the host says what is left there. Its wipe is no step on this way.
+            lost = lost._replace(nodes={**lost.nodes, goal.host: site.nodes[goal.host]._replace(cluster="")})
+            once_wiped = ", once it is wiped"
+        planned = plan(goal._replace(kind="open", accepted_by_person=True, accept=goal.accept | _USUAL), lost)
+        planned = planned._replace(refusals=tuple(_ahead_of_time(refusal, site) for refusal in planned.refusals))
+    is_possible = not any(refusal.is_hard for refusal in planned.refusals)
+    return {
+        "reasons": [_reason(refusal) for refusal in planned.refusals],
+        "joins": _against_joins(goal.host, expected_after(planned.steps, lost)) if is_possible else {},
+        "lines": [
+            f"If production were lost now, {name} would take over like this{once_wiped}:",
+            *plan_wording.lines(planned, site),
+        ],
+    }
+
+
+def _without(site: Site, nodes: frozenset[str]) -> Site:
+    """Return the observation as it would be if these nodes, and all others of their clusters, lost their power."""
+    lost = {node.cluster for node in site.nodes.values() if node.name in nodes} - {""}
+    return site._replace(
+        nodes={host: node for host, node in site.nodes.items() if node.cluster not in lost},
+        clusters={name: cluster for name, cluster in site.clusters.items() if name not in lost},
+        api_responds=site.api_responds - nodes,
+        service_answers=False,
+        served_elsewhere=False,
+    )
+
+
+def _ahead_of_time(refusal: Refusal, site: Site) -> Refusal:
+    """Return a refusal with the remedy for now. While production works, an API key is repaired and not vouched for."""
+    if refusal.code != "CANARY_NOT_PROVED" or not site.canary_problems:
+        return refusal
+    return refusal._replace(remedy=in_words(f"Check {CANARY} now. {site.canary_problems[0].remedy}".strip()))
+
+
+def _against_joins(peer: str, site: Site) -> dict[str, list[Data]]:
+    """Return why the other nodes could not join the cluster on a host, by their names."""
+    plans = {node.name: plan(Goal("expand", host, peer), site) for host, node in site.nodes.items() if host != peer}
+    return {name: list(map(_reason, planned.refusals)) for name, planned in plans.items() if planned.refusals}
+
+
+def _reason(refusal: Refusal) -> Data:
+    """Return a refusal as data. With a ``harm``, a person can take it on, if only by name."""
+    return {**plan_wording.reason(refusal).as_dict(), "harm": refusal.risk or ""}

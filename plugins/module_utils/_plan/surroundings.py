@@ -13,9 +13,10 @@ import typing as t
 
 from .._cluster.event_log import EventLog
 from .._lifecycle.responses import address_of
-from .goals import unsaved
-from .identities import Host, Result
-from .site import Cluster, Site
+from .identities import Host
+from .reports import Member, NodeReport, Result, first_address, members_in
+from .site import Site
+from .site_facts import lacks_last_backup
 
 Data = t.Dict[str, t.Any]
 
@@ -33,14 +34,15 @@ class Inventory(t.NamedTuple):
 class Surroundings:
     """Production, and what is set up around it.
 
-    :param infos: results of ``cluster_info`` by host
+    :param reports: results of ``cluster_info`` by host
     """
 
-    def __init__(self, site: Site, hosts: t.Iterable[Host], infos: t.Mapping[str, Result], log: EventLog) -> None:
-        self._site, self._infos, self._log = site, infos, log
-        self._hosts = {one.name: one for one in hosts}
-        cluster = site.clusters.get(site.production().cluster)
-        self._production: Cluster | None = cluster if cluster and cluster.works else None
+    def __init__(self, site: Site, hosts: t.Iterable[Host], reports: t.Mapping[str, NodeReport], log: EventLog) -> None:
+        self._site = site
+        self._reports = reports
+        self._log = log
+        self._hosts = {host.name: host for host in hosts}
+        self._production = site.production_with_quorum()
 
     def as_result(self, inventory: Inventory, watched_before: Data | None) -> Data:
         """Return the value ``around`` of module ``plan``.
@@ -65,14 +67,14 @@ class Surroundings:
             return {}
         members = self._members()
         replaced = [
-            {"name": self._host_of(str(node["name"])), "address": _first_address(node), "cluster": cluster}
+            {"name": self._host_of(str(node["name"])), "address": first_address(node), "cluster": cluster}
             for cluster, nodes in self._log.others()
             for node in nodes
-            if self._log.is_retired(cluster) and node["name"] not in self._site.reused(cluster)
+            if self._log.is_retired(cluster) and node["name"] not in self._site.nodes_without(cluster)
         ]
         return {
             "endpoints": [{"name": name, "address": self._address(name, node)} for name, node in members.items()],
-            "replaced": [one for one in replaced if one["address"] and one["name"] not in members],
+            "replaced": [endpoint for endpoint in replaced if endpoint["address"] and endpoint["name"] not in members],
         }
 
     def watchers(self, inventory: Inventory) -> list[str]:
@@ -87,21 +89,26 @@ class Surroundings:
         members = self._members()
         labels = {name: str(node.get("datacenter") or "") for name, node in members.items()}
         wanted = {name: self._hosts[name].datacenter if name in self._hosts else "" for name in members}
-        former = [one for one in self._site.clusters.values() if one.works and unsaved(one, self._site)]
+        former = [
+            cluster
+            for cluster in self._site.clusters.values()
+            if cluster.has_quorum and lacks_last_backup(cluster, self._site)
+        ]
         return {
             "members": list(members),
             "listed": list(inventory.nodes),
             "labels": labels,
             "datacenters": wanted,
             "stores": dict(inventory.stores),
-            "delivers": self._production.delivers,
+            "delivers": self._production.makes_backups,
             "is_configured": self._is_configured(members),
-            "unsaved": sorted(name for one in former for name in one.up),
+            "unsaved": sorted(name for cluster in former for name in cluster.up),
         }
 
     def standby(self, inventory: Inventory) -> list[Data]:
         """Return the option ``standby`` of module ``report_readiness``, before the inventory has followed a move."""
-        members, nodes = self._members(), self._site.nodes
+        members = self._members()
+        nodes = self._site.nodes
         have_left = [name for name in inventory.nodes if name in nodes and not nodes[name].cluster]
         roles = {
             **dict.fromkeys((*inventory.home_nodes, *inventory.nodes), "former"),
@@ -118,25 +125,25 @@ class Surroundings:
         production = self._production
         if not production:
             return {}
-        views = (info.get("cluster") or {} for name, info in self._infos.items() if self._site.on(name) == production)
-        listed = {str(node["name"]): node for view in views for node in view.get("nodes") or ()}
-        return {self._host_of(name): listed.get(name, {}) for name in sorted(production.members - production.guests)}
+        listed: dict[str, Member] = {}
+        for host in self._site.hosts_with(production.name):
+            listed.update({str(member["name"]): member for member in members_in(self._reports[host])})
+        return {self._host_of(name): listed.get(name, {}) for name in sorted(production.permanent_members)}
 
     def _host_of(self, node: str) -> str:
-        responding = (name for name, one in self._site.nodes.items() if one.name == node)
-        silent = (name for name, one in self._hosts.items() if one.node == node)
+        responding = (name for name, other in self._site.nodes.items() if other.name == node)
+        silent = (name for name, host in self._hosts.items() if host.node == node)
         return next(responding, "") or next(silent, node)
 
     def _address(self, host: str, node: Result) -> str:
         declared = self._hosts[host].address if host in self._hosts else ""
-        return declared or _first_address(node) or address_of(self._infos.get(host, {}))
+        return declared or first_address(node) or address_of(self._reports.get(host, {}))
 
     def _is_configured(self, members: t.Iterable[str]) -> bool:
-        """Whether the config.yaml of a member is what the cluster runs with."""
-        hosts = (name for name in members if name in self._infos and self._site.on(name) == self._production)
-        schedules = [self._infos[name].get("schedule") for name in hosts]
-        return any(one and one["configured"] and one["applied"] and not one.get("inherited") for one in schedules)
-
-
-def _first_address(node: Result) -> str:
-    return str(next(iter(node.get("addresses") or ()), "")).partition("/")[0]
+        """Return whether the config.yaml of a member is what the cluster runs with."""
+        hosts = (name for name in members if name in self._reports and self._site.cluster_on(name) == self._production)
+        schedules = [self._reports[name].get("schedule") for name in hosts]
+        return any(
+            schedule and schedule["configured"] and schedule["applied"] and not schedule.get("inherited")
+            for schedule in schedules
+        )

@@ -14,7 +14,7 @@ from .._base.documents import utc_seconds, utc_text
 from .._base.playbooks import command, is_placeholder, prepare, rehearse
 from .._cluster.event_log import EventLog
 from .._plan import states
-from .._plan.backups import PassedOver, best, passed_over, surely
+from .._plan.backups import PassedOver, best, passed_over, surely_opens
 from .._plan.requests import utc
 from .._plan.site import Backup, Node, Site
 from .._report.formatting import when
@@ -59,7 +59,7 @@ class Candidate(t.NamedTuple):
         at = taken(self.backup) or 0.0
         state = -ORDER.index(known.state_of_loss(known.now - at))
         is_free = not self.refusals and not self.host.state.get("wipe")
-        return True, state, bool(self.host.state), is_free, at, surely(self.backup, self.node)
+        return True, state, bool(self.host.state), is_free, at, surely_opens(self.backup, self.node)
 
 
 def candidate(known: Situation, host: StandBy, site: Site) -> Candidate:
@@ -147,7 +147,7 @@ def _key_fact(known: Situation, one: Candidate, backup: Backup) -> Fact:
     sure = _confirmed(known, "MASTER_KEY", name, f"{name} opens backups that DSM makes on its schedule", proofs)
     if sure is not None:
         return sure
-    if one.node.seat.among(backup.sealed):
+    if one.node.seal_target.is_in(backup.sealed_for):
         message = f"{backup.name} was taken while {name} was a member"
         return Fact("MASTER_KEY", name, GOOD, OBSERVED, message, "", joined or None)
     last = f"since {when(max(proofs), clock=False)}" if proofs else "yet"

@@ -14,7 +14,7 @@ import typing as t
 from .._base.documents import utc_seconds, utc_text
 from .._base.playbooks import YOUR_NAME, command, option, prepare, rehearse
 from .._cluster.event_log import EventLog
-from .._plan.backups import against, kind, newest_first
+from .._plan.backups import certainty, newest_first, why_not_on
 from .._plan.observed import remembered
 from .._plan.observed_backups import Times
 from .._plan.requests import rotation_problems
@@ -189,9 +189,11 @@ def _listed(backup: Backup, candidates: t.Sequence[dr_nodes.Candidate]) -> dict[
         "id": backup.name,
         "taken_at": backup.taken or None,
         "bytes": backup.size,
-        "verified": backup.whole,
-        "pairs": {one.host.name: kind(backup, one.node) for one in candidates},
-        "why": {one.host.name: against(backup, one.node)[1] for one in candidates},
+        "verified": backup.verified,
+        "pairs": {one.host.name: certainty(backup, one.node) for one in candidates},
+        "why": {
+            one.host.name: obstacle.why if (obstacle := why_not_on(backup, one.node)) else "" for one in candidates
+        },
     }
 
 

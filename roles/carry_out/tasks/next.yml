@@ -5,7 +5,7 @@
 # The variable of a loop is still known then.
 - name: "{{ carry_out_plan.next.told }}"
   ansible.builtin.include_tasks: steps/{{ __carry_out_kind }}.yml
-  loop: ["{{ carry_out_plan.next.do }}"]
+  loop: ["{{ carry_out_plan.next.name }}"]
   loop_control:
     loop_var: __carry_out_kind
 

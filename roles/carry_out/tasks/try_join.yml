@@ -12,4 +12,4 @@
     join_node_peer: "{{ __carry_out_step.peer }}"
     join_node_members: "{{ __carry_out_step.nodes }}"
     join_node_version: "{{ __carry_out_step.version }}"
-    join_node_guest: "{{ __carry_out_step.do == 'visit' }}"
+    join_node_guest: "{{ __carry_out_step.name == 'join_as_guest' }}"

@@ -13,6 +13,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.advice import advise
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.overview import overview
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     NO_MAJORITY,
     RECOVERY,
@@ -20,28 +21,27 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
     Backup,
     Cluster,
     Node,
-    Seat,
+    SealTarget,
     Site,
     Store,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.states import state
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal
 
 HOME, STANDBY = ("a1", "a2", "a3"), ("dr1", "dr2", "spare")
 ADDRESSES = {name: f"192.0.2.{number}" for number, name in enumerate((*HOME, *STANDBY), 1)}
 BALANCER = "192.0.2.60"
-SEATS = frozenset(Seat(name, "5.4") for name in ("dr1", "dr2"))
-BACKUP = Backup(1, "old", "5.4", SEATS, SEATS, whole=True, content="b1", name="b1")
+SEATS = frozenset(SealTarget(name, "5.4") for name in ("dr1", "dr2"))
+BACKUP = Backup(1, "old", "5.4", SEATS, SEATS, verified=True, content="b1", name="b1")
 
 
 def cluster(name: str, *members: str, **more: Any) -> Cluster:
     return Cluster(name, frozenset(members), frozenset(members), release="5.4", **more)
 
 
-OLD = cluster("old", *HOME, generation=1, delivers=True)
-WAITING = cluster("new", "dr1", purpose=RECOVERY, restored="b1", replaces=1, proved=True)
-NEW = WAITING._replace(generation=2, delivers=True)
-ABANDONED = cluster("other", "dr2", purpose=RECOVERY, restored="b1", replaces=1, proved=True)
+OLD = cluster("old", *HOME, generation=1, makes_backups=True)
+WAITING = cluster("new", "dr1", purpose=RECOVERY, restored="b1", replaces=1, keys_proved=True)
+NEW = WAITING._replace(generation=2, makes_backups=True)
+ABANDONED = cluster("other", "dr2", purpose=RECOVERY, restored="b1", replaces=1, keys_proved=True)
 OPEN = "fail_over -e dsm_confirm=dr1 -e dsm_open_service=true"
 ABORT = "abort_recovery -e dsm_confirm=dr1"
 
@@ -56,9 +56,9 @@ def site(*living: Cluster, service: str = "a1", recorded: tuple[Cluster, ...] | 
     nodes = {name: Node(name, name, "5.4", held.get(name, "")) for name in ADDRESSES if name in (*held, *STANDBY)}
     accepted = {Accepted(one.generation, one.name, one.members) for one in recorded or (OLD, *living) if one.generation}
     store = Store((BACKUP,), tuple(sorted(accepted)))
-    found = Site(nodes, {one.name: one for one in living}, store, heard=frozenset(held))
+    found = Site(nodes, {one.name: one for one in living}, store, api_responds=frozenset(held))
     led = frozenset({service}) if service else found.production().members
-    return found._replace(service=led, balanced=not service, assumed=not service)
+    return found._replace(service=led, is_balanced=not service, service_is_assumed=not service)
 
 
 def changed(seen: Site, name: str, **changes: Any) -> Site:
@@ -67,7 +67,7 @@ def changed(seen: Site, name: str, **changes: Any) -> Site:
 
 def advised(seen: Site, listed: tuple[str, ...] = HOME, address: str = "", **compared: Any) -> dict[str, Any]:
     """The advice for an inventory with the ``listed`` production. ``text`` has all of it."""
-    address = address or (BALANCER if seen.balanced else ADDRESSES[min(seen.service)])
+    address = address or (BALANCER if seen.is_balanced else ADDRESSES[min(seen.service)])
     told = {"cluster_info": {}, "health_info": {"localhost": {"endpoints": [{"service": True, "address": address}]}}}
     logged = max(seen.store.accepted) if seen.store else Accepted(0, "", frozenset(listed))
     known = {
@@ -198,7 +198,8 @@ def test_a_spare_that_is_still_isolated_is_named_with_a_command(listed: tuple[st
 
 
 @pytest.mark.parametrize(
-    ("seen", "step"), [(site(NEW), "redirect clients"), (site(NEW._replace(delivers=False), service="dr1"), "backups")]
+    ("seen", "step"),
+    [(site(NEW), "redirect clients"), (site(NEW._replace(makes_backups=False), service="dr1"), "backups")],
 )
 def test_other_steps_that_are_left_are_named_too(seen: Site, step: str) -> None:
     urgent = advised(seen)["urgent"]
@@ -216,14 +217,14 @@ def test_only_what_the_service_name_leads_to_serves_clients(service: str) -> Non
 @pytest.mark.parametrize("service", ["a1", ""])
 def test_nothing_speaks_against_a_prepared_node_while_a_backup_waits_for_its_shipment(service: str) -> None:
     waiting = (Backup(0, "old", delivered="2026-12-22T01:13:00Z"),)
-    found = described(site(OLD, service=service)._replace(waiting=waiting))["lost"]
+    found = described(site(OLD, service=service)._replace(unshipped=waiting))["lost"]
     assert (found["reasons"], found["joins"]) == ([], {})
 
 
 def test_what_a_node_or_the_canary_has_against_it_is_a_reason() -> None:
     wrong = (Reason("WRONG", "it is wrong"),)
-    assert codes(described(changed(site(OLD), "dr1", mistaken=wrong))["lost"]["reasons"]) == ["WRONG"]
-    (reason,) = described(site(OLD)._replace(unproved=wrong))["lost"]["reasons"]
+    assert codes(described(changed(site(OLD), "dr1", identity_problems=wrong))["lost"]["reasons"]) == ["WRONG"]
+    (reason,) = described(site(OLD)._replace(canary_problems=wrong))["lost"]["reasons"]
     assert (reason["code"], reason["remedy"]) == ("CANARY_NOT_PROVED", "Check dsm_api_key now.")
 
 

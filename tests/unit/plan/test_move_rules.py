@@ -11,7 +11,13 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import move_wording, places
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.copies import Copies, Keyspace
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
+    Goal,
+    Plan,
+    Step,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import after, plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Action, Remedy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     NO_MAJORITY,
     RECOVERY,
@@ -22,11 +28,18 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
     Site,
     Store,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal, Plan, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import RESET
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import (
+    JOIN,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.store_steps import (
+    BACK_UP,
+    TAKE_LAST_BACKUP,
+)
 
 HOME, AWAY = frozenset({"a1", "a2", "a3"}), frozenset({"d1", "d2", "d3"})
 ATTESTED = frozenset({"RETIRED_MEMBER"})
-SALVAGE = Step("salvage", what="old")
+SALVAGE = Step(TAKE_LAST_BACKUP, cluster="old")
 WIPING = [Goal("prepare", "a1", accept=ATTESTED), Goal("expand", "a1", "d1", accept=ATTESTED)]
 
 
@@ -38,7 +51,7 @@ def away(up: frozenset[str] = HOME, **former: Any) -> Site:
         "old": Cluster("old", HOME, up, generation=1)._replace(**former),
         "new": Cluster("new", AWAY, AWAY, generation=2, purpose=RECOVERY, restored="b1", copies=copies),
     }
-    store = Store((Backup(1, "new", whole=True),), (Accepted(1, "old", HOME), Accepted(2, "new", AWAY)))
+    store = Store((Backup(1, "new", verified=True),), (Accepted(1, "old", HOME), Accepted(2, "new", AWAY)))
     return Site({**nodes, "n": Node("n", "n")}, clusters, store, AWAY)
 
 
@@ -49,7 +62,7 @@ def codes(planned: Plan) -> set[str]:
 @pytest.mark.parametrize("goal", WIPING)
 def test_the_last_backup_comes_before_any_wipe(goal: Goal) -> None:
     planned = plan(goal, away())
-    assert (planned.steps[:2], planned.refusals) == ((SALVAGE, Step("reset", "a1", "old")), ())
+    assert (planned.steps[:2], planned.refusals) == ((SALVAGE, Step(RESET, "a1", cluster="old")), ())
 
 
 @pytest.mark.parametrize("goal", WIPING)
@@ -74,14 +87,14 @@ def test_nobody_is_sent_to_reinstall_a_host_without_a_word_of_its_last_backup() 
 
 
 def test_the_last_backup_by_itself_needs_a_former_production_with_a_majority() -> None:
-    assert plan(Goal("salvage"), away()).steps == (SALVAGE,)
-    assert codes(plan(Goal("salvage"), away(frozenset({"a1"}), state=NO_MAJORITY))) == {"NO_HEALTHY_MEMBER"}
+    assert plan(Goal("save_former"), away()).steps == (SALVAGE,)
+    assert codes(plan(Goal("save_former"), away(frozenset({"a1"}), state=NO_MAJORITY))) == {"NO_HEALTHY_MEMBER"}
 
 
 def test_a_running_node_is_replaced_after_a_repair_and_only_if_the_copies_are_known() -> None:
-    site, goal = away(frozenset()), Goal("replace", "n", broken="d3", accept=frozenset({"IS_IT_OFF"}))
+    site, goal = away(frozenset()), Goal("replace", "n", broken_node="d3", accept=frozenset({"IS_IT_OFF"}))
     del site.clusters["old"]
-    steps = [one.do for one in plan(goal, site).steps]
+    steps = [one.kind.name for one in plan(goal, site).steps]
     assert steps.index("join") < steps.index("repair") < steps.index("remove")
     site.clusters["new"] = site.clusters["new"]._replace(copies=None)
     assert "COPIES_UNKNOWN" in codes(plan(goal, site))
@@ -90,8 +103,8 @@ def test_a_running_node_is_replaced_after_a_repair_and_only_if_the_copies_are_kn
 def test_a_run_knows_before_the_join_that_both_sites_may_become_equal() -> None:
     site, goal = away(), Goal("move", hosts=tuple(sorted(HOME)))
     site.clusters["new"] = site.clusters["new"]._replace(members=AWAY | {"a1", "a2"})
-    assert move_wording.alarm(goal, site, Plan((Step("back_up", what="new"),))) == ""
-    assert "MAY BE EQUAL" in move_wording.alarm(goal, site, Plan((Step("join", "a3", "new"),)))
+    assert move_wording.alarm(goal, site, Plan((Step(BACK_UP, cluster="new"),))) == ""
+    assert "MAY BE EQUAL" in move_wording.alarm(goal, site, Plan((Step(JOIN, "a3", cluster="new"),)))
     site.clusters["new"] = site.clusters["new"]._replace(members=AWAY | HOME)
     assert "ARE EQUAL" in move_wording.alarm(goal, site, Plan(()))
 
@@ -119,7 +132,9 @@ def test_commands_for_the_dr_site_only_lead_home_if_they_depend_on_the_host() ->
 
 def test_an_earlier_last_backup_is_renewed_and_is_enough_if_that_fails() -> None:
     site = away(HOME - {"a3"})
-    site = site._replace(store=site.store._replace(backups=(*site.backups, Backup(2, "old", whole=True, last=True))))
+    site = site._replace(
+        store=site.store._replace(backups=(*site.backups, Backup(2, "old", verified=True, is_last=True)))
+    )
     assert plan(WIPING[0], site).steps[0] == SALVAGE
     assert codes(plan(after(WIPING[0], SALVAGE), site)) == set()
 
@@ -128,7 +143,7 @@ def test_clients_can_be_redirected_without_the_dr_node() -> None:
     site = away(frozenset())
     del site.nodes["d1"]
     (refusal,) = plan(Goal("open", "d1"), site).refusals
-    assert refusal.way == ("start_or_open", "d1", "d2")
+    assert refusal.remedy == Remedy(Action.START_OR_OPEN, "d1", "d2")
 
 
 def test_a_survivor_is_not_wiped_for_a_recovery_while_another_one_lists_it() -> None:
@@ -138,4 +153,4 @@ def test_a_survivor_is_not_wiped_for_a_recovery_while_another_one_lists_it() -> 
     planned = plan(
         Goal("fail_over", "d1", accept=frozenset({"STRANDED_MEMBER", "NO_BACKUP"})), site._replace(service=frozenset())
     )
-    assert [(one.code, one.way.on) for one in planned.refusals] == [("STILL_LISTED", "d2")]
+    assert [(one.code, one.remedy.hosts) for one in planned.refusals] == [("STILL_LISTED", "d2")]

@@ -15,9 +15,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors i
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed import observed
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_backups import Times
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import wish_of
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Accepted, Seat, Site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import ANY, Wish
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import NO_LIMIT, BackupChoice
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import choice_of
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Accepted, SealTarget, Site
 
 OLD, NEW = "a" * 64, "b" * 64
 ADDRESSES = {"n1": "192.0.2.1", "n2": "192.0.2.2", "n3": "192.0.2.3", "dr1": "203.0.113.1"}
@@ -110,7 +110,9 @@ def test_without_the_store_hosts_tell_what_they_know() -> None:
     site = observe(info("n1", OLD, "n1", "n2"), recovery)
     assert site.store is None and site.silent == {"n2", "n3"}
     assert site.production() == Accepted(1, OLD, frozenset({"n1", "n2"}))
-    assert site.clusters[NEW].proved and site.clusters[NEW].recovers and site.clusters[NEW].restored == "7"
+    assert (
+        site.clusters[NEW].keys_proved and site.clusters[NEW].awaits_acceptance and site.clusters[NEW].restored == "7"
+    )
     opened = observe(info("n1"), {**recovery, "marker": {**MARKER, "opened": True}})
     assert opened.production().cluster == NEW
 
@@ -155,8 +157,8 @@ def test_a_port_that_is_closed_to_the_store_is_no_isolation(failure: str) -> Non
 def test_a_load_balancer_is_no_node(state: str, serves: bool) -> None:
     balancer = health(endpoint("n1", "timeout", "unreachable"), endpoint(SERVICE, state=state, service=True))
     site = observe(info("dr1", ""), store={"ledger": ledger(OLD)}, controller=balancer)
-    assert not site.heard and site.service_answers is serves
-    assert site.service == {"n1"} and site.assumed
+    assert not site.api_responds and site.service_answers is serves
+    assert site.service == {"n1"} and site.service_is_assumed
 
 
 def test_clients_are_not_assumed_to_use_a_cluster_whose_redirection_has_failed() -> None:
@@ -192,13 +194,13 @@ def test_a_cluster_serves_starts_has_no_majority_or_cannot_be_judged(
 ) -> None:
     cluster = observe(reported).clusters[NEW]
     assert (cluster.state, cluster.missing, bool(cluster.why)) == (state, missing, state != "serving")
-    assert not cluster.spoiled
+    assert not cluster.has_failed
 
 
 def test_an_interrupted_restore_has_not_failed_because_the_store_is_silent() -> None:
     journal = {"candidate": "7", "state": "steps_done", "fingerprint": NEW, "chosen": True, "replaces": 2}
     cluster = observe({**unhealthy(), "restore": journal}).clusters[NEW]
-    assert (cluster.begun, cluster.spoiled, cluster.chosen, cluster.replaces) == ("7", False, True, 2)
+    assert (cluster.restoring, cluster.has_failed, cluster.backup_was_chosen, cluster.replaces) == ("7", False, True, 2)
 
 
 def test_a_node_has_the_name_that_kubernetes_uses() -> None:
@@ -210,14 +212,14 @@ def test_a_node_has_the_name_that_kubernetes_uses() -> None:
     asked = {"localhost": health({**endpoint("n2"), "name": "b"})}
     site = observed(hosts, {"cluster_info": told, "health_info": asked, **rest})
     assert {host: node.name for host, node in site.nodes.items()} == {"a": "n1", "b": "n2", "c": "n1", "dr1": "dr1"}
-    assert site.heard == {"n2"} and site.nodes["dr1"].machine == "S-dr1"
+    assert site.api_responds == {"n2"} and site.nodes["dr1"].machine == "S-dr1"
 
 
 def test_a_cluster_whose_control_plane_hangs_only_reads() -> None:
     hanging = {**info("n1"), "cluster": None}
     site = observe(hanging, store={"ledger": ledger(OLD)}, controller=health(endpoint("n1", state="read_only")))
     cluster = site.clusters[OLD]
-    assert (cluster.works, cluster.reads, cluster.members) == (False, True, {"n1"})
+    assert (cluster.has_quorum, cluster.serves_reads, cluster.members) == (False, True, {"n1"})
 
 
 def test_data_of_an_unknown_cluster_does_not_make_an_empty_host() -> None:
@@ -233,14 +235,14 @@ def test_copies_of_the_master_key_stay_in_later_backups_until_it_is_rotated() ->
     ]
     log = ledger(
         OLD,
-        proved=[{"backup": backups[0]["id"], "node": "dr1", "platform_id": "S-before", "version": "5.4.1"}],
+        keys_proved=[{"backup": backups[0]["id"], "node": "dr1", "platform_id": "S-before", "version": "5.4.1"}],
         unopened=[{"backup": backups[1]["id"], "node": "dr1"}],
     )
     store = {"ledger": log, "backup_info": {"backups": backups}}
     site = observe(info("n1"), info("dr1", "", release="5.5.2"), store=store, times=Times("2026-11-03T00:00:00Z"))
-    seats = {name: Seat(f"S-{name}", "5.4.1") for name in ("dr1", "n1", "n2", "before")}
-    assert [one.sealed for one in site.backups] == [{seats["dr1"]}, {seats["n1"]}, set()]
-    assert [one.copies for one in site.backups] == [{seats["dr1"]}, {seats["dr1"], seats["n1"]}, {seats["n2"]}]
+    seats = {name: SealTarget(f"S-{name}", "5.4.1") for name in ("dr1", "n1", "n2", "before")}
+    assert [one.sealed_for for one in site.backups] == [{seats["dr1"]}, {seats["n1"]}, set()]
+    assert [one.may_open_on for one in site.backups] == [{seats["dr1"]}, {seats["dr1"], seats["n1"]}, {seats["n2"]}]
     assert site.backups[0].opened == {seats["before"]} and site.backups[1].failed == {seats["dr1"]}
 
 
@@ -259,28 +261,28 @@ def test_a_delivery_is_sealed_for_the_members_when_a_run_started_it() -> None:
     log = ledger(OLD, started=started)
     asked = {"details": {"at_sources": [{}], "backups": [*found, {"already": True}]}, "failed": True}
     site = observe(info("n1"), store={"ledger": log, "backup_ship": asked})
-    assert site.waiting is not None
-    assert [{seat.machine for seat in one.sealed} for one in site.waiting] == [set(), {"S-n1", "dr1"}]
+    assert site.unshipped is not None
+    assert [{seat.machine for seat in one.sealed_for} for one in site.unshipped] == [set(), {"S-n1", "dr1"}]
     silent = {"details": {"at_sources": []}, "failed": True}
-    assert observe(store={"ledger": log, "backup_ship": silent}).waiting is None
-    assert observe(store={"ledger": ledger()}).waiting == ()
+    assert observe(store={"ledger": log, "backup_ship": silent}).unshipped is None
+    assert observe(store={"ledger": ledger()}).unshipped == ()
 
 
 def test_a_person_names_the_backup_to_restore() -> None:
     catalogue = [backup(1), backup(2), backup(3)]
     site = observe(store={"ledger": ledger(OLD), "backup_info": {"backups": catalogue}})
     asked = {
-        "latest": Wish(),
-        backup(2)["id"]: Wish(only="d2"),
-        "before:2026-11-02T00:00:00Z": Wish(2, "2026-11-02T00:00:00Z"),
-        "before: 2026-12-01T01:00:00+01:00": Wish(ANY, "2026-12-01T00:00:00Z"),
+        "latest": BackupChoice(),
+        backup(2)["id"]: BackupChoice(content="d2"),
+        "before:2026-11-02T00:00:00Z": BackupChoice(2, "2026-11-02T00:00:00Z"),
+        "before: 2026-12-01T01:00:00+01:00": BackupChoice(NO_LIMIT, "2026-12-01T00:00:00Z"),
     }
-    assert {wanted: wish_of(wanted, catalogue, site) for wanted in asked} == asked
+    assert {wanted: choice_of(wanted, catalogue, site) for wanted in asked} == asked
     for wanted, code in (("yesterday", "BACKUP_ID_INVALID"), (backup(9)["id"], "BACKUP_UNKNOWN")):
         with pytest.raises(Refused) as refused:
-            wish_of(wanted, catalogue, site)
+            choice_of(wanted, catalogue, site)
         assert refused.value.code == code
-    assert wish_of(backup(9)["id"], (), observe()) == Wish(only=backup(9)["id"])
+    assert choice_of(backup(9)["id"], (), observe()) == BackupChoice(content=backup(9)["id"])
 
 
 def test_a_backup_that_was_fetched_again_keeps_its_place() -> None:
@@ -289,11 +291,11 @@ def test_a_backup_that_was_fetched_again_keeps_its_place() -> None:
     again = backup(3, digest="d1", first_published=first)
     for catalogue in ([backup(1, verdict="failed"), backup(2), again], [backup(2), again]):
         site = observe(store={"ledger": ledger(OLD), "backup_info": {"backups": catalogue}})
-        assert [(one.number, one.name, one.whole) for one in site.backups] == [
+        assert [(one.number, one.name, one.verified) for one in site.backups] == [
             (1, again["id"], True),
             (2, backup(2)["id"], True),
         ]
-        assert wish_of("before:2026-11-02T00:00:00Z", catalogue, site).allows(site.backups[0])
+        assert choice_of("before:2026-11-02T00:00:00Z", catalogue, site).allows(site.backups[0])
 
 
 @pytest.mark.parametrize(("accepted_at", "era"), [("2026-11-04T00:00:00Z", 0), ("2026-11-01T12:00:00Z", 1)])
@@ -302,4 +304,4 @@ def test_a_cluster_that_was_restored_after_a_rotation_has_the_key_of_its_backup(
     log["folded"]["generations"][1].update(backup="00000001-20261101T000000Z", accepted_at=accepted_at)
     store = {"ledger": log, "backup_info": {"backups": [backup(1), backup(3), backup(5, NEW, "/new")]}}
     site = observe(info("dr1", NEW, marker=MARKER), store=store, times=Times("2026-11-02T00:00:00Z"))
-    assert [one.era for one in site.backups] == [0, 1, era] and site.clusters[NEW].era == era
+    assert [one.key_rotations for one in site.backups] == [0, 1, era] and site.clusters[NEW].key_rotations == era

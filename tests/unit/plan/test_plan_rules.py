@@ -12,11 +12,13 @@ from model.world import beginning
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import plan_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.copies import Copies
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals import GOALS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.goal_table import GOALS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import RULES
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NEVER, Site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import JOIN, REMOVE
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.step_table import STEP_KINDS
 
 
 def after(story: str) -> Site:
@@ -45,11 +47,11 @@ def test_a_backup_that_does_not_fit_is_refused_before_anything_changes() -> None
     assert site.store
     large = site.store._replace(backups=tuple(one._replace(size=100) for one in site.backups))
     for free, wanted in ((99, ["NO_SPACE"]), (100, []), (None, [])):
-        nodes = site.nodes | {"d1": site.nodes["d1"]._replace(free=free)}
+        nodes = site.nodes | {"d1": site.nodes["d1"]._replace(free_bytes=free)}
         assert codes(Goal("fail_over", "d1"), site._replace(store=large, nodes=nodes)) == wanted
 
 
-AWAY = Goal("move", hosts=("d1", "d2", "s1"), opens=False, named=False)
+AWAY = Goal("move", hosts=("d1", "d2", "s1"), redirect_clients=False, accepted_by_person=False)
 
 
 @pytest.mark.parametrize(
@@ -57,8 +59,8 @@ AWAY = Goal("move", hosts=("d1", "d2", "s1"), opens=False, named=False)
     [
         ("", AWAY, "BACKUP_TOO_OLD"),
         ("prepare d1", AWAY._replace(hosts=("d1", "d2")), "BELOW_MINIMUM"),
-        ("prepare d1", AWAY._replace(leaving=frozenset({"a1", "a2"})), "CONFIRM_MISSING"),
-        ("prepare d1", AWAY._replace(leaving=frozenset({"a1", "a2", "a3", "d1"})), "CONFIRM_OTHER_HOST"),
+        ("prepare d1", AWAY._replace(may_leave=frozenset({"a1", "a2"})), "CONFIRM_MISSING"),
+        ("prepare d1", AWAY._replace(may_leave=frozenset({"a1", "a2", "a3", "d1"})), "CONFIRM_OTHER_HOST"),
         ("prepare d1; upgrade s1", AWAY, "VERSION"),
         ("prepare d1; a3 dies", AWAY, "OTHER_NODE_DOWN"),
         ("prepare d1; store dies", AWAY, "STORE_UNREADABLE"),
@@ -72,7 +74,7 @@ def test_the_first_stage_of_a_move_has_one_refusal_for_each_mistake(story: str, 
 def test_a_move_is_undone_by_the_same_command_and_the_dr_node_leaves_last() -> None:
     planned = plan(Goal("move", hosts=("a1", "a2", "a3")), after("prepare d2; lead to d1,d2,s1"))
     assert planned.refusals == ()
-    assert [(one.do, one.on) for one in planned.steps if one.do in ("join", "redirect", "remove")] == [
+    assert [(step.kind.name, step.subject) for step in planned.steps if step.kind in (JOIN, REDIRECT, REMOVE)] == [
         ("join", "a3"), ("redirect", "a1"), ("remove", "s1"), ("remove", "d1"), ("remove", "d2")
     ]  # fmt: skip
 
@@ -104,11 +106,11 @@ def test_without_the_canary_a_person_has_to_know_where_clients_arrive() -> None:
 
 def test_a_host_that_somebody_else_uses_is_not_wiped_without_a_question() -> None:
     (refusal,) = plan(Goal("prepare", "d2"), after("somebody uses d2")).refusals
-    assert (refusal.code, refusal.harm) == ("NODE_UNKNOWN", "lost")
+    assert (refusal.code, refusal.risk) == ("NODE_UNKNOWN", "lost")
 
 
 def test_every_rule_says_its_reason_and_every_remedy_has_words() -> None:
-    assert all(rule.__doc__ for rules in RULES.values() for rule in rules)
+    assert all(rule.__doc__ for kind in STEP_KINDS.values() for rule in kind.rules)
     assert all(goal.__doc__ for goal in GOALS.values())
     for story, goal in (
         ("a3 dies", Goal("prepare", "d1")),
@@ -126,8 +128,8 @@ def test_every_rule_says_its_reason_and_every_remedy_has_words() -> None:
 
 def test_clients_are_not_led_to_nodes_without_data_whatever_the_goal_thinks(monkeypatch) -> None:
     site = after(f"{LEFT_AS_IT_IS}; move to d1,d2,s1 cut after 1")
-    goal = AWAY._replace(opens=True)
+    goal = AWAY._replace(redirect_clients=True)
     assert codes(goal, site) == []
     monkeypatch.setattr(Copies, "lacks", lambda self, node: False)
-    (refusal,) = (one for one in plan(goal, site).refusals if one.step and one.step.do == "redirect")
-    assert (refusal.code, refusal.harm) == ("TOO_FEW_COPIES", "") and refusal.why.startswith("d1: ")
+    (refusal,) = (one for one in plan(goal, site).refusals if one.step and one.step.kind.name == "redirect")
+    assert (refusal.code, refusal.risk) == ("TOO_FEW_COPIES", None) and refusal.why.startswith("d1: ")

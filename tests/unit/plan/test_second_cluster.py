@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.production import beside
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.second_cluster import beside
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import ledger
 
 OLD, NEW, DRILL = "5" * 64, "7" * 64, "9" * 64

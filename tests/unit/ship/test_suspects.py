@@ -25,8 +25,14 @@ from many_backups import FINGERPRINT, MEMBERS, disk
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import backups
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed import remembered
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Backup, Node, Seat, Site, Store
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps import Wish
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import BackupChoice
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+    Backup,
+    Node,
+    SealTarget,
+    Site,
+    Store,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.endpoint import LocalSession
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import archive_check
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.brief import unpacked
@@ -211,7 +217,7 @@ def test_a_failover_takes_a_suspect_backup_only_by_its_id(place: Place, brief: b
     assert site == remembered(place.run("ledger")["folded"], place.listed())
     assert backups.best(site, node) == site.backups[2]
     assert [one.code for one in backups.passed_over(site, node, 3)] == ["SUSPECT"]
-    assert backups.best(site, node, Wish(only=site.backups[3].content)) == site.backups[3]
+    assert backups.best(site, node, BackupChoice(content=site.backups[3].content)) == site.backups[3]
 
 
 def test_the_printed_command_clears_all_that_are_alike_once(place: Place) -> None:
@@ -330,7 +336,7 @@ def test_a_brief_look_knows_old_deliveries_and_returns_only_new_ones(empty: Plac
 
 
 def test_backups_that_may_be_from_before_an_upgrade_stay() -> None:
-    seats = frozenset([Seat("SN-1", "5.4")])
+    targets = frozenset([SealTarget("SN-1", "5.4")])
     releases = enumerate(["5.4", "5.4", "", "", "5.5", "5.5"], 1)
-    stored = tuple(Backup(number, "c1", release, copies=seats, whole=True) for number, release in releases)
+    stored = tuple(Backup(number, "c1", release, may_open_on=targets, verified=True) for number, release in releases)
     assert {one.number for one in backups.worth_keeping(Site({}, {}, Store(stored)))} == {2, 3, 4, 6}

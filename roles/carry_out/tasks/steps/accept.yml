@@ -29,6 +29,6 @@
 
 - name: Label the nodes of the cluster with its generation
   kmsops.fortanix_dsm.generation_label:
-    generations: "{{ carry_out_log.folded.generations | default([{'fingerprint': __carry_out_step.cluster, 'generation': __carry_out_step.what}]) }}"
+    generations: "{{ carry_out_log.folded.generations | default([{'fingerprint': __carry_out_step.cluster, 'generation': __carry_out_step.generation}]) }}"
     kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
   delegate_to: "{{ __carry_out_step.host }}"

@@ -15,7 +15,7 @@
     expected_addresses: ["{{ __carry_out_step.address }}"]
     isolation: "{{ __carry_out_isolation }}"
     forbidden_paths: "{{ carry_out_forbidden_paths }}"
-    purpose: "{{ (__carry_out_step.what == 'rehearsal') | ternary('drill', 'recovery') }}"
+    purpose: "{{ (__carry_out_step.purpose == 'rehearsal') | ternary('drill', 'recovery') }}"
     run_id: "{{ __carry_out_run }}"
     accept: "{{ __carry_out_accept_in_step }}"
     expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
@@ -28,7 +28,7 @@
   vars:
     __carry_out_event:
       kind: trial_created
-      data: {fingerprint: "{{ __carry_out_created.fingerprint }}", drill: "{{ __carry_out_step.what == 'rehearsal' }}"}
+      data: {fingerprint: "{{ __carry_out_created.fingerprint }}", drill: "{{ __carry_out_step.purpose == 'rehearsal' }}"}
 
 # The release decides which backups fit. Without a cluster, the host may not know its own.
 - name: Wait until the new cluster tells its release

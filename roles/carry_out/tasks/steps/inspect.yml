@@ -11,7 +11,7 @@
     ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | default(omit, true) }}"
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
   delegate_to: "{{ __carry_out_step.host }}"
-  when: __carry_out_step.what | length > 0
+  when: __carry_out_step.cluster | length > 0
   # The report says what was seen instead.
   failed_when: false
   register: __carry_out_started

@@ -15,7 +15,7 @@
     join_node_version: "{{ __carry_out_step.version }}"
     join_node_down: "{{ __carry_out_step.down }}"
     join_node_trial: "{{ __carry_out_step.marker }}"
-    join_node_guest: "{{ __carry_out_step.do == 'visit' }}"
+    join_node_guest: "{{ __carry_out_step.name == 'join_as_guest' }}"
     join_node_serving: "{{ carry_out_goal.goal != 'move' }}"
     join_node_timeout: "{{ carry_out_join_timeout }}"
     join_node_accept: "{{ __carry_out_accept_in_step }}"
@@ -25,14 +25,14 @@
     adopted: ["{{ __carry_out_step.node }}"]
     kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.member) }}"
   delegate_to: "{{ __carry_out_step.member }}"
-  when: __carry_out_step.do == 'join'
+  when: __carry_out_step.name == 'join'
 
 - name: Record the new member
   ansible.builtin.import_tasks: ../record.yml
   vars:
     __carry_out_event:
       # A node that joins only to be prepared as a DR node leaves again.
-      kind: "{{ (__carry_out_step.do == 'visit') | ternary('joined', 'expanded') }}"
+      kind: "{{ (__carry_out_step.name == 'join_as_guest') | ternary('joined', 'expanded') }}"
       data:
         joined_at: "{{ join_node_result.joined_at }}"
         version: "{{ join_node_result.version | default('', true) }}"

@@ -3,7 +3,7 @@
 ---
 - name: Remove the node from the cluster
   kmsops.fortanix_dsm.cluster_remove:
-    node: "{{ __carry_out_step.on }}"
+    node: "{{ __carry_out_step.listed_node }}"
     also_dead: "{{ carry_out_goal.also_dead | default([]) }}"
     confirm: "{{ __carry_out_step.member_node }}"
     minimum_size: "{{ __dsm_options.carry_out_minimum_size | default(__carry_out_step.minimum_size) | default(carry_out_minimum_size, true) }}"

@@ -12,7 +12,7 @@
   vars:
     backup_verify_store: "{{ __carry_out_store }}"
     backup_verify_cluster_id: "{{ carry_out_plan.log.cluster_id }}"
-    backup_verify_ids: ["{{ __carry_out_step.what }}"]
+    backup_verify_ids: ["{{ __carry_out_step.backup_id }}"]
     backup_verify_run_id: "{{ carry_out_run_id }}"
     backup_verify_slice: ''
     backup_verify_cron_schedule: ''

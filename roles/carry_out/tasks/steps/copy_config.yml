@@ -4,9 +4,9 @@
 - name: Read config.yaml on a member of production
   ansible.builtin.slurp:
     src: "{{ __carry_out_config_path_of_node }}"
-  delegate_to: "{{ __carry_out_step.what }}"
+  delegate_to: "{{ __carry_out_step.source }}"
   vars:
-    __carry_out_node: "{{ __carry_out_step.what }}"
+    __carry_out_node: "{{ __carry_out_step.source }}"
   no_log: true
   register: __carry_out_config
 

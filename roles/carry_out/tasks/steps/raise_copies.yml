@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Raise the number of copies
-  ansible.builtin.import_tasks: lower.yml
+  ansible.builtin.import_tasks: lower_copies.yml
 
 - name: Wait until the node serves its data
   kmsops.fortanix_dsm.cluster_wait_for:

@@ -5,7 +5,7 @@
   kmsops.fortanix_dsm.cluster_copies:
     steps: "{{ dsm_replication_steps }}"
     node: "{{ __carry_out_step.node }}"
-    datacenter: "{{ __carry_out_step.what | string }}"
+    datacenter: "{{ __carry_out_step.copies_in | string }}"
     copies: "{{ __carry_out_step.copies }}"
     kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"

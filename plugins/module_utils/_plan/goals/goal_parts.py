@@ -1,0 +1,47 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Parts of several goals. Each returns the next step to the state that it names, or None if that holds. Pure."""
+
+from __future__ import annotations
+
+from ..plan_types import Step
+from ..site import Cluster, Purpose, Site
+from ..site_facts import store_knows_members
+from ..steps.host_steps import COPY_CONFIG, ISOLATE, LIFT_ISOLATION
+from ..steps.recovery_steps import CREATE
+from ..steps.store_steps import RECORD_MEMBERS
+
+
+def to_have_config(host: str, site: Site, from_any_host: bool = False) -> Step | None:
+    """Return the copy of config.yaml to a host that has none, if a member of production, or any host, has one."""
+    if not site.lacks_config(host):
+        return None
+    candidates = site.hosts_with(site.production().cluster)
+    if from_any_host:
+        candidates += site.nodes
+    source = next((candidate for candidate in candidates if not site.lacks_config(candidate)), "")
+    return Step(COPY_CONFIG, host, source=source) if source else None
+
+
+def to_create(host: str, purpose: Purpose, site: Site) -> Step:
+    """Return the isolation of an empty host, and after that the creation of a cluster there."""
+    if not site.nodes[host].isolated:
+        return Step(ISOLATE, host)
+    return Step(CREATE, host, purpose=purpose)
+
+
+def to_lift_isolation(cluster: Cluster, site: Site) -> Step | None:
+    """Return the lifting of the isolation of the next node of a cluster that is isolated."""
+    for host in site.hosts_with(cluster.name):
+        if site.nodes[host].isolated:
+            return Step(LIFT_ISOLATION, host)
+    return None
+
+
+def to_record_members(production: Cluster, site: Site) -> Step | None:
+    """Return the recording of the present members, if the store can do that. On the first day, it need not."""
+    if not site.store or not site.store.accepted or not site.can_record or store_knows_members(site):
+        return None
+    return Step(RECORD_MEMBERS, cluster=production.name)

@@ -1,0 +1,153 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Goals that add a member to a cluster or exchange one, and the parts that they share with a move. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base.names import alike
+from ..goal_facts import sides
+from ..plan_types import Goal, Step
+from ..site import Cluster, Site
+from ..site_facts import current_recovery, serves_clients
+from ..steps.host_steps import ISOLATE, LIFT_ISOLATION, RESET
+from ..steps.member_steps import AWAIT_QUORUM, JOIN, KEEP_MEMBER, LOWER_COPIES, RAISE_COPIES, REMOVE, REPAIR
+from ..steps.recovery_steps import AWAIT_START
+from ..steps.service_steps import REDIRECT
+from .goal_parts import to_lift_isolation, to_record_members
+
+
+def expand(goal: Goal, site: Site) -> Step | None:
+    """The host is a member of the cluster on another host, by default of the recovery, or that one is large enough."""
+    cluster = site.cluster_on(goal.peer) if goal.peer else current_recovery(site)
+    if not cluster:
+        return Step(JOIN, goal.host)
+    if cluster.is_starting_recovery:
+        return Step(AWAIT_START, site.hosts_with(cluster.name)[0], cluster=cluster.name)
+    is_large_enough = not goal.peer and len(cluster.up) >= goal.wanted_size
+    if is_large_enough and site.nodes[goal.host].name not in cluster.members:
+        return None
+    return to_be_member(goal.host, cluster, site)
+
+
+def replace(goal: Goal, site: Site) -> Step | None:
+    """The host is a member of production in place of a broken node.
+
+    This is a move of one node. A node that is down is removed first, because no node can join while one is down.
+    """
+    production = site.production_with_quorum()
+    if not production:
+        return Step(AWAIT_QUORUM, cluster=site.production().cluster)
+    broken = _broken_member(goal, production, site)
+    if broken and broken not in production.up:
+        return Step(REMOVE, node=broken, cluster=production.name)
+    if step := to_grow(goal, [goal.host], production, site):
+        return step
+
+    # A repair needs all members. It is due before the last node with a write leaves, and after one has fetched data.
+    repair_is_due = bool(broken) or goal.did(RAISE_COPIES)
+    if repair_is_due and production.members == production.up and (step := to_repair(goal, production)):
+        return step
+    clients_reach_it = broken in site.service and not site.is_balanced
+    if clients_reach_it or not serves_clients(production, site):
+        return Step(REDIRECT, goal.host, nodes=production.members - {broken})
+    if broken:
+        return to_release_copy(broken, goal, production) or Step(REMOVE, node=broken, cluster=production.name)
+    return (
+        to_wipe_removed(site.nodes, production, site)
+        or to_lower_copies(goal, production)
+        or to_record_members(production, site)
+    )
+
+
+def _broken_member(goal: Goal, production: Cluster, site: Site) -> str:
+    """Return the member that people have named as broken, or "" if it has left."""
+    others = production.members - goal.dead_nodes - {site.nodes[goal.host].name}
+    return next((member for member in sorted(others) if alike(member, goal.broken_node)), "")
+
+
+# -- parts: each returns the next step to the state that it names, or None if that holds -------------------------------
+
+
+def to_be_member(host: str, cluster: Cluster, site: Site) -> Step | None:
+    """Return the next step that makes a host a permanent member of a cluster."""
+    node = site.nodes[host]
+    if not cluster.has_quorum:
+        return Step(AWAIT_QUORUM, cluster=cluster.name)
+    if cluster.lists_wiped(node):
+        return Step(REMOVE, node=node.name, cluster=cluster.name)
+    if node.name in cluster.members:
+        is_settled = node.name not in cluster.guests | cluster.unrecorded
+        return None if is_settled else Step(KEEP_MEMBER, node=node.name, cluster=cluster.name)
+    if node.cluster:
+        return Step(RESET, host, cluster=node.cluster)
+    # The command may be meant for the DR node alone. No client knows the others yet.
+    can_be_isolated = "dsm_isolate_argv" not in dict(node.command_problems)
+    if cluster.is_unaccepted and can_be_isolated and not node.isolated:
+        return Step(ISOLATE, host)
+    if node.isolated and not cluster.is_unaccepted:
+        return Step(LIFT_ISOLATION, host)
+    return Step(JOIN, host, cluster=cluster.name)
+
+
+def to_grow(goal: Goal, hosts: t.Sequence[str], cluster: Cluster, site: Site) -> Step | None:
+    """Return the next step that makes these hosts members. Each gets its copies of the data before the next joins."""
+    is_under_way = bool(sides(goal, site).leaving or goal.broken_node) or goal.did(JOIN)
+    # A data centre has fewer copies than nodes on purpose while one of its nodes is about to leave.
+    lowering = goal.last(LOWER_COPIES, since=(REMOVE, JOIN))
+    copies = cluster.copies
+    for host in hosts:
+        if step := to_be_member(host, cluster, site):
+            return step
+        node = site.nodes[host].name
+        if not is_under_way or not copies or not copies.lacks(node):
+            continue
+        datacenter = copies.datacenters[node]
+        if not lowering or lowering.datacenter != datacenter:
+            return Step(RAISE_COPIES, node=node, datacenter=datacenter, copies=len(copies.nodes(datacenter)))
+    return to_lift_isolation(cluster, site)
+
+
+def to_repair(goal: Goal, cluster: Cluster) -> Step | None:
+    """Return a repair, unless this run has made one since data last moved. Its result shows nowhere else.
+
+    A repair counts for the members of that time, because another run may have added a node since.
+    """
+    removals_move_data = cluster.copies is not None and cluster.copies.are_shared()
+    moving_data = (JOIN, RAISE_COPIES, REMOVE) if removals_move_data else (JOIN, RAISE_COPIES)
+    repair = goal.last(REPAIR, since=moving_data)
+    if repair and cluster.members <= repair.nodes:
+        return None
+    return Step(REPAIR, nodes=cluster.members, cluster=cluster.name)
+
+
+def to_release_copy(node: str, goal: Goal, cluster: Cluster) -> Step | None:
+    """Return the lowering of the copies for a node whose removal the database has just refused for the first time."""
+    removal = Step(REMOVE, node=node, cluster=cluster.name)
+    has_failed_once = goal.done.count(removal) == 1 and goal.did(REMOVE, since=(LOWER_COPIES,))
+    copies = cluster.copies
+    if not has_failed_once or not copies or node not in copies.datacenters:
+        return None
+    datacenter = copies.datacenters[node]
+    return Step(LOWER_COPIES, goal.first_host, datacenter=datacenter, copies=len(copies.nodes(datacenter)) - 1)
+
+
+def to_lower_copies(goal: Goal, cluster: Cluster) -> Step | None:
+    """Return the lowering of the copies in a data centre where keyspaces still count on nodes that have left."""
+    copies = cluster.copies
+    datacenter = copies.datacenter_with_too_many() if copies else ""
+    if not copies or not datacenter:
+        return None
+    return Step(LOWER_COPIES, goal.first_host, datacenter=datacenter, copies=len(copies.nodes(datacenter)))
+
+
+def to_wipe_removed(hosts: t.Iterable[str], cluster: Cluster, site: Site) -> Step | None:
+    """Return the wipe of the next of these hosts that has left a cluster, and still has its data."""
+    for host in hosts:
+        node = site.nodes[host]
+        if node.cluster == cluster.name and node.name not in cluster.members:
+            return Step(RESET, host, cluster=cluster.name)
+    return None

@@ -1,0 +1,186 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The goal of ``move_production`` and ``fail_back``: production changes its site while it runs. Pure."""
+
+from __future__ import annotations
+
+from ..goal_facts import may_leave, sides
+from ..plan_types import Goal, Step
+from ..site import Backup, Cluster, Site
+from ..steps.host_steps import RESET
+from ..steps.member_steps import AWAIT_QUORUM, JOIN, LOWER_COPIES, REMOVE
+from ..steps.service_steps import CHECK_SERVICE, REDIRECT
+from ..steps.store_steps import BACK_UP, RECORD_MEMBERS, SHIP, VERIFY
+from .goal_parts import to_have_config, to_record_members
+from .member_goals import to_grow, to_lower_copies, to_release_copy, to_repair, to_wipe_removed
+
+
+def move(goal: Goal, site: Site) -> Step | None:
+    """Production has exactly these members, clients use them, and the hosts that left are prepared DR nodes.
+
+    People allow that in three stages. On the way, both sites have the same number of members once. Losing either stops
+    writes then, so stage 2 leads into that state and out of it again, and no backup is waited for meanwhile.
+    """
+    production = site.production_with_quorum()
+    if not production:
+        return Step(AWAIT_QUORUM, cluster=site.production().cluster)
+    stages = _Move(goal, production, site)
+
+    # Stage 1: new nodes join, as long as the old site keeps its majority. Then a backup is taken.
+    step = stages.tidy_up() or stages.join_a_minority() or stages.keep_a_backup()
+    if step or not goal.redirect_clients:
+        return step
+
+    # Stage 2: the other new nodes join, and clients follow. It ends when the new site has the majority, so it goes on
+    # into stage 3 for as many old nodes as that takes: for one, if both sites are equal.
+    if step := stages.join_the_others() or stages.redirect_clients():
+        return step
+    if stages.members.new_site_has_majority and not goal.accepted_by_person:
+        return stages.check_after_removal()
+
+    # Stage 3: one old node after the other is removed. ``tidy_up`` wipes it before the next one leaves.
+    if stages.members.leaving:
+        return stages.remove_next_node()
+    return stages.finish()
+
+
+class _Move:
+    """The parts of a move. Each returns its next step, or None if it has nothing to do."""
+
+    def __init__(self, goal: Goal, production: Cluster, site: Site) -> None:
+        self._goal = goal
+        self._production = production
+        self._site = site
+        self.members = sides(goal, site)
+
+    # -- stage 1 ------------------------------------------------------------------------------------------------------
+    def tidy_up(self) -> Step | None:
+        """Remove dead members, let the store know production, and wipe hosts that have left it or are to join it."""
+        production = self._production
+        if dead := (production.members - production.up) & self._goal.dead_nodes:
+            return Step(REMOVE, node=min(dead), cluster=production.name)
+        store = self._site.store
+        if self.members.leaving and not self.members.are_equal and store and not store.knows(production.name):
+            return Step(RECORD_MEMBERS, cluster=production.name)
+        return to_wipe_removed(self._old_hosts(), production, self._site) or self._wipe_other_clusters()
+
+    def _wipe_other_clusters(self) -> Step | None:
+        """Wipe all new hosts that have another cluster, whose nodes would talk to those that join."""
+        for host in self._goal.hosts:
+            cluster = self._site.cluster_on(host)
+            if cluster and cluster != self._production:
+                return Step(RESET, host, cluster=cluster.name)
+        return None
+
+    def join_a_minority(self) -> Step | None:
+        """Join new nodes until one more would make both sites equal. A single old node is outnumbered at once."""
+        hosts = self._new_hosts()
+        old = len(self.members.leaving)
+        if old > 1 and old > len(self.members.staying):
+            hosts = hosts[: old - 1]
+        return to_grow(self._goal, hosts, self._production, self._site)
+
+    def keep_a_backup(self) -> Step | None:
+        """Get a backup into the store, unless both sites are equal, or stage 3 is next, which takes its own."""
+        stage_3_is_next = self._clients_have_moved() and self.members.new_site_has_majority
+        if self.members.are_equal or stage_3_is_next:
+            return None
+        return self._secure(needs_new_one=self._goal.did(JOIN))
+
+    # -- stage 2 ------------------------------------------------------------------------------------------------------
+    def join_the_others(self) -> Step | None:
+        return to_grow(self._goal, self._new_hosts(), self._production, self._site)
+
+    def redirect_clients(self) -> Step | None:
+        if self._clients_have_moved():
+            return None
+        return self._repair_and_check() or Step(REDIRECT, self._goal.first_host, nodes=self.members.staying)
+
+    # -- stage 3 ------------------------------------------------------------------------------------------------------
+    def remove_next_node(self) -> Step:
+        """Remove an old node, after a backup from the time since clients moved, a repair, and a check."""
+        if self.members.new_site_has_majority and (step := self._secure(needs_new_one=True)):
+            return step
+        node = min(sorted(self.members.leaving, reverse=True), key=self._worth_as_dr_node)
+        return (
+            to_lower_copies(self._goal, self._production)
+            or to_release_copy(node, self._goal, self._production)
+            or self._repair_and_check()
+            or Step(REMOVE, node=node, cluster=self._production.name)
+        )
+
+    def _worth_as_dr_node(self, name: str) -> tuple[int, int]:
+        """Return how many backups a node has opened, and how many it may open. Spare nodes leave first."""
+        opened = 0
+        may_open = 0
+        for target in [node.seal_target for node in self._site.nodes.values() if node.name == name]:
+            opened += sum(target.is_in(backup.opened_on) for backup in self._site.backups)
+            may_open += sum(target.is_in(backup.may_open_on) for backup in self._site.backups)
+        return opened, may_open
+
+    def finish(self) -> Step | None:
+        """Adapt the copies, check the service, give the old hosts a config.yaml, and record the members."""
+        if step := to_lower_copies(self._goal, self._production) or self.check_after_removal():
+            return step
+        for host in self._old_hosts():
+            if step := to_have_config(host, self._site):
+                return step
+        return to_record_members(self._production, self._site)
+
+    def check_after_removal(self) -> Step | None:
+        return self._check_service() if self._goal.did(REMOVE) else None
+
+    # -- parts of several stages --------------------------------------------------------------------------------------
+    def _new_hosts(self) -> list[str]:
+        """Return the wanted members in the order of their join, those first that are members already."""
+        return sorted(self._goal.hosts, key=lambda host: self._site.nodes[host].name not in self.members.staying)
+
+    def _old_hosts(self) -> list[str]:
+        """Return the other hosts that a person allows to leave."""
+        others = [host for host in self._site.nodes if host not in self._goal.hosts]
+        return [host for host in others if may_leave(self._goal, self._site.nodes[host].name, self._site)]
+
+    def _clients_have_moved(self) -> bool:
+        """Return whether clients reach no node that leaves. Behind a load balancer, only this run's own step tells."""
+        if not self.members.leaving:
+            return True
+        if self._site.is_balanced:
+            return self._goal.did(REDIRECT)
+        return self._site.service <= self.members.staying
+
+    def _repair_and_check(self) -> Step | None:
+        return to_repair(self._goal, self._production) or self._check_service()
+
+    def _check_service(self) -> Step | None:
+        """Write a value and read it as clients do, unless that was done since the last change."""
+        if self._goal.did(CHECK_SERVICE, since=(JOIN, REMOVE, LOWER_COPIES, BACK_UP)):
+            return None
+        return Step(CHECK_SERVICE, self._goal.first_host)
+
+    def _secure(self, needs_new_one: bool) -> Step | None:
+        """Get a verified backup into the store that each leaving node opens, so that it can be a DR node afterwards.
+
+        :param needs_new_one: whether this run must have taken it since its last join and its redirection
+        """
+        was_taken = self._goal.did(BACK_UP, since=(JOIN, REDIRECT))
+        if was_taken and any(self._fits(delivery, was_taken) for delivery in self._site.unshipped or ()):
+            return Step(SHIP)
+        with_present_key = [
+            backup for backup in self._site.backups if backup.key_rotations >= self._production.key_rotations
+        ]
+        newest = next((backup for backup in reversed(with_present_key) if self._fits(backup, was_taken)), None)
+        if not newest or (needs_new_one and not was_taken):
+            return to_repair(self._goal, self._production) or Step(BACK_UP, cluster=self._production.name)
+        return None if newest.verified else Step(VERIFY, backup=newest.number)
+
+    def _fits(self, backup: Backup, was_just_taken: bool) -> bool:
+        """Return whether a backup is a good and recent one of production, and golden for all nodes that leave."""
+        if backup.cluster != self._production.name or backup.is_damaged or backup.suspect:
+            return False
+        if backup.is_old and not was_just_taken:
+            return False
+        leaving = self.members.leaving & self._production.up
+        nodes = [node for node in self._site.nodes.values() if node.name in leaving]
+        return all(node.seal_target.is_in(backup.sealed_for) for node in nodes)

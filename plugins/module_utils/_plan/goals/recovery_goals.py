@@ -1,0 +1,161 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Goals of a disaster: a backup is restored, clients are led there, or the recovery is cancelled. Pure."""
+
+from __future__ import annotations
+
+from ..backups import has_another_backup
+from ..goal_facts import is_given_up
+from ..plan_types import Goal, Step
+from ..site import RECOVERY, Cluster, Site
+from ..site_facts import (
+    any_cluster_serves_clients,
+    replaced_by,
+    serves_clients,
+    store_knows_members,
+    store_takes_backups,
+)
+from ..steps.host_steps import LIFT_ISOLATION, RESET
+from ..steps.member_steps import AWAIT_QUORUM
+from ..steps.service_steps import ACCEPT, ENABLE_BACKUPS, REDIRECT
+from ..steps.store_steps import RECORD_MEMBERS, VERIFY
+from .goal_parts import to_create, to_have_config, to_lift_isolation, to_record_members
+from .restoring import backup_for, to_have_a_backup, to_have_started, to_restore
+
+
+def fail_over(goal: Goal, site: Site) -> Step | None:
+    """The host has the backup that people ask for, by default the best that it opens, and its keys decrypt there.
+
+    A recovery that is on the host stays, unless people start over or ask for another backup. Any other cluster there
+    has to be wiped. Whose word that takes is said by ``a_person_allows_it``, a rule of that step.
+    """
+    cluster = site.cluster_on(goal.host)
+    if not cluster:
+        return (
+            to_have_a_backup(goal, RECOVERY, site)
+            or to_have_config(goal.host, site, from_any_host=True)
+            or to_create(goal.host, RECOVERY, site)
+        )
+
+    another_is_requested = has_another_backup(cluster, goal.choice, site)
+    if is_given_up(goal, cluster, site) or (cluster.awaits_acceptance and another_is_requested):
+        return _to_verify_again(goal, site) or _to_wipe_all_hosts(cluster, goal.host, site)
+
+    is_member = site.nodes[goal.host].name in cluster.permanent_members
+    if is_member and cluster.is_unaccepted_recovery:
+        return to_restore(goal, cluster, site)
+
+    is_production = bool(cluster.generation) and site.is_production(cluster)
+    may_start = cluster.is_starting_recovery and not goal.accepts("STRANDED_MEMBER")
+    if is_member and is_production and not another_is_requested and (cluster.has_quorum or may_start):
+        return to_have_started(goal, cluster, site)
+    return Step(RESET, goal.host, cluster=cluster.name)
+
+
+def _to_verify_again(goal: Goal, site: Site) -> Step | None:
+    """Return one verification of the backup that replaces a recovery, because it may have been damaged meanwhile."""
+    backup = backup_for(goal, RECOVERY, site)
+    if not backup or not site.can_record or goal.did(RESET):
+        return None
+    step = Step(VERIFY, backup=backup.number)
+    return None if step in goal.done else step
+
+
+def _to_wipe_all_hosts(recovery: Cluster, confirmed: str, site: Site) -> Step:
+    """Return the wipe of the next host of a recovery, which would go on there otherwise."""
+    return Step(RESET, _confirmed_last(site.hosts_with(recovery.name), confirmed)[0], cluster=recovery.name)
+
+
+def _confirmed_last(hosts: list[str], confirmed: str) -> list[str]:
+    """Return hosts in the order of their wipe. People can name the last one again if the run is interrupted."""
+    return sorted(hosts, key=lambda host: (host == confirmed, host))
+
+
+def open_service(goal: Goal, site: Site) -> Step | None:
+    """The same, and clients use that cluster. If a person accepts it, it is production, and makes backups.
+
+    What needs the store is left to a later run while the store cannot be written.
+    """
+    if step := fail_over(goal, site):
+        return step
+    cluster = site.clusters[site.nodes[goal.host].cluster]
+    if goal.accepted_by_person and not site.is_production(cluster):
+        return Step(ACCEPT, goal.host, generation=_next_generation(cluster, site))
+    if goal.accepted_by_person and cluster.restored and _store_has_missed(cluster, site):
+        return Step(ACCEPT, goal.host, generation=cluster.generation)
+    if step := to_lift_isolation(cluster, site):
+        return step
+    if not serves_clients(cluster, site):
+        return Step(REDIRECT, goal.host, nodes=cluster.up)
+    if not goal.accepted_by_person or not store_takes_backups(site):
+        return None
+    if step := to_record_members(cluster, site):
+        return step
+    return None if cluster.makes_backups else Step(ENABLE_BACKUPS, goal.host)
+
+
+def _store_has_missed(cluster: Cluster, site: Site) -> bool:
+    """Return whether a cluster became production while the store could not record that, and it can now."""
+    if not cluster.generation or not site.store or not site.can_record:
+        return False
+    return bool(site.store.accepted) and not site.store.knows(cluster.name)
+
+
+def _next_generation(cluster: Cluster | None, site: Site) -> int:
+    """Return a number above that of every production, also if nothing but the recovery knows of the last one."""
+    return 1 + max(site.production().generation, cluster.replaces if cluster else 0)
+
+
+def abort(goal: Goal, site: Site) -> Step | None:
+    """No host that responds has a recovery or a rehearsal, and none is isolated without a cluster.
+
+    If the recovery on the host was accepted, the cluster that it replaced is production again first.
+    """
+    named = site.cluster_on(goal.host)
+    if named and is_given_up(goal, named, site) and (step := _to_take_back(named, site)):
+        return step
+    for host in _confirmed_last(list(site.nodes), goal.host):
+        cluster = site.cluster_on(host)
+        if cluster and is_given_up(goal, cluster, site):
+            return Step(RESET, host, cluster=cluster.name)
+        has_production_data = cluster is not None and bool(cluster.purpose or cluster.generation)
+        if site.nodes[host].isolated and not has_production_data:
+            return Step(LIFT_ISOLATION, host)
+    return None
+
+
+def _to_take_back(recovery: Cluster, site: Site) -> Step | None:
+    """Return what makes the cluster production again that an accepted recovery has replaced, also in the event log."""
+    replaced = replaced_by(recovery, site)
+    if not replaced or not recovery.generation:
+        return None
+    if site.is_production(replaced):
+        return to_record_members(replaced, site)
+    running = [host for host in site.hosts_with(replaced.name) if site.nodes[host].name in replaced.up]
+    return Step(ACCEPT, running[0], generation=_next_generation(replaced, site))
+
+
+def declare(goal: Goal, site: Site) -> Step | None:
+    """The cluster on the host, which clients use, counts as production."""
+    cluster = site.cluster_on(goal.host)
+    if not cluster or not site.is_production(cluster):
+        return Step(ACCEPT, goal.host, generation=_next_generation(cluster, site))
+    if not cluster.has_quorum:
+        return Step(AWAIT_QUORUM, cluster=cluster.name)
+    may_be_behind_the_balancer = site.is_balanced and not site.served_elsewhere
+    if not may_be_behind_the_balancer and not serves_clients(cluster, site):
+        return Step(ACCEPT, goal.host, generation=_next_generation(cluster, site))
+    if _store_has_missed(cluster, site):
+        return Step(ACCEPT, goal.host, generation=cluster.generation)
+    if site.store and not store_knows_members(site):
+        return Step(RECORD_MEMBERS, cluster=cluster.name)
+    return to_lift_isolation(cluster, site)
+
+
+def status(goal: Goal, site: Site) -> Step | None:
+    """Clients use production. If they cannot, people are told which nodes to start."""
+    if any_cluster_serves_clients(site):
+        return None
+    return Step(AWAIT_QUORUM, cluster=site.production().cluster)

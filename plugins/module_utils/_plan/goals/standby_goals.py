@@ -1,0 +1,121 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Goals of a DR node while production runs: it is prepared, it rehearses, it is tested. Pure."""
+
+from __future__ import annotations
+
+from ..._cluster import versions
+from ..backups import golden, opens_golden_only
+from ..plan_types import Goal, Step
+from ..site import REHEARSAL, Backup, Cluster, Site
+from ..site_facts import store_knows_members
+from ..steps.host_steps import INSPECT, LIFT_ISOLATION, RESET
+from ..steps.member_steps import JOIN_AS_GUEST, REMOVE
+from ..steps.recovery_steps import CREATE
+from ..steps.store_steps import BACK_UP, RECORD_MEMBERS, VERIFY
+from .goal_parts import to_create, to_have_config
+from .restoring import to_have_a_backup, to_restore
+from .store_goals import ship
+
+
+def prepare(goal: Goal, site: Site) -> Step | None:
+    """The host is empty, and the store has a golden backup for it: one from when it was a member of production.
+
+    Only such a backup surely opens there. So the host joins as a guest, a backup is taken, and it leaves again.
+    """
+    node = site.nodes[goal.host]
+    production = site.production_cluster()
+    backup = None if why_unprepared(goal, site) else golden(site.backups, node, site.production().cluster)
+
+    if production and node.cluster == production.name and node.name in production.guests:
+        return _as_a_guest(goal, production, backup, site)
+    if node.cluster:
+        return Step(RESET, goal.host, cluster=node.cluster)
+    if node.isolated:
+        return Step(LIFT_ISOLATION, goal.host)
+    if production and production.lists_wiped(node):
+        return Step(REMOVE, node=node.name, cluster=production.name)
+
+    if backup and backup.verified:
+        return to_have_config(goal.host, site)
+    if backup:
+        return Step(VERIFY, backup=backup.number)
+    if production and not store_knows_members(site):
+        return Step(RECORD_MEMBERS, cluster=production.name)
+    return Step(JOIN_AS_GUEST, goal.host, cluster=site.production().cluster)
+
+
+def _as_a_guest(goal: Goal, production: Cluster, backup: Backup | None, site: Site) -> Step | None:
+    """Return the next step of a guest: its golden backup is taken, shipped and verified, and then it leaves."""
+    node = site.nodes[goal.host]
+    if backup and backup.verified:
+        return Step(REMOVE, node=node.name, cluster=production.name)
+    if backup:
+        return Step(VERIFY, backup=backup.number)
+    if golden(site.unshipped or (), node, production.name):
+        return ship(goal, site)
+    return Step(BACK_UP, cluster=production.name)
+
+
+def why_unprepared(goal: Goal, site: Site) -> str:
+    """Return why a host has to join production, so that it opens the next backups, too. Empty if it does not."""
+    node = site.nodes[goal.host]
+    production = site.production_cluster()
+    backup = golden(site.backups, node, site.production().cluster)
+    if not backup:
+        return f"no good backup is from a time when {goal.host} was a member with its present machine and release"
+    if backup.number <= goal.prepared_after:
+        return "it was requested"
+    if backup.is_old and not goal.prepared_after and opens_golden_only(site, node):
+        return f"{goal.host} opens no backup from after its last visit, which is too long ago"
+    if not production:
+        return ""
+    if production.has_quorum and versions.differ(backup.release or node.release, production.release):
+        return f"production was upgraded to DSM {production.release} since the last visit"
+    if backup.key_rotations < production.key_rotations:
+        return "the master key was rotated since the last visit"
+    return ""
+
+
+def rehearse(goal: Goal, site: Site) -> Step | None:
+    """The newest backup has opened on the host in this run, and the host is empty again unless that cluster is kept.
+
+    What an earlier run has left is wiped first. Going on with it would measure only a part of the recovery time.
+    """
+    if goal.rehearsal_ended:
+        return None if goal.keep_cluster else _to_clean_up(goal, site)
+    cluster = site.cluster_on(goal.host)
+    if not cluster:
+        return to_have_a_backup(goal, REHEARSAL, site) or to_create(goal.host, REHEARSAL, site)
+    is_of_this_run = cluster.purpose == REHEARSAL and goal.did(CREATE) and not cluster.keys_proved
+    if is_of_this_run:
+        return to_restore(goal, cluster, site)
+    return Step(RESET, goal.host, cluster=cluster.name)
+
+
+def try_node(goal: Goal, site: Site) -> Step | None:
+    """This run has created a cluster on the isolated host, and looked at it before and after it wiped the host again.
+
+    So the vendor's commands run on the empty DR node before any of them runs in production. The cluster is that of a
+    rehearsal that restores nothing, and an interrupted test is cleaned up like an interrupted rehearsal.
+    """
+    node = site.nodes[goal.host]
+    has_ended = goal.rehearsal_ended or goal.did(INSPECT)
+    if has_ended:
+        was_just_wiped = not node.cluster and goal.did(INSPECT) and goal.did(RESET, since=(INSPECT,))
+        return Step(INSPECT, goal.host) if was_just_wiped else _to_clean_up(goal, site)
+    if not node.cluster:
+        return to_have_config(goal.host, site) or to_create(goal.host, REHEARSAL, site)
+    if goal.did(CREATE):
+        return Step(INSPECT, goal.host, cluster=node.cluster)
+    return Step(RESET, goal.host, cluster=node.cluster)
+
+
+def _to_clean_up(goal: Goal, site: Site) -> Step | None:
+    """Return the wipe of the host, and after that the lifting of its isolation."""
+    node = site.nodes[goal.host]
+    if node.cluster:
+        return Step(RESET, goal.host, cluster=node.cluster)
+    return Step(LIFT_ISOLATION, goal.host) if node.isolated else None

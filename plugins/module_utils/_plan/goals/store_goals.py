@@ -1,0 +1,50 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Goals of the store: it has all backups, a last one of a former production, and none that it does not need. Pure."""
+
+from __future__ import annotations
+
+from ..backups import newest_first, worth_keeping
+from ..plan_types import Goal, Step
+from ..site import Site
+from ..site_facts import is_former_production, lacks_last_backup, store_knows_members
+from ..steps.store_steps import PRUNE, RECORD_MEMBERS, SHIP, TAKE_LAST_BACKUP, VERIFY
+
+
+def ship(goal: Goal, site: Site) -> Step | None:
+    """The store knows production, has all deliveries, and has read them."""
+    if site.store and not store_knows_members(site):
+        return Step(RECORD_MEMBERS, cluster=site.production().cluster)
+    if not site.store or site.unshipped is None or site.unshipped:
+        return Step(SHIP)
+    for backup in site.backups:
+        if backup.is_unread:
+            return Step(VERIFY, backup=backup.number)
+    return None
+
+
+def save_former_production(goal: Goal, site: Site) -> Step | None:
+    """The store has a last backup of each former production that responds, and one does."""
+    former = [cluster for cluster in site.clusters.values() if is_former_production(cluster, site)]
+    if not former:
+        return Step(TAKE_LAST_BACKUP)
+    for cluster in former:
+        if lacks_last_backup(cluster, site):
+            return Step(TAKE_LAST_BACKUP, cluster=cluster.name)
+    return None
+
+
+def prune(goal: Goal, site: Site) -> Step | None:
+    """The store has no backups that the retention policy lets go, except those of unknown clusters or worth keeping."""
+    if not store_knows_members(site):
+        return Step(RECORD_MEMBERS, cluster=site.production().cluster)
+    kept = worth_keeping(site)
+    for backup in kept:
+        if backup.is_unread:
+            return Step(VERIFY, backup=backup.number)
+    for backup in newest_first(site):
+        if backup.expired and backup not in kept:
+            return Step(PRUNE, backup=backup.number)
+    return None

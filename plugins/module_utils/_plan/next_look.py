@@ -1,0 +1,123 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What a run tries before the first step of a plan, and whom it asks again after that step. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .goal_facts import is_given_up
+from .plan_types import Observe, Plan, Step, StepKind
+from .run_facts import Run
+from .site import Cluster
+from .steps.host_steps import RESET
+from .steps.member_steps import JOIN, JOIN_AS_GUEST, REMOVE
+from .steps.recovery_steps import AWAIT_START, CHECK_KEYS, CREATE, RESTORE
+from .steps.service_steps import REDIRECT
+from .steps.store_steps import BACK_UP, VERIFY
+
+#: The tasks of each are in ``roles/carry_out/tasks/try_NAME.yml``.
+Try = t.Literal["join", "copies", "canary", "secrets", "service"]
+
+
+class Ask(t.TypedDict):
+    """The result ``ask`` of module ``plan``."""
+
+    hosts: list[str]
+    api: bool
+    store: bool
+
+
+def asked_next(run: Run, steps: t.Sequence[Step]) -> Ask:
+    """Return whom to ask after the first step: those that it changes, and what the next one wants observed."""
+    about = [steps[0]]
+    if len(steps) > 1 and steps[1].kind.observe_before is not Observe.NOTHING:
+        about.append(steps[1])
+    clusters = {run.site.production().cluster, *map(run.cluster_of, about)} - {""}
+    named = set(map(run.host_of, about))
+    return Ask(
+        hosts=sorted(host for host, node in run.site.nodes.items() if host in named or node.cluster in clusters),
+        api=any(step.kind.observe_before is Observe.NODES_AND_CLIENTS for step in about),
+        store=steps[0].kind.changes_backups,
+    )
+
+
+def tries(run: Run, planned: Plan) -> list[Try]:
+    """Return what has to be tried before the first step, because it could fail half-way, and was not tried yet."""
+    is_due: dict[Try, bool] = {
+        "join": untried_join(run, planned) is not None,
+        "copies": _copies_are_needed(run, planned),
+        "canary": _canary_will_be_written(run, planned),
+        "secrets": _secrets_are_needed(run, planned),
+        "service": _clients_have_to_be_found(run, planned),
+    }
+    return [name for name, due in is_due.items() if due]
+
+
+def untried_join(run: Run, planned: Plan) -> Step | None:
+    """Return the first join of a plan that its host has not checked yet."""
+    for step in (*planned.steps, *planned.later):
+        if step.kind in (JOIN, JOIN_AS_GUEST) and step.cluster and step.host not in run.reports["cluster_join"]:
+            return step
+    return None
+
+
+def _copies_are_needed(run: Run, planned: Plan) -> bool:
+    """Return whether the database has to tell where its data is: for a move, or before a running member leaves."""
+    if run.reports.get("cluster_copies"):
+        return False
+    first = planned.steps[0] if planned.steps else None
+    running_member_leaves = (
+        first is not None and first.kind is REMOVE and first.node in run.site.clusters[first.cluster].up
+    )
+    return (running_member_leaves or run.goal.kind in ("move", "replace")) and bool(run.production()["member"])
+
+
+def _canary_will_be_written(run: Run, planned: Plan) -> bool:
+    """Return whether a backup or a rehearsal relies on the canary of production, and nobody has tried it."""
+    relies_on_it = _has(planned, BACK_UP) or (run.goal.kind == "rehearse" and _has(planned, CREATE))
+    canaries = run.reports.get("canary", {})
+    # A move writes values anyway, to find its clients.
+    was_tried = any(result.get("checked") for result in canaries.values()) or (run.goal.kind == "move" and canaries)
+    return relies_on_it and run.given.has_api_key and not was_tried and bool(run.production()["address"])
+
+
+def _secrets_are_needed(run: Run, planned: Plan) -> bool:
+    return _has(planned, RESTORE) and run.given.restore_needs_secrets and run.goal.host not in run.reports["restore"]
+
+
+def _clients_have_to_be_found(run: Run, planned: Plan) -> bool:
+    """Return whether a canary value is written on a cluster and read as clients do, to see whether they reach it."""
+    was_written = any(result.get("wrote") for result in run.reports.get("canary", {}).values())
+    if was_written or not run.given.has_api_key:
+        return False
+    cluster = run.site.cluster_on(run.subject())
+    gives_up_a_production = (
+        cluster is not None and bool(cluster.generation) and is_given_up(run.goal, cluster, run.site)
+    )
+    is_about_clients = run.goal.kind in ("open", "declare") or gives_up_a_production
+    if not is_about_clients and not _has(planned, REDIRECT) and not _has(planned, RESET):
+        return False
+    if run.goal.kind == "move":
+        # A load balancer may still lead to the former production.
+        return run.site.is_balanced and run.site.production_with_quorum() is not None
+    # Production needs no proof, unless clients are led to it or away from it.
+    if not cluster or (run.site.is_production(cluster) and not is_about_clients):
+        return False
+    return cluster.has_quorum and not _is_too_early(cluster, planned, run.given.check_mode)
+
+
+def _is_too_early(cluster: Cluster, planned: Plan, check_mode: bool) -> bool:
+    """Return whether a value cannot be written on a cluster yet, or would be outdated by the step that needs it."""
+    first_kinds = [step.kind for step in planned.steps[:2]]
+    # No app can log in before the restore, and the check of the keys needs the canary as the backup has it.
+    keys_are_unchecked = cluster.is_unaccepted and (not cluster.restored or first_kinds[:1] == [CHECK_KEYS])
+    # Reading a backup takes long, and clients may be led to a recovery meanwhile.
+    reads_first = first_kinds == [VERIFY, RESET] and not planned.refusals and not check_mode
+    return keys_are_unchecked or reads_first or _has(planned, AWAIT_START)
+
+
+def _has(planned: Plan, kind: StepKind) -> bool:
+    return any(step.kind is kind for step in (*planned.steps, *planned.later))

@@ -1,0 +1,103 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What people should know about a plan besides its steps and refusals. Pure."""
+
+from __future__ import annotations
+
+from . import losses
+from .goal_facts import holds_last_writes
+from .plan_types import Goal, Plan, Step
+from .remedies import Action, Remedy
+from .site import Site
+from .site_facts import store_takes_backups
+from .steps.host_steps import RESET
+from .steps.member_steps import JOIN, JOIN_AS_GUEST
+from .steps.recovery_steps import CHECK_KEYS, RESTORE
+
+_SAVE_FORMER = Remedy(Action.SAVE_FORMER).text
+
+
+def about_the_site(goal: Goal, site: Site) -> list[str]:
+    """Return the notes that do not depend on a step."""
+    notes = []
+    if site.silent:
+        notes.append(f"No response from {', '.join(sorted(site.silent))}: nothing changes there.")
+    if site.store is None and goal.kind != "test_node":
+        notes.append("The store does not respond. It may have newer backups.")
+    if goal.kind in ("prepare", "rehearse"):
+        notes += losses.how_often_to_prepare(site, goal.host)
+    recovery = site.cluster_on(goal.host)
+    if goal.is_failover and recovery and recovery.awaits_acceptance:
+        notes += losses.what_it_has(goal, recovery, site)
+        if not recovery.keys_proved and goal.did(CHECK_KEYS, since=(RESTORE,)):
+            notes.append(f"The keys on {goal.host} are not proved: the check of the canary has failed.")
+    return notes
+
+
+def about_a_step(goal: Goal, step: Step, site: Site) -> list[str]:
+    """Return the notes about a step, on the site as it is before that step."""
+    if step.kind is RESTORE:
+        return list(losses.of_a_restore(site, site.nodes[step.host], step.backup, goal.choice))
+    if step.kind is RESET and holds_last_writes(step.host, goal, site) and not goal.accepts("WRITES_MISSING"):
+        return [f"The former production has no last backup yet. Keep its other nodes until it has: {_SAVE_FORMER}"]
+    if step.kind in (JOIN, JOIN_AS_GUEST):
+        return [f"With Secure Node Join, a system administrator has to approve {step.host} while it joins."]
+    return []
+
+
+def warning(goal: Goal, planned: Plan, site: Site) -> str:
+    """Return the one thing that people should read first, or ""."""
+    if planned.refusals:
+        return _production_is_alive(goal, site) or _former_is_not_saved(goal, site)
+    return _production_is_alive(goal, site) or _no_backups_are_made(goal, site) or _newer_data(goal, planned, site)
+
+
+def _production_is_alive(goal: Goal, site: Site) -> str:
+    """Return the warning for people who begin a recovery while production responds."""
+    cluster = site.cluster_on(goal.host)
+    if not goal.is_failover or (cluster and site.is_production(cluster)):
+        return ""
+    production = site.production()
+    members = (production.members - site.nodes_without(production.cluster)) | site.listed_as_production
+    danger = "A recovery creates a second cluster with the same keys; nodes that are only down rejoin on reboot."
+    if responding := sorted(site.api_responds & members):
+        return f"PRODUCTION IS ALIVE: {', '.join(responding)} responded. {danger}"
+    if site.service_answers and not cluster:
+        return f"PRODUCTION MAY BE ALIVE: the service name responded. {danger}"
+    return ""
+
+
+def _former_is_not_saved(goal: Goal, site: Site) -> str:
+    """Return the warning for people whom a refusal may send to reinstall a host, which wipes it."""
+    named = dict.fromkeys((goal.host, *goal.hosts))
+    hosts = [host for host in named if holds_last_writes(host, goal, site)]
+    if not hosts:
+        return ""
+    return (
+        "SAVE THE FORMER PRODUCTION FIRST: only its hosts have what clients wrote there last. Before you reinstall "
+        f"{', '.join(hosts)}: {_SAVE_FORMER}"
+    )
+
+
+def _no_backups_are_made(goal: Goal, site: Site) -> str:
+    """Return the warning for people who lead clients to a cluster whose backups the run does not enable."""
+    cluster = site.cluster_on(goal.host)
+    if goal.kind != "open" or (cluster and cluster.makes_backups):
+        return ""
+    again = Remedy(Action.OPEN, goal.host).text
+    if not goal.accepted_by_person:
+        return f"NO BACKUPS ARE MADE: nobody has accepted the cluster on {goal.host} as production. To do that: {again}"
+    if store_takes_backups(site):
+        return ""
+    why = "does not respond" if site.store is None else f"cannot be used ({site.store.problem or 'it is empty'})"
+    return f"NO BACKUPS ARE MADE: the store {why}, and has no record of this failover. When it works again: {again}"
+
+
+def _newer_data(goal: Goal, planned: Plan, site: Site) -> str:
+    """Return the warning for people who restore a backup while a newer one waits at the delivery host."""
+    if goal.kind != "fail_over":
+        return ""
+    restored = next((step.backup for step in planned.steps if step.kind is RESTORE), None)
+    return losses.how_to_get_newer_data(goal, site, restored)

@@ -1,0 +1,161 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The way through the planner: from the options of module ``plan`` to its result. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._base.reasons import Reason
+from . import move_wording, next_look, plan_options, plan_wording
+from .identities import Host
+from .observed import observed
+from .observed_backups import Times
+from .overview import overview
+from .plan_options import Seen
+from .plan_types import Goal, Plan, Refusal, Step
+from .planner import expected_after, plan
+from .released_steps import as_released, released_name
+from .reports import Result
+from .requests import asked_for
+from .run_facts import Given, Run
+from .site import Site
+from .site_facts import current_recovery
+from .states import state
+from .steps.recovery_steps import RESTORE
+from .surroundings import Inventory, Surroundings
+from .task_arguments import task_arguments
+
+Data = t.Dict[str, t.Any]
+
+
+def result_of_plan(params: Result, check_mode: bool) -> Data:
+    """Observe and plan. Returns the values that the ``RETURN`` of the module describes."""
+    seen: Seen = params["seen"]
+    hosts = [_host(fields) for fields in seen["hosts"]]
+    site = observed(hosts, seen["reports"], seen["store"], seen["unset"], Times(*seen["times"]), params["production"])
+    site = site._replace(second_store=seen["second_store"])
+    goal = plan_options.goal_of(params, site, check_mode)
+    planned = plan(goal, site)
+
+    failures = [f"{host}: {result['msg']}" for host, result in seen["reports"]["silent"].items() if result.get("msg")]
+    planned = planned._replace(notes=(*planned.notes, *failures, *asked_for(params["backup"])))
+    run = Run(goal, site, hosts, seen["reports"], _given(params, check_mode))
+    shown = params["after"].get("shown") or []
+    surroundings = Surroundings(site, hosts, seen["reports"]["cluster_info"], run.log)
+    around = surroundings.as_result(Inventory(**seen["inventory"]), params["after"].get("watched"))
+    return {
+        "steps": [as_released(step) for step in planned.steps],
+        "refusals": [_refusal(refusal, seen["today"]) for refusal in planned.refusals],
+        "reached": not planned.steps and not planned.refusals,
+        "done": [released_name(step) for step in goal.done],
+        "members": sorted(_members_after(planned, goal, site)),
+        "state": _state(run, hosts) if goal.kind == "status" else {},
+        "around": around,
+        "previous": params["after"],
+        "progress": {
+            **plan_options.progress(goal, planned, site),
+            "shown": [*shown, *planned.notes],
+            "watched": around["watched"],
+        },
+        "news": [note for note in planned.notes if note not in shown],
+        **_for_people(goal, planned, site, params["move"].get("target", "")),
+        **_for_tasks(run, planned),
+    }
+
+
+def _for_people(goal: Goal, planned: Plan, site: Site, move_to: str) -> Data:
+    notes = [note for note in (planned.warning, *planned.notes) if note]
+    is_a_move = bool(goal.hosts and planned.steps)
+    return {
+        "notes": notes,
+        "outline": plan_wording.lines(planned._replace(refusals=()), site) if is_a_move else notes,
+        "lines": plan_wording.lines(planned, site),
+        "answer": move_wording.answer(goal, site, planned, move_to),
+        "alarm": move_wording.alarm(goal, site, planned),
+    }
+
+
+def _for_tasks(run: Run, planned: Plan) -> Data:
+    can_go_on = bool(planned.steps) and not planned.refusals
+    restore = next((step for step in planned.steps if step.kind is RESTORE), None)
+    return {
+        "next": _next(run, planned) if can_go_on else {},
+        "ask": next_look.asked_next(run, planned.steps) if can_go_on else {},
+        "tries": next_look.tries(run, planned),
+        "joins": _arguments(run, next_look.untried_join(run, planned)),
+        "restores": _arguments(run, restore),
+        "host": run.host(),
+        "production": run.production(),
+        "log": run.event_log(),
+    }
+
+
+def _next(run: Run, planned: Plan) -> Data:
+    """Return the first step, with its title, and the codes that people have accepted for it."""
+    step = planned.steps[0]
+    summary = step.summary(run.site)
+    return {
+        **_arguments(run, step),
+        "told": summary[0].upper() + summary[1:],
+        "waived": sorted({refusal.code for refusal in planned.accepted if refusal.step == step}),
+    }
+
+
+def _arguments(run: Run, step: Step | None) -> Data:
+    if not step:
+        return {}
+    released = as_released(step)
+    arguments = task_arguments(run, step)
+    return {**released, "what": arguments["backup_id"] or released["what"], **arguments}
+
+
+def _state(run: Run, hosts: t.Sequence[Host]) -> Data:
+    return state(run.goal, run.site, run.reports) if run.goal.host else overview(run.site, hosts, run.reports)
+
+
+def _members_after(planned: Plan, goal: Goal, site: Site) -> frozenset[str]:
+    """Return the living members of the cluster that a plan is about, as they should be after it."""
+    named = next((step.cluster for step in planned.steps if step.cluster in site.clusters), "")
+    site = expected_after(planned.steps, site)
+    cluster = site.clusters.get(named) or site.cluster_on(goal.host) or current_recovery(site)
+    return cluster.up if cluster else frozenset()
+
+
+def _refusal(refusal: Refusal, today: str) -> Data:
+    return {
+        **plan_wording.reason(refusal).as_dict(),
+        "about": refusal.about,
+        "harm": refusal.risk or "",
+        # What stays in a job template does not count tomorrow.
+        "token": f"{refusal.token}:{today}",
+    }
+
+
+def _host(fields: Result) -> Host:
+    typed: Data = {
+        **fields,
+        "identity_problems": tuple(Reason(**reason) for reason in fields["identity_problems"]),
+        "command_problems": tuple((name, Reason(**reason)) for name, reason in fields["command_problems"]),
+    }
+    return Host(**typed)
+
+
+def _given(params: Result, check_mode: bool) -> Given:
+    seen: Seen = params["seen"]
+    people = seen["people"]
+    return Given(
+        store=seen["store"],
+        attested_by=people["attested"],
+        accepted_by=people["accepted"],
+        fence_attested=people["fenced"],
+        production=params["production"],
+        api_port=seen["api_port"],
+        at_home=people["at_home"],
+        home_commands=people["home_commands"],
+        has_api_key=seen["has_key"],
+        restore_needs_secrets=seen["has_secrets"],
+        check_mode=check_mode,
+    )

@@ -1,0 +1,232 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What people want, the steps that lead there, and the reasons against them. Pure."""
+
+from __future__ import annotations
+
+import enum
+import typing as t
+from dataclasses import dataclass
+
+from .remedies import Remedy
+from .site import NONE, Backup, Purpose, Site
+
+GoalKind = t.Literal[
+    "prepare",
+    "fail_over",
+    "open",
+    "rehearse",
+    "test_node",
+    "expand",
+    "move",
+    "replace",
+    "abort",
+    "save_former",
+    "ship",
+    "prune",
+    "declare",
+    "status",
+]
+
+#: What people risk who accept a reason
+Risk = t.Literal["lost", "older", "time"]
+DATA_LOSS: t.Final = "lost"
+OLDER_DATA: t.Final = "older"  # clients do not have the newest data for a while
+DELAY: t.Final = "time"
+
+#: Higher than any number of a backup
+NO_LIMIT = 1 << 30
+#: Characters of the fingerprint of a cluster that people have to type
+TYPED_LENGTH = 32
+
+#: The reasons that people accept with their name, by the variable that has the name
+ACCEPTED_BY_NAME = {
+    "dsm_accepted_by": ("IS_IT_OFF",),
+    "dsm_fence_attested": ("IS_IT_OFF",),
+    "dsm_attested_by": ("NOT_ATTESTED", "RETIRED_MEMBER", "CLIENTS_ELSEWHERE"),
+}
+
+
+class BackupChoice(t.NamedTuple):
+    """Which backups may be restored. By default, any."""
+
+    before_number: int = NO_LIMIT  # backups from this number on have corrupted data
+    before_time: str = ""  # the time in UTC that people gave for that
+    content: str = ""  # of the backup that people named, or its ID if the store lacks it
+    tried: frozenset[int] = frozenset()  # backups that this run has begun to restore
+
+    @property
+    def is_given(self) -> bool:
+        """Whether people asked for anything but the newest backup."""
+        return self.before_number < NO_LIMIT or bool(self.before_time or self.content)
+
+    def allows(self, backup: Backup) -> bool:
+        """Return whether a backup is what people asked for."""
+        if self.content:
+            return backup.content == self.content
+        return backup.number < self.before_number
+
+
+NEWEST = BackupChoice()
+
+
+class Goal(t.NamedTuple):
+    """A state that a person wants, and what this run has done for it. ``goals/`` has a function for each kind."""
+
+    kind: GoalKind
+    host: str = ""
+    peer: str = ""  # a host of the cluster that the host shall join
+    hosts: tuple[str, ...] = ()  # the wanted members of production
+    accept: frozenset[str] = NONE  # codes of refusals, or their tokens
+    choice: BackupChoice = NEWEST
+    rehearsal_ended: bool = False  # the keys were checked, or the run has failed: it only cleans up
+    keep_cluster: bool = False  # a rehearsal does not wipe the cluster on the host, and an opening restores none
+    max_tries: int = 0  # backups that this run may try to restore, 0 if all
+    inventory_is_outdated: bool = False  # a recovery has replaced the production that it lists
+    broken_node: str = ""  # the member that the host replaces
+    prepared_after: int = 0  # up to this number, backups do not count as a preparation
+    start_over: bool = False  # a recovery on the host is given up, and another one begins
+    accepted_by_person: bool = True  # dsm_accepted_by has a name
+    wanted_size: int = 3  # members that a cluster needs to survive the loss of one
+    minimum_size: int = 0  # members that production must have besides a node that is being prepared
+    dead_nodes: frozenset[str] = NONE  # they never come back, so that no step waits for them
+    redirect_clients: bool = True  # clients follow a production that moves
+    may_leave: frozenset[str] | None = None  # hosts that a person allows to leave production, None if all may
+    done: tuple[Step, ...] = ()  # by this run; some steps leave no trace that a run could observe
+
+    @property
+    def is_failover(self) -> bool:
+        """Whether the goal restores a backup for clients, with or without redirecting them."""
+        return self.kind in ("fail_over", "open")
+
+    @property
+    def first_host(self) -> str:
+        """The host that the goal is about, or the first of them."""
+        return self.hosts[0] if self.hosts else self.host
+
+    def accepts(self, code: str) -> bool:
+        """Return whether people accept a reason with this code, whatever it is about."""
+        return any(token.partition(":")[0] == code for token in self.accept)
+
+    def last(self, kind: StepKind, since: tuple[StepKind, ...] = ()) -> Step | None:
+        """Return the last step of a kind that this run has carried out, unless one of ``since`` came after it."""
+        for step in reversed(self.done):
+            if step.kind is kind:
+                return step
+            if step.kind in since:
+                return None
+        return None
+
+    def did(self, kind: StepKind, since: tuple[StepKind, ...] = ()) -> bool:
+        """Return whether this run has carried out a step of a kind, and none of ``since`` after it."""
+        return self.last(kind, since) is not None
+
+
+class Observe(enum.Enum):
+    """What a run asks again right before a step. The step only begins if the new plan agrees."""
+
+    NOTHING = enum.auto()
+    NODES = enum.auto()  # the hosts of its cluster and of production
+    NODES_AND_CLIENTS = enum.auto()  # also their APIs, and where the service name leads
+
+
+#: Yields the reasons against a step. The first sentence of its docstring says what must be true.
+Rule = t.Callable[["Goal", "Step", Site], t.Iterator["Refusal"]]
+
+
+@dataclass(frozen=True, eq=False, repr=False)
+class StepKind:
+    """All that the planner knows about a kind of step. No field has a default, so that none can be forgotten."""
+
+    #: Its tasks are in ``roles/carry_out/tasks/steps/NAME.yml``.
+    name: str
+    #: What people read in a plan, with fields of :class:`Step` in braces
+    summary: str
+    #: What must be true before it
+    rules: tuple[Rule, ...]
+    #: Variables that must be set, and files that its host must have
+    needs: tuple[str, ...]
+    observe_before: Observe
+    #: Returns the site as it should be after the step, so that a plan can look ahead.
+    effect: t.Callable[[Step, Site], Site]
+    #: Whether the store has other backups afterwards, or another view of them, so that it is read again
+    changes_backups: bool
+    #: Returns what people are told if the step has ended, and the next plan begins with it again.
+    no_progress: t.Callable[[Step, Site], Refusal]
+
+    def __repr__(self) -> str:
+        return self.name
+
+
+class Step(t.NamedTuple):
+    """One change. Each kind uses some of the fields."""
+
+    kind: StepKind
+    host: str = ""  # as the inventory calls it
+    node: str = ""  # a member as Kubernetes calls it, which may be no host of the inventory
+    cluster: str = ""  # as the plan saw it; a host is not wiped if it has another one by then
+    backup: int | None = None  # its number
+    nodes: frozenset[str] = NONE  # members that clients are led to, or that are repaired
+    generation: int = 0
+    purpose: Purpose | None = None
+    source: str = ""  # the host from which a file is copied
+    datacenter: str = ""
+    copies: int = 0  # that the keyspaces shall name in that data centre
+
+    @property
+    def subject(self) -> str:
+        """The host or the member that the step is about."""
+        return self.host or self.node
+
+    def summary(self, site: Site) -> str:
+        """Return the step in a few words."""
+        backup = site.backup_number(self.backup)
+        readable = {
+            "backup": (backup and backup.name) or self.backup or 0,
+            "nodes": ", ".join(sorted(self.nodes)),
+        }
+        return self.kind.summary.format(**{**self._asdict(), **readable})
+
+
+class Refusal(t.NamedTuple):
+    """A reason against a step."""
+
+    code: str
+    about: str  # a host, a cluster or a variable; the reason is accepted for this one only
+    why: str
+    remedy: Remedy
+    risk: Risk | None = None  # None if nobody can accept the reason
+    step: Step | None = None  # None if it speaks against the whole goal
+
+    @property
+    def is_hard(self) -> bool:
+        """Whether it refuses whatever people accept."""
+        return self.risk is None
+
+    @property
+    def token(self) -> str:
+        """What people type to accept this reason for the one that it is about, with the beginning of long names."""
+        return f"{self.code}:{self.about[:TYPED_LENGTH]}"
+
+    def is_accepted(self, accept: frozenset[str]) -> bool:
+        """Return whether people accepted this reason, or all with its code."""
+        spellings = (self.token, f"{self.code}:{self.about}", self.code)
+        return not self.is_hard and not accept.isdisjoint(spellings)
+
+
+class Plan(t.NamedTuple):
+    """All steps to a goal. It may be carried out if there are no refusals."""
+
+    steps: tuple[Step, ...]
+    refusals: tuple[Refusal, ...] = ()
+    notes: tuple[str, ...] = ()  # what people should know
+    warning: str = ""  # what they should know first
+    accepted: tuple[Refusal, ...] = ()  # by a person; the event log keeps them
+    later: tuple[Step, ...] = ()  # the rest of a move, which people have not allowed yet
+
+
+def joined(names: t.Iterable[str]) -> str:
+    """Return names as an option takes them: sorted, with commas."""
+    return ",".join(sorted(names))

@@ -1,0 +1,154 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""How people go on after a refusal: with one of our playbooks, or with something that only they can do. Pure."""
+
+from __future__ import annotations
+
+import enum
+import typing as t
+
+from .._base import variables
+from .._base.playbooks import ACCEPTED, ATTESTED
+
+_RUN = "ansible-playbook -i inventory kmsops.fortanix_dsm."
+_DECLARE = f"{_RUN}declare_production {ATTESTED}"
+_START_OVER = f"-e dsm_start_over=true {ATTESTED}"
+_GIVE_UP = f". Only to wipe the recovery and begin again, add {_START_OVER}"
+_START = "start {hosts}: nodes that are only down rejoin on reboot"
+_PODS = "find out why DSM does not start: ssh {hosts} sudo kubectl --kubeconfig /etc/kubernetes/admin.conf get pods"
+_LEAD_AWAY = (
+    "take clients off the cluster on {hosts} first: point the service name to another address, or take its nodes out "
+    "of the load balancer"
+)
+
+
+class Action(enum.Enum):
+    """What people do, with its words. ``{hosts}`` and ``{detail}`` are the fields of :class:`Remedy`."""
+
+    # -- run a playbook
+    ABORT = _RUN + "abort_recovery -e dsm_confirm={hosts} " + ATTESTED
+    ABORT_ON_SPARE = _RUN + "abort_recovery -e dsm_dr_host={hosts} -e dsm_confirm={hosts} " + ATTESTED
+    BACK_UP = _RUN + "ship_backups -e dsm_backup_now=true"
+    CONFIGURE_BACKUP = _RUN + "configure_backup"
+    DECLARE = (
+        "take {hosts} and the other nodes of its cluster out of the service name. Only if clients are to stay there, "
+        "put those nodes into dsm_nodes, and correct the record: " + _DECLARE
+    )
+    DECLARE_TO_STORE = (
+        "use the store that knows it. Or repeat the command that redirected clients, which records that. If dsm_nodes "
+        "has the new production already: " + _DECLARE
+    )
+    EXPAND = _RUN + "expand_cluster"
+    FAIL_OVER = _RUN + "fail_over -e dsm_confirm={hosts}"
+    OPEN = _RUN + "fail_over -e dsm_confirm={hosts} -e dsm_open_service=true " + ACCEPTED
+    PREPARE = _RUN + "prepare_dr_node -e dsm_confirm={hosts}"
+    REPLACE = _RUN + "replace_node -e dsm_broken_node={hosts} -e dsm_new_node=HOST"
+    RESTORE_ANOTHER = "start the replaced production. Or, to restore another backup instead: " + (
+        _RUN + "fail_over -e dsm_confirm={hosts} " + _START_OVER
+    )
+    RETIRE = "to wipe {hosts} and make it a DR node again: " + (
+        _RUN + "prepare_dr_node -e dsm_confirm={hosts} " + ATTESTED
+    )
+    SAVE_FORMER = _RUN + "save_former_production"
+    SHIP = _RUN + "ship_backups"
+    SHIP_AND_START_OVER = (
+        f"copy it to the store: {_RUN}ship_backups. Then, to wipe the recovery and restore that backup, add "
+        + _START_OVER
+    )
+
+    # -- run the same playbook in another way
+    ASK_DATABASE_AGAIN = "run this again when nodetool responds in each database pod. Cassandra before 4.0 never tells"
+    ATTEST = "if you know that no client wrote there, add " + ATTESTED
+    EARLIER_BACKUP = "choose another DR node, or an earlier backup with -e dsm_backup_id=before:{detail}"
+    FINISH_OTHER_RUN = "let that run finish, or run the same playbook for {hosts}"
+    OTHER_HOST = "choose another host than {hosts}"
+    OTHER_HOST_OR_REPAIR = (
+        "choose another DR node. If the cause is on {hosts}, such as an HSM that it does not reach, repair that and "
+        "run this again"
+    )
+    OTHER_HOST_OR_SWITCH_OFF = "choose a DR node that was no member, or switch these off: {power_off}"
+    OTHER_STORE = "start the store or mount its disk, or use the second store with -e dsm_store_group={detail}"
+    START_OVER = "to wipe it and restore that backup, add " + _START_OVER
+    VOUCH_FOR_KEYS = (
+        "{detail}. A backup only knows the API key of its time. If that is gone, log in at {hosts} and check a few "
+        "keys before you accept this"
+    )
+    WAIT = "wait until more hosts respond, then run this again"
+
+    # -- start hosts
+    START = _START
+    START_FORMER = "start {hosts} where no client reaches the old site, then run this again"
+    START_OR_GIVE_UP = _START + _GIVE_UP
+    START_OR_LOSE = "start {hosts}: it rejoins on reboot. If it never comes back, add -e dsm_also_dead={hosts}"
+    START_OR_OPEN = "start {hosts}. Or go on with the other nodes of the recovery: " + (
+        _RUN + "fail_over -e dsm_dr_host={detail} -e dsm_confirm={detail} -e dsm_open_service=true " + ACCEPTED
+    )
+
+    # -- clients
+    FIND_CLIENTS = "find out which cluster clients use"
+    FIND_NODES_BEHIND = "find out which nodes are behind the service name. Switch off those of the old production"
+    GO_ON_OR_LEAD_AWAY = (
+        "to go on with that cluster, leave dsm_start_over out. Starting over loses all that clients have written "
+        "there. For that, " + _LEAD_AWAY
+    )
+    LEAD_AWAY = _LEAD_AWAY
+    LEAD_TO_ANOTHER = "lead the service name to another member than {hosts}"
+    SWITCH_OFF = "{power_off}"
+    SWITCH_OFF_BEHIND = "find the nodes behind the service name, and switch them off"
+
+    # -- repair or set something
+    CHANGE_COPIES = (
+        'let each keyspace have a copy on each node, as the vendor\'s FAQ "How to perform Cassandra replication" says. '
+        "A move does that with dsm_replication_steps"
+    )
+    CHECK_PODS = _PODS
+    CHECK_PODS_OR_GIVE_UP = _PODS + ". When it has started, run this again" + _GIVE_UP
+    FREE_SPACE = "repair the disk of {hosts}, or free space there"
+    INSTALL = "install DSM {detail} on {hosts}"
+    PUT_CONFIG = (
+        "put the config.yaml of production at {detail} on {hosts}. prepare_dr_node does that while production runs. "
+        "The store has an encrypted copy below config/ if escrow_parts has run (docs/backups.md)"
+    )
+    REPAIR_STORE = "start the store, or mount its disk"
+    SET = "set {detail} in the inventory"
+    TRUST_CERTIFICATE = (
+        "set dsm_api_ca to a file on the controller that has the CA of the API, or dsm_node_api_ca to one on the "
+        "nodes, and dsm_service_name to a name in the certificate"
+    )
+
+    #: Something that has its words in one place only
+    OTHER = "{detail}"
+
+
+_STARTS_HOSTS = (Action.START, Action.START_FORMER, Action.START_OR_GIVE_UP, Action.START_OR_LOSE, Action.START_OR_OPEN)
+
+
+class Remedy(t.NamedTuple):
+    """An action, and what it is about."""
+
+    action: Action
+    hosts: str = ""  # separated by commas
+    detail: str = ""
+
+    @property
+    def starts_hosts(self) -> bool:
+        return self.action in _STARTS_HOSTS
+
+    @property
+    def text(self) -> str:
+        """How to go on, as a command if there is one."""
+        text = self.action.value.format(
+            hosts=self.hosts.replace(",", ", ") or "HOST",
+            detail=self.detail,
+            power_off="; ".join(f"ssh {host} sudo poweroff" for host in self.hosts.split(",")),
+        )
+        if self.action is Action.SET and self.detail in variables.BY_NAME:
+            return f"{text}: {variables.wanted(self.detail)}"
+        return text
+
+
+def in_words(text: str) -> Remedy:
+    """Return a remedy that only one refusal has."""
+    return Remedy(Action.OTHER, detail=text)

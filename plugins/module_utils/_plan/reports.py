@@ -1,0 +1,151 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The shapes of what modules report to the planner: only the values that it reads. Pure.
+
+The ``RETURN`` of each module explains them. Results of older releases and of failed modules lack some.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+#: A result, or a part of one, whose shape is the business of another folder
+Result = t.Mapping[str, t.Any]
+
+
+class HostIdentity(t.TypedDict, total=False):
+    name: str
+    serial: str | None
+    addresses: list[str]
+
+
+class Member(t.TypedDict, total=False):
+    """A node as its cluster lists it."""
+
+    name: str
+    addresses: list[str]
+    up: bool | None
+    guest: bool | None  # None if it has no label
+    datacenter: str | None
+
+
+class ClusterView(t.TypedDict, total=False):
+    """A cluster as one of its members sees it."""
+
+    fingerprint: str
+    uid: str
+    version: str | None
+    generation: int | None
+    nodes: list[Member]
+    health: dict[str, Result]  # the answer to each health check
+
+
+class Marker(t.TypedDict, total=False):
+    """What a host notes when this collection creates a cluster there, or lets it join such a cluster."""
+
+    fingerprint: str | None  # None until the creation has ended
+    purpose: t.Literal["drill", "recovery"]
+    run_id: str
+    host: str
+    created_on: str  # the first host of the cluster
+    created_at: str
+    production_fingerprint: str | None
+    redirecting: bool  # the commands that redirect clients have begun, and not ended
+    opened: bool
+
+
+class Journal(t.TypedDict, total=False):
+    """What a host notes about its last restore."""
+
+    fingerprint: str
+    candidate: str  # the ID of the backup
+    state: str
+    key_opens: bool | None
+    chosen: bool
+    proved: bool
+    replaces: int
+
+
+class Schedule(t.TypedDict, total=False):
+    """What config.yaml says about backups."""
+
+    configured: bool
+    applied: bool
+    inherited: bool  # the host has joined a cluster since the file was applied
+
+
+class NodeReport(t.TypedDict, total=False):
+    """The result of ``cluster_info``."""
+
+    host: HostIdentity
+    membership: t.Literal["none", "member", "leftover", "unknown"]
+    fingerprint: str | None
+    generation: int | None
+    release: str | None
+    cluster: ClusterView | None
+    marker: Marker | None
+    restore: Journal | None
+    schedule: Schedule | None  # None if the host has no config.yaml
+    create_config: Result | None
+    misfits: list[Result]
+    isolated: bool
+    requested: str | None
+    free: int | None
+    state_files: list[str]
+
+
+class Endpoint(t.TypedDict, total=False):
+    """An address of the API, as ``health_info`` has found it."""
+
+    name: str
+    address: str
+    service: bool  # it is one of the service name
+    state: str
+    answers: dict[str, Result]
+
+
+class HealthReport(t.TypedDict):
+    endpoints: list[Endpoint]
+
+
+class Reports(t.TypedDict, total=False):
+    """The last results in this run, by module, and by the host that has run it."""
+
+    cluster_info: t.Mapping[str, NodeReport]
+    silent: t.Mapping[str, Result]  # hosts that did not respond to it
+    health_info: t.Mapping[str, HealthReport]
+    ledger: t.Mapping[str, Result]
+    backup_info: t.Mapping[str, Result]
+    canary: t.Mapping[str, Result]  # by the address that it was sent to
+    cluster_copies: t.Mapping[str, Result]  # of production, under ""
+    backup_ship: t.Mapping[str, Result]  # this and the next two in check mode
+    cluster_join: t.Mapping[str, Result]
+    restore: t.Mapping[str, Result]
+
+
+def view_of(report: NodeReport) -> ClusterView:
+    return report.get("cluster") or ClusterView()
+
+
+def members_in(report: NodeReport) -> list[Member]:
+    return view_of(report).get("nodes") or []
+
+
+def marker_of(report: NodeReport) -> Marker:
+    return report.get("marker") or Marker()
+
+
+def journal_of(report: NodeReport) -> Journal:
+    return report.get("restore") or Journal()
+
+
+def endpoints_in(reports: Reports) -> list[Endpoint]:
+    """Return the endpoints that any host has queried."""
+    return [endpoint for report in reports["health_info"].values() for endpoint in report["endpoints"]]
+
+
+def first_address(node: Result) -> str:
+    """Return the first address of a listed or recorded node without its prefix length, or ""."""
+    return str(next(iter(node.get("addresses") or ()), "")).partition("/")[0]

@@ -1,0 +1,193 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What must be true before a goal has any step: its hosts respond, and the request makes sense. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..backups import has_another_backup
+from ..copies import ENOUGH
+from ..goal_facts import is_given_up, may_leave, sides
+from ..plan_types import DELAY, Goal, Refusal, joined
+from ..remedies import Action, Remedy, in_words
+from ..site import Cluster, Site
+from ..site_facts import current_recovery, replaced_by, serves_clients
+from .service_rules import newer_backups
+
+#: Goals that need to know for sure which cluster is production
+RELY_ON_PRODUCTION = frozenset({"prepare", "rehearse", "move", "replace", "save_former", "prune", "status"})
+
+
+def against_the_goal(goal: Goal, site: Site) -> list[Refusal]:
+    """Return the reasons of the first rule that has any. Each rule relies on those before it."""
+    rules = (
+        hosts_respond,
+        can_be_cancelled,
+        recovery_is_current,
+        clients_use_production,
+        names_are_free,
+        move_is_meant,
+    )
+    for rule in rules:
+        if refusals := list(rule(goal, site)):
+            return refusals
+    return []
+
+
+def hosts_respond(goal: Goal, site: Site) -> t.Iterator[Refusal]:
+    """Each host that the goal names responds."""
+    named = {goal.host, goal.peer, *goal.hosts} - goal.dead_nodes - {""}
+    for host in sorted(named - site.nodes.keys()):
+        yield Refusal("NODE_UNREADABLE", host, f"{host} does not respond", _without_host(host, goal, site))
+
+
+def _without_host(host: str, goal: Goal, site: Site) -> Remedy:
+    """Return how to go on while a host of the goal is silent. A recovery may have a quorum on other hosts."""
+    recovery = current_recovery(site) if goal.kind == "open" else None
+    if recovery and recovery.has_quorum and host in recovery.members:
+        return Remedy(Action.START_OR_OPEN, host, site.hosts_with(recovery.name)[0])
+    return Remedy(Action.START_OR_LOSE if goal.kind == "move" else Action.START, host)
+
+
+def can_be_cancelled(goal: Goal, site: Site) -> t.Iterator[Refusal]:
+    """A cancellation names a host of the recovery. One that was accepted can only give way to what it replaced."""
+    if goal.kind != "abort" or not goal.host:
+        return
+    cluster = site.cluster_on(goal.host)
+    accepted = cluster if cluster and cluster.purpose and cluster.generation else None
+    if accepted and _can_give_way(goal, accepted, site):
+        return
+    recoveries = hosts_of_recoveries(site)
+    if recoveries and goal.host not in recoveries:
+        why = f"{goal.host} has no recovery. It is on {', '.join(recoveries)}"
+        yield Refusal("RECOVERY_ELSEWHERE", goal.host, why, Remedy(Action.ABORT, recoveries[0]))
+    elif accepted:
+        yield _is_no_recovery_any_more(goal.host, accepted, site)
+
+
+def hosts_of_recoveries(site: Site) -> list[str]:
+    """Return the hosts that have a restored recovery that nobody has accepted."""
+    recoveries = {cluster.name for cluster in site.clusters.values() if cluster.awaits_acceptance}
+    return [host for host, node in site.nodes.items() if node.cluster in recoveries]
+
+
+def _can_give_way(goal: Goal, accepted: Cluster, site: Site) -> bool:
+    """Return whether clients are not known to use an accepted recovery, and the cluster that it replaced runs."""
+    is_used = bool(site.service & accepted.members) and not site.service_is_assumed
+    return not is_used and is_given_up(goal, accepted, site) and replaced_by(accepted, site) is not None
+
+
+def _is_no_recovery_any_more(host: str, accepted: Cluster, site: Site) -> Refusal:
+    if not site.is_production(accepted):
+        why = f"the cluster on {host} is a former production, and no recovery any more"
+        action = Action.RETIRE
+    elif replaced_by(accepted, site):
+        why = f"the cluster on {host} is production, and the service name leads there"
+        action = Action.LEAD_AWAY
+    else:
+        why = f"the cluster on {host} is production, and the one that it replaced does not work"
+        action = Action.RESTORE_ANOTHER
+    return Refusal("NOT_A_RECOVERY", host, why, Remedy(action, host))
+
+
+def recovery_is_current(goal: Goal, site: Site) -> t.Iterator[Refusal]:
+    """A recovery that a repeated failover finds has the newest backup. If not, people are told, and it stays."""
+    recovery = site.cluster_on(goal.host)
+    if goal.kind != "fail_over" or not recovery or goal.done:
+        return
+    # People who ask for another backup are told what it takes to wipe the recovery.
+    if not goal.start_over and not has_another_backup(recovery, goal.choice, site):
+        yield from newer_backups(goal, goal.host, site)
+
+
+def clients_use_production(goal: Goal, site: Site) -> t.Iterator[Refusal]:
+    """Clients use the cluster that became production last, if the goal relies on that."""
+    if goal.kind not in RELY_ON_PRODUCTION and not goal.peer:
+        return
+    remedy = _if_clients_are_elsewhere(site)
+    production = site.production_with_quorum()
+    if not remedy and goal.kind == "move" and production and not serves_clients(production, site):
+        remedy = in_words(f"lead the service name to {joined(production.up)} only")
+    if remedy:
+        why = "clients do not use the cluster that became production last"
+        yield Refusal("CLIENTS_ELSEWHERE", "service", why, remedy)
+
+
+def _if_clients_are_elsewhere(site: Site) -> Remedy | None:
+    """Return how to go on if clients use another cluster than production, or may do so."""
+    production = site.production()
+    if used := _host_of_the_cluster_in_use(site):
+        return None if site.nodes[used].cluster == production.cluster else Remedy(Action.DECLARE, used)
+
+    # A failover can be interrupted after the new production was accepted, and before clients are led there.
+    hosts = site.hosts_with(production.cluster)
+    if any(site.nodes[host].isolated for host in hosts):
+        return Remedy(Action.OPEN, hosts[0])
+
+    # Behind a load balancer, people may have led clients to a recovery by hand.
+    a_recovery_runs = any(cluster.has_quorum and cluster.awaits_acceptance for cluster in site.clusters.values())
+    if site.service_answers and a_recovery_runs and not site.production_with_quorum():
+        return Remedy(Action.FIND_CLIENTS)
+
+    if site.service <= production.members or not production.members:
+        return None
+    # A recovery that clients found and that does not work is no reason to leave them there.
+    if hosts and site.service <= _known_nodes(site):
+        return Remedy(Action.OPEN, hosts[0])
+    return Remedy(Action.FIND_CLIENTS, joined(site.service))
+
+
+def _host_of_the_cluster_in_use(site: Site) -> str:
+    """Return a host of the cluster that clients use, if possible one that they reach. It is empty if there is none."""
+    for host in sorted(site.nodes, key=lambda name: site.nodes[name].name not in site.service):
+        cluster = site.cluster_on(host)
+        if cluster and serves_clients(cluster, site):
+            return host
+    return ""
+
+
+def _known_nodes(site: Site) -> set[str]:
+    """Return the nodes that respond, and those that were members of any production."""
+    responding = {node.name for node in site.nodes.values()}
+    return responding.union(*(accepted.members for accepted in site.accepted()))
+
+
+def names_are_free(goal: Goal, site: Site) -> t.Iterator[Refusal]:
+    """No host of the goal has the name of another living member. It would be taken for that member."""
+    production = site.production_with_quorum()
+    for host in (goal.host, *goal.hosts):
+        node = site.nodes.get(host)
+        if not node:
+            continue
+        if node.confused_with:
+            why = (
+                f"the inventory calls {host} like the member {node.confused_with}, and its address leads to {node.name}"
+            )
+            yield Refusal("NAME_TAKEN", host, why, in_words(f"correct ansible_host or dsm_node_name of {host}"))
+        elif production and node.name in production.up and node.cluster != production.name:
+            why = f"{host} has the name {node.name}, like a member of production that is up"
+            yield Refusal("NAME_TAKEN", host, why, in_words(f"give {host} another host name"))
+
+
+def move_is_meant(goal: Goal, site: Site) -> t.Iterator[Refusal]:
+    """A person has named each node that a move wipes, and three machines stay."""
+    leaving = sides(goal, site).leaving - goal.dead_nodes
+    if not leaving:
+        return
+    staying = {site.nodes[host].name for host in goal.hosts}
+    wrongly_named = joined(node for node in staying if goal.may_leave and may_leave(goal, node, site))
+    not_named = joined(node for node in leaving if not may_leave(goal, node, site))
+    confirm = in_words(f"write -e dsm_confirm={joined(leaving)}")
+    if wrongly_named:
+        yield Refusal(
+            "CONFIRM_OTHER_HOST", "", f"dsm_confirm names {wrongly_named}, where production moves to", confirm
+        )
+    elif not_named:
+        yield Refusal("CONFIRM_MISSING", "", f"{not_named} would leave and be wiped, which is not confirmed", confirm)
+    if len(staying) < ENOUGH:
+        why = f"production would only have {joined(staying)}, and needs three machines to survive the loss of one"
+        remedy = in_words("add hosts to the group that it moves to")
+        yield Refusal("BELOW_MINIMUM", site.production().cluster, why, remedy, DELAY)

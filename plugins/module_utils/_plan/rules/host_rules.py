@@ -1,0 +1,59 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What must be true before a run changes a host: it is the right one, and production can do without it. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._base.playbooks import command
+from ..plan_types import DELAY, Goal, Refusal, Step
+from ..remedies import Action, Remedy, in_words
+from ..site import Site
+from .shared_refusals import found_by_module, untrusted_certificate
+
+
+def is_the_right_host(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The host has the serial number and the address that the inventory says."""
+    yield from found_by_module(step.host, site.nodes[step.host].identity_problems)
+
+
+def commands_are_for_the_host(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The commands of the step name no other host. They would act on that one, whichever is meant."""
+    problems = dict(site.nodes[step.host].command_problems)
+    yield from found_by_module(step.host, [problems[name] for name in step.kind.needs if name in problems])
+
+
+def config_is_of_production(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The config.yaml comes from a member of production. Any other host may have any file, so a person decides."""
+    if site.nodes[step.source].cluster == site.production().cluster:
+        return
+    path = site.nodes[step.host].config_path
+    why = f"{step.host} has no {path}. The run can copy that of {step.source}, which may differ from production's"
+    yield Refusal("CONFIG_MISSING", step.host, why, Remedy(Action.PUT_CONFIG, step.host, path), DELAY)
+
+
+def can_be_spared_for_a_rehearsal(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """Production has a quorum while a rehearsal occupies the DR node. Cleaning up is always allowed."""
+    if goal.kind != "rehearse" or goal.rehearsal_ended or site.production_with_quorum():
+        return
+    production = site.production_cluster()
+    if production and production.certificate_problem:
+        yield untrusted_certificate(production)
+    else:
+        why = f"production does not work, so that {step.host} may be needed"
+        yield Refusal("PRODUCTION_SILENT", step.host, why, Remedy(Action.FAIL_OVER, step.host))
+
+
+def can_be_spared_for_a_test(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """Production seems to run while ``test_dr_node`` occupies the DR node."""
+    if goal.kind != "test_node":
+        return
+    production = site.production_cluster()
+    # On the first day, people may not have set yet what it takes to ask its API.
+    if production and (production.has_quorum or production.certificate_problem or production.misfits):
+        return
+    why = f"nothing shows that production works, so that {step.host} may be needed"
+    yield Refusal("PRODUCTION_SILENT", step.host, why, in_words(f"find out why: {command('cluster_status')}"))

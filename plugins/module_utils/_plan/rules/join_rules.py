@@ -1,0 +1,177 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What must be true before a node joins a cluster. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._cluster import topology, versions
+from ..._cluster.quorum import is_majority
+from ..._lifecycle.guards import NO_REMOVAL_WITHOUT_QUORUM
+from ..goal_facts import sides
+from ..plan_types import DELAY, Goal, Refusal, Step, joined
+from ..remedies import Action, Remedy, in_words
+from ..site import NONE, REHEARSAL, Cluster, Site
+from .shared_refusals import bring_back, found_by_module, untrusted_certificate
+
+#: What module ``cluster_join`` says about a host that has a cluster. A plan wipes such a host first.
+_HAS_A_CLUSTER = ("LEFTOVER", "FOREIGN_MEMBER", "MEMBERSHIP_UNKNOWN")
+
+
+def cluster_has_quorum(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The cluster of the step is known, and has a quorum. Without one, nothing can be changed there."""
+    cluster = site.clusters.get(step.cluster)
+    if cluster and cluster.has_quorum and not cluster.certificate_problem:
+        return
+    if not step.cluster and goal.kind == "expand":
+        why = "no recovery with a majority responds, so there is nothing to join"
+        yield Refusal("NO_HEALTHY_MEMBER", step.host, why, Remedy(Action.FAIL_OVER))
+    elif not step.cluster:
+        why = "nothing that responds tells which cluster this is"
+        yield Refusal("CLUSTER_UNKNOWN", step.host, why, Remedy(Action.WAIT))
+    elif goal.kind in ("move", "replace") and not (cluster and cluster.has_quorum):
+        why = "production has no majority that responds"
+        yield Refusal("QUORUM_LOST", step.cluster, why, in_words(NO_REMOVAL_WITHOUT_QUORUM))
+    elif cluster and cluster.certificate_problem:
+        yield untrusted_certificate(cluster)
+    elif step.cluster == site.production().cluster:
+        yield _production_has_no_quorum(cluster, site)
+    else:
+        members = joined(cluster.members) if cluster else ""
+        remedy = bring_back(cluster) if cluster else Remedy(Action.ABORT)
+        yield Refusal("NO_HEALTHY_MEMBER", step.cluster, _no_majority("the cluster", members, cluster), remedy)
+
+
+def _production_has_no_quorum(cluster: Cluster | None, site: Site) -> Refusal:
+    """Return what is known about a production without a quorum. ``cluster`` is None if none of its nodes responds."""
+    production = site.production()
+    members = joined(production.members)
+    responding = joined(site.api_responds & production.members)
+    if members and production.members <= site.nodes_without(production.cluster):
+        why = f"production ({members}) was wiped"
+        remedy = Remedy(Action.FIND_CLIENTS)
+    elif responding:
+        why = f"{responding}: its API responds, and nothing tells which cluster that is"
+        remedy = Remedy(Action.FIND_CLIENTS, responding)
+    else:
+        why = _no_majority("production", members, cluster)
+        remedy = bring_back(cluster) if cluster else Remedy(Action.START, members)
+    return Refusal("NO_HEALTHY_MEMBER", production.cluster, why, remedy)
+
+
+def _no_majority(name: str, members: str, cluster: Cluster | None) -> str:
+    can_read = " and can only read" if cluster and cluster.serves_reads else ""
+    return f"{name} ({members or 'unknown'}) has no majority{can_read}"
+
+
+def all_members_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """No member of the cluster is down, unless people have given it up. DSM lets nobody join meanwhile."""
+    down = joined(_awaited_members(goal, step, site))
+    if down:
+        remedy = Remedy(Action.START_OR_LOSE, down)
+        yield Refusal("OTHER_NODE_DOWN", step.cluster, f"{down}: down in that cluster", remedy)
+
+
+def _awaited_members(goal: Goal, step: Step, site: Site) -> frozenset[str]:
+    """Return the members that are down in a cluster with a quorum, and that a run waits for."""
+    cluster = site.clusters.get(step.cluster)
+    if not cluster or not cluster.has_quorum or cluster.certificate_problem:
+        return NONE
+    if goal.kind == "expand" and not goal.peer:
+        return NONE  # A recovery that has lost a node needs another one all the more.
+    return cluster.members - cluster.up - goal.dead_nodes
+
+
+def majority_needs_no_guest(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """While members are dead, the others are a majority even with a guest in the count. Else it could never leave."""
+    cluster = site.clusters.get(step.cluster)
+    if not cluster or not cluster.has_quorum or cluster.certificate_problem or _awaited_members(goal, step, site):
+        return
+    dead = joined(cluster.members - cluster.up)
+    if dead and not is_majority(len(cluster.up), len(cluster.members) + 1):
+        why = f"{dead}: down in production, which would depend on {step.host}, and could not remove it again"
+        yield Refusal("OTHER_NODE_DOWN", step.cluster, why, Remedy(Action.REPLACE, dead))
+
+
+def one_change_at_a_time(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """No other node is joining or leaving. Two changes at once can lose data."""
+    cluster = site.clusters.get(step.cluster)
+    changing = joined(cluster.changing - {site.nodes[step.host].name}) if cluster else ""
+    if changing:
+        why = f"{changing} is joining or leaving the cluster: another run works on it, or a run was interrupted"
+        yield Refusal("MEMBERSHIP_CHANGING", step.cluster, why, Remedy(Action.FINISH_OTHER_RUN, changing), DELAY)
+
+
+def can_leave_again(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """Production has the number of members that people require it to keep when a guest leaves."""
+    cluster = site.clusters.get(step.cluster)
+    if not cluster or not cluster.has_quorum:
+        return
+    size = len(cluster.permanent_members)
+    if size < goal.minimum_size:
+        why = f"production has {size} of at least {goal.minimum_size} nodes, so {step.host} could not leave it again"
+        yield Refusal("BELOW_MINIMUM", step.cluster, why, Remedy(Action.EXPAND), DELAY)
+
+
+def host_can_join(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The host has found nothing against a join. One that fails may leave it half-way."""
+    problems = site.nodes[step.host].join_problems
+    yield from found_by_module(step.host, [reason for reason in problems if reason.code not in _HAS_A_CLUSTER])
+
+
+def same_release(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The host has the DSM release of the cluster. A copy of the master key is sealed for one release."""
+    cluster = site.clusters.get(step.cluster)
+    release = site.nodes[step.host].release
+    if not cluster or not cluster.release or versions.same(cluster.release, release):
+        return
+    if release:
+        why = f"{step.host} has DSM {release}, and the cluster has {cluster.release}"
+        yield Refusal("VERSION", step.host, why, Remedy(Action.INSTALL, step.host, cluster.release))
+    elif goal.broken_node:
+        # Elsewhere a join that fails does no harm, but this node replaces another one.
+        why = f"the DSM release of {step.host} is unknown, and the cluster has {cluster.release}"
+        yield Refusal("VERSION_UNKNOWN", step.host, why, Remedy(Action.SET, step.host, "dsm_version_argv"), DELAY)
+
+
+def has_label(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The host has a usable data centre label if the members have labels. Otherwise no data centre can go on alone."""
+    cluster = site.clusters.get(step.cluster)
+    labels = cluster.datacenters - {""} if cluster else NONE
+    if not labels:
+        return
+    label = site.nodes[step.host].datacenter
+    if label:
+        yield from found_by_module(step.host, topology.unusable([label]) + topology.spelling({label, *labels}))
+    else:
+        why = f"the other nodes have data centre labels, and dsm_datacenter is not set for {step.host}"
+        yield Refusal("DATACENTER_MISSING", step.host, why, Remedy(Action.SET, step.host, "dsm_datacenter"))
+
+
+def peer_stays(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The host that people name as the peer is neither in a rehearsal nor a guest. Both end soon."""
+    cluster = site.clusters.get(step.cluster)
+    if not cluster or not goal.peer:
+        return
+    if cluster.purpose == REHEARSAL:
+        why = f"{goal.peer} has the cluster of a rehearsal"
+        yield Refusal("NOT_RESTORED", goal.peer, why, Remedy(Action.FAIL_OVER, goal.peer))
+    elif site.nodes[goal.peer].name in cluster.guests:
+        why = f"{goal.peer} is a member of production only until its preparation ends"
+        yield Refusal("NODE_IN_PRODUCTION", goal.peer, why, Remedy(Action.PREPARE, goal.peer))
+
+
+def move_has_recent_backup(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The store has a recent backup before the first join of a move. If that goes wrong, nothing else is left."""
+    members = sides(goal, site)
+    has_begun = goal.did(step.kind) or members.are_equal
+    if not members.leaving or has_begun or not site.store:
+        return
+    for backup in site.backups:
+        if backup.cluster == step.cluster and backup.verified and not backup.is_old and not backup.suspect:
+            return
+    why = "the store has no verified backup of production that is younger than dsm_target_data_loss"
+    yield Refusal("BACKUP_TOO_OLD", step.cluster, why, Remedy(Action.BACK_UP))

@@ -1,0 +1,65 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What must be true before a member is removed from its cluster. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._cluster.quorum import is_majority
+from ..copies import ENOUGH
+from ..plan_types import DATA_LOSS, DELAY, Goal, Refusal, Step, joined
+from ..remedies import Action, Remedy
+from ..site import Site
+
+
+def clients_keep_a_node(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The service name leads to another node, too."""
+    if site.service == {step.node}:
+        why = f"the service name leads to {step.node} only"
+        yield Refusal("SERVICE_LEADS_HERE", step.node, why, Remedy(Action.LEAD_TO_ANOTHER, step.node))
+
+
+def majority_stays(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The cluster has a quorum, and a majority of the remaining members is up."""
+    cluster = site.clusters[step.cluster]
+    remaining = cluster.members - {step.node}
+    up = remaining & cluster.up
+    if not cluster.has_quorum or not is_majority(len(up), len(remaining)):
+        why = f"without {step.node}, {len(up)} of {len(remaining)} members would be up, which is no majority"
+        yield Refusal("QUORUM_LOST", step.cluster, why, Remedy(Action.START, joined(remaining - up)))
+
+
+def enough_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """Three members remain when a running one leaves. Fewer do not survive the loss of one."""
+    cluster = site.clusters[step.cluster]
+    remaining = cluster.permanent_members - {step.node}
+    if step.node in cluster.up - cluster.guests and len(remaining) < ENOUGH:
+        why = f"{step.node} is up, and {len(remaining)} members are left without it"
+        yield Refusal("BELOW_MINIMUM", step.cluster, why, Remedy(Action.EXPAND), DELAY)
+
+
+def copies_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """More than half of the copies that each keyspace names live afterwards, even if nothing adapts that number."""
+    cluster = site.clusters[step.cluster]
+    copies = cluster.copies
+    if not copies:
+        if step.node in cluster.up - cluster.guests:
+            why = "the database does not tell which nodes have copies of the data"
+            yield Refusal("COPIES_UNKNOWN", cluster.name, why, Remedy(Action.ASK_DATABASE_AGAIN), DATA_LOSS)
+        return
+    remaining = cluster.up - {step.node}
+    # A single node only depends on its guest if DSM adapts the number, which it then does again.
+    if len(remaining) == 1 and step.node in cluster.guests:
+        return
+    for keyspace in copies.keyspaces:
+        living = copies.living(keyspace, remaining)
+        loses_a_copy = living < copies.living(keyspace, cluster.up)
+        if loses_a_copy and living < keyspace.needed:
+            why = (
+                f"without {step.node}, keyspace {keyspace.name} has {living} of the {keyspace.needed} copies that "
+                "clients need"
+            )
+            yield Refusal("TOO_FEW_COPIES", step.node, why, Remedy(Action.CHANGE_COPIES), DATA_LOSS)

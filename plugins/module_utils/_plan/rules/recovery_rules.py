@@ -1,0 +1,149 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What must be true before a cluster is created on a DR node, and before a backup is restored into it. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._cluster import versions
+from ..backups import best, may_try, why_not_on
+from ..plan_types import DELAY, OLDER_DATA, Goal, Refusal, Step, joined
+from ..remedies import Action, Remedy, in_words
+from ..site import NO_MAJORITY, Node, Site
+from ..site_facts import serves_clients
+from .shared_refusals import found_by_module, untrusted_certificate
+from .store_rules import store_responds
+
+
+def no_cluster_lists_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """No cluster that runs lists the host as its member. Its nodes would talk to the cluster that is created there."""
+    node = site.nodes[step.host]
+    for cluster in site.clusters.values():
+        others = {site.nodes[host].name for host in site.hosts_with(cluster.name)} - {node.name}
+        if node.name not in cluster.listed or not others:
+            continue
+        is_needed = cluster.has_quorum and (site.is_production(cluster) or serves_clients(cluster, site))
+        if is_needed:
+            remedy = Remedy(Action.OTHER_HOST, step.host)
+        else:
+            remedy = Remedy(Action.OTHER_HOST_OR_SWITCH_OFF, joined(others))
+        why = f"{joined(others)}: its cluster still lists {step.host} as a member"
+        yield Refusal("STILL_LISTED", step.host, why, remedy)
+
+
+def can_start(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The run could see the cluster start, and enough of its hosts are up for that."""
+    cluster = site.clusters[step.cluster]
+    if cluster.certificate_problem:
+        yield untrusted_certificate(cluster)
+    elif cluster.state == NO_MAJORITY:
+        why = f"the recovery on {step.host} has no majority: {cluster.why}"
+        yield Refusal("NO_HEALTHY_MEMBER", cluster.name, why, Remedy(Action.START_OR_GIVE_UP, joined(cluster.missing)))
+
+
+def restore_is_meant(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """People have asked for a restore, and not only for opening a recovery that is there."""
+    if goal.kind == "open" and goal.keep_cluster:
+        why = f"{step.host} has no recovery that clients could be redirected to"
+        yield Refusal("NOT_RESTORED", step.host, why, Remedy(Action.FAIL_OVER, step.host))
+
+
+def replacement_is_silent(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """No cluster responds that has replaced production already. A backup lacks what clients wrote to it."""
+    if goal.kind != "fail_over" or not goal.inventory_is_outdated:
+        return
+    responding = joined(site.api_responds & site.production().members)
+    if responding:
+        why = f"production was restored already, and responds: {responding}"
+        yield Refusal("PRODUCTION_RESTORED", step.host, why, in_words("change the inventory"), OLDER_DATA)
+
+
+def backup_should_open(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """By the records, the master key of the backup opens on the host. They can be wrong, so people may try anyway."""
+    node = site.nodes[step.host]
+    cluster = site.cluster_on(step.host)
+    interrupted = cluster.restoring if cluster else ""
+    if step.backup is not None and (interrupted or best(site, node, goal.choice)):
+        return
+    if step.backup is None and (site.store is None or site.store.cannot_list_backups):
+        yield from store_responds(goal, step, site)
+        return
+    if interrupted:
+        why = f"the restore of backup {interrupted} was begun on {step.host}, and this store does not have it"
+        remedy = Remedy(Action.START_OVER, step.host)
+    else:
+        why, remedy = _why_nothing_opens(goal, step, site)
+    can_be_tried = step.backup is not None
+    yield Refusal("NO_BACKUP", step.host, why, remedy, DELAY if can_be_tried else None)
+
+
+def _why_nothing_opens(goal: Goal, step: Step, site: Site) -> tuple[str, Remedy]:
+    """Return why none of the backups that people allow should open on a host, and what helps."""
+    host = step.host
+    node = site.nodes[host]
+    named = site.backup_with(goal.choice.content)
+    if named:
+        obstacle = why_not_on(named, node)
+        why = f"backup {named.name} should not open on {host}: {obstacle.why if obstacle else 'it was tried'}"
+        return why, Remedy(Action.EARLIER_BACKUP, host, named.taken)
+    if goal.choice.tried and step.backup is None:
+        why = f"the master key of no backup that was tried opened on {host}"
+        return why, Remedy(Action.OTHER_HOST_OR_REPAIR, host)
+    all_are_later = bool(site.backups) and not any(map(goal.choice.allows, site.backups))
+    if goal.choice.before_time and all_are_later:
+        why = f"the oldest backup in the store was taken at {site.backups[0].taken}"
+        return why, in_words("choose a later time for dsm_backup_id")
+
+    why = f"no backup should open on {host}"
+    remedy = Remedy(Action.OTHER_HOST, host)
+    sealed_release = _last_sealed_release(node, site)
+    if sealed_release is not None and node.release and sealed_release != node.release:
+        why += f" (VERSION): the key is sealed for DSM {sealed_release}, and {host} now runs {node.release}"
+        remedy = Remedy(Action.INSTALL, host, sealed_release)
+    production = site.production_with_quorum()
+    if production and not versions.differ(production.release, node.release):
+        remedy = Remedy(Action.PREPARE, host)
+    return why, remedy
+
+
+def _last_sealed_release(node: Node, site: Site) -> str | None:
+    """Return the release for which the master key was last sealed on the machine of a node, or None if it never was."""
+    for backup in reversed(site.backups):
+        releases = [target.release for target in backup.sealed_for if target.machine == node.machine]
+        if releases:
+            return max(releases)
+    return None
+
+
+def choice_is_kept(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The run is asked for a backup if an unfinished failover was. The newest one may have the corrupted data."""
+    requested = site.nodes[step.host].requested_backup
+    cluster = site.cluster_on(step.host)
+    goes_on_with_it = bool(cluster and cluster.restoring)
+    if not requested or goal.kind == "rehearse" or goal.choice.is_given or goes_on_with_it:
+        return
+    why = f"the last failover on {step.host} was asked for {requested}, and this run would restore the newest backup"
+    remedy = in_words(f"to keep that choice, add -e dsm_backup_id={requested}")
+    yield Refusal("BACKUP_WAS_CHOSEN", step.host, why, remedy, OLDER_DATA)
+
+
+def tries_are_left(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The run has tried fewer backups than people allow. Each one takes a whole restore."""
+    backup = site.backup_number(step.backup)
+    others_tried = len(goal.choice.tried - {step.backup})
+    if backup and not may_try(backup, site.nodes[step.host], others_tried, goal.max_tries):
+        why = f"no backup that was tried opens on {step.host}, and dsm_tries or dr_restore_tries allows no more"
+        yield Refusal("TOO_MANY_TRIES", step.host, why, in_words("to try older backups, raise that number"))
+
+
+def host_can_restore(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The host has the secrets that the restore needs, and room for the backup. Otherwise it would stop half-way."""
+    node = site.nodes[step.host]
+    yield from found_by_module(step.host, node.restore_problems)
+    backup = site.backup_number(step.backup)
+    if backup and node.free_bytes is not None and node.free_bytes < backup.size:
+        why = f"{step.host} has {node.free_bytes} bytes free, and the backup has {backup.size}"
+        yield Refusal("NO_SPACE", step.host, why, Remedy(Action.FREE_SPACE, step.host))

@@ -1,0 +1,215 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What must be true before a cluster becomes production, and before clients are led to it. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .. import losses
+from ..backups import best, is_newer, newer_delivery, newer_in_store
+from ..plan_types import OLDER_DATA, Goal, Refusal, Risk, Step, joined
+from ..remedies import Action, Remedy, in_words
+from ..site import Backup, Cluster, Site
+from ..site_facts import any_cluster_serves_clients, serves_clients
+from .host_rules import commands_are_for_the_host
+from .shared_refusals import use_another_store
+
+# -- no second cluster serves ------------------------------------------------------------------------------------------
+
+
+def nobody_else_serves(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """No other production responds, and a person says that it is off. The data of two clusters can never be merged."""
+    cluster = site.cluster_on(step.host)
+    if not cluster or serves_clients(cluster, site) or goal.kind == "abort":
+        return
+    rivals = _nodes_of_other_productions(cluster, site)
+    responding = joined(site.api_responds & rivals)
+    if responding:
+        why = f"{responding}: a node of another production responds to the controller or to the store"
+        yield Refusal(_code_for_rival(cluster, site), step.host, why, Remedy(Action.SWITCH_OFF, responding))
+    elif site.served_elsewhere:
+        why = "another cluster with production's keys serves clients through the service name"
+        yield Refusal("NOT_FENCED", "service", why, Remedy(Action.SWITCH_OFF_BEHIND))
+    # The person who declares production says which cluster clients use.
+    if goal.kind != "declare":
+        yield _is_it_off(cluster, rivals, site)
+
+
+def _nodes_of_other_productions(cluster: Cluster, site: Site) -> frozenset[str]:
+    """Return the nodes outside of a cluster that the records or people list as production, or that clients use."""
+    nodes = set(site.listed_as_production)
+    for accepted in site.accepted():
+        if accepted.cluster != cluster.name:
+            nodes |= accepted.members
+    for other in site.clusters.values():
+        if other != cluster and serves_clients(other, site):
+            nodes |= other.up
+    return frozenset(nodes - cluster.members)
+
+
+def _code_for_rival(cluster: Cluster, site: Site) -> str:
+    """Return whether the production that responds is unknown to the store, an earlier recovery, or the first one."""
+    recorded = site.store.accepted if site.store else ()
+    is_recorded = any(site.api_responds & accepted.members for accepted in recorded)
+    is_listed = bool(site.api_responds & site.listed_as_production)
+    if site.store and not is_recorded and not is_listed:
+        return "PRODUCTION_ELSEWHERE"
+    for accepted in site.accepted():
+        if accepted.cluster != cluster.name and accepted.generation > 1 and site.api_responds & accepted.members:
+            return "PRODUCTION_RESTORED"
+    return "NOT_FENCED"
+
+
+def _is_it_off(cluster: Cluster, rivals: frozenset[str], site: Site) -> Refusal:
+    """Return the question that only a person can answer, because silence proves nothing."""
+    strangers = joined(site.service - rivals - cluster.members)
+    if strangers:
+        about = "unknown"
+        why = f"the service name leads to {strangers}, and nothing tells which cluster that is"
+    else:
+        about = next((other.cluster for other in site.accepted() if other.cluster != cluster.name), "unknown")
+        why = "no host here reaches production, which may serve clients elsewhere"
+    return Refusal("IS_IT_OFF", about, why, Remedy(Action.FIND_CLIENTS), OLDER_DATA)
+
+
+def service_name_is_free(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """Nothing unknown serves under the service name before a recovery is opened. It may be the old production."""
+    cluster = site.cluster_on(step.host)
+    if goal.kind != "open" or not cluster or not site.service_answers:
+        return
+    is_known = site.served_elsewhere or bool(site.service & cluster.members)
+    if not is_known:
+        why = "something serves clients through the service name, and nothing tells which cluster that is"
+        yield Refusal("SERVICE_ANSWERS", "service", why, Remedy(Action.FIND_NODES_BEHIND), OLDER_DATA)
+
+
+def service_name_is_free_while_isolated(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """Nothing unknown serves there while all nodes of the recovery are isolated. Later, the recovery itself may."""
+    hosts = site.hosts_with(site.nodes[step.host].cluster)
+    if all(site.nodes[host].isolated for host in hosts):
+        yield from service_name_is_free(goal, step, site)
+
+
+def declared_is_used(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """Clients already use the cluster that a person declares production. Everything else is a failover."""
+    cluster = site.cluster_on(step.host)
+    if goal.kind != "declare" or (cluster and serves_clients(cluster, site)):
+        return
+    has_data = cluster is not None and cluster.has_quorum and (not cluster.purpose or bool(cluster.restored))
+    only_a_person_knows = has_data and site.is_balanced and not any_cluster_serves_clients(site)
+    why = f"nothing shows that clients use the cluster on {step.host}"
+    risk: Risk | None = OLDER_DATA if only_a_person_knows else None
+    yield Refusal("CLIENTS_ELSEWHERE", step.host, why, Remedy(Action.OPEN, step.host), risk)
+
+
+# -- clients get the newest data ---------------------------------------------------------------------------------------
+
+
+def has_present_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The backup is of the present production. One of a former production lacks everything since."""
+    cluster = site.cluster_on(step.host)
+    if not cluster or site.is_production(cluster) or serves_clients(cluster, site) or goal.kind == "abort":
+        return
+    production = site.production().cluster
+    backup = site.backup_with(cluster.restored)
+    if not backup or backup.cluster == production:
+        return
+    # A person who asks for an earlier backup knows that, unless the later ones do not open anyway.
+    was_chosen = cluster.backup_was_chosen or goal.choice.is_given
+    if was_chosen and not _only_former_backups_open(step.host, site):
+        return
+    why = f"{step.host} has the data of a production that was replaced, because no later backup opens there"
+    yield Refusal("REPLACED_DATA", backup.cluster, why, Remedy(Action.OTHER_HOST, step.host), OLDER_DATA)
+
+
+def _only_former_backups_open(host: str, site: Site) -> bool:
+    """Return whether the present production has backups, and a host opens none of them."""
+    production = site.production().cluster
+    has_backups = any(backup.cluster == production and not backup.suspect for backup in site.backups)
+    newest = best(site, site.nodes[host])
+    return has_backups and not (newest and newest.cluster == production)
+
+
+def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The recovery has the newest backup that its host opens. What only a newer one has is lost once clients write."""
+    yield from newer_backups(goal, step.host, site)
+
+
+def newer_backups(goal: Goal, host: str, site: Site) -> t.Iterator[Refusal]:
+    """Yield that a newer backup exists than the recovery on a host has, or may exist in a silent store."""
+    recovery = site.cluster_on(host)
+    if not goal.is_failover or not recovery or not recovery.awaits_acceptance or serves_clients(recovery, site):
+        return
+    # What a person has chosen stays chosen. But a recovery that was left over may be from another emergency.
+    if recovery.backup_was_chosen and not recovery.is_old and not goal.choice.is_given:
+        return
+    if site.store is None and goal.kind == "open" and not goal.choice.content:
+        why = f"the store does not respond, and may have a newer backup than {host} has"
+        yield Refusal("STORE_UNREADABLE", host, why, use_another_store(site), OLDER_DATA)
+    elif backup := site.backup_with(recovery.restored):
+        yield from _newer_than(backup, recovery.backup_was_chosen, goal, host, site)
+
+
+def _newer_than(backup: Backup, was_chosen: bool, goal: Goal, host: str, site: Site) -> t.Iterator[Refusal]:
+    """Yield that the store has a newer backup, else that the delivery host has."""
+    if newer := newer_in_store(backup, site.nodes[host], goal.choice, site):
+        later = losses.time_between(backup.taken, newer.taken)
+        chosen = ", which a person chose" if was_chosen else ""
+        why = f"{host} has backup {backup.name}{chosen}, and the store has {newer.name}, which is {later} newer"
+        yield Refusal("NEWER_BACKUP", newer.name, why, Remedy(Action.START_OVER, host), OLDER_DATA)
+    elif delivery := newer_delivery(backup, goal.choice, site):
+        about = delivery.delivered.replace(":", "")
+        why = losses.delivery_waits(delivery, backup)
+        yield Refusal("NEWER_BACKUP", about, why, Remedy(Action.SHIP_AND_START_OVER), OLDER_DATA)
+
+
+def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """No other host has a recovery from a newer backup, or from one that this store never got."""
+    cluster = site.cluster_on(step.host)
+    if not cluster:
+        return
+    for host in site.nodes:
+        other = site.cluster_on(host)
+        if not other or not other.awaits_acceptance or not other.has_quorum or other.restored == cluster.restored:
+            continue
+        # Whatever was recovered from this production is older than it.
+        if other.replaces >= cluster.generation:
+            continue
+        store_has_both = bool(site.backup_with(cluster.restored) and site.backup_with(other.restored))
+        is_unknown = bool(cluster.restored) and not store_has_both
+        if is_unknown or is_newer(other.restored, cluster.restored, site):
+            why = f"the recovery on {host} {'may have' if is_unknown else 'has'} newer data"
+            yield Refusal("NEWER_RECOVERY", host, why, Remedy(Action.OPEN, host), OLDER_DATA)
+
+
+# -- clients arrive ----------------------------------------------------------------------------------------------------
+
+
+def redirection_is_for_the_host(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The commands that redirect clients name no other host. In a move, any of the wanted members will do."""
+    for host in goal.hosts:
+        if dict(site.nodes[host].command_problems).keys().isdisjoint(step.kind.needs):
+            return
+    yield from commands_are_for_the_host(goal, step, site)
+
+
+def new_site_has_the_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """Each node that clients are led to has a copy of the data."""
+    cluster = site.cluster_on(step.host)
+    if not cluster or not cluster.copies:
+        return
+    empty = joined(filter(cluster.copies.is_empty, step.nodes))
+    if empty:
+        why = f"{empty}: a member without a copy of the data"
+        yield Refusal("TOO_FEW_COPIES", step.host, why, Remedy(Action.CHANGE_COPIES))
+
+
+def quorum_is_what_lacks(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The cluster lacks a quorum. Waiting does not help one that has it, and that clients do not reach."""
+    cluster = site.clusters.get(step.cluster)
+    if cluster and cluster.has_quorum:
+        remedy = in_words(f"lead the service name, or its load balancer, to {joined(cluster.up)}")
+        yield Refusal("CLIENTS_ELSEWHERE", "service", "the service name leads to no node of production", remedy)

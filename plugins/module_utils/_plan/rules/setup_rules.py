@@ -1,0 +1,130 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What people must have set up for a step: variables, files, the canary, and ``dsm_appliance``. Pure.
+
+No other step changes that. So a plan reports these reasons even for steps after a hard refusal, and people can repair
+everything at once.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..plan_types import DELAY, OLDER_DATA, Goal, Refusal, Risk, Step
+from ..remedies import Action, Remedy, in_words
+from ..site import CANARY, CONFIG, NEVER, RECOVERY, Cluster, Site
+from .shared_refusals import found_by_module
+
+# -- variables and files -----------------------------------------------------------------------------------------------
+
+
+def lacking(step: Step, unset: frozenset[str]) -> list[str]:
+    """Return what a step needs and does not have, everywhere or on its host."""
+    return [name for name in step.kind.needs if name in unset or f"{name} on {step.subject}" in unset]
+
+
+def is_set_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """All that the step ``needs`` is there. Every step has this rule, because a run would stop half-way."""
+    host = step.subject
+    for name in lacking(step, site.unset):
+        if name == "dsm_unisolate_argv" and goal.kind != "rehearse":
+            why = f"{name} is not set, so {host} stays isolated from clients until a person lifts that"
+            yield Refusal("ISOLATION_STAYS", host, why, Remedy(Action.SET, host, name), DELAY)
+        elif name == CONFIG:
+            path = site.nodes[host].config_path
+            why = f"{host} has no {path}, and the run needs it"
+            yield Refusal("TEMPLATE_MISSING", name, why, Remedy(Action.PUT_CONFIG, host, path))
+        elif name == "dsm_replication_steps":
+            why = (
+                f"the keyspaces must have {step.copies} copies in data centre {step.datacenter}, and {name} is missing"
+            )
+            yield Refusal("TEMPLATE_MISSING", name, why, Remedy(Action.CHANGE_COPIES))
+        else:
+            why = f"{name} is missing, and the run needs it"
+            yield Refusal("TEMPLATE_MISSING", name, why, Remedy(Action.SET, host, name))
+
+
+def config_fits(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The config.yaml of the host can be used. A cluster that takes the service address may get clients too early."""
+    yield from found_by_module(step.host, site.nodes[step.host].config_problems)
+
+
+# -- the canary --------------------------------------------------------------------------------------------------------
+
+
+def canary_can_be_written(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """Production takes a canary value. A backup without one proves nothing, but a recovery does not wait for that."""
+    if step.purpose != RECOVERY:
+        yield from found_by_module("the canary", site.canary_problems)
+
+
+def backup_has_canary(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The backup of a rehearsal is younger than the canary keys. Otherwise it would fail after the whole restore."""
+    backup = site.backup_number(step.backup)
+    if goal.kind != "rehearse" or not backup or not backup.taken or backup.taken >= site.canary_since:
+        return
+    made = "were never written" if site.canary_since == NEVER else f"were created at {site.canary_since}"
+    why = f"the backup is from {backup.taken}, and the canary keys {made}"
+    yield Refusal("CANARY_NOT_IN_BACKUP", step.host, why, Remedy(Action.BACK_UP), DELAY)
+
+
+def canary_can_be_checked(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The canary shows that keys decrypt, and which cluster clients reach. Nothing else tells two of them apart."""
+    if CANARY in site.unset:
+        why = f"without {CANARY} it cannot be checked that keys decrypt, and which cluster clients reach"
+        # A rehearsal that proves nothing is none.
+        risk: Risk | None = None if goal.kind == "rehearse" else OLDER_DATA
+        yield Refusal("CANARY_NOT_PROVED", CANARY, why, Remedy(Action.SET, step.host, CANARY), risk)
+    elif site.canary_problems and goal.is_failover:
+        seen = [f"{reason.code}: {_without_subject(reason.message)}" for reason in site.canary_problems]
+        why = f"the canary does not show that keys decrypt on {step.host}. {'; '.join(seen)}"
+        remedy = Remedy(Action.VOUCH_FOR_KEYS, step.host, site.canary_problems[0].remedy)
+        yield Refusal("CANARY_NOT_PROVED", CANARY, why, remedy, OLDER_DATA)
+
+
+def _without_subject(message: str) -> str:
+    return message.partition(": ")[2] or message
+
+
+# -- the appliance -----------------------------------------------------------------------------------------------------
+
+
+def cluster_is_understood(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The pods and the ring of the cluster can be read. Otherwise a join never counts as complete.
+
+    A node may be needed so urgently that people take that risk.
+    """
+    yield from _misfits(site.clusters.get(step.cluster), DELAY)
+
+
+def guest_could_be_removed(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The pods and the ring of production can be read. Otherwise no removal could follow, and the guest would stay."""
+    yield from _misfits(site.clusters.get(step.cluster), None)
+
+
+def own_cluster_will_be_understood(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The pods and the ring of production can be read. ``test_dr_node`` would wait for its own cluster in vain."""
+    if goal.kind == "test_node":
+        yield from _misfits(site.production_cluster(), DELAY)
+
+
+def _misfits(cluster: Cluster | None, risk: Risk | None) -> t.Iterator[Refusal]:
+    if cluster:
+        for reason in cluster.misfits:
+            yield Refusal(reason.code, cluster.name, reason.message, in_words(reason.remedy), risk)
+
+
+SETUP_RULES = frozenset(
+    {
+        is_set_up,
+        config_fits,
+        canary_can_be_written,
+        backup_has_canary,
+        canary_can_be_checked,
+        cluster_is_understood,
+        guest_could_be_removed,
+        own_cluster_will_be_understood,
+    }
+)

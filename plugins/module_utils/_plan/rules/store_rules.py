@@ -1,0 +1,96 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What must be true before backups are taken, shipped or deleted, and before the store records anything. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..plan_types import OLDER_DATA, Goal, Refusal, Step
+from ..remedies import Action, Remedy
+from ..site import Site
+from .join_rules import cluster_has_quorum
+from .shared_refusals import allow_last_backup, bring_back_former, found_by_module, use_another_store
+
+
+def store_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The store responds, and lists its backups. Without it, nobody knows who became production since."""
+    if site.store is None:
+        yield Refusal("STORE_UNREADABLE", "store", "the store does not respond", use_another_store(site))
+    elif site.store.cannot_list_backups:
+        why = "the backups in the store cannot be listed"
+        yield Refusal("CATALOGUE_UNREADABLE", "store", why, use_another_store(site))
+
+
+def store_is_writable(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The store can be written. One that cannot looks like one without news."""
+    if site.store and site.store.problem:
+        why = f"the store: {site.store.problem}"
+        yield Refusal("STORE_NOT_WRITABLE", "store", why, Remedy(Action.FREE_SPACE, "store"))
+
+
+def store_is_current(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The store knows production. Otherwise it is an old copy, or an empty directory where a disk should be."""
+    name = site.production().cluster
+    if not site.store or site.store.knows(name):
+        return
+    if not name:
+        why = "nothing that responds tells which cluster is production"
+        yield Refusal("CLUSTER_UNKNOWN", "store", why, Remedy(Action.WAIT))
+        return
+    # On the first day, production has no generation yet, and every store is new.
+    is_first_day = name in site.clusters and not site.clusters[name].generation
+    if not is_first_day:
+        why = "the store does not know production: it is an old copy, or its disk is not mounted"
+        yield Refusal("OTHER_STORE", name, why, use_another_store(site), OLDER_DATA)
+
+
+def store_can_record_members(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The store is current, and has missed no failover. Only a person tells it of another production."""
+    production = site.production_cluster()
+    if production and site.store and site.store.accepted and not site.store.knows(production.name):
+        why = "the store has missed that another cluster became production"
+        host = site.hosts_with(production.name)[0]
+        yield Refusal("OTHER_STORE", production.name, why, Remedy(Action.DECLARE_TO_STORE, host))
+    else:
+        yield from store_is_current(goal, step, site)
+
+
+def members_are_listed(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """A cluster that responds has a quorum. Only then can it list the members that the store is to record."""
+    cluster = site.clusters.get(step.cluster)
+    if cluster and not cluster.has_quorum:
+        yield from cluster_has_quorum(goal, step, site)
+
+
+def delivery_host_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The store can read the delivery host. A silent one may have newer backups."""
+    if site.delivery_problems:
+        yield from found_by_module("the store", site.delivery_problems)
+    elif site.unshipped is None:
+        why = "the host that gets the backups does not respond"
+        yield Refusal("SOURCE_UNREACHABLE", "store", why, Remedy(Action.WAIT))
+
+
+def cluster_has_a_destination(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The cluster has a destination for its backups. Otherwise a guest would wait for its golden backup for ever."""
+    cluster = site.clusters.get(step.cluster)
+    code = cluster.backup_config_problem if cluster else ""
+    if code:
+        fault = "was never applied" if code == "BACKUP_NOT_APPLIED" else "has no backup destination"
+        yield Refusal(code, step.cluster, f"the config.yaml of production {fault}", Remedy(Action.CONFIGURE_BACKUP))
+
+
+def former_production_can_be_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """A former production responds with a quorum, and its last backup has not failed in this run."""
+    former = site.clusters.get(step.cluster)
+    if not former:
+        why = "no host of a former production responds"
+        yield Refusal("NO_FORMER_PRODUCTION", "", why, Remedy(Action.START_FORMER, "its nodes"))
+    elif not former.has_quorum:
+        why = f"the former production has no majority for a last backup: {former.why}"
+        yield Refusal("NO_HEALTHY_MEMBER", former.name, why, bring_back_former(former, site))
+    elif step in goal.done:
+        yield Refusal("WRITES_MISSING", former.name, "its last backup has failed", allow_last_backup(site))

@@ -1,0 +1,93 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Questions about a site that goals and rules both ask: whom clients use, and what became of a cluster. Pure."""
+
+from __future__ import annotations
+
+from .backups import newest_first
+from .site import NO_MAJORITY, NONE, RECOVERY, Cluster, Site
+
+# -- clients -----------------------------------------------------------------------------------------------------------
+
+
+def reached_by_clients(cluster: Cluster, site: Site) -> frozenset[str]:
+    """Return the members that clients reach through the service name, if their cluster has a quorum."""
+    if not cluster.has_quorum:
+        return NONE
+    isolated = {node.name for node in site.nodes.values() if node.isolated}
+    return (site.service & cluster.up) - isolated
+
+
+def serves_clients(cluster: Cluster, site: Site) -> bool:
+    """Return whether clients use this cluster and no other."""
+    return site.service <= cluster.members and bool(reached_by_clients(cluster, site))
+
+
+def any_cluster_serves_clients(site: Site) -> bool:
+    return any(serves_clients(cluster, site) for cluster in site.clusters.values())
+
+
+# -- recoveries --------------------------------------------------------------------------------------------------------
+
+
+def current_recovery(site: Site) -> Cluster | None:
+    """Return the cluster that grows after a failover: a recovery that is under way, else one that became production.
+
+    Of several recoveries, it is the one that clients use, else the one with the newest data.
+    """
+    restored = [cluster for cluster in site.clusters.values() if cluster.purpose == RECOVERY and cluster.restored]
+    usable = [cluster for cluster in restored if cluster.state != NO_MAJORITY and not is_abandoned(cluster, site)]
+    contents = [backup.content for backup in newest_first(site)]
+
+    def rank(cluster: Cluster) -> tuple[bool, bool, bool, int]:
+        # A backup that this store does not know may be the newest.
+        age = contents.index(cluster.restored) if cluster.restored in contents else -1
+        return not cluster.awaits_acceptance, not serves_clients(cluster, site), not cluster.has_quorum, age
+
+    return min(usable, key=rank, default=None)
+
+
+def is_abandoned(recovery: Cluster, site: Site) -> bool:
+    """Return whether another cluster has become production since a recovery was restored, and clients do not use it."""
+    if not recovery.restored or site.is_production(recovery) or serves_clients(recovery, site):
+        return False
+    # Any recovery replaces the first production at least.
+    return max(recovery.generation, recovery.replaces, 1) < site.production().generation
+
+
+def replaced_by(recovery: Cluster, site: Site) -> Cluster | None:
+    """Return the production that a recovery was restored for, if that has a quorum."""
+    for cluster in site.clusters.values():
+        was_replaced = bool(cluster.generation) and cluster.generation == recovery.replaces
+        if was_replaced and cluster.has_quorum and cluster != recovery:
+            return cluster
+    return None
+
+
+# -- former productions ------------------------------------------------------------------------------------------------
+
+
+def is_former_production(cluster: Cluster, site: Site) -> bool:
+    """Return whether a cluster was production until another one replaced it."""
+    return 0 < cluster.generation < site.production().generation
+
+
+def lacks_last_backup(cluster: Cluster, site: Site) -> bool:
+    """Return whether a cluster is a former production, and the store lacks what clients wrote there last."""
+    is_saved = any(backup.is_last and backup.verified and backup.cluster == cluster.name for backup in site.backups)
+    return is_former_production(cluster, site) and not is_saved
+
+
+# -- the store ---------------------------------------------------------------------------------------------------------
+
+
+def store_takes_backups(site: Site) -> bool:
+    """Return whether the store can be written, and is no empty directory where its disk should be."""
+    return site.store is not None and site.can_record and bool(site.store.accepted or site.store.backups)
+
+
+def store_knows_members(site: Site) -> bool:
+    """Return whether the event log has the present production with its present members."""
+    return site.store is not None and site.production() in site.store.accepted

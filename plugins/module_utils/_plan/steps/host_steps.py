@@ -1,0 +1,114 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Steps that change one host. Pure."""
+
+from __future__ import annotations
+
+from ..plan_types import Observe, Step, StepKind
+from ..rules import host_rules, service_rules, wipe_rules
+from ..site import CONFIG, Site
+from .step_parts import CHECK_DISK, expecting, leaves_no_trace, with_node
+
+
+def _isolated(step: Step, site: Site) -> Site:
+    return with_node(site, site.nodes[step.host]._replace(isolated=True))
+
+
+ISOLATE = StepKind(
+    name="isolate",
+    summary="isolate {host}",
+    rules=(
+        host_rules.is_the_right_host,
+        host_rules.commands_are_for_the_host,
+        host_rules.can_be_spared_for_a_rehearsal,
+    ),
+    needs=("dsm_isolate_argv",),
+    observe_before=Observe.NOTHING,
+    effect=_isolated,
+    changes_backups=False,
+    no_progress=expecting("{subject} should have a note that it is isolated", but="it has none", remedy=CHECK_DISK),
+)
+
+
+def _isolation_lifted(step: Step, site: Site) -> Site:
+    return with_node(site, site.nodes[step.host]._replace(isolated=False))
+
+
+LIFT_ISOLATION = StepKind(
+    name="lift_isolation",
+    summary="lift the isolation of {host}",
+    rules=(host_rules.commands_are_for_the_host, service_rules.service_name_is_free_while_isolated),
+    needs=("dsm_unisolate_argv",),
+    observe_before=Observe.NODES_AND_CLIENTS,
+    effect=_isolation_lifted,
+    changes_backups=False,
+    no_progress=expecting(
+        "{subject} should no longer have a note that it is isolated", but="it has one", remedy=CHECK_DISK
+    ),
+)
+
+
+def _config_copied(step: Step, site: Site) -> Site:
+    return site._replace(unset=site.unset - {f"{CONFIG} on {step.host}"})
+
+
+COPY_CONFIG = StepKind(
+    name="copy_config",
+    summary="copy config.yaml from {source} to {host}",
+    rules=(host_rules.config_is_of_production,),
+    needs=(),
+    observe_before=Observe.NOTHING,
+    effect=_config_copied,
+    changes_backups=False,
+    no_progress=expecting(
+        "{subject} should have a config.yaml", but="it has none", remedy="check dsm_config_path for {subject}"
+    ),
+)
+
+INSPECT = StepKind(
+    name="inspect",
+    summary="look at {host}",
+    rules=(),
+    needs=(),
+    observe_before=Observe.NOTHING,
+    effect=leaves_no_trace,
+    changes_backups=False,
+    no_progress=expecting(
+        "{subject} should have been looked at", but="the run has no note of that", remedy="run test_dr_node again"
+    ),
+)
+
+
+def _wiped(step: Step, site: Site) -> Site:
+    node = site.nodes[step.host]
+    cluster = site.cluster_on(step.host)
+    if cluster and cluster.up <= {node.name}:
+        site = site._replace(clusters={name: other for name, other in site.clusters.items() if name != cluster.name})
+    if site.service_is_assumed:
+        site = site._replace(service=site.service - {node.name})
+    return with_node(site, node._replace(cluster=""))
+
+
+RESET = StepKind(
+    name="reset",
+    summary="wipe {host}",
+    rules=(
+        host_rules.is_the_right_host,
+        wipe_rules.serves_nobody,
+        wipe_rules.a_person_allows_it,
+        wipe_rules.last_writes_are_saved,
+        host_rules.can_be_spared_for_a_rehearsal,
+        wipe_rules.leaves_nothing_behind,
+    ),
+    needs=(),
+    observe_before=Observe.NODES_AND_CLIENTS,
+    effect=_wiped,
+    changes_backups=False,
+    no_progress=expecting(
+        "{subject} should be empty",
+        but="it still has a cluster",
+        remedy="check which files are left in dsm_appliance.state_paths and dsm_appliance.database_path there",
+    ),
+)

@@ -1,0 +1,138 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Steps that create a cluster on a DR node, and restore a backup into it. Pure."""
+
+from __future__ import annotations
+
+from ..plan_types import Observe, Refusal, Step, StepKind
+from ..remedies import Action, Remedy
+from ..rules import host_rules, recovery_rules, setup_rules, store_rules
+from ..site import CONFIG, NONE, SERVING, Cluster, Site
+from .step_parts import CHECK_DISK, expecting, with_backups, with_cluster, with_node
+
+#: Stands for the fingerprint of a cluster that does not exist yet
+_NEW = "new"
+
+
+def _created(step: Step, site: Site) -> Site:
+    node = site.nodes[step.host]
+    alone = frozenset({node.name})
+    cluster = Cluster(_NEW, members=alone, up=alone, release=node.release, purpose=step.purpose)
+    return with_cluster(with_node(site, node._replace(cluster=_NEW)), cluster)
+
+
+CREATE = StepKind(
+    name="create",
+    summary="create a cluster on {host} for a {purpose}",
+    rules=(
+        host_rules.can_be_spared_for_a_rehearsal,
+        recovery_rules.no_cluster_lists_it,
+        setup_rules.canary_can_be_written,
+        setup_rules.config_fits,
+        host_rules.can_be_spared_for_a_test,
+        setup_rules.own_cluster_will_be_understood,
+    ),
+    needs=(CONFIG,),
+    observe_before=Observe.NOTHING,
+    effect=_created,
+    changes_backups=False,
+    no_progress=expecting(
+        "{subject} should have a cluster that can be filled",
+        but="it shows none",
+        remedy="check dsm_kubeconfig for {subject}",
+    ),
+)
+
+
+def _started(step: Step, site: Site) -> Site:
+    cluster = site.clusters[step.cluster]
+    up = cluster.up | {site.nodes[step.host].name}
+    return with_cluster(site, cluster._replace(state=SERVING, why="", missing=NONE, up=up))
+
+
+def _has_not_started(step: Step, site: Site) -> Refusal:
+    seen = site.clusters[step.cluster].why
+    why = f"DSM on {step.host} should have started within dsm_start_timeout, but {seen}. Nothing was wiped"
+    return Refusal("NOT_SERVING", step.host, why, Remedy(Action.CHECK_PODS_OR_GIVE_UP, step.host), step=step)
+
+
+AWAIT_START = StepKind(
+    name="await_start",
+    summary="wait until DSM has started on {host}",
+    rules=(recovery_rules.can_start,),
+    needs=(),
+    observe_before=Observe.NOTHING,
+    effect=_started,
+    changes_backups=False,
+    no_progress=_has_not_started,
+)
+
+
+def _restored(step: Step, site: Site) -> Site:
+    cluster = site.cluster_on(step.host)
+    backup = site.backup_number(step.backup)
+    if not cluster or not backup:
+        return site
+    restored = cluster._replace(
+        state=SERVING,
+        why="",
+        certificate_problem="",
+        restored=backup.content,
+        restoring="",
+        replaces=site.production().generation,
+    )
+    return with_cluster(site, restored)
+
+
+#: Without a backup, the step only stands in a plan so that its rules say why there is none.
+RESTORE = StepKind(
+    name="restore",
+    summary="restore backup {backup} on {host}",
+    rules=(
+        host_rules.can_be_spared_for_a_rehearsal,
+        recovery_rules.restore_is_meant,
+        recovery_rules.replacement_is_silent,
+        store_rules.store_responds,
+        store_rules.store_is_current,
+        recovery_rules.backup_should_open,
+        recovery_rules.choice_is_kept,
+        recovery_rules.tries_are_left,
+        recovery_rules.host_can_restore,
+        setup_rules.backup_has_canary,
+    ),
+    needs=("dsm_restore_steps", "dsm_secrets_path"),
+    observe_before=Observe.NOTHING,
+    effect=_restored,
+    changes_backups=True,
+    no_progress=expecting(
+        "the journal on {subject} should show the restore as complete", but="it does not", remedy=CHECK_DISK
+    ),
+)
+
+
+def _keys_proved(step: Step, site: Site) -> Site:
+    cluster = site.cluster_on(step.host)
+    if not cluster:
+        return site
+    target = site.nodes[step.host].seal_target
+    backups = [
+        backup._replace(opened_on=backup.opened_on | {target}) if backup.content == cluster.restored else backup
+        for backup in site.backups
+    ]
+    return with_cluster(with_backups(site, backups), cluster._replace(keys_proved=True))
+
+
+CHECK_KEYS = StepKind(
+    name="check_keys",
+    summary="check that production's keys decrypt on {host}",
+    rules=(setup_rules.canary_can_be_checked,),
+    needs=(),
+    observe_before=Observe.NOTHING,
+    effect=_keys_proved,
+    changes_backups=True,
+    no_progress=expecting(
+        "{subject} should have a note that the canary was checked", but="it has none", remedy=CHECK_DISK
+    ),
+)

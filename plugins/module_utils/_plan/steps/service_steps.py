@@ -1,0 +1,112 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Steps that make a cluster production, and lead clients to it. Pure."""
+
+from __future__ import annotations
+
+from ..plan_types import Observe, Refusal, Step, StepKind, joined
+from ..rules import service_rules, setup_rules
+from ..site import Accepted, Site
+from .step_parts import CHECK_DELIVERY, expecting, leaves_no_trace, with_accepted, with_cluster
+
+
+def _accepted(step: Step, site: Site) -> Site:
+    cluster = site.cluster_on(step.host)
+    if not cluster:
+        return site
+    if site.can_record:
+        site = with_accepted(site, Accepted(step.generation, cluster.name, cluster.permanent_members))
+    # Recoveries go on referring to this cluster by its generation.
+    for other in site.clusters.values():
+        if cluster.generation and other.replaces == cluster.generation:
+            site = with_cluster(site, other._replace(replaces=step.generation))
+    return with_cluster(site, cluster._replace(generation=step.generation))
+
+
+ACCEPT = StepKind(
+    name="accept",
+    summary="record the cluster on {host} as production",
+    rules=(
+        service_rules.nobody_else_serves,
+        service_rules.service_name_is_free,
+        service_rules.declared_is_used,
+        service_rules.has_present_data,
+        service_rules.no_backup_is_newer,
+    ),
+    needs=(),
+    observe_before=Observe.NODES_AND_CLIENTS,
+    effect=_accepted,
+    changes_backups=False,
+    no_progress=expecting(
+        "the cluster on {subject} should count as production",
+        but="neither its nodes nor the store have noted that",
+        remedy="check that kubectl can label nodes on {subject}, or repair the store",
+    ),
+)
+
+
+def _redirected(step: Step, site: Site) -> Site:
+    return site._replace(service=step.nodes)
+
+
+def _leads_elsewhere(step: Step, site: Site) -> Refusal:
+    no_progress = expecting(
+        f"the service name should lead to {joined(step.nodes)} only",
+        but=f"it leads to {joined(site.service) or 'none of them'}",
+        remedy="check the commands that redirect clients, and wait until cached DNS answers have expired",
+    )
+    return no_progress(step, site)
+
+
+REDIRECT = StepKind(
+    name="redirect",
+    summary="redirect clients to {nodes}",
+    rules=(
+        service_rules.redirection_is_for_the_host,
+        service_rules.nobody_else_serves,
+        service_rules.has_present_data,
+        service_rules.no_backup_is_newer,
+        service_rules.no_recovery_is_newer,
+        service_rules.new_site_has_the_data,
+        setup_rules.canary_can_be_checked,
+    ),
+    needs=("dsm_open_service_steps",),
+    observe_before=Observe.NODES_AND_CLIENTS,
+    effect=_redirected,
+    changes_backups=False,
+    no_progress=_leads_elsewhere,
+)
+
+CHECK_SERVICE = StepKind(
+    name="check_service",
+    summary="write a canary value on {host}, and read it as clients do",
+    rules=(setup_rules.canary_can_be_checked,),
+    needs=(),
+    observe_before=Observe.NOTHING,
+    effect=leaves_no_trace,
+    changes_backups=False,
+    no_progress=expecting(
+        "clients should have read the value", but="the run has no note of that", remedy="run this again"
+    ),
+)
+
+
+def _backups_enabled(step: Step, site: Site) -> Site:
+    cluster = site.cluster_on(step.host)
+    return with_cluster(site, cluster._replace(makes_backups=True)) if cluster else site
+
+
+ENABLE_BACKUPS = StepKind(
+    name="enable_backups",
+    summary="enable the backups of the cluster on {host}",
+    rules=(),
+    needs=("dsm_recovery_backup", "dsm_recovery_sources", "dsm_apply_config_argv"),
+    observe_before=Observe.NOTHING,
+    effect=_backups_enabled,
+    changes_backups=True,
+    no_progress=expecting(
+        "the store should have a backup of the cluster on {subject}", but="it has none", remedy=CHECK_DELIVERY
+    ),
+)

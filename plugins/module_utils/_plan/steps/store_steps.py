@@ -1,0 +1,147 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Steps that take backups, and change what the store has. Pure."""
+
+from __future__ import annotations
+
+from ..backups import as_stored
+from ..plan_types import Observe, Step, StepKind
+from ..rules import join_rules, setup_rules, store_rules
+from ..site import Backup, Site
+from .step_parts import CHECK_DELIVERY, CHECK_STORE, expecting, with_accepted, with_backups, with_cluster
+
+
+def _recorded(step: Step, site: Site) -> Site:
+    """The store notes production, and on the first day its nodes get their generation."""
+    cluster = site.clusters.get(step.cluster)
+    if not site.store or not cluster:
+        return site
+    production = site.production()
+    return with_cluster(with_accepted(site, production), cluster._replace(generation=production.generation))
+
+
+RECORD_MEMBERS = StepKind(
+    name="record_members",
+    summary="record production and its members in the store",
+    rules=(
+        store_rules.store_responds,
+        store_rules.store_is_writable,
+        store_rules.store_can_record_members,
+        store_rules.members_are_listed,
+    ),
+    needs=(),
+    observe_before=Observe.NODES,
+    effect=_recorded,
+    changes_backups=True,
+    no_progress=expecting(
+        "the store should know the members of production",
+        but="its event log has others",
+        remedy=f"{CHECK_STORE}. If it has missed a failover, repeat the redirection of clients with this store, which "
+        "records it",
+    ),
+)
+
+
+def _delivered(step: Step, site: Site) -> Site:
+    cluster = site.clusters.get(step.cluster)
+    if not cluster:
+        return site
+    members = frozenset(node.seal_target for node in site.nodes.values() if node.name in cluster.up)
+    delivery = Backup(0, cluster.name, cluster.release, sealed_for=members, key_rotations=cluster.key_rotations)
+    return site._replace(unshipped=(*(site.unshipped or ()), delivery))
+
+
+BACK_UP = StepKind(
+    name="back_up",
+    summary="start a backup of production",
+    rules=(
+        join_rules.cluster_has_quorum,
+        join_rules.all_members_up,
+        setup_rules.canary_can_be_written,
+        store_rules.cluster_has_a_destination,
+        store_rules.store_responds,
+        store_rules.store_is_writable,
+        store_rules.delivery_host_responds,
+    ),
+    needs=("dsm_backup_now_argv",),
+    observe_before=Observe.NOTHING,
+    effect=_delivered,
+    changes_backups=True,
+    no_progress=expecting("a new backup should have been delivered", but="none was", remedy=CHECK_DELIVERY),
+)
+
+
+def _last_backup_stored(step: Step, site: Site) -> Site:
+    last = Backup(0, step.cluster, verified=True, is_last=True)
+    return with_backups(site, [*site.backups, *as_stored(site.backups, [last])])
+
+
+TAKE_LAST_BACKUP = StepKind(
+    name="take_last_backup",
+    summary="take and pin a last backup of the former production",
+    rules=(store_rules.former_production_can_be_saved, store_rules.store_responds, store_rules.store_is_writable),
+    needs=("dsm_backup_now_argv",),
+    observe_before=Observe.NOTHING,
+    effect=_last_backup_stored,
+    changes_backups=True,
+    no_progress=expecting(
+        "the store should have a last backup of the former production", but="it has none", remedy=CHECK_DELIVERY
+    ),
+)
+
+
+def _shipped(step: Step, site: Site) -> Site:
+    if not site.store:
+        return site
+    arrived = as_stored(site.backups, site.unshipped or (), site.store.pruned)
+    return with_backups(site, [*site.backups, *arrived])._replace(unshipped=())
+
+
+SHIP = StepKind(
+    name="ship",
+    summary="copy new backups to the store",
+    rules=(store_rules.store_responds, store_rules.store_is_writable, store_rules.delivery_host_responds),
+    needs=(),
+    observe_before=Observe.NODES,
+    effect=_shipped,
+    changes_backups=True,
+    no_progress=expecting(
+        "the store should have all deliveries", but="one still waits", remedy="run ship_backups, which says why"
+    ),
+)
+
+
+def _verified(step: Step, site: Site) -> Site:
+    backups = [backup._replace(verified=True) if backup.number == step.backup else backup for backup in site.backups]
+    return with_backups(site, backups)
+
+
+VERIFY = StepKind(
+    name="verify",
+    summary="verify backup {backup}",
+    rules=(store_rules.store_is_writable,),
+    needs=(),
+    observe_before=Observe.NOTHING,
+    effect=_verified,
+    changes_backups=True,
+    no_progress=expecting("the backup should have a verdict", but="it has none", remedy=CHECK_STORE),
+)
+
+
+def _pruned(step: Step, site: Site) -> Site:
+    return with_backups(site, [backup for backup in site.backups if backup.number != step.backup])
+
+
+#: It has no tasks: module ``backup_prune`` asks which backups must stay, and deletes others itself.
+PRUNE = StepKind(
+    name="prune",
+    summary="delete backup {backup}",
+    rules=(store_rules.store_responds, store_rules.store_is_writable),
+    needs=(),
+    observe_before=Observe.NODES,
+    effect=_pruned,
+    changes_backups=True,
+    no_progress=expecting("the backup should be deleted", but="the store still lists it", remedy=CHECK_STORE),
+)

@@ -1,0 +1,307 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The values that the tasks of a step get: its host, a member that helps, and what the event log notes. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._base.appliance import ASSUMED
+from . import losses
+from .goal_facts import sides
+from .plan_types import Step, StepKind
+from .reports import Marker, Member, first_address, journal_of, marker_of, view_of
+from .requests import contents
+from .run_facts import Run
+from .site import LAST_BACKUP, REHEARSAL, Backup, Cluster, Node, Purpose
+from .steps.host_steps import RESET
+from .steps.member_steps import REMOVE
+from .steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
+from .steps.service_steps import ACCEPT, ENABLE_BACKUPS, REDIRECT
+from .steps.store_steps import RECORD_MEMBERS, TAKE_LAST_BACKUP
+
+Data = t.Dict[str, t.Any]
+
+
+class TaskArguments(t.TypedDict):
+    """What the tasks of every step get as ``__carry_out_step``."""
+
+    # Fields of the step
+    name: str
+    listed_node: str  # its ``node``
+    backup_id: str
+    generation: int
+    purpose: Purpose | None
+    source: str
+    copies: int
+    copies_in: str  # its ``datacenter``
+    # Its host
+    host: str  # as the inventory calls it
+    node: str  # as Kubernetes does
+    address: str
+    machine: str
+    release: str
+    datacenter: str  # the label that it gets
+    # Its cluster
+    cluster: str
+    others: list[str]  # the other hosts that have it
+    member: str  # the first of them that is healthy
+    member_node: str
+    peer: str  # the address of that member
+    marker: Marker  # of that member
+    nodes: list[str]  # addresses and names of all members
+    down: list[str]
+    version: str
+    leaving: list[str]  # addresses of the members that a move leaves behind
+
+
+def task_arguments(run: Run, step: Step) -> Data:
+    """Return the :class:`TaskArguments` of a step, and those that only its kind has."""
+    own = _OF_KIND.get(step.kind)
+    return {**_of_every_step(run, step), **(own(run, step) if own else {})}
+
+
+def _of_every_step(run: Run, step: Step) -> TaskArguments:
+    site = run.site
+    host = run.host_of(step)
+    node = site.nodes.get(host) or Node(step.node, machine="")
+    cluster = run.cluster_of(step)
+    # A production that moves must work without the nodes that leave, so the others help.
+    others = sorted(set(site.hosts_with(cluster)) - {host}, key=lambda other: (other not in run.goal.hosts, other))
+    member = run.healthy_member(others)
+    view = view_of(run.report(member or host))
+    listed = view.get("nodes") or []
+    backup = site.backup_number(step.backup)
+    leaving = sides(run.goal, site).leaving
+    return TaskArguments(
+        name=step.kind.name,
+        listed_node=step.node,
+        backup_id=backup.name if backup else "",
+        generation=step.generation,
+        purpose=step.purpose,
+        source=step.source,
+        copies=step.copies,
+        copies_in=step.datacenter,
+        host=host,
+        node=node.name,
+        address=run.address(host),
+        machine=node.machine,
+        release=node.release,
+        datacenter=_label(node, listed),
+        cluster=cluster,
+        others=others,
+        member=member,
+        member_node=site.nodes[member].name if member else "",
+        peer=run.address(member),
+        marker=marker_of(run.report(member)),
+        nodes=_addresses_and_names(listed),
+        down=[str(other["name"]) for other in listed if other.get("up") is False],
+        version=str(view.get("version") or ""),
+        leaving=[run.address(other) for other in others if site.nodes[other].name in leaving],
+    )
+
+
+def _label(node: Node, members: t.Iterable[Member]) -> str:
+    """Return the label of a node if all others have one. A mixture breaks local quorums."""
+    all_have_one = all(member.get("datacenter") for member in members if member["name"] != node.name)
+    return node.datacenter if all_have_one else ""
+
+
+def _addresses_and_names(members: t.Iterable[Member]) -> list[str]:
+    found = []
+    for member in members:
+        found += [*(member.get("addresses") or ()), member["name"]]
+    return [str(text) for text in found]
+
+
+# -- members -----------------------------------------------------------------------------------------------------------
+
+
+def _of_removal(run: Run, step: Step) -> Data:
+    can_lower_copies = run.goal.kind in ("move", "replace") and "dsm_replication_steps" not in run.site.unset
+    found: Data = {
+        # A guest leaves production as large as it was, and the size of a move is judged before it begins.
+        "minimum_size": int(run.goal.kind in ("prepare", "move")),
+        # After a removal that fails, the next plan lowers the copies and tries once more.
+        "may_fail": can_lower_copies and step not in run.goal.done,
+    }
+    node = run.site.nodes.get(run.host_of(step))
+    if node and node.cluster != step.cluster:
+        # A member whose host has lost its state may have been another machine.
+        found["machine"] = f"former {node.name}"
+    return found
+
+
+def _of_recording(run: Run, step: Step) -> Data:
+    """Return what the event log notes about production."""
+    view = view_of(run.report(run.healthy_member(run.site.hosts_with(step.cluster))))
+    observed = {
+        "fingerprint": view.get("fingerprint") or "",
+        "uid": view.get("uid") or "",
+        "version": view.get("version") or "",
+        "generation": int(view.get("generation") or 1),
+        "members": view["nodes"],
+    }
+    return {"observed": observed}
+
+
+def _of_wipe(run: Run, step: Step) -> Data:
+    """Return the events that are recorded ``before`` and ``after`` a wipe. Both may be empty."""
+    node = run.site.nodes[step.host]
+    cluster = run.site.cluster_on(step.host)
+    if cluster and cluster.awaits_acceptance and run.goal.kind == "abort":
+        # Noted first, so that an interrupted cancellation can be completed.
+        data = {"fingerprint": cluster.name, "called_off": True, "by": run.given.attested_by}
+        return {"before": {"kind": "trial_reset", "subject": run.goal.host or node.name, "data": data}, "after": {}}
+    return {"before": {}, "after": _after_a_wipe(run, step.host, cluster) if cluster else {}}
+
+
+def _after_a_wipe(run: Run, host: str, cluster: Cluster) -> Data:
+    node = run.site.nodes[host]
+    machine = {"platform_id": node.machine, "version": node.release}
+    if run.goal.kind == "abort" and marker_of(run.report(host)).get("purpose") != "drill":
+        return {}
+    if cluster.is_unaccepted:
+        journal = journal_of(run.report(host))
+        key_did_not_open = cluster.has_failed and journal.get("key_opens") is False
+        backup = journal.get("candidate") if key_did_not_open else ""
+        return {"kind": "trial_reset", "data": {"fingerprint": cluster.name, "did_not_open": backup or "", **machine}}
+    if run.goal.kind == "move" and host not in run.goal.hosts:
+        return {"kind": "set_aside", "data": {**machine, "moved": True, "home": run.given.at_home}}
+    return {"kind": "set_aside", "data": machine} if run.goal.kind == "prepare" else {}
+
+
+# -- recoveries --------------------------------------------------------------------------------------------------------
+
+
+def _of_recovery(run: Run, step: Step) -> Data:
+    """Return the endpoints of ``production``, the ``backup``, the ``note`` for the host, and the data of two events."""
+    node = run.site.nodes[step.host]
+    cluster = run.site.cluster_on(step.host)
+    content = cluster.restored if cluster else ""
+    backup = run.site.backup_number(step.backup) or run.site.backup_with(content)
+    event = _restore_event(run, step.host, backup.name if backup else content)
+    found: Data = {
+        "production": _endpoints_of_production(run),
+        "proved": {**event, "platform_id": node.machine, "version": node.release},
+        "note": _note(run, step, cluster) if cluster else {},
+    }
+    if backup:
+        found["backup"] = _catalogue_entry(run, step.host, backup)
+        found["restored"] = {**event, **losses.record(run.site, node, backup, run.goal.choice)}
+    return found
+
+
+def _catalogue_entry(run: Run, host: str, backup: Backup) -> Data:
+    """Return the copy of a backup to use. If the store has it twice, an interrupted restore goes on with the same."""
+    catalogue = run.reports["backup_info"][run.given.store]["backups"]
+    cluster = run.site.cluster_on(host)
+    begun = str(journal_of(run.report(host)).get("candidate") or "")
+    goes_on = bool(cluster and cluster.restoring) and contents(catalogue).get(begun) == backup.content
+    entry = {entry["id"]: entry for entry in catalogue}[begun if goes_on else backup.name]
+    names = ("id", "version", "snapshot_started", "sealed_for", "verified", "cluster_id")
+    return {name: entry.get(name) for name in names}
+
+
+def _restore_event(run: Run, host: str, backup: str) -> Data:
+    cluster = run.site.cluster_on(host)
+    return {
+        "backup": backup,
+        "fingerprint": cluster.name if cluster else "",
+        "drill": cluster is not None and cluster.purpose == REHEARSAL,
+        "addresses": [run.address(host)],
+    }
+
+
+def _note(run: Run, step: Step, cluster: Cluster) -> Data:
+    """Return what the node notes about its restore, so that a recovery goes on without the store."""
+    return {
+        "fingerprint": cluster.name,
+        "chosen": cluster.backup_was_chosen or (step.kind is RESTORE and run.goal.choice.is_given),
+        "proved": step.kind is CHECK_KEYS,
+        "replaces": cluster.replaces or run.site.production().generation,
+    }
+
+
+def _endpoints_of_production(run: Run) -> list[Data]:
+    """Return the endpoints that an isolated host must not reach."""
+    site = run.site
+    members = site.production().members
+    # After a recovery was started over, its other nodes are empty. If the host itself is all that is left, it is
+    # named all the same, and does not count as reachable from itself.
+    emptied = {node.name for node in site.nodes.values() if not node.cluster}
+    members = (members - emptied) or (members & {site.nodes[run.goal.host].name}) or members
+
+    recorded = {str(member["name"]): first_address(member) for member in run.log.members()}
+    living = {node.name: run.address(host) for host, node in site.nodes.items()}
+    addresses = [living.get(name) or recorded.get(name, "") for name in sorted(members)]
+    port = run.given.api_port or ASSUMED.api_port
+    known = [{"address": address.partition("/")[0], "port": port} for address in addresses if address]
+    listed = [{"address": endpoint["address"], "port": endpoint["port"]} for endpoint in run.given.production]
+    return known + [endpoint for endpoint in listed if endpoint not in known]
+
+
+# -- clients -----------------------------------------------------------------------------------------------------------
+
+
+def _of_opening(run: Run, step: Step) -> Data:
+    """Return the events of a cluster that becomes production or gets the clients. Each may be empty."""
+    cluster = run.site.cluster_on(step.host)
+    if not cluster:
+        return {}
+    declares = run.goal.kind in ("declare", "abort")
+    accepted: Data = {
+        "fingerprint": cluster.name,
+        "by": run.given.accepted_by or run.given.attested_by,
+        "generation": step.generation,
+    }
+    if run.given.at_home:
+        accepted["home"] = True
+    if declares:
+        accepted["declared"] = True
+        accepted["after"] = str((run.ledger.get("head") or {}).get("sequence") or 0)
+    return {
+        "declares": declares,
+        "home_commands": run.given.home_commands,
+        "restored": {} if declares else _missed_restore(run, step.host, cluster),
+        "fenced": {} if run.goal.kind in ("move", "abort") else _fence_event(run, cluster),
+        "accepted": {"kind": "accepted", "subject": cluster.name[:16], "data": accepted},
+    }
+
+
+def _missed_restore(run: Run, host: str, cluster: Cluster) -> Data:
+    """Return the event of a restore if the store was silent or read-only at that time."""
+    if not cluster.restored or run.log.restored(cluster.name):
+        return {}
+    backup = run.site.backup_with(cluster.restored)
+    return {"kind": "restored", "data": _restore_event(run, host, backup.name if backup else cluster.restored)}
+
+
+def _fence_event(run: Run, cluster: Cluster) -> Data:
+    """Return the evidence that the production before a cluster is stopped, if there was one."""
+    old = next((accepted for accepted in run.site.accepted() if accepted.cluster != cluster.name), None)
+    if not old:
+        return {}
+    data = {
+        "fingerprint": old.cluster,
+        "probed": sorted(old.members | run.site.listed_as_production),
+        "probed_from": sorted(run.reports["health_info"]),
+        "attested": run.given.fence_attested,
+    }
+    return {"kind": "fenced", "subject": old.cluster[:16], "data": data}
+
+
+_OF_KIND: dict[StepKind, t.Callable[[Run, Step], Data]] = {
+    REMOVE: _of_removal,
+    RECORD_MEMBERS: _of_recording,
+    RESET: _of_wipe,
+    CREATE: _of_recovery,
+    RESTORE: _of_recovery,
+    CHECK_KEYS: _of_recovery,
+    ACCEPT: _of_opening,
+    REDIRECT: _of_opening,
+    ENABLE_BACKUPS: lambda run, _step: {"writes_canary": not run.site.canary_problems},
+    TAKE_LAST_BACKUP: lambda _run, _step: {"why": LAST_BACKUP},
+}
