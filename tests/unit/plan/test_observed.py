@@ -243,7 +243,7 @@ def test_copies_of_the_master_key_stay_in_later_backups_until_it_is_rotated() ->
     seats = {name: SealTarget(f"S-{name}", "5.4.1") for name in ("dr1", "n1", "n2", "before")}
     assert [one.sealed_for for one in site.backups] == [{seats["dr1"]}, {seats["n1"]}, set()]
     assert [one.may_open_on for one in site.backups] == [{seats["dr1"]}, {seats["dr1"], seats["n1"]}, {seats["n2"]}]
-    assert site.backups[0].opened == {seats["before"]} and site.backups[1].failed == {seats["dr1"]}
+    assert site.backups[0].opened_on == {seats["before"]} and site.backups[1].failed_on == {seats["dr1"]}
 
 
 def test_what_comes_from_the_place_of_the_former_production_is_not_the_newest_backup() -> None:
