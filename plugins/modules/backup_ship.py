@@ -612,13 +612,13 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import fill_template
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.push import stage
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.ship import list_sources, ship
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.companions import EXCLUDE
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     bucket_spec,
     login_spec,
     store_spec,
     transfer_spec,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.sidecar_files import EXCLUDE
 
 
 def argument_spec() -> dict[str, t.Any]:

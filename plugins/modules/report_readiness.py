@@ -290,7 +290,7 @@ def body(shell: Shell) -> Outcome:
     if not shell.check_mode:
         for path, text in ((params["metrics"], readiness_metrics.render(reports)), (params["output"], None)):
             if path:
-                disk.write_atomically(path, text.encode() if text else canonical(reports[0]) + b"\n", mode=0o644)
+                disk.write_to_store(path, text.encode() if text else canonical(reports[0]) + b"\n", mode=0o644)
     order = list(situation.VERDICTS.values())
     worst, limit = reports[0], params["fail_when"]
     return Outcome(

@@ -92,11 +92,17 @@ import os
 import time
 import typing as t
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import Problem
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason, Reasons
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_cleanup import File, plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_files import difference, remove, state
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_files import (
+    State,
+    difference,
+    remove,
+    state,
+)
 
 
 def argument_spec() -> dict[str, t.Any]:
@@ -130,35 +136,51 @@ def root_of(params: dict[str, t.Any]) -> str:
     return root
 
 
+def compared(files: t.Iterable[File]) -> tuple[dict[File, State | None], list[Problem]]:
+    """Compare delivered files with their backup. Returns the state of each that still exists, and the differences.
+
+    All states are noted before the first file is read, so that a change in the meantime is noticed at the removal.
+    """
+    states = {file: state(file.path) for file in files}
+    differences = []
+    for file in list(states):
+        problem = difference(file)
+        if problem and problem.code == "GONE":
+            del states[file]
+        elif problem:
+            differences.append(problem)
+    return states, differences
+
+
 def body(shell: Shell) -> Outcome:
     """Remove the deliveries whose files are identical to verified backups in the store."""
     root = root_of(shell.params)
-    removed, stays, failures = [], [], Reasons()
-    going: list[File] = []
     remedy = "Check whether its directory, an immutable flag or a mount protects it. The next run tries again."
-    for one, files, reasons in plan(shell.params, root, time.time()):
-        before = {} if reasons else {file: state(file.path) for file in files}
-        for file in list(before):
-            problem = difference(file)
-            if problem and problem.code == "GONE":
-                del before[file]
-            elif problem:
-                reasons.append(problem)
-        if not reasons:
-            going += before
-            reasons.extend([] if shell.check_mode else remove(one["name"], before, root))
-        if reasons:
-            stays.append({**one, "reasons": [problem._asdict() for problem in reasons]})
-            failures += [Reason(code, f"{message}.", remedy) for code, message in reasons if code == "REMOVE_FAILED"]
-        elif before:
-            removed.append(one["id"])
-    left = [file for file in going if not shell.check_mode and os.path.lexists(file.path)]
-    returns = {"removed": removed, "freed": sum(file.size for file in set(going) - set(left)), "stays": stays}
+    removed: list[str] = []
+    stays: list[dict[str, t.Any]] = []
+    going: list[File] = []
+    failures = Reasons()
+    for delivery, files, reasons_to_keep in plan(shell.params, root, time.time()):
+        objections = reasons_to_keep
+        if not objections:
+            states, objections = compared(files)
+        if not objections:
+            going += states
+            objections = [] if shell.check_mode else remove(delivery["name"], states, root)
+        if objections:
+            stays.append({**delivery, "reasons": [problem._asdict() for problem in objections]})
+            failures += [Reason(code, f"{why}.", remedy) for code, why in objections if code == "REMOVE_FAILED"]
+        elif states:
+            removed.append(delivery["id"])
+
+    left = [] if shell.check_mode else [file for file in going if os.path.lexists(file.path)]
+    freed = sum(file.size for file in set(going) - set(left))
     if failures:
-        what = f"This clean-up is not complete ({len(removed)} deleted, {len(failures)} failed)."
-        raise Refused(what, "REMOVE_FAILED", remedy, failures, **returns)
-    had, has = ({"files": [file.path for file in files]} for files in (going, left))
-    return Outcome(had != has, before=had, after=has, **returns)
+        message = f"This clean-up is not complete ({len(removed)} deleted, {len(failures)} failed)."
+        raise Refused(message, "REMOVE_FAILED", remedy, failures, removed=removed, freed=freed, stays=stays)
+    before = {"files": [file.path for file in going]}
+    after = {"files": [file.path for file in left]}
+    return Outcome(before != after, before=before, after=after, removed=removed, freed=freed, stays=stays)
 
 
 def main() -> None:

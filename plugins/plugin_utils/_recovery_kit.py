@@ -50,88 +50,133 @@ _CONNECTION = (
 )
 
 
+class _Files:
+    """The files on the controller that go into the kit."""
+
+    def __init__(self) -> None:
+        self.paths: set[str] = set()
+        #: the real path for each path as a variable has it
+        self.written: dict[str, str] = {}
+
+    def add(self, paths: t.Mapping[str, str]) -> None:
+        """Add files, given by their paths as written in a variable."""
+        self.paths.update(paths.values())
+        self.written.update(paths)
+
+
 def site(hostvars: Hostvars, used_as: t.Mapping[str, t.Any], inventories: t.Sequence[str] = (), name: str = "") -> str:
     """Return the site as JSON in Base64, so that Ansible does not evaluate templates that are for the recovery.
 
     :param used_as: the hosts by purpose
     """
-    used = {what: names.items(given) for what, given in used_as.items()}
-    hosts = dict.fromkeys(host for several in used.values() for host in several)
-    files: dict[str, None] = {}
-    written: dict[str, str] = {}
-    found = []
-    for host in hosts:
-        known = hostvars[host]
-        given, _broken = _variables.ours(known)
-        given.update(_variables.read(known, _CONNECTION))
-        reached = known.get("__recovery_kit_connection") or {}
-        copied: list[str] = []
-        own = {key: value for key, value in reached.items() if value and not _variables.read(known, (key,)).get(key)}
-        given = {**own, **given}
-        for variable in FILES:
-            paths = _there(given.get(variable), inventories)
-            files.update(dict.fromkeys(paths.values()))
-            written.update(paths)
-            if paths:
-                own[variable] = given[variable]
-        for variable in COMMANDS:
-            where = given.get(_ELSEWHERE.get(variable, "dsm_isolate_host")) or given.get("dsm_control_host")
-            if variable.startswith("dsm_") and where not in (None, "", "localhost"):
-                continue
-            files.update(dict.fromkeys(_named(given.get(variable)).values()))
-            as_written = _as_written(hostvars, host, variable)
-            paths = _named(as_written)
-            written.update(paths)
-            files.update(dict.fromkeys(paths.values()))
-            if paths:
-                own[variable] = as_written
-                copied.append(variable)
-        asked = str(given.get("ansible_host") or host)
-        local = given.get("ansible_connection") == "local"
-        address = names.address(asked) or (asked if local else _resolved(asked))
-        if address and address != asked:
-            own["ansible_host"] = address
-        found.append(
-            {
-                "name": host,
-                "address": address,
-                "asked": asked,
-                "port": str(known.get("ansible_port") or reached.get("ansible_port") or ""),
-                "user": str(known.get("ansible_user") or reached.get("ansible_user") or ""),
-                "used_as": [what for what, several in used.items() if host in several],
-                "keys": (known.get("__recovery_kit_host_keys") or {}).get("stdout_lines") or [],
-                "variables": own,
-                "copied": copied,
-                "logs_in": bool(own.get(FILES[0]) or any(given.get(one) for one in _PASSWORDS)),
-            }
-        )
-    told = {
+    purposes: dict[str, list[str]] = {}
+    for purpose, given in used_as.items():
+        for host in dict.fromkeys(names.items(given)):
+            purposes.setdefault(host, []).append(purpose)
+    files = _Files()
+    hosts = [_host(hostvars, host, used_for, inventories, files) for host, used_for in purposes.items()]
+    description = {
         "name": name or "this site",
         # After a recovery, a host in the group of DR nodes may be production.
-        "node": next((str(one["name"]) for one in found if one["used_as"][0] == "dr_node"), ""),
-        "hosts": found,
-        "files": sorted(files),
-        "written": written,
-        **_login(found),
+        "node": next((str(host["name"]) for host in hosts if host["used_as"][0] == "dr_node"), ""),
+        "hosts": hosts,
+        "files": sorted(files.paths),
+        "written": files.written,
+        **_login(hosts),
     }
-    return base64.b64encode(json.dumps(told, default=str).encode()).decode()
+    return base64.b64encode(json.dumps(description, default=str).encode()).decode()
+
+
+def _host(
+    hostvars: Hostvars, host: str, purposes: list[str], inventories: t.Sequence[str], files: _Files
+) -> dict[str, t.Any]:
+    """Return what the kit needs to know about a host, and add the files that its variables name to ``files``."""
+    known = hostvars[host]
+    connection = known.get("__recovery_kit_connection") or {}
+    # The kit sets these itself: what the inventory lacks, and what has a path on the controller.
+    kit_variables = _not_in_inventory(connection, known)
+    ours, _broken = _variables.ours(known)
+    settings = {**kit_variables, **ours, **_variables.read(known, _CONNECTION)}
+
+    for variable in FILES:
+        if paths := _there(settings.get(variable), inventories):
+            files.add(paths)
+            kit_variables[variable] = settings[variable]
+    commands = _commands_with_files(hostvars, host, settings, files)
+    kit_variables.update(commands)
+
+    asked = str(settings.get("ansible_host") or host)
+    address = _address(asked, is_local=settings.get("ansible_connection") == "local")
+    if address and address != asked:
+        kit_variables["ansible_host"] = address
+    has_key = bool(kit_variables.get("ansible_ssh_private_key_file"))
+    has_password = any(settings.get(variable) for variable in _PASSWORDS)
+    return {
+        "name": host,
+        "address": address,
+        "asked": asked,
+        "port": str(known.get("ansible_port") or connection.get("ansible_port") or ""),
+        "user": str(known.get("ansible_user") or connection.get("ansible_user") or ""),
+        "used_as": purposes,
+        "keys": (known.get("__recovery_kit_host_keys") or {}).get("stdout_lines") or [],
+        "variables": kit_variables,
+        "copied": list(commands),
+        "logs_in": has_key or has_password,
+    }
+
+
+def _not_in_inventory(connection: t.Mapping[str, t.Any], known: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return the settings with which this run has reached a host, and which are no variables of that host."""
+    return {key: value for key, value in connection.items() if value and not _variables.read(known, (key,)).get(key)}
+
+
+def _commands_with_files(
+    hostvars: Hostvars, host: str, settings: t.Mapping[str, t.Any], files: _Files
+) -> dict[str, t.Any]:
+    """Return the commands of a host whose text names files on the controller, as written. Adds those to ``files``."""
+    commands = {}
+    for variable in COMMANDS:
+        if not _runs_on_controller(variable, settings):
+            continue
+        # A file whose path only shows after templates are evaluated is packed, but its path cannot be replaced.
+        files.paths.update(_named(settings.get(variable)).values())
+        as_written = _as_written(hostvars, host, variable)
+        if paths := _named(as_written):
+            files.add(paths)
+            commands[variable] = as_written
+    return commands
+
+
+def _runs_on_controller(variable: str, settings: t.Mapping[str, t.Any]) -> bool:
+    """Return whether the command in a variable runs on the controller. The options of ssh always apply there."""
+    if not variable.startswith("dsm_"):
+        return True
+    runs_on = settings.get(_ELSEWHERE.get(variable, "dsm_isolate_host")) or settings.get("dsm_control_host")
+    return runs_on in (None, "", "localhost")
+
+
+def _address(name: str, is_local: bool) -> str:
+    """Return the address of a host, "" if its name cannot be resolved. A local connection needs none."""
+    if address := names.address(name):
+        return address
+    return name if is_local else _resolved(name)
 
 
 def _login(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> dict[str, t.Any]:
     """Return how the kit logs in to the hosts, and notes for the person who builds it."""
     without = [str(one["name"]) for one in hosts if not one["logs_in"]]
     unresolved = [str(one["asked"]) for one in hosts if not one["address"]]
-    told = []
+    notes = []
     if unresolved:
-        told.append(f"no address is known of {', '.join(unresolved)}; set ansible_host to it, as the kit has no DNS")
+        notes.append(f"no address is known of {', '.join(unresolved)}; set ansible_host to it, as the kit has no DNS")
     if not without:
-        return {"login": "The kit has the SSH keys or passwords of all hosts.", "told": told}
+        return {"login": "The kit has the SSH keys or passwords of all hosts.", "notes": notes}
     who = "any host" if len(without) == len(hosts) else ", ".join(without)
-    told.append(f"the kit has no SSH key for {who}; set ansible_ssh_private_key_file, or bring a key to the recovery")
+    notes.append(f"the kit has no SSH key for {who}; set ansible_ssh_private_key_file, or bring a key to the recovery")
     return {
         "login": f"The kit has **no SSH key for {who}**. Bring one that is accepted there: load it with `ssh-add`, or "
         "add `--private-key FILE` to each command.",
-        "told": told,
+        "notes": notes,
     }
 
 

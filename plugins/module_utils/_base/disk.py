@@ -157,8 +157,8 @@ def pieces(path: str) -> t.Iterator[memoryview]:
                 yield here
 
 
-def write_atomically(path: str, data: bytes, mode: int = 0o600) -> None:
-    """Replace a file atomically and durably. Raises :class:`Refused` (STORE_FULL, STORE_UNWRITABLE) or OSError."""
+def write_to_store(path: str, data: bytes, mode: int = 0o600) -> None:
+    """Replace a file of the store atomically. Raises :class:`Refused` (STORE_FULL, STORE_UNWRITABLE) or OSError."""
     try:
         write_atomic(path, data, mode)
     except OSError as error:

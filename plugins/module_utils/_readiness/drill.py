@@ -125,37 +125,62 @@ def end(
     :param objects: security objects in the restored cluster that the app of the canary sees
     :param version: DSM release of the node, which may be known only once it has a cluster
     """
-    # A step that failed has told why, and cleaning up afterwards did not.
-    failed = _failed(drill)
-    problem = problem if not failed or failed["message"] == _RUNNING else ""
-    found = _closed(drill, now, "failed" if problem else "ok", problem)
-    found["differences"] = differences(found["nodes_before"], nodes) if nodes else []
-    passed = not _failed(found) and not problem and bool(proved) and not found["differences"]
-    unproved = list(not_proved)
+    failed_step = _failed(drill)
+    if failed_step and failed_step["message"] != _RUNNING:
+        # That step has recorded the cause. The cleaning up that followed it did not fail.
+        problem = ""
+    record = _closed(drill, now, "failed" if problem else "ok", problem)
+    record["differences"] = differences(record["nodes_before"], nodes) if nodes else []
+    all_steps_succeeded = not _failed(record) and not problem
+    passed = all_steps_succeeded and bool(proved) and not record["differences"]
+
+    unproved = [*not_proved, *_not_measured(record, production_was_compared=bool(nodes))]
     if not proved:
-        refused = problem if not found["steps"] else ""
-        unproved.insert(0, f"nothing was proved: {refused or 'no canary keys were checked'}")
-    if not nodes and found["nodes_before"]:
-        unproved.append("that production is unchanged")
-    if found["backup"]["taken_at"] and found["data_loss"]["seconds"] is None:
-        unproved.append("the data loss: the clock of the store is behind the time of the backup")
-    is_timed = all(one["message"] != _CLOCK_WENT_BACK for one in found["steps"])
-    if not is_timed:
-        unproved.append("the recovery time: the clock of the store went back")
-    found.update(
+        was_refused = problem and not record["steps"]
+        unproved.insert(0, f"nothing was proved: {problem if was_refused else 'no canary keys were checked'}")
+    proofs = list(proved)
+    if objects is not None:
+        proofs.append(_counted(objects, record["objects_before"]))
+    record.update(
         result=PASSED if passed else FAILED,
         ended=utc_text(now),
-        proved=[*proved, *([_counted(objects, found["objects_before"])] if objects is not None else [])],
+        proved=proofs,
         objects=objects,
-        versions={**found["versions"], "node": version or found["versions"].get("node", "")},
+        versions={**record["versions"], "node": version or record["versions"].get("node", "")},
         not_proved=unproved,
         nodes_after=list(nodes),
     )
-    ends = [number for number, one in enumerate(found["steps"]) if one["name"] == LAST and one["result"] == "ok"]
-    if ends and is_timed:
-        counted = [one["seconds"] for one in found["steps"][: ends[-1] + 1] if one["spent_on"] != "people"]
-        found["recovery_time"] = against_target(round(sum(counted)), found["recovery_time"]["target"])
-    return _told(found)
+    seconds = _recovery_seconds(record["steps"])
+    if seconds is not None:
+        record["recovery_time"] = against_target(seconds, record["recovery_time"]["target"])
+    return _told(record)
+
+
+def _not_measured(drill: Drill, production_was_compared: bool) -> list[str]:
+    """Return what a drill does not prove because it could not be measured."""
+    unproved = []
+    if drill["nodes_before"] and not production_was_compared:
+        unproved.append("that production is unchanged")
+    if drill["backup"]["taken_at"] and drill["data_loss"]["seconds"] is None:
+        unproved.append("the data loss: the clock of the store is behind the time of the backup")
+    if _clock_went_back(drill["steps"]):
+        unproved.append("the recovery time: the clock of the store went back")
+    return unproved
+
+
+def _clock_went_back(steps: t.Sequence[Drill]) -> bool:
+    """Return whether the duration of a step is unknown, because it ended before it began."""
+    return any(entry["message"] == _CLOCK_WENT_BACK for entry in steps)
+
+
+def _recovery_seconds(steps: t.Sequence[Drill]) -> int | None:
+    """Return the time until the keys were last proved, without waiting for people; None if that is unknown."""
+    proofs = [index for index, entry in enumerate(steps) if entry["name"] == LAST and entry["result"] == "ok"]
+    if not proofs or _clock_went_back(steps):
+        return None
+    until_proof = steps[: proofs[-1] + 1]
+    seconds: float = sum(entry["seconds"] for entry in until_proof if entry["spent_on"] != "people")
+    return round(seconds)
 
 
 def nodes_of(cluster: Drill, configs: t.Iterable[Drill] = ()) -> list[dict[str, t.Any]]:

@@ -10,7 +10,7 @@ import os
 import re
 import typing as t
 
-from .._base.disk import make_directory, read_bytes, write_atomically
+from .._base.disk import make_directory, read_bytes, write_to_store
 from .._base.documents import Invalid, canonical, load, utc_text
 from .._base.errors import DsmError
 from .._store.freshness import taken
@@ -62,7 +62,7 @@ def read_all(store: ClusterStore) -> list[dict[str, t.Any]]:
 def write(store: ClusterStore, drill: t.Mapping[str, t.Any]) -> None:
     """Replace a drill as a whole. Raises ``Refused`` or OSError."""
     make_directory(_directory(store))
-    write_atomically(os.path.join(_directory(store), f"{drill['id']}.json"), canonical(dict(drill)) + b"\n")
+    write_to_store(os.path.join(_directory(store), f"{drill['id']}.json"), canonical(dict(drill)) + b"\n")
 
 
 def adopt(store: ClusterStore, name: str, data: bytes) -> None:

@@ -111,6 +111,28 @@ class _Body:
         return Attributes(size, mode, mtime)
 
 
+class _Reads:
+    """What is under way in one call of :meth:`Sftp.fetch`."""
+
+    def __init__(self) -> None:
+        #: the handle of each file; empty while the server has not responded
+        self.handles: dict[str, bytes] = {}
+        #: the pieces that were begun, with their bytes so far
+        self.received: dict[Piece, bytes] = {}
+        #: the piece that each unanswered request is for, by the number of the request
+        self.requests: dict[int, Piece] = {}
+        #: files that were asked for while no other one could be open
+        self.opened_alone: set[str] = set()
+
+    def is_open(self, path: str) -> bool:
+        """Return whether the server has sent the handle of a file."""
+        return bool(self.handles.get(path))
+
+    def has_room(self) -> bool:
+        """Return whether another piece may be begun."""
+        return len(self.received) < TOGETHER and sum(piece.end - piece.start for piece in self.received) < AHEAD
+
+
 class Sftp:
     """One SFTP session. Errors of a file are OSError with its path, those of the connection :class:`ConnectionLost`,
     which ``lost`` makes of any exception."""
@@ -298,67 +320,80 @@ class Sftp:
         Many requests are under way at the same time, and files are opened while others are read. ``following`` returns
         the next piece, at best of so many bytes. Raises :class:`EndOfFile` if a file is shorter than its piece.
         """
-        handles: dict[str, bytes] = {}
-        #: the pieces that are under way, with their bytes so far
-        have: dict[Piece, bytes] = {}
-        waiting: dict[int, Piece] = {}
-
-        #: files that were asked for while no other one could be open
-        alone: set[str] = set()
-
-        def open_file(piece: Piece) -> None:
-            if piece.path in handles or (self._one_at_a_time and handles):
-                return
-            if self._one_at_a_time:
-                alone.add(piece.path)
-            handles[piece.path] = b""
-            waiting[self._send(_OPEN, text(piece.path) + struct.pack(">II", 1, 0))] = piece
-
-        def ask(piece: Piece) -> None:
-            at = piece.start + len(have[piece])
-            waiting[self._send(_READ, handles[piece.path] + struct.pack(">QI", at, piece.end - at))] = piece
-
+        reads = _Reads()
         while True:
-            while len(have) < TOGETHER and sum(one.end - one.start for one in have) < AHEAD:
-                piece = following(self._longest)
-                if piece is None:
-                    break
-                have[piece] = b""
-                if handles.get(piece.path):
-                    ask(piece)
-                else:
-                    open_file(piece)
-            for path in handles.keys() - {one.path for one in have}:
-                self._send(_CLOSE, handles.pop(path))
-            if have and not handles:
-                first, *_others = have
-                open_file(first)
-            if not waiting:
+            self._request_more(reads, following)
+            self._close_finished(reads)
+            if reads.received and not reads.handles:
+                # These pieces had to wait until the previous file was closed.
+                first, *_others = reads.received
+                self._request_handle(reads, first)
+            if not reads.requests:
                 return
-            number, kind, body = self._receive(waiting)
-            piece = waiting.pop(number)
-            if not handles[piece.path]:
-                try:
-                    handles[piece.path] = text(self._expect(_HANDLE, kind, body, piece.path).text())
-                except OSError as error:
-                    if piece.path in alone or error.errno == errno.ENOENT:
-                        raise
-                    # Some servers allow one open file in a session.
-                    self._one_at_a_time = True
-                    del handles[piece.path]
-                    continue
-                for one in [one for one in have if one.path == piece.path]:
-                    ask(one)
+            number, kind, body = self._receive(reads.requests)
+            piece = reads.requests.pop(number)
+            if not reads.is_open(piece.path):
+                self._take_handle(reads, piece.path, kind, body)
                 continue
             data = self._expect(_DATA, kind, body, piece.path).text()
-            have[piece] += data
-            if not data or piece.start + len(have[piece]) > piece.end:
+            reads.received[piece] += data
+            reached = piece.start + len(reads.received[piece])
+            if not data or reached > piece.end:
                 raise ProtocolError("another part of a file")
-            if piece.start + len(have[piece]) == piece.end:
-                yield piece, have.pop(piece)
+            if reached == piece.end:
+                yield piece, reads.received.pop(piece)
             else:
+                # The server sends less than was asked for, so later pieces are cut to that length.
                 self._longest = max(SHORTEST, len(data))
-                ask(piece)
+                self._request_data(reads, piece)
+
+    def _request_more(self, reads: _Reads, following: t.Callable[[int], Piece | None]) -> None:
+        """Begin further pieces, until enough are under way or none is left."""
+        while reads.has_room():
+            piece = following(self._longest)
+            if piece is None:
+                return
+            reads.received[piece] = b""
+            if reads.is_open(piece.path):
+                self._request_data(reads, piece)
+            else:
+                self._request_handle(reads, piece)
+
+    def _request_handle(self, reads: _Reads, piece: Piece) -> None:
+        """Ask to open the file of a piece, unless that was done or it has to wait for another file."""
+        must_wait = self._one_at_a_time and reads.handles
+        if piece.path in reads.handles or must_wait:
+            return
+        if self._one_at_a_time:
+            reads.opened_alone.add(piece.path)
+        reads.handles[piece.path] = b""
+        reads.requests[self._send(_OPEN, text(piece.path) + struct.pack(">II", 1, 0))] = piece
+
+    def _request_data(self, reads: _Reads, piece: Piece) -> None:
+        """Ask for the bytes that a piece still lacks."""
+        offset = piece.start + len(reads.received[piece])
+        request = reads.handles[piece.path] + struct.pack(">QI", offset, piece.end - offset)
+        reads.requests[self._send(_READ, request)] = piece
+
+    def _take_handle(self, reads: _Reads, path: str, kind: int, body: _Body) -> None:
+        """Take the response to :meth:`_request_handle`, and ask for the pieces of that file. Raises OSError."""
+        try:
+            reads.handles[path] = text(self._expect(_HANDLE, kind, body, path).text())
+        except OSError as error:
+            if path in reads.opened_alone or error.errno == errno.ENOENT:
+                raise
+            # Some servers allow one open file in a session.
+            self._one_at_a_time = True
+            del reads.handles[path]
+            return
+        for piece in reads.received:
+            if piece.path == path:
+                self._request_data(reads, piece)
+
+    def _close_finished(self, reads: _Reads) -> None:
+        """Close the files of which no piece is under way."""
+        for path in reads.handles.keys() - {piece.path for piece in reads.received}:
+            self._send(_CLOSE, reads.handles.pop(path))
 
     def write(self, path: str, pieces: t.Iterable[bytes]) -> None:
         """Write a new file with mode 0600, and flush it to the disk if the server can."""

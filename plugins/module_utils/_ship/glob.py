@@ -18,7 +18,7 @@ import typing as t
 from .._base.errors import Refused
 from .._sftp.endpoint import Item, Session
 from .._sftp.sftp import Attributes
-from .._store.companions import excluded, is_companion
+from .._store.sidecar_files import excluded, is_sidecar
 
 #: Characters that make a part of a path a pattern.
 WILD = frozenset("*?[")
@@ -56,38 +56,58 @@ class Glob:
         #: each excluded path with its pattern
         self.excluded: dict[str, str] = {}
         #: checksum files and signatures by directory and name, also those that do not match
-        self.companions: dict[str, dict[str, Item]] = {}
+        self.sidecars: dict[str, dict[str, Item]] = {}
         self.matches = [match for match in list(self._below(self._top, *parts)) if not self._is_alias(match)]
 
     def _below(self, directory: str, part: str, *rest: str) -> t.Iterator[Match]:
-        wild = bool(WILD & set(part))
-        path = directory if wild else posixpath.join(directory, part)
+        """Yield the matches of the pattern ``part/rest...`` in a directory. Notes excluded paths and sidecar files."""
         try:
-            entries = self._entries(directory) if wild else [(part, self._session.lstat(path))]
+            entries = self._candidates(directory, part)
         except OSError as error:
-            missing = isinstance(error, (FileNotFoundError, NotADirectoryError))
-            if directory == self._top and (wild or not missing):
-                remedy = "Check the path of the source, and that its user can read it."
-                raise Refused(f"{path} cannot be checked: {error.strerror}.", "SOURCE_UNREADABLE", remedy) from None
-            if not missing:
-                yield Match(path, len(rest) + wild, why=str(error.strerror))
+            yield from self._unreadable(directory, part, len(rest), error)
             return
-        exclude = tuple(one for one in self._exclude if not excluded(part, (one,)))
+        # A pattern that asks for excluded names, such as *.tmp, gets them.
+        exclude = tuple(pattern for pattern in self._exclude if not excluded(part, (pattern,)))
         for name, attributes in entries:
-            if name.startswith(".") and not part.startswith("."):
+            is_hidden = name.startswith(".") and not part.startswith(".")
+            if is_hidden:
                 continue
-            path, because = posixpath.join(directory, name), excluded(name, exclude)
-            if is_companion(name, attributes.size) and not because:
-                self.companions.setdefault(directory, {})[name] = Item(path, name, attributes)
+            path = posixpath.join(directory, name)
+            excluded_by = excluded(name, exclude)
+            if is_sidecar(name, attributes.size) and not excluded_by:
+                self.sidecars.setdefault(directory, {})[name] = Item(path, name, attributes)
             if not fnmatch.fnmatchcase(name, part):
                 continue
             self._seen.add((posixpath.relpath(path, self._top), len(rest)))
-            if because:
-                self.excluded[path] = because
+            is_link_or_of_unknown_type = stat.S_IFMT(attributes.mode) in (stat.S_IFLNK, 0)
+            if excluded_by:
+                self.excluded[path] = excluded_by
             elif rest and stat.S_ISDIR(attributes.mode):
                 yield from self._below(path, *rest)
-            elif not rest or stat.S_IFMT(attributes.mode) in (stat.S_IFLNK, 0):
+            elif not rest or is_link_or_of_unknown_type:
                 yield Match(path, len(rest), attributes)
+
+    def _candidates(self, directory: str, part: str) -> list[tuple[str, Attributes]]:
+        """Return the entries of a directory that may match a part. It is only listed if the part has a wildcard."""
+        if WILD & set(part):
+            return self._entries(directory)
+        return [(part, self._session.lstat(posixpath.join(directory, part)))]
+
+    def _unreadable(self, directory: str, part: str, parts_below: int, error: OSError) -> list[Match]:
+        """Return the match that reports an error of :meth:`_candidates`; none if the path just does not exist.
+
+        Raises :class:`Refused` for the top of the source, unless only a name without wildcards is missing there.
+        """
+        has_wildcard = bool(WILD & set(part))
+        is_missing = isinstance(error, (FileNotFoundError, NotADirectoryError))
+        path = directory if has_wildcard else posixpath.join(directory, part)
+        if directory == self._top and (has_wildcard or not is_missing):
+            remedy = "Check the path of the source, and that its user can read it."
+            raise Refused(f"{path} cannot be checked: {error.strerror}.", "SOURCE_UNREADABLE", remedy) from None
+        if is_missing:
+            return []
+        unmatched_parts = parts_below + 1 if has_wildcard else parts_below
+        return [Match(path, unmatched_parts, why=str(error.strerror))]
 
     def _entries(self, directory: str) -> list[tuple[str, Attributes]]:
         above = posixpath.join(directory, "")

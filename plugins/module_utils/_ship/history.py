@@ -10,7 +10,7 @@ import json
 import typing as t
 from pathlib import Path
 
-from .._base.disk import write_atomically
+from .._base.disk import write_to_store
 from .._store import ledger
 from .._store.backup_status import Entry
 from .._store.manifest import Manifest
@@ -30,7 +30,9 @@ class History:
     """
 
     def __init__(self, store: ClusterStore, lazy: bool = False) -> None:
-        self._store, self._log = store, store.ledger.chain().events
+        self._store = store
+        self._log = store.ledger.chain().events
+        self._pruned = [event.data for event in self._log if event.kind == "pruned"]
         self._file = Path(store.path, "repeated.json")
         note = read_note(self._file)
         #: digests of deliveries that the store already had under another name or time. If lost, they are fetched again.
@@ -55,37 +57,65 @@ class History:
             self._read(wanted)
 
     def _read(self, names: t.Sequence[str]) -> None:
+        """Read the manifests of more backups, and conclude again from all that were read."""
         for name in names:
             self._unread.pop(name, None)
-        self._entries = sorted([*self._entries, *(self._store.entries(names) if names else ())], key=lambda one: one.id)
-        self.manifests = [entry.manifest for entry in self._entries if entry.manifest]
-        usable = [entry.manifest for entry in self._entries if entry.manifest and entry.usable]
+        added = self._store.entries(names) if names else ()
+        self._entries = sorted([*self._entries, *added], key=lambda entry: entry.id)
+        self._index_backups()
+        self._index_deleted()
+        self._index_deliveries()
+
+    def _index_backups(self) -> None:
+        """Note what the backups in the store contain."""
+        self.manifests: list[Manifest] = []
+        self._usable: list[Manifest] = []
         #: backups that new deliveries are compared with
-        self.trusted = [one.manifest for one in self._entries if one.manifest and one.usable and not one.suspect]
-        #: contents of all backups, also of those that this run has published
-        self.contents = {one.content for one in self.manifests}
-        #: the last known difference of each host's clock
-        self.skews = {one.source["host"]: one.source["clock_skew"] for one in self.manifests}
+        self.trusted: list[Manifest] = []
         self._verified: dict[str, list[Entry]] = {}
         for entry in self._entries:
             if entry.verdict == "ok":
                 self._verified.setdefault(entry.content, []).append(entry)
+            if not entry.manifest:
+                continue
+            self.manifests.append(entry.manifest)
+            if entry.usable:
+                self._usable.append(entry.manifest)
+            if entry.usable and not entry.suspect:
+                self.trusted.append(entry.manifest)
+        #: contents of all backups, also of those that this run has published
+        self.contents = {manifest.content for manifest in self.manifests}
+        #: the last known difference of each host's clock
+        self.skews = {manifest.source["host"]: manifest.source["clock_skew"] for manifest in self.manifests}
 
-        pruned = [event.data for event in self._log if event.kind == "pruned"]
-        verdicts = {one.get("digest"): one.get("verdict") for one in pruned}
-        present = {one.digest for one in self.manifests} | {one.get("digest") for one in self._unread.values()}
+    def _index_deleted(self) -> None:
+        """Note which contents retention has deleted on purpose."""
+        last_verdicts = {pruned.get("digest"): pruned.get("verdict") for pruned in self._pruned}
+        pruned_while_good = {digest for digest, verdict in last_verdicts.items() if verdict != "failed"}
+        present = {manifest.digest for manifest in self.manifests}
+        present_unread = {record.get("digest") for record in self._unread.values()}
         #: digests of backups whose last copy was good when retention deleted it
-        self.deleted = {one for one in verdicts if verdicts[one] != "failed"} - present
-        had = {str(one.get("key")): one.get("digest") for one in pruned if one.get("verdict") != "failed"}
-        had, copies = {**self._repeated, **had}, {one.digest: one for one in usable}
+        self.deleted = pruned_while_good - present - present_unread
+
+    def _index_deliveries(self) -> None:
+        """Note which deliveries need no transfer, by their keys."""
+        # The digests of deliveries that have no backup of their own: duplicates, and those that were pruned while good.
+        digests: dict[str, t.Any] = dict(self._repeated)
+        for pruned in self._pruned:
+            if pruned.get("verdict") != "failed":
+                digests[str(pruned.get("key"))] = pruned.get("digest")
+
+        usable_by_digest = {manifest.digest: manifest for manifest in self._usable}
         #: deliveries of which the store has a copy that is not known to be damaged
-        self.stored = {key: copies[digest] for key, digest in had.items() if digest in copies}
-        self.stored.update((one.source["key"], one) for one in usable)
+        self.stored = {key: usable_by_digest[digest] for key, digest in digests.items() if digest in usable_by_digest}
+        self.stored.update((manifest.source["key"], manifest) for manifest in self._usable)
+
+        deleted = {key for key, digest in digests.items() if not digest or digest in self.deleted}
+        passed_over = ledger.passed_over(self._log, {*self.stored, *digests})
         #: deliveries that are never shipped (again): deleted by retention, or skipped for a newer one
-        self.gone = {key for key, digest in had.items() if not digest or digest in self.deleted}
-        self.gone = (self.gone | ledger.passed_over(self._log, {*self.stored, *had})) - set(self.stored)
+        self.gone = (deleted | passed_over) - set(self.stored)
         #: deliveries that an earlier run has found complete
-        self.complete = {*self.stored, *self.gone, *(one.source["key"] for one in self.manifests)}
+        self.complete = {*self.stored, *self.gone, *(manifest.source["key"] for manifest in self.manifests)}
 
     def same(self, content: str) -> Manifest | None:
         """The backup with this content, if its last verification succeeded and none of its files is missing."""
@@ -110,7 +140,7 @@ class History:
     def _save(self) -> None:
         self._noted = dict(list(self.unfit.items())[-_MOST_UNFIT:])
         note = {"deliveries": self._repeated, "unfit": self._noted}
-        write_atomically(str(self._file), json.dumps(note).encode("ascii"))
+        write_to_store(str(self._file), json.dumps(note).encode("ascii"))
 
 
 def _texts(table: object) -> dict[str, str]:

@@ -136,7 +136,7 @@ class Intake:
         try:
             for directory in (place.parent, place, place / "data"):
                 disk.make_directory(str(directory))
-            disk.write_atomically(str(place / "source.json"), json.dumps(note).encode("ascii"))
+            disk.write_to_store(str(place / "source.json"), json.dumps(note).encode("ascii"))
             disk.remove_strangers(str(place / "data"), {item.path for item in items})
             yield Transfer(items, place, self.meter).run(note["name"], link, self.options["workers"])
         except (DsmError, OSError) as caught:

@@ -30,18 +30,16 @@ _OPENS = {
 def cluster(
     folded: Result, seen: Result | None = None, only: Result | None = None, endpoints: t.Iterable[Result] = ()
 ) -> dict[str, t.Any]:
-    """The cluster whose backups are shipped, and the nodes that can open them.
+    """Return the cluster whose backups are shipped, and the nodes that can open them.
 
     :param folded: the state of the cluster according to the event log
     :param seen: the cluster as a healthy member shows it; empty when no member was asked or responded
     :param only: the state of the only cluster in the store, which is meant if it has one of the nodes ``endpoints``
     :returns: ``cluster`` and ``sealed_for``, options of ``backup_ship``, and ``reasons`` why a run must query members
     """
-    seen, only = seen or {}, only or {}
-    meant = spellings(str(one[key]) for one in endpoints for key in ("name", "address") if one.get(key))
-    if not folded and any(meant & names_of(one) for one in (*EventLog(only).members(), *only.get("members", ()))):
+    seen = seen or {}
+    if not folded and only and _has_one_of(only, endpoints):
         folded = only
-    members = {node["name"] for node in seen.get("nodes") or ()}
     joins = folded.get("joins") or {}
     # The newest generation may be a recovery that is not accepted yet, which has no backups of its own.
     log = EventLog(folded)
@@ -53,18 +51,34 @@ def cluster(
             "generation": seen.get("generation") or log.generation(log.production).get("generation") or 1,
             "members": seen.get("nodes", log.members()) or [],
         },
-        "sealed_for": [
-            {
-                "node": node,
-                "platform_id": join.get("platform_id") or "",
-                "version": _sealed_release(join, seen, node in members),
-                "joined_at": join.get("joined_at"),
-                "member": node in members,
-            }
-            for node, join in joins.items()
-        ],
+        "sealed_for": _sealed_for(joins, seen),
         "reasons": [reason.as_dict() for reason in _alone_reasons(folded, joins)],
     }
+
+
+def _has_one_of(folded: Result, endpoints: t.Iterable[Result]) -> bool:
+    """Return whether the event log knows a member by the name or the address of one of the endpoints."""
+    names: list[str] = []
+    for endpoint in endpoints:
+        names += [str(endpoint[key]) for key in ("name", "address") if endpoint.get(key)]
+    wanted = spellings(names)
+    members = [*EventLog(folded).members(), *folded.get("members", ())]
+    return any(wanted & names_of(member) for member in members)
+
+
+def _sealed_for(joins: t.Mapping[str, Result], seen: Result) -> list[dict[str, t.Any]]:
+    """Return the option ``sealed_for`` of ``backup_ship``: each DR node that has joined the cluster."""
+    members = {node["name"] for node in seen.get("nodes") or ()}
+    return [
+        {
+            "node": node,
+            "platform_id": join.get("platform_id") or "",
+            "version": _sealed_release(join, seen, node in members),
+            "joined_at": join.get("joined_at"),
+            "member": node in members,
+        }
+        for node, join in joins.items()
+    ]
 
 
 def _sealed_release(join: Result, seen: Result, member: bool) -> str:
@@ -110,38 +124,64 @@ def sources(
         on hosts that can be asked for hashes, each host once; those that the cluster has ``used`` before; ``reasons``
         if no source is left
     """
-    log, reasons = EventLog(folded), Reasons()
+    log = EventLog(folded)
+    fingerprint = fingerprint or log.production or ""
+    login = login or {}
     shipped = [record for _id, record in sorted(log.folded.get("backups", {}).items())]
-    options, places, foreign, used = [], [], [], []
+    options: list[Result] = []
+    places: list[str] = []
+    foreign_places: list[str] = []
+    used: list[Result] = []
     managed: dict[str, Result] = {}
-    skipped = [_option(source, login or {}) for source in former]
+    skipped = [_option(source, login) for source in former]
     for source in given:
-        host, at = _host(source), place_of(source)
-        place = Place(log, shipped, fingerprint or log.production or "", at, accept)
+        host = _host(source)
+        location = place_of(source)
+        shown = ":".join(filter(None, location))
+        place = Place(log, shipped, fingerprint, location, accept)
         if place.is_used:
             used.append(source)
-        option = _option(source, login or {})
-        skipped = [one for one in skipped if one != option]
+        option = _option(source, login)
+        skipped = [other for other in skipped if other != option]
         if place.is_foreign:
-            foreign.append(":".join(filter(None, at)))
+            foreign_places.append(shown)
             skipped.append(option)
             continue
-        option.update((name, of[host]) for name, of in (("hashes", hashes), ("clock_skew", skews)) if of and host in of)
+        option.update(_measured_at(host, hashes, skews))
         if option not in options:
             options.append(option)
-            places.append(":".join(filter(None, at)))
+            places.append(shown)
         if host and source.get("name") in hosts:
             managed.setdefault(host.lower(), dict(source, address=host))
-    if foreign and not options:
-        reasons.add(
-            "FORMER_PRODUCTION_DELIVERS",
-            f"only another cluster has delivered to {', '.join(foreign)}, and this one delivers to another place",
-            "set dsm_recovery_sources to where it delivers, and run ship_backups from a controller, which also "
-            "corrects the timers of the store. If it has taken over that place, add -e dsm_accept=SHARED_DIRECTORY",
-        )
-    told = [reason.as_dict() for reason in reasons]
-    found = {"options": options, "places": places, "managed": list(managed.values()), "used": used, "reasons": told}
-    return {**found, "skipped": skipped}
+    all_are_foreign = foreign_places and not options
+    return {
+        "options": options,
+        "places": places,
+        "managed": list(managed.values()),
+        "used": used,
+        "reasons": [_no_source_left(foreign_places).as_dict()] if all_are_foreign else [],
+        "skipped": skipped,
+    }
+
+
+def _measured_at(host: str, hashes: Result | None, skews: Result | None) -> dict[str, t.Any]:
+    """Return the options ``hashes`` and ``clock_skew`` of a source, as far as its host has reported them."""
+    measured = {}
+    if hashes and host in hashes:
+        measured["hashes"] = hashes[host]
+    if skews and host in skews:
+        measured["clock_skew"] = skews[host]
+    return measured
+
+
+def _no_source_left(foreign_places: t.Sequence[str]) -> Reason:
+    """Return the refusal for a cluster whose sources all belong to another one."""
+    return Reason(
+        "FORMER_PRODUCTION_DELIVERS",
+        f"only another cluster has delivered to {', '.join(foreign_places)}, and this one delivers to another place",
+        "set dsm_recovery_sources to where it delivers, and run ship_backups from a controller, which also "
+        "corrects the timers of the store. If it has taken over that place, add -e dsm_accept=SHARED_DIRECTORY",
+    )
 
 
 def place_of(source: Result) -> tuple[str, str]:

@@ -13,7 +13,7 @@ from .._base.documents import Invalid, Problem
 from .._base.errors import DsmError, Refused, Unreadable
 from .._sftp.endpoint import Item, Link
 from .._sftp.sftp import Attributes
-from .._store import companions
+from .._store import sidecar_files
 from .._store.catalogue import StoreIdentity, parse_identity
 from .._store.formats import as_reasons
 from .._store.manifest import CLUSTER_ID, Manifest, parse, path_problem
@@ -78,10 +78,10 @@ def items_of(backup: Remote, manifest: Manifest) -> list[Item]:
     return [Item(f"{backup.path}/data/{one.path}", one.path, Attributes(one.size, 0, 0)) for one in manifest.files]
 
 
-def companions_of(backup: Remote, known: t.Container[str] = ()) -> t.Iterator[tuple[str, bytes]]:
+def sidecars_of(backup: Remote, known: t.Container[str] = ()) -> t.Iterator[tuple[str, bytes]]:
     """Checksum files and signatures of a backup, except ``known`` ones. What cannot be read is left out."""
     with contextlib.suppress(DsmError):
-        for name in (backup / BESIDE).names()[: companions.MOST_COMPANIONS]:
-            text = b"" if name in known else backup.read(f"{BESIDE}/{name}", companions.LARGEST_SUMS)
-            if text and companions.is_companion(name, len(text)):
+        for name in (backup / BESIDE).names()[: sidecar_files.MOST_SIDECARS]:
+            text = b"" if name in known else backup.read(f"{BESIDE}/{name}", sidecar_files.LARGEST_SUMS)
+            if text and sidecar_files.is_sidecar(name, len(text)):
                 yield name, text

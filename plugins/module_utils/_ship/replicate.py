@@ -17,7 +17,7 @@ import time
 import typing as t
 from pathlib import Path
 
-from .._base.disk import aside_of, landed_bytes, make_directory, remove_tree, write_atomically
+from .._base.disk import aside_of, landed_bytes, make_directory, remove_tree, write_to_store
 from .._base.documents import Invalid, utc_text
 from .._base.errors import Refused, Unreadable, refuse_unless_accepted
 from .._base.reasons import Reason
@@ -126,7 +126,7 @@ class Replication(Intake):
                 break
         if self.write:
             if not any(reason.code in TRANSIENT for reason in self.reasons):
-                self._take_late_companions(entries.values())
+                self._take_late_sidecars(entries.values())
             self._close()
         returns = self.finish(
             "Replication", "REPLICATION_INCOMPLETE", kept=self.kept, sites=sites.sites(self.store), **taken
@@ -138,38 +138,67 @@ class Replication(Intake):
         return {**done, **taken}, {"missing": [], "bad": [], "events": 0, "parts": []}, returns
 
     def _wanted(self, name: str, entry: Entry | None) -> Manifest | None:
-        """Compare both copies of a backup. Returns its manifest if the other one is to be fetched."""
-        state, theirs = self.store.ledger.state(), self.there.get(name, {})
-        record, mine = state.backups.get(name, {}), entry.manifest if entry else None
-        digest, had = record.get("digest") or (mine and mine.digest), bool(entry or record)
-        pruned = not had and name in state.pruned and state.pruned[name].get("verdict") != "failed"
-        if pruned or (entry and entry.state == "removing"):
+        """Compare both copies of a backup. Returns its manifest if the copy of the other store is to be fetched.
+
+        :param entry: the directory of the backup in this store, if it has one
+        """
+        state = self.store.ledger.state()
+        record = state.backups.get(name, {})
+        if entry is None:
+            if record:
+                return self._wanted_for_repair(name, None, record)
+            was_pruned_while_good = name in state.pruned and state.pruned[name].get("verdict") != "failed"
+            return None if was_pruned_while_good else self._wanted_as_new(name)
+        if entry.state == "removing":
             return None
-        if entry and entry.foreign:
+        if entry.foreign:
             self._leave(name, "HELD", "its format is unknown here, so it is not changed")
-        elif entry and mine and (entry.usable or not mine.is_backup):
-            if theirs.get("verdict") != "failed" and theirs.get("digest", digest) != digest:
-                self._leave(name, "DIVERGED", "the two stores have different backups with this id")
-            else:
-                self.kept += 1
+            return None
+        if entry.manifest and (entry.usable or not entry.manifest.is_backup):
+            self._keep(name, record.get("digest") or entry.manifest.digest)
+            return None
+        return self._wanted_for_repair(name, entry.manifest, record)
+
+    def _keep(self, name: str, digest: str) -> None:
+        """Count a backup that needs no repair, or report that the other store has another one with its id."""
+        theirs = self.there.get(name, {})
+        has_diverged = theirs.get("verdict") != "failed" and theirs.get("digest", digest) != digest
+        if has_diverged:
+            self._leave(name, "DIVERGED", "the two stores have different backups with this id")
         else:
-            self.lacking[name] = "repair" if had else "bring"
-            if self.only_repair and not had:
-                return None
-            # If the manifest here is intact, only the data of the other copy is needed.
-            intact = mine if mine and record and not events.contradictions(mine, record) else None
-            offered, why = self._offered(name, {} if intact else record)
-            if why and had:
-                self._leave(name, "BOTH_FAILED", f"it is damaged here and in the other store: {why}")
-            elif why:
-                code = "OTHER_FAILED" if theirs.get("verdict") == "failed" else "OTHER_UNCLEAR"
-                self._leave(name, code, f"the copy of the other store cannot be used: {why}")
-            elif offered and digest and digest != offered.digest:
-                self._leave(name, "DIVERGED", "it is damaged here, and the other store has another backup with this id")
-            elif offered:
-                return intact or offered
-            elif had:
-                self._leave(name, "NO_OTHER_COPY", "it is damaged here, and the other store does not have it")
+            self.kept += 1
+
+    def _wanted_as_new(self, name: str) -> Manifest | None:
+        """Return the manifest of a backup that this store lacks, if it is to be fetched and the other copy is good."""
+        self.lacking[name] = "bring"
+        if self.only_repair:
+            return None
+        failed_there = self.there.get(name, {}).get("verdict") == "failed"
+        offered, distrust = self._offered(name, {})
+        if distrust:
+            code = "OTHER_FAILED" if failed_there else "OTHER_UNCLEAR"
+            self._leave(name, code, f"the copy of the other store cannot be used: {distrust}")
+        return offered
+
+    def _wanted_for_repair(self, name: str, mine: Manifest | None, record: State) -> Manifest | None:
+        """Return the manifest for a backup that is damaged or lost here, if the other store has a good copy of it.
+
+        :param mine: its manifest in this store, if that can be read
+        :param record: what the event log of this store says about it
+        """
+        self.lacking[name] = "repair"
+        digest = record.get("digest") or (mine.digest if mine else None)
+        # If the manifest here is intact, only the data of the other copy is needed.
+        manifest_is_intact = mine and record and not events.contradictions(mine, record)
+        offered, distrust = self._offered(name, {} if manifest_is_intact else record)
+        if distrust:
+            self._leave(name, "BOTH_FAILED", f"it is damaged here and in the other store: {distrust}")
+        elif offered is None:
+            self._leave(name, "NO_OTHER_COPY", "it is damaged here, and the other store does not have it")
+        elif digest and digest != offered.digest:
+            self._leave(name, "DIVERGED", "it is damaged here, and the other store has another backup with this id")
+        else:
+            return mine if manifest_is_intact else offered
         return None
 
     def _offered(self, name: str, record: State) -> tuple[Manifest | None, str]:
@@ -218,7 +247,7 @@ class Replication(Intake):
             del self.there[name]
             return
         # Checksum files come first, because the manifest ends the work on a backup.
-        sums.keep(Path(self.store.backups_path, name), dict(remote_store.companions_of(backup)))
+        sums.keep(Path(self.store.backups_path, name), dict(remote_store.sidecars_of(backup)))
         (self.store.exchange if repair else self.store.publish)(manifest)
         del self.lacking[name]
         came = {events.COPIED_FROM: self.site}
@@ -228,7 +257,7 @@ class Replication(Intake):
         verdict = {"verdict": "ok", "digest": manifest.digest, "bytes": manifest.bytes, "codes": []}
         self.record(("verified", name, {**verdict, **came}))
 
-    def _take_late_companions(self, entries: t.Iterable[Entry]) -> None:
+    def _take_late_sidecars(self, entries: t.Iterable[Entry]) -> None:
         """Copy checksum files and signatures that the newest backups have got there since they were copied."""
         equal = [
             one for one in entries if one.manifest and one.manifest.digest == self.there.get(one.id, {}).get("digest")
@@ -237,7 +266,7 @@ class Replication(Intake):
             backup = Path(self.store.backups_path, entry.id)
             have = names_in(str(backup), sums.BESIDE)
             with self.attempt():
-                sums.keep(backup, dict(remote_store.companions_of(self.other / "backups" / entry.id, have)))
+                sums.keep(backup, dict(remote_store.sidecars_of(self.other / "backups" / entry.id, have)))
 
     def _take_events(self) -> int:
         """Record new events, then copy the other event log. After a kill in between, nothing is recorded twice."""
@@ -250,8 +279,8 @@ class Replication(Intake):
         if self.write and whole != seen:
             if not whole.startswith(seen):
                 # The other event log was repaired. Keep the previous copy, which has the events that were lost there.
-                write_atomically(aside_of(path, seen, "before-repair"), seen)
-            write_atomically(path, whole)
+                write_to_store(aside_of(path, seen, "before-repair"), seen)
+            write_to_store(path, whole)
         return len(new)
 
     def _take_documents(self) -> t.Iterator[str]:

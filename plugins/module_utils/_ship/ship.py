@@ -28,7 +28,7 @@ from .._base.documents import Problem, utc_seconds, utc_text
 from .._base.reasons import Reason, codes
 from .._cluster import versions
 from .._sftp.endpoint import changed
-from .._store import archive_check, companions, events, suspects
+from .._store import archive_check, events, sidecar_files, suspects
 from .._store.catalogue import next_id
 from .._store.compatibility import describe
 from .._store.formats import as_reasons
@@ -150,7 +150,7 @@ class Shipment(Intake):
         incoming = Path(self.store.incoming_path, backup_id)
         with self.landed(incoming, _note(one), one.source.link, one.items) as sha256:
             self._check_unchanged(one)
-            inside = [item for item in one.items if companions.is_sums(item.path, item.attributes.size)]
+            inside = [item for item in one.items if sidecar_files.is_sums(item.path, item.attributes.size)]
             contradictions, beside = sums.check(one, [*one.beside, *inside], incoming / "data", sha256)
             if contradictions:
                 raise Unfit(f"{one.name} does not match its checksum.", reasons=contradictions)
@@ -335,19 +335,20 @@ class Shipment(Intake):
             sums.keep(backup, {} if wrong else beside)
 
     # -- what is recorded about a backup ----------------------------------------------------------------------------
-    def _manifest(self, one: Delivery, backup_id: str, sha256: t.Mapping[str, str]) -> Manifest:
-        fingerprint, version, host = self.cluster["fingerprint"], self.cluster["version"], one.source.endpoint.host
-        generation, head = self.store.identity.generation_of(fingerprint), self.store.ledger.chain().head
-        requested = one is self.arrivals.requested
-        observed = requested and self.options["there_before"] is not None
+    def _manifest(self, delivery: Delivery, backup_id: str, sha256: t.Mapping[str, str]) -> Manifest:
+        """Return the manifest of a delivery whose files have these hashes. Its structure is not checked yet."""
+        fingerprint = self.cluster["fingerprint"]
+        generation = self.store.identity.generation_of(fingerprint)
+        head = self.store.ledger.chain().head
+        snapshot_source = self._snapshot_source(delivery)
         # After an upgrade, a backup may be older than it. A wrong release would hide the backup to go back with.
-        releases = [str(seen.get("version") or "") for seen in self.observed if seen.get("fingerprint") == fingerprint]
-        unsure = releases and versions.same(releases[-1], version) is False and not observed
-        skew = self.history.skews.get(host) if one.source.clock_skew is None else one.source.clock_skew
-        accepted = {reason.code for reason in one.reasons}
-        if suspects.is_audit_log(one.name):
+        release_is_unsure = self._release_has_changed() and snapshot_source != "observed"
+        accepted = {reason.code for reason in delivery.reasons}
+        if suspects.is_audit_log(delivery.name):
             # The path of the source has asked for such names.
             accepted.add("AUDIT_LOG")
+        sealed_for = [Sealed(**{**node, "joined_at": node["joined_at"] or None}) for node in self.options["sealed_for"]]
+        files = [FileEntry(path, stat.size, stat.mtime, sha256[path]) for _source, path, stat in delivery.items]
         manifest = Manifest(
             cluster_id=self.store.identity.cluster_id,
             fingerprint=fingerprint,
@@ -356,28 +357,50 @@ class Shipment(Intake):
             sequence=int(backup_id.split("-")[0]),
             published_at=utc_text(time.time()),
             run_id=self.options["run_id"],
-            version="" if unsure else version,
+            version="" if release_is_unsure else self.cluster["version"],
             members=tuple(self.cluster["members"]),
-            snapshot_started=self.options["snapshot_started"] if requested else None,
-            snapshot_source="observed" if observed else "attested" if requested else "unknown",
-            sealed_for=tuple(Sealed(**{**n, "joined_at": n["joined_at"] or None}) for n in self.options["sealed_for"]),
+            snapshot_started=None if snapshot_source == "unknown" else self.options["snapshot_started"],
+            snapshot_source=snapshot_source,
+            sealed_for=tuple(sealed_for),
             provenance="by_template" if self.identify else "by_source",
             structure="unknown",
-            source={
-                "host": host,
-                "path": one.name,
-                "layout": one.source.layout,
-                "key": one.key,
-                "hash": "sha256" if all(item.source in one.hashes for item in one.core) else "none",
-                "clock_skew": skew,
-            },
-            files=tuple(FileEntry(path, its.size, its.mtime, sha256[path]) for _source, path, its in one.items),
+            source=self._origin(delivery),
+            files=tuple(files),
             accepted=tuple(sorted(accepted)),
             ledger={"sequence": head.sequence, "hash": head.hash} if head else {"sequence": 0, "hash": "0" * 64},
         )
-        if self.arrivals.is_later(one) or manifest.content in self.history.contents:
+        if self.arrivals.is_later(delivery) or manifest.content in self.history.contents:
             return manifest
-        return _scheduled(manifest, self.options["cron_schedule"], one.oldest - (manifest.source["clock_skew"] or 0))
+        written = delivery.oldest - (manifest.source["clock_skew"] or 0)
+        return _scheduled(manifest, self.options["cron_schedule"], written)
+
+    def _snapshot_source(self, delivery: Delivery) -> str:
+        """Return how the start of the snapshot is known. That is only so for the backup that this run waited for:
+        ``observed`` if the source was listed before it was requested, else ``attested``."""
+        if delivery is not self.arrivals.requested:
+            return "unknown"
+        return "attested" if self.options["there_before"] is None else "observed"
+
+    def _release_has_changed(self) -> bool:
+        """Return whether the cluster has another DSM release than when the event log last recorded it."""
+        records = [record for record in self.observed if record.get("fingerprint") == self.cluster["fingerprint"]]
+        if not records:
+            return False
+        return versions.same(str(records[-1].get("version") or ""), self.cluster["version"]) is False
+
+    def _origin(self, delivery: Delivery) -> dict[str, t.Any]:
+        """Return the field ``source`` of a manifest: where the delivery came from, and what was known of it there."""
+        host = delivery.source.endpoint.host
+        skew = delivery.source.clock_skew
+        is_hashed_at_source = all(item.source in delivery.hashes for item in delivery.core)
+        return {
+            "host": host,
+            "path": delivery.name,
+            "layout": delivery.source.layout,
+            "key": delivery.key,
+            "hash": "sha256" if is_hashed_at_source else "none",
+            "clock_skew": self.history.skews.get(host) if skew is None else skew,
+        }
 
     def _report(self, one: Delivery, manifest: Manifest, already: bool) -> None:
         if already and self.options["brief"]:

@@ -22,7 +22,7 @@ from .._base.errors import Refused
 from .._base.reasons import Reason
 from .._sftp.endpoint import Endpoint, Item, Link, Session, at_source
 from .._sftp.sftp import Attributes, Piece
-from .._store import companions, sstable, suspects
+from .._store import sidecar_files, sstable, suspects
 from .._store.manifest import path_problem
 from .glob import Glob, Match
 
@@ -73,7 +73,7 @@ class Source:
     layout: str = "single"
     hashes: t.Mapping[str, str] = field(default_factory=dict)
     clock_skew: int | None = None
-    exclude: tuple[str, ...] = companions.EXCLUDE
+    exclude: tuple[str, ...] = sidecar_files.EXCLUDE
     shared_with_audit_log: bool = False
 
     def __post_init__(self) -> None:
@@ -116,18 +116,18 @@ def discover(session: Session, source: Source, only: t.Collection[str] = (), wit
     groups, names = collections.defaultdict(list), collections.defaultdict(list)
     for match in [match for match in glob.matches if match.path not in audit_logs]:
         directory, name = posixpath.split(match.path)
-        if not _is_companion(match):
+        if not _is_sidecar(match):
             names[directory].append(name)
         if source.layout == "together":
             groups[source.path].append(match)
         elif source.layout == "per_node" and not match.left:
             groups[directory].append(match)
-        elif not _is_companion(match):
+        elif not _is_sidecar(match):
             groups[match.path].append(match)
     beside = {
         posixpath.join(directory, name): [lying[one] for one in its]
-        for directory, lying in glob.companions.items()
-        for name, its in companions.beside(lying, names[directory]).items()
+        for directory, lying in glob.sidecars.items()
+        for name, its in sidecar_files.beside(lying, names[directory]).items()
     }
     wanted = set(only or groups)
     found = [Delivery(session, source, name, groups[name], beside) for name in groups if name in wanted]
@@ -140,9 +140,9 @@ def _is_audit_log(path: str, pattern: str) -> bool:
     return any(suspects.is_audit_log(name) and "audit" not in part.lower() for name, part in parts)
 
 
-def _is_companion(one: Match | Item) -> bool:
+def _is_sidecar(one: Match | Item) -> bool:
     is_file = stat.S_IFMT(one.attributes.mode) not in (0, stat.S_IFDIR)
-    return is_file and companions.is_companion(posixpath.basename(one.path), one.attributes.size)
+    return is_file and sidecar_files.is_sidecar(posixpath.basename(one.path), one.attributes.size)
 
 
 class Delivery:
@@ -159,7 +159,7 @@ class Delivery:
         self.items.sort(key=lambda item: item.path)
         self.size = sum(item.attributes.size for item in self.items)
         #: all files except checksum files and the like, which may be delivered or rewritten later than the rest
-        self.core = [item for item in self.items if not _is_companion(item)]
+        self.core = [item for item in self.items if not _is_sidecar(item)]
         #: checksum files and signatures next to it that may belong to it
         self.beside = sorted({one for match in matches for one in beside.get(match.path, ())} - set(self.items))
         times = [item.attributes.mtime for item in self.core] or [0]
@@ -197,7 +197,7 @@ class Delivery:
 
     def refuse_small(self, sizes: t.Mapping[str, int], largest: int) -> None:
         """Refuse it if any of these paths is far smaller than the ``largest`` one beside it."""
-        for name in companions.implausible(sizes, largest):
+        for name in sidecar_files.implausible(sizes, largest):
             self.refuse("TOO_SMALL", f"{name} has {sizes[name]} bytes, the largest one in its directory {largest}")
 
     def _collect(self, matches: list[Match]) -> None:
@@ -240,17 +240,17 @@ class Delivery:
             self._visit_directory(path)
 
     def _visit_directory(self, path: str) -> None:
-        system = tuple(one for one in self.source.exclude if one in companions.SYSTEM)
-        unfinished = tuple(one for one in self.source.exclude if one in companions.UNFINISHED)
+        system = tuple(one for one in self.source.exclude if one in sidecar_files.SYSTEM)
+        unfinished = tuple(one for one in self.source.exclude if one in sidecar_files.UNFINISHED)
         try:
-            entries = [entry for entry in self._session.listdir(path) if not companions.excluded(entry[0], system)]
+            entries = [entry for entry in self._session.listdir(path) if not sidecar_files.excluded(entry[0], system)]
         except OSError as error:
             self.refuse("SOURCE_UNREADABLE", f"{path} cannot be listed: {error.strerror}")
             return
         if not entries:
             self.refuse("EMPTY_PART", f"the directory {path} is empty")
         for name, attributes in entries:
-            if companions.excluded(name, unfinished):
+            if sidecar_files.excluded(name, unfinished):
                 self.refuse("UNFINISHED_PART", f"{path}/{name} has the name of an incomplete file")
             self._visit(f"{path}/{name}", attributes)
 
@@ -258,7 +258,7 @@ class Delivery:
         """How many nodes delivered their part, a directory or a file. If there are both, only directories count:
         otherwise a marker file could hide that the directory of a node is missing."""
         directories = [match.path for match in matches if stat.S_ISDIR(match.attributes.mode)]
-        files = [match.path for match in matches if match.path not in directories and not _is_companion(match)]
+        files = [match.path for match in matches if match.path not in directories and not _is_sidecar(match)]
         sizes: collections.Counter[str] = collections.Counter()
         for item in self.core:
             sizes[f"{self.name}/{item.path.split('/')[0]}"] += item.attributes.size

@@ -14,10 +14,10 @@ import stat
 import typing as t
 from pathlib import Path
 
-from .._base.disk import make_directory, pieces, write_atomically
+from .._base.disk import make_directory, pieces, write_to_store
 from .._base.reasons import Reasons
 from .._sftp.endpoint import Item, Link
-from .._store import companions
+from .._store import sidecar_files
 from .sources import Delivery
 
 #: Subdirectory for them in the directory of a backup.
@@ -41,9 +41,9 @@ def check(
     kept: dict[str, bytes] = {}
     for item in sorted(files, key=lambda item: item.source):
         name, text = posixpath.basename(item.path), _read(one.source.link, item)
-        claims = companions.claims(item.source, companions.read_sums(text), paths)
+        claims = sidecar_files.claims(item.source, sidecar_files.read_sums(text), paths)
         said += [(item.source, file, values) for file, values in claims.items()]
-        if item.path not in sha256 and (claims or companions.signed(name) in (posixpath.basename(one.name), *kept)):
+        if item.path not in sha256 and (claims or sidecar_files.signed(name) in (posixpath.basename(one.name), *kept)):
             kept[name] = text
     for speaker, file, values in said:
         for algorithm, value in dict(sorted(values)).items():
@@ -55,12 +55,12 @@ def check(
     return reasons, kept
 
 
-@functools.lru_cache(maxsize=2 * companions.MOST_COMPANIONS)
+@functools.lru_cache(maxsize=2 * sidecar_files.MOST_SIDECARS)
 def _read(link: Link, item: Item) -> bytes:
     """A small file at the source, which may be about many backups; empty if it is a link or cannot be read."""
     with contextlib.suppress(OSError):
         if stat.S_ISREG(item.attributes.mode):
-            return link.retry(lambda: link.session.read(item.source, companions.LARGEST_SUMS))
+            return link.retry(lambda: link.session.read(item.source, sidecar_files.LARGEST_SUMS))
     return b""
 
 
@@ -77,4 +77,4 @@ def keep(backup: Path, files: t.Mapping[str, bytes]) -> None:
     for name, content in files.items():
         for directory in (backup.parent, backup, backup / BESIDE):
             make_directory(str(directory))
-        write_atomically(str(backup / BESIDE / name), content)
+        write_to_store(str(backup / BESIDE / name), content)

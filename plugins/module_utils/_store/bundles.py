@@ -18,7 +18,7 @@ import time
 import typing as t
 from dataclasses import asdict, dataclass
 
-from .._base.disk import make_directory, read_bytes, write_atomically
+from .._base.disk import make_directory, read_bytes, write_to_store
 from .._base.documents import Invalid, Problem, utc_text
 from .._base.errors import DsmError, Refused, Unreadable
 from . import bundle_rules, catalogue
@@ -102,8 +102,8 @@ def adopt(store: ClusterStore, bundle: Bundle, data: bytes) -> None:
     directory = os.path.join(store.path, bundle.part, bundle.id)
     make_directory(os.path.dirname(directory))
     make_directory(directory)
-    write_atomically(os.path.join(directory, FILE), data)
-    write_atomically(os.path.join(directory, "part.json"), _DOCUMENT.dump(asdict(bundle)))
+    write_to_store(os.path.join(directory, FILE), data)
+    write_to_store(os.path.join(directory, "part.json"), _DOCUMENT.dump(asdict(bundle)))
 
 
 def put(

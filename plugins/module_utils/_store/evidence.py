@@ -18,7 +18,7 @@ import re
 import time
 import typing as t
 
-from .._base.disk import make_directory, read_bytes, write_atomically
+from .._base.disk import make_directory, read_bytes, write_to_store
 from .._base.documents import Invalid, canonical, digest, load, utc_text
 from .._base.errors import Refused, Unreadable
 from .._base.runner import Runner
@@ -45,8 +45,8 @@ def draft(
     reports: t.Sequence[str],
     checksums: t.Mapping[str, str] | None = None,
 ) -> tuple[dict[str, t.Any], dict[str, t.Any]]:
-    """The next statement (empty if nothing is new), and the state of the log: ``events``, ``head``, ``signed``, and
-    ``lost`` signatures.
+    """Return the next statement (empty if nothing is new), and the state of the log: ``events``, ``head``, the number
+    of ``signed`` events, and ``lost`` signatures.
 
     :param began: the last event when the run began; empty if there was none, None if that is unknown
     :param reports: paths of files to be signed as well
@@ -61,20 +61,31 @@ def draft(
             "LOG_EXCHANGED",
             "Nothing was signed. Find out who changed the store during the run. The file of the log has the time.",
         )
-    known, previous = _kept(store)
+    earlier, previous = _kept(store)
     sums = dict(checksums or {})
     for path in reports:
         content = _report(path)
         sums[report_name(content, path)] = hashlib.sha256(content).hexdigest()
+
     head = {"events": count, "head": hashes[-1]}
+    lost = [name for name, statement in earlier.items() if not _fits(statement, hashes)]
+    log_state = {**head, "signed": _count_signed(earlier.values(), hashes), "lost": lost}
+    head_is_signed = bool(earlier) and earlier[max(earlier)].get("head") == hashes[-1]
+    if head_is_signed and not sums:
+        return {}, log_state
     written = _ranges(number for number in range(start + 1, count + 1) if number not in by_timers)
-    said = dict(head, format=1, cluster=store.identity.cluster_id, written=written, reports=sums, previous=previous)
-    if known and not sums and known[max(known)].get("head") == hashes[-1]:
-        said = {}
-    lost = [name for name, one in known.items() if not _fits(one, hashes)]
-    ranges = (span for one in known.values() if _fits(one, hashes) for span in one.get("written") or ())
-    signed = {number for first, last in ranges for number in range(first, last + 1)}
-    return said, {**head, "signed": len(signed), "lost": lost}
+    cluster = store.identity.cluster_id
+    return dict(head, format=1, cluster=cluster, written=written, reports=sums, previous=previous), log_state
+
+
+def _count_signed(statements: t.Iterable[t.Mapping[str, t.Any]], hashes: t.Sequence[str]) -> int:
+    """Return how many events are covered by the statements that fit this event log."""
+    signed: set[int] = set()
+    for statement in statements:
+        if _fits(statement, hashes):
+            for first, last in statement.get("written") or ():
+                signed.update(range(first, last + 1))
+    return len(signed)
 
 
 def report_name(content: bytes, path: str) -> str:
@@ -126,7 +137,7 @@ def keep(store: ClusterStore, said: t.Mapping[str, t.Any], signature: str, write
     new = not os.path.exists(path)
     if new and write:
         make_directory(os.path.dirname(path))
-        write_atomically(path, canonical({"statement": said, "signature": signature}) + b"\n")
+        write_to_store(path, canonical({"statement": said, "signature": signature}) + b"\n")
     return path, new
 
 

@@ -17,7 +17,7 @@ import os
 import time
 from typing import Any, Container, Mapping, NamedTuple, Sequence
 
-from .._base.disk import aside_of, write_atomically
+from .._base.disk import aside_of, write_to_store
 from .._base.documents import Invalid, Problem, digest, utc_text
 from .._base.errors import Unreadable
 from .catalogue import Generation, StoreIdentity
@@ -80,7 +80,7 @@ def repair(store: ClusterStore, run_id: str, write: bool) -> tuple[Repair, str |
             raise Unreadable(f"The event log {log.path} was not repaired.", reasons[0].code, reasons=reasons) from None
         if write:
             _keep(log, aside, data)
-            write_atomically(log.path, b"".join(event.line() for event in found.events))
+            write_to_store(log.path, b"".join(event.line() for event in found.events))
     return found, aside
 
 
@@ -90,7 +90,7 @@ def _keep(log: LedgerFile, aside: str, data: bytes) -> None:
         with contextlib.suppress(OSError):
             os.link(log.path, aside)
             return
-    write_atomically(aside, data)
+    write_to_store(aside, data)
 
 
 def rebuilt(data: bytes, evidence: Evidence, *, aside: str, time: str, run_id: str) -> Repair:

@@ -17,8 +17,8 @@ from dataclasses import dataclass, field
 from typing import Any, Iterable, Mapping
 
 from .._base.documents import Problem
-from .companions import is_companion
 from .formats import COUNT, HASH, SCHEMA, TIME, Document, Rule, one_of, require
+from .sidecar_files import is_sidecar
 
 BACKUP_ID = re.compile(r"^(\d{8})-(\d{8}T\d{6}Z)\Z", re.ASCII)
 CLUSTER_ID = re.compile(r"^[0-9a-f]{16}\Z", re.ASCII)
@@ -112,7 +112,7 @@ class Manifest:
     def __post_init__(self) -> None:
         self.bytes = sum(one.size for one in self.files)
         self.digest = tree_digest(self.files)
-        core = [one for one in self.files if not is_companion(one.path.rpartition("/")[2], one.size)]
+        core = [one for one in self.files if not is_sidecar(one.path.rpartition("/")[2], one.size)]
         #: Old releases published checksum files and signatures as backups of their own.
         self.is_backup = bool(core)
         #: The same for backups with equal content, regardless of names and of checksum files, which may arrive later.

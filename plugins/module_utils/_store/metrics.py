@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 import time
 
-from .._base.disk import read_bytes, write_atomically
+from .._base.disk import read_bytes, write_to_store
 from .._base.documents import Invalid, canonical, load, utc_seconds
 from .._base.errors import DsmError, Refused
 from . import freshness, leftovers
@@ -81,12 +81,12 @@ def write(store: ClusterStore, path: str, needed: Needed) -> None:
     if oldest := min((one.record.get("verified_at") or "" for one in entries if one.content), default=""):
         found["least_recent_read_timestamp_seconds"] = utc_seconds(oldest)
     leftovers.sweep_beside(path)
-    write_atomically(path, gauges(PREFIX, _HELP, {store.identity.cluster_id: found}).encode("ascii"), mode=0o644)
+    write_to_store(path, gauges(PREFIX, _HELP, {store.identity.cluster_id: found}).encode("ascii"), mode=0o644)
 
 
 def remember_policy(store: ClusterStore, policy: Policy) -> None:
     if policy != _last_policy(store):
-        write_atomically(os.path.join(store.path, "retention.json"), canonical({"schema": 1, **policy._asdict()}))
+        write_to_store(os.path.join(store.path, "retention.json"), canonical({"schema": 1, **policy._asdict()}))
 
 
 def _last_policy(store: ClusterStore) -> Policy | None:

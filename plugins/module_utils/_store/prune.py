@@ -37,42 +37,79 @@ _FULL = "Enlarge the disk, remove pins, release golden backups that are not the 
 
 
 def decide(store: ClusterStore, entries: t.Iterable[Entry], policy: Policy, needed: Needed, free: Room) -> Plan:
-    """Compute the plan for a store. Foreign directories and unfinished transfers are no part of it."""
-    state, incoming = store.ledger.state(), store.incoming()
-    ours = {one.id: one for one in entries if BACKUP_ID.match(one.id) and one.state != "removing"}
-    parts = bundles.states(store) if policy.require else {}
-    incomplete = {cluster for cluster, found in parts.items() if bundles.missing(found, policy.require)}
-    groups = equals(one for one in ours.values() if one.id not in incoming)
-    items = [item for group in groups for item in _items(store, group, state, incomplete)]
-    # Equal backups get the best rank among them. A failed copy has lost that content, so it keeps its own place.
-    ranks = {one.content: one.rank for one in sorted(ours.values(), key=lambda one: one.rank) if one.usable}
-    places = {one.id: (ranks[one.content], group[0].first[0]) for group in groups for one in group if one.usable}
-    items.sort(key=lambda one: places.get(one.id) or (ours[one.id].rank, int(one.id[:8])))
-    trusted = [ours[one.id] for one in items if not one.suspect]
-    holds = {**_written_last(trusted), **_proved(trusted, state), **needed(trusted, state, policy.rotated_at)}
-    items = [one._replace(needed=holds[one.id]) if one.id in holds else one for one in items]
+    """Return the plan of retention for a store. Foreign directories and unfinished transfers are no part of it."""
+    state = store.ledger.state()
+    incoming = store.incoming()
+    ours = {entry.id: entry for entry in entries if BACKUP_ID.match(entry.id) and entry.state != "removing"}
+    incomplete = _clusters_that_lack_parts(store, policy.require)
+    groups = equals(entry for entry in ours.values() if entry.id not in incoming)
+
+    items: list[Item] = []
+    for group in groups:
+        items += _items(store, group, state, incomplete)
+    positions = _positions(ours.values(), groups)
+    items.sort(key=lambda item: positions[item.id])
+
+    trusted = [ours[item.id] for item in items if not item.suspect]
+    # If several of these name the same backup, the last reason counts.
+    reasons_to_keep = {
+        **_written_last(trusted),
+        **_proved(trusted, state),
+        **needed(trusted, state, policy.rotated_at),
+    }
+    items = [item._replace(needed=reasons_to_keep.get(item.id, item.needed)) for item in items]
     return retention.plan(items, policy, time.time(), free)
 
 
+def _clusters_that_lack_parts(store: ClusterStore, required: t.Sequence[str]) -> set[str]:
+    """Return the fingerprints of the clusters whose backups lack one of the required parts."""
+    if not required:
+        return set()
+    return {cluster for cluster, parts in bundles.states(store).items() if bundles.missing(parts, required)}
+
+
+def _positions(entries: t.Iterable[Entry], groups: t.Iterable[list[Entry]]) -> dict[str, tuple[int, int]]:
+    """Return the key that sorts each backup of the groups from old to new: the rank of its cluster, and its number.
+
+    Equal backups share the best rank among them, and the number of their first publication. A failed copy has lost
+    that content, so it keeps its own position.
+    """
+    by_rank = sorted(entries, key=lambda entry: entry.rank)
+    best_rank = {entry.content: entry.rank for entry in by_rank if entry.usable}
+    positions = {}
+    for group in groups:
+        first_number = group[0].first[0]
+        for entry in group:
+            if entry.usable:
+                positions[entry.id] = (best_rank[entry.content], first_number)
+            else:
+                positions[entry.id] = (entry.rank, _number(entry))
+    return positions
+
+
+def _number(entry: Entry) -> int:
+    """Return the number with which the id of a backup begins."""
+    return int(entry.id[:8])
+
+
 def _written_last(oldest_first: t.Sequence[Entry]) -> dict[str, t.Sequence[Problem]]:
-    """The reason to keep the backup with the latest file, if old ones were delivered again after it.
+    """Return the reason to keep the backup with the latest file, if old ones were delivered again after it.
 
     A time after its own arrival comes from a wrong clock, and does not count.
     """
-    written = {
-        one.id: min(max(file.mtime for file in one.manifest.files), utc_seconds(one.manifest.published_at))
-        for one in oldest_first
-        if one.manifest and one.verdict == "ok" and one.rank == oldest_first[-1].rank
-    }
-    if not written:
+    written_at = {}
+    for entry in oldest_first:
+        is_of_newest_cluster = entry.rank == oldest_first[-1].rank
+        if entry.manifest and entry.verdict == "ok" and is_of_newest_cluster:
+            latest_file = max(file.mtime for file in entry.manifest.files)
+            written_at[entry.id] = min(latest_file, utc_seconds(entry.manifest.published_at))
+    if not written_at:
         return {}
-    latest, newest = max(written, key=written.__getitem__), list(written)[-1]
-    is_overtaken = written[latest] > written[newest] + 86400
-    return (
-        {latest: [Problem("WRITTEN_LAST", "later deliveries have files that are older by days")]}
-        if is_overtaken
-        else {}
-    )
+    written_last = max(written_at, key=written_at.__getitem__)
+    arrived_last = list(written_at)[-1]
+    if written_at[written_last] > written_at[arrived_last] + 86400:
+        return {written_last: [Problem("WRITTEN_LAST", "later deliveries have files that are older by days")]}
+    return {}
 
 
 def _proved(oldest_first: t.Sequence[Entry], state: Folded) -> dict[str, t.Sequence[Problem]]:
@@ -84,26 +121,40 @@ def _proved(oldest_first: t.Sequence[Entry], state: Folded) -> dict[str, t.Seque
 
 
 def _items(store: ClusterStore, equal: list[Entry], state: Folded, incomplete: t.Container[str]) -> t.Iterator[Item]:
-    """Of equal backups one verified copy counts, a pinned one if possible. It inherits the pins of failed copies."""
-    pins = {one.id: _pins(one, state) for one in equal}
-    best = min(equal, key=lambda one: (one.verdict != "ok", bool(one.suspect), not pins[one.id]))
+    """Yield the retention items of backups with identical content, the one that counts last.
+
+    Only one verified copy counts for retention, preferably a pinned one. If a pinned copy is damaged, that good copy
+    gets its pin as well, so that the pinned content is not deleted.
+    """
+    pins = {entry.id: _pins(entry, state) for entry in equal}
+    best = min(equal, key=lambda entry: (entry.verdict != "ok", bool(entry.suspect), not pins[entry.id]))
     counted = best.id if best.verdict == "ok" else ""
-    if counted:
-        pins[counted] += [pin for one in equal if not one.usable for pin in pins[one.id]]
-    for one in sorted(equal, key=lambda one: (one.usable, one is best, -int(one.id[:8]))):
-        holds, manifest = pins[one.id] + one.having(*FOREIGN, "WRECK"), one.manifest
+    for entry in equal:
+        if counted and not entry.usable:
+            pins[counted] += pins[entry.id]
+
+    first_copy = equal[0]
+    for entry in sorted(equal, key=lambda entry: (entry.usable, entry is best, -_number(entry))):
+        holds = pins[entry.id] + entry.having(*FOREIGN, "WRECK")
+        manifest = entry.manifest
         if manifest is None:
-            size, touched = _measure(store.path_of(one.id))
-            at = utc_seconds(one.record["recorded_at"]) if one.record else touched
-            yield Item(one.id, "failed", size, (at, at), holds)
+            size, touched = _measure(store.path_of(entry.id))
+            published = utc_seconds(entry.record["recorded_at"]) if entry.record else touched
+            yield Item(entry.id, "failed", size, (published, published), holds)
             continue
-        at = utc_seconds(equal[0].first[1] if one.usable else manifest.published_at)
-        skew = (equal[0].manifest or manifest).source["clock_skew"] or 0
-        size, complete = Room(manifest.bytes, len(manifest.files)), manifest.fingerprint not in incomplete
-        content, copy_of = (one.content, "" if one is best else counted) if one.usable else ("", "")
-        holds += one.having("UNREADABLE")
+        published = utc_seconds(first_copy.first[1] if entry.usable else manifest.published_at)
+        skew = (first_copy.manifest or manifest).source["clock_skew"] or 0
+        is_duplicate = entry.usable and entry is not best
         yield Item(
-            one.id, one.verdict, size, (at, at + skew), holds, content, copy_of, complete, suspect=bool(one.suspect)
+            id=entry.id,
+            verdict=entry.verdict,
+            size=Room(manifest.bytes, len(manifest.files)),
+            times=(published, published + skew),
+            holds=holds + entry.having("UNREADABLE"),
+            content=entry.content if entry.usable else "",
+            copy_of=counted if is_duplicate else "",
+            complete=manifest.fingerprint not in incomplete,
+            suspect=bool(entry.suspect),
         )
 
 

@@ -12,7 +12,7 @@ not decided here: the planner says that, and it arrives as :attr:`Item.needed`.
 from __future__ import annotations
 
 import math
-from typing import Iterable, Iterator, NamedTuple, Sequence
+from typing import Container, Iterable, Iterator, Mapping, NamedTuple, Sequence
 
 from .._base.documents import Problem, utc_text
 from .space import Room, total
@@ -79,39 +79,91 @@ class Plan(NamedTuple):
 
 
 def plan(items: Sequence[Item], policy: Policy, now: float, free: Room) -> Plan:
-    """Decide about items that are sorted oldest first. Of equal backups, the one that counts comes last."""
+    """Return which items are deleted and which stay, with the reasons.
+
+    Expired items go first. If the next backup would still not fit, spare ones go as well: those that have not expired,
+    but that nothing protects.
+
+    :param items: oldest first; of equal backups, the one that counts comes last
+    """
     newest_first = items[::-1]
-    floor, (ages, frozen) = _floor(newest_first, policy.keep), _ages(newest_first, policy, now)
-    reasons, going, spare, newer = {}, {}, [], 0
+    floor = _floor(newest_first, policy.keep)
+    ages, frozen = _ages(newest_first, policy, now)
+
+    reasons: dict[str, list[Problem]] = {}
+    going: dict[str, Item] = {}
+    spare: list[Item] = []
+    newer_verified = 0
     for item in newest_first:
-        kept = [*item.holds, *floor.get(item.id, ())]
-        kept += [one for one in item.needed if not kept or one.code != "NEWEST"]
-        expired = [] if kept else list(_expired(item, policy, newer, ages.get(item.id, -math.inf), frozen))
-        reasons[item.id] = kept or expired or _staying(item, policy, newer, frozen)
-        if expired:
+        age = ages.get(item.id, -math.inf)
+        if protections := _protections(item, floor.get(item.id, ())):
+            reasons[item.id] = protections
+        elif expired := list(_expired(item, policy, newer_verified, age, frozen)):
+            reasons[item.id] = expired
             going[item.id] = item
-        elif not kept:
+        else:
+            reasons[item.id] = _staying(item, policy, newer_verified, frozen)
             spare.append(item)
-        newer += item.counts
-    wanted = _less(Room((policy.need or 0) - free.bytes, policy.need_files - free.files), going.values())
-    # While suspect backups arrive, the next one is probably suspect, too. No good one gives way to it.
-    suspects_arrive = bool(items) and items[-1].suspect
-    for_room = [one for one in spare if not suspects_arrive or one.suspect or one.verdict == "failed"]
-    missing = _less(wanted, for_room)
-    # If deleting all spare backups would not be enough, none is deleted in vain.
-    for item in () if any(missing) else _for_room(for_room[::-1], wanted):
-        going[item.id] = item
-        reasons[item.id] = [Problem("SPACE", f"the next backup needs {wanted} more than retention frees")]
-    passing = [*spare, *(one for one in items if one.id in floor and not one.holds)]
-    waiting = [ages[one.id] for one in passing if not frozen and one.id not in going]
-    expiry = now + max(0.0, policy.max_age - max(waiting)) if policy.max_age and waiting else None
-    ordered = sorted((one for one in items if one.id in going), key=lambda one: one.verdict != "failed")
-    return Plan(items, {one.id: one for one in ordered}, reasons, ages, frozen, missing, expiry)
+        if item.counts:
+            newer_verified += 1
+
+    lacking_now = Room((policy.need or 0) - free.bytes, policy.need_files - free.files)
+    lacking_after_expiry = _still_needed(lacking_now, going.values())
+    expendable = _expendable(spare, suspects_arrive=bool(items) and items[-1].suspect)
+    missing = _still_needed(lacking_after_expiry, expendable)
+    # If deleting all of them would not be enough, none is deleted in vain.
+    if not any(missing):
+        for item in _for_room(expendable[::-1], lacking_after_expiry):
+            going[item.id] = item
+            message = f"the next backup needs {lacking_after_expiry} more than retention frees"
+            reasons[item.id] = [Problem("SPACE", message)]
+
+    # Newer backups will push these out of the floor, so they can expire as the spare ones can.
+    in_floor_for_now = [item for item in items if item.id in floor and not item.holds]
+    will_expire = [item for item in (*spare, *in_floor_for_now) if item.id not in going]
+    next_expiry = None if frozen else _next_expiry(will_expire, ages, policy, now)
+    return Plan(items, _in_order_of_deletion(items, going), reasons, ages, frozen, missing, next_expiry)
+
+
+def _protections(item: Item, floor_reasons: Sequence[Problem]) -> list[Problem]:
+    """Return why an item must stay, whatever its age. NEWEST of the planner is left out if retention has a reason."""
+    own_reasons = [*item.holds, *floor_reasons]
+    if not own_reasons:
+        return list(item.needed)
+    return own_reasons + [reason for reason in item.needed if reason.code != "NEWEST"]
+
+
+def _expendable(spare: list[Item], suspects_arrive: bool) -> list[Item]:
+    """Return the spare items that may be deleted to make room for the next backup.
+
+    While suspect backups arrive, the next one is probably suspect, too. No good backup is deleted for it.
+    """
+    if suspects_arrive:
+        return [item for item in spare if item.suspect or item.verdict == "failed"]
+    return spare
+
+
+def _next_expiry(items: Sequence[Item], ages: Mapping[str, float], policy: Policy, now: float) -> float | None:
+    """Return when the oldest of the items reaches ``max_age``; None if there is no such limit, or no item."""
+    if not policy.max_age or not items:
+        return None
+    highest_age = max(ages[item.id] for item in items)
+    return now + max(0.0, policy.max_age - highest_age)
+
+
+def _in_order_of_deletion(oldest_first: Sequence[Item], going: Container[str]) -> dict[str, Item]:
+    """Return the items that go, by their ids: the failed ones, then the others, each oldest first."""
+    deleted = [item for item in oldest_first if item.id in going]
+    deleted.sort(key=lambda item: item.verdict != "failed")
+    return {item.id: item for item in deleted}
 
 
 def _floor(newest_first: Sequence[Item], keep: int) -> dict[str, list[Problem]]:
-    """The newest backups of four classes never expire: a missing part can be created again, an unverified copy may be
-    the best one, and a faulty verification must not empty the store."""
+    """Return the items that never expire, with the reason: the ``keep`` newest of each of four classes.
+
+    Besides verified copies, these are incomplete ones (a missing part can be created again), unverified ones (they may
+    be the best), and failed ones (a faulty verification must not empty the store).
+    """
     own = [one for one in newest_first if not one.copy_of and not one.suspect]
     found: dict[str, list[Problem]] = {}
     if newest_first and newest_first[0].suspect:
@@ -194,7 +246,7 @@ def _for_room(spare: Sequence[Item], wanted: Room) -> list[Item]:
     return chosen
 
 
-def _less(wanted: Room, items: Iterable[Item]) -> Room:
+def _still_needed(wanted: Room, items: Iterable[Item]) -> Room:
     """The space that is still needed after ``items`` are deleted."""
     freed = total(one.size for one in items)
     return Room(max(0, wanted.bytes - freed.bytes), max(0, wanted.files - freed.files))

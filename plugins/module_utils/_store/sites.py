@@ -11,7 +11,7 @@ import socket
 import time
 from typing import Any, Iterable, NamedTuple, Sequence
 
-from .._base.disk import read_bytes, write_atomically
+from .._base.disk import read_bytes, write_to_store
 from .._base.documents import Invalid, Problem, digest, load, utc_seconds, utc_text, with_checksum
 from .._base.errors import DsmError
 from .backup_status import Entry, published
@@ -61,7 +61,7 @@ def site(name: str, looked_at: str, copies: Sequence[Copy], missing: Sequence[Co
 
 def remember(store: ClusterStore, found: Site) -> None:
     """Store the status of the other site."""
-    write_atomically(os.path.join(store.path, "other.json"), with_checksum({"schema": 1, **found._asdict()}))
+    write_to_store(os.path.join(store.path, "other.json"), with_checksum({"schema": 1, **found._asdict()}))
 
 
 def other_site(store: ClusterStore) -> Site | None:

@@ -19,7 +19,7 @@ import stat
 import time
 import typing as t
 
-from .._base.disk import make_directory, read_bytes, remove_tree, sync_tree, write_atomically
+from .._base.disk import make_directory, read_bytes, remove_tree, sync_tree, write_to_store
 from .._base.documents import SHA256, Invalid, Problem, utc_text
 from .._base.errors import DsmError, Refused, Unreadable
 from .._base.files import sync_directory
@@ -149,7 +149,7 @@ class ClusterStore:
 
     def save_identity(self) -> None:
         make_directory(self.path)
-        write_atomically(os.path.join(self.path, "store.json"), catalogue.dump_identity(self.identity))
+        write_to_store(os.path.join(self.path, "store.json"), catalogue.dump_identity(self.identity))
 
     def unmake(self) -> bool:
         """Delete ``store.json`` if the cluster has no other files. Returns whether it did. Requires the lock."""
@@ -312,7 +312,7 @@ class ClusterStore:
         os.rename(os.path.join(source, "data"), self.data_path(name))
         sync_directory(self.path_of(name))
         sync_directory(source)
-        write_atomically(self.path_of(name, MANIFEST), document)
+        write_to_store(self.path_of(name, MANIFEST), document)
         remove_tree(self.path_of(name, BAD))
         remove_tree(source)
 
@@ -345,7 +345,7 @@ class ClusterStore:
                 after = entry.notes.said(state, saying)
                 if write and after is not entry.notes:
                     document = pins.dump(after, self.identity.cluster_id, backup_id)
-                    write_atomically(self.path_of(backup_id, "notes.json"), document)
+                    write_to_store(self.path_of(backup_id, "notes.json"), document)
         return entry.notes, after
 
     # -- locks ------------------------------------------------------------------------------------------------------

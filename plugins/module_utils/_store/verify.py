@@ -149,36 +149,64 @@ class Verification:
 
     def run(self) -> None:
         """Check the store as a whole, read the chosen backups, and record each verdict."""
-        request, log = self.request, self.store.ledger
-        entries = [one for one in self.store.entries() if one.state != "removing" and not one.having("CHECKSUM_FILE")]
+        entries = [entry for entry in self.store.entries() if entry.state != "removing"]
+        entries = [entry for entry in entries if not entry.having("CHECKSUM_FILE")]
+        self._check_newest(entries)
+        self._check_event_log(entries)
+        self._read_chosen(entries)
+        self._check_unread(entries)
+
+    def _check_newest(self, entries: t.Sequence[Entry]) -> None:
+        """Add the reasons why the newest backup is missing, too old, incomplete or suspect."""
         suspect = suspect_since_last_good(entries)
         for code, message in self._problems(entries):
-            if code != "NO_BACKUP" or not suspect:
+            has_only_suspects = code == "NO_BACKUP" and suspect
+            if not has_only_suspects:
                 self._doubt(code, message)
-        if suspect and not request.ids:
+        if suspect and not self.request.ids:
             self._doubt_suspects(suspect)
-        broken = [Reason("LEDGER_BROKEN", one.message, log.remedy, hard=False) for one in log.chain().problems]
-        untrusted = broken or self.store.lost_history(entries)
-        self.reasons += untrusted
-        self.write &= not broken
-        if not (request.ids or request.newest or untrusted):
+
+    def _check_event_log(self, entries: t.Sequence[Entry]) -> None:
+        """Add the reasons why the event log is damaged, or differs from the store. A damaged one is not written to."""
+        log = self.store.ledger
+        damage = [Reason("LEDGER_BROKEN", problem.message, log.remedy, hard=False) for problem in log.chain().problems]
+        if damage:
+            self.reasons += damage
+            self.write = False
+            return
+        lost_history = self.store.lost_history(entries)
+        self.reasons += lost_history
+        is_about_all_backups = not self.request.ids and not self.request.newest
+        if is_about_all_backups and not lost_history:
             self._compare_with_log(entries)
-        names = request.ids or [one.id for one in entries if one.state != "incomplete"]
-        if request.newest:
-            names = [one.id for one in reversed(entries) if one.manifest]
-        listed, due = {one.id for one in entries}, self._due([one for one in entries if one.manifest])
-        for name in names:
-            if name not in listed or not self._verify(name, name in due):
-                if request.ids:
-                    self.verdicts.append(Verdict(name, [Problem("NOT_PUBLISHED", f"there is no backup {name!r}")]))
-                else:
-                    self.notes.append(f"{name} was pruned before it could be read.")
-            elif request.newest:
-                break
-        if names and not self.verdicts:
+
+    def _chosen(self, entries: t.Sequence[Entry]) -> t.Sequence[str]:
+        """Return the ids of the backups to verify. For ``newest`` these are all candidates, the best one first."""
+        if self.request.newest:
+            return [entry.id for entry in reversed(entries) if entry.manifest]
+        return self.request.ids or [entry.id for entry in entries if entry.state != "incomplete"]
+
+    def _read_chosen(self, entries: t.Sequence[Entry]) -> None:
+        """Verify the chosen backups. One that is gone only fails if it was asked for by its id."""
+        chosen = self._chosen(entries)
+        listed = {entry.id for entry in entries}
+        due = self._due([entry for entry in entries if entry.manifest])
+        for name in chosen:
+            has_verdict = name in listed and self._verify(name, name in due)
+            if has_verdict:
+                if self.request.newest:
+                    break
+            elif self.request.ids:
+                self.verdicts.append(Verdict(name, [Problem("NOT_PUBLISHED", f"there is no backup {name!r}")]))
+            else:
+                self.notes.append(f"{name} was pruned before it could be read.")
+        if chosen and not self.verdicts:
             self._doubt("NO_BACKUP", "all backups to read were pruned in the meantime")
-        unread = {one.id for one in self.verdicts if one.partial and not one.reasons}
-        if failed := [one.id for one in entries if one.id in unread and not one.usable]:
+
+    def _check_unread(self, entries: t.Sequence[Entry]) -> None:
+        """Add a reason if a backup that failed earlier was not due, so that only its sizes were compared."""
+        unread = {verdict.id for verdict in self.verdicts if verdict.partial and not verdict.reasons}
+        if failed := [entry.id for entry in entries if entry.id in unread and not entry.usable]:
             self._doubt("STILL_FAILED", f"{_some(failed)} failed an earlier verification, and was not read in this run")
 
     def _doubt(self, code: str, message: str, remedy: str = "") -> None:
@@ -225,19 +253,21 @@ class Verification:
             self._doubt("UNRECORDED", f"the event log has no record of {_some(unknown)}")
 
     def _due(self, entries: t.Sequence[Entry]) -> set[str]:
-        """The backups of this slice: a fixed share, or the share that was read longest ago and all unverified ones."""
+        """Return the ids in this slice: a fixed share, or the share that was read longest ago and all unverified ones.
+
+        In the second case, it also advances :attr:`turn`.
+        """
         turns = self.request.turns
         if self.turn:
-            return {one.id for one in entries if int(digest(one.id), 16) % turns + 1 == self.turn}
-        reads = [one for one in self.store.ledger.chain().events if one.kind == "verified"]
-        turn = next((one.data.get("slice") for one in reversed(reads) if one.data.get("turns") == turns), 0)
-        self.turn = turn % turns + 1 if isinstance(turn, int) else 1
-        last, new = (
-            {one.subject: one.sequence for one in reads},
-            {one.id for one in entries if one.verdict == "unverified"},
-        )
-        queue = sorted((one.id for one in entries if one.id not in new), key=lambda name: last.get(name, 0))
-        return new.union(queue[: math.ceil(len(entries) / turns)])
+            return {entry.id for entry in entries if int(digest(entry.id), 16) % turns + 1 == self.turn}
+        reads = [event for event in self.store.ledger.chain().events if event.kind == "verified"]
+        last_turn = next((event.data.get("slice") for event in reversed(reads) if event.data.get("turns") == turns), 0)
+        self.turn = last_turn % turns + 1 if isinstance(last_turn, int) else 1
+        last_read = {event.subject: event.sequence for event in reads}
+        unverified = {entry.id for entry in entries if entry.verdict == "unverified"}
+        queue = [entry.id for entry in entries if entry.id not in unverified]
+        queue.sort(key=lambda name: last_read.get(name, 0))
+        return unverified.union(queue[: math.ceil(len(entries) / turns)])
 
     def _verify(self, name: str, due: bool) -> bool:
         """Verify one backup. Returns false if it was pruned in the meantime."""

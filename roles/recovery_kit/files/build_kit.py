@@ -378,36 +378,27 @@ def packed(kit: Kit) -> bytes:
 
 
 def build(wish: Mapping[str, Any]) -> dict[str, Any]:
-    """Collect everything, and write the archive unless this is a check. Raises :class:`Refusal`."""
+    """Collect everything, write the archive unless this is a check, and return the result. Raises :class:`Refusal`."""
     site = json.loads(base64.b64decode(wish["site"]))
-    node, told = site["node"], list(site["told"])
-    pythons, machines = [str(one) for one in wish["pythons"]], wish["machines"] or [platform.machine()]
-    wrong = [one for one in pythons if not re.fullmatch(r"3\.(1[1-9]|[2-9]\d)", one)]
-    if wrong or not pythons:
-        remedy = "write versions in quotes, such as '3.11'; 3.11 is the oldest that the Ansible of the kit runs on"
-        raise Refusal("PYTHON_VERSION", f"dsm_recovery_kit_pythons has {', '.join(wrong) or 'no version'}", remedy)
+    notes = list(site["notes"])
+    pythons = python_versions(wish["pythons"])
+    machines = wish["machines"] or [platform.machine()]
     kit = Kit(password_of(wish["password_file"]))
+
     places: dict[str, str] = {}
     sources = inventory(kit, wish["sources"], places, wish["playbooks"])
     opened = own_variables(kit, site, places)
-    if kit.plain:
-        listed = "; ".join(f"{origin}: {', '.join(names)}" for origin, names in sorted(kit.plain.items()))
-        raise Refusal(
-            "PLAIN_SECRETS",
-            f"these files have secrets in plain text, which must not get into a kit: {listed}",
-            "set dsm_recovery_kit_password_file to a file with a password, with which the kit encrypts them, or "
-            "encrypt them yourself with ansible-vault",
-        )
-    kit.files["known_hosts"], unknown = known_hosts(site["hosts"])
-    if unknown:
-        told.append(f"no SSH host key is known of {', '.join(unknown)}; run this again when they respond")
+    refuse_plain_secrets(kit)
+    kit.files["known_hosts"], without_host_key = known_hosts(site["hosts"])
+    if without_host_key:
+        notes.append(f"no SSH host key is known of {', '.join(without_host_key)}; run this again when they respond")
     if kit.vaults and not wish["holders"]:
-        told.append("the kit does not say who knows the vault password; set dsm_recovery_kit_holders")
-    collection(kit, Path(wish["collection"]), node)
+        notes.append("the kit does not say who knows the vault password; set dsm_recovery_kit_holders")
+    collection(kit, Path(wish["collection"]), site["node"])
     facts = {
         "name": site["name"],
-        "node": node,
-        "hosts": [{key: host[key] for key in ("name", "address", "user", "used_as")} for host in site["hosts"]],
+        "node": site["node"],
+        "hosts": [listed_host(host) for host in site["hosts"]],
         "login": site["login"],
         "inventories": [*sources, "site"],
         "opened": opened,
@@ -416,15 +407,10 @@ def build(wish: Mapping[str, Any]) -> dict[str, Any]:
         "pythons": pythons,
         "machines": machines,
     }
-    kit.files["START-HERE.html"] = kit_pages.first_page(facts).encode()
-    facts["help"] = [list(pair) for pair in kit_pages.commands(node)]
-    facts["fits"] = kit_pages.fits(facts)
-    kit.files["kit.json"] = json.dumps(facts, indent=1, sort_keys=True, ensure_ascii=False).encode() + b"\n"
-    for file in sorted((HERE / "kit").iterdir()):
-        kit.files[file.name] = file.read_bytes()
-    kit.programs.add("recover.sh")
+    add_instructions(kit, facts)
     if wish["check"]:
-        return {"lines": [f"a kit with {len(kit.files)} files and the wheels would be built", *told], "reasons": []}
+        return {"lines": [f"a kit with {len(kit.files)} files and the wheels would be built", *notes], "reasons": []}
+
     for wheel in sorted(wheels(wish["requirements"], pythons, machines, wish["wheelhouse"]).glob("*.whl")):
         kit.files[f"wheels/{wheel.name}"] = wheel.read_bytes()
     data = packed(kit)
@@ -435,8 +421,46 @@ def build(wish: Mapping[str, Any]) -> dict[str, Any]:
     archive.write_bytes(data)
     archive.chmod(0o600)
     lines = [f"{name} ({len(data) >> 20} MiB) is in", *(f"  {place}" for place in wish["places"])]
-    lines += [f"to use it: tar xf {name} && {TOP}/recover.sh", *told]
+    lines += [f"to use it: tar xf {name} && {TOP}/recover.sh", *notes]
     return {"archive": str(archive), "name": name, "sha256": digest, "lines": lines, "reasons": []}
+
+
+def python_versions(given: Sequence[Any]) -> list[str]:
+    """Return the versions of Python that the kit is for. Raises :class:`Refusal` for none, or for one before 3.11."""
+    versions = [str(version) for version in given]
+    wrong = [version for version in versions if not re.fullmatch(r"3\.(1[1-9]|[2-9]\d)", version)]
+    if wrong or not versions:
+        remedy = "write versions in quotes, such as '3.11'; 3.11 is the oldest that the Ansible of the kit runs on"
+        raise Refusal("PYTHON_VERSION", f"dsm_recovery_kit_pythons has {', '.join(wrong) or 'no version'}", remedy)
+    return versions
+
+
+def refuse_plain_secrets(kit: Kit) -> None:
+    """Raise :class:`Refusal` if a file of the kit has a secret that is not encrypted."""
+    if kit.plain:
+        listed = "; ".join(f"{origin}: {', '.join(names)}" for origin, names in sorted(kit.plain.items()))
+        raise Refusal(
+            "PLAIN_SECRETS",
+            f"these files have secrets in plain text, which must not get into a kit: {listed}",
+            "set dsm_recovery_kit_password_file to a file with a password, with which the kit encrypts them, or "
+            "encrypt them yourself with ansible-vault",
+        )
+
+
+def listed_host(host: Mapping[str, Any]) -> dict[str, Any]:
+    """Return what ``kit.json`` and the first page say about a host. Its variables, which may be secret, stay out."""
+    return {key: host[key] for key in ("name", "address", "user", "used_as")}
+
+
+def add_instructions(kit: Kit, facts: Mapping[str, Any]) -> None:
+    """Add the first page, ``kit.json``, and the programs that run the kit."""
+    kit.files["START-HERE.html"] = kit_pages.first_page(facts).encode()
+    described = {**facts, "help": [list(pair) for pair in kit_pages.commands(facts["node"])]}
+    described["fits"] = kit_pages.fits(described)
+    kit.files["kit.json"] = json.dumps(described, indent=1, sort_keys=True, ensure_ascii=False).encode() + b"\n"
+    for file in sorted((HERE / "kit").iterdir()):
+        kit.files[file.name] = file.read_bytes()
+    kit.programs.add("recover.sh")
 
 
 def password_of(path: str) -> bytes:

@@ -78,7 +78,7 @@ def test_the_disk_is_told_in_time_what_comes_next_and_no_more(tmp_path: Path, mo
 
 
 def write(path: Path) -> None:
-    disk.write_atomically(str(path), b"new")
+    disk.write_to_store(str(path), b"new")
 
 
 def make(path: Path) -> None:

@@ -328,7 +328,7 @@ def test_the_files_of_a_site_are_found_and_its_templates_stay(tmp_path: Path) ->
     assert site["written"] == {str(program): str(program), "keys/login": str(key)}
     variables = site["hosts"][0]["variables"]
     assert variables == {name: known[name] for name in ("ansible_ssh_private_key_file", "dsm_isolate_argv")}
-    assert site["told"] == [] and site["node"] == "dr1"
+    assert site["notes"] == [] and site["node"] == "dr1"
 
 
 @pytest.mark.parametrize("where", ["dsm_control_host", "dsm_isolate_host"])
@@ -344,8 +344,8 @@ def test_names_become_addresses_because_a_recovery_may_have_no_dns(monkeypatch: 
     dr1, store = found(hostvars, dr_node=["dr1"], store=["store"])["hosts"]
     assert (dr1["address"], dr1["variables"]) == ("192.0.2.1", {"ansible_host": "192.0.2.1"})
     assert (store["address"], store["variables"]) == (None, {})
-    told = found(hostvars, dr_node=["dr1"], store=["store"])["told"]
-    assert "no address is known of store" in told[0] and "no SSH key for any host" in told[1]
+    notes = found(hostvars, dr_node=["dr1"], store=["store"])["notes"]
+    assert "no address is known of store" in notes[0] and "no SSH key for any host" in notes[1]
 
 
 def test_the_commands_name_a_dr_node_that_is_not_production_now() -> None:

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.companions import (
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.sidecar_files import (
     EXCLUDE,
     LARGEST_SIGNATURE,
     LARGEST_SUMS,
@@ -18,7 +18,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.compani
     beside,
     claims,
     excluded,
-    is_companion,
+    is_sidecar,
     named_after,
     read_sums,
 )
@@ -41,7 +41,7 @@ def test_what_programs_and_systems_leave_is_no_backup(name: str) -> None:
 
 @pytest.mark.parametrize("name", BACKUPS.split())
 def test_everything_else_may_be_one(name: str) -> None:
-    assert excluded(name, EXCLUDE) == "" and not is_companion(name, 0)
+    assert excluded(name, EXCLUDE) == "" and not is_sidecar(name, 0)
 
 
 @pytest.mark.parametrize(
@@ -68,14 +68,14 @@ def test_everything_else_may_be_one(name: str) -> None:
     ],
 )
 def test_checksum_files_and_signatures_are_known_by_their_names(name: str, after: str) -> None:
-    assert is_companion(name, 100) and named_after(name) == after
+    assert is_sidecar(name, 100) and named_after(name) == after
     largest = LARGEST_SIGNATURE if name.endswith(("asc", "sig")) else LARGEST_SUMS
-    assert is_companion(name, largest) and not is_companion(name, largest + 1), "it would be a backup of that name"
+    assert is_sidecar(name, largest) and not is_sidecar(name, largest + 1), "it would be a backup of that name"
 
 
 def test_an_empty_file_may_say_that_others_are_complete() -> None:
     for name in (f"{NAME}.done", "_SUCCESS", "20261122.ok"):
-        assert is_companion(name, 0) and not is_companion(name, 1)
+        assert is_sidecar(name, 0) and not is_sidecar(name, 1)
 
 
 def test_each_delivery_has_its_own_and_the_lists() -> None:

@@ -11,7 +11,7 @@ from typing import Any, Callable
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import companions
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import sidecar_files
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
     Result,
     Site,
@@ -31,9 +31,9 @@ def nights(site: Site, count: int = 4) -> list[Path]:
 def sums(path: Path, tool: str = "sha256sum") -> Path:
     """Write a checksum file beside a backup."""
     said = subprocess.check_output([tool, path.name], cwd=path.parent)
-    companion = path.with_name(f"{path.name}.{tool.removesuffix('sum')}")
-    companion.write_bytes(said)
-    return companion
+    sidecar = path.with_name(f"{path.name}.{tool.removesuffix('sum')}")
+    sidecar.write_bytes(said)
+    return sidecar
 
 
 def told(result: Result, code: str) -> list[str]:
@@ -76,11 +76,11 @@ def test_nightly_archives_with_checksums_are_all_that_counts(site: Site, source:
 def test_a_checksum_file_that_contradicts_its_backup_refuses_that_one(site: Site, source: dict[str, Any]) -> None:
     good, bad = nights(site, 2)
     sums(good)
-    companion = sums(bad)
-    companion.write_text(companion.read_text().replace(companion.read_text()[:4], "0000", 1))
+    sidecar = sums(bad)
+    sidecar.write_text(sidecar.read_text().replace(sidecar.read_text()[:4], "0000", 1))
     result = site.ship(sources=[source])
     (message,) = told(result, "SOURCE_HASH")
-    assert str(companion) in message and str(bad) in message and result.reasons[0]["remedy"]
+    assert str(sidecar) in message and str(bad) in message and result.reasons[0]["remedy"]
     assert site.names() == [good.name] and not site.incoming
     sums(bad)
     assert site.ship(sources=[source], run_id="run-2").changed and site.names() == [good.name, bad.name]
@@ -92,15 +92,15 @@ def test_a_checksum_file_may_come_later(site: Site, source: dict[str, Any], when
     (archive,) = nights(site, 1)
     (site.source / f"{archive.name}.sha256").write_bytes(b"")
     assert site.ship(sources=[source]).changed
-    companion = sums(archive)
+    sidecar = sums(archive)
     if when == "wrong":
-        companion.write_text(f"{'0' * 64}  {archive.name}\n")
+        sidecar.write_text(f"{'0' * 64}  {archive.name}\n")
     result = site.ship(sources=[source], run_id="run-2")
     assert [one["already"] for one in (result.value.get("details") or result.value)["backups"]] == [True]
     assert site.names() == [archive.name]
     kept = [path.read_text() for path in site.cluster.glob("backups/*/beside/*")]
     if when == "right":
-        assert not result.failed and kept == [companion.read_text()]
+        assert not result.failed and kept == [sidecar.read_text()]
         return
     assert len(told(result, "SOURCE_HASH")) == 1 and kept == []
     assert not site.ship(sources=[source], run_id="run-3", accept=["SOURCE_HASH"]).failed
@@ -183,8 +183,8 @@ def older(site: Site, monkeypatch: pytest.MonkeyPatch) -> Callable[[], None]:
 
     def ship() -> None:
         with monkeypatch.context() as patch:
-            patch.setattr(companions, "is_companion", lambda _name, _size: False)
-            patch.setattr(companions, "beside", lambda _lying, _names: {})
+            patch.setattr(sidecar_files, "is_sidecar", lambda _name, _size: False)
+            patch.setattr(sidecar_files, "beside", lambda _lying, _names: {})
             site.run(exclude=[], accept=["SUSPECT", "TOO_SMALL"])
         for backup_id, manifest in site.published().items():
             data = {"verdict": "ok", "digest": manifest.digest, "bytes": manifest.bytes, "codes": []}

@@ -47,7 +47,7 @@ EXCLUDE = (*SYSTEM, *UNFINISHED, "*.lock", "*.pid", "tmp", "temp", "README*")
 #: Maximum sizes (bytes) of a checksum file and a signature.
 LARGEST_SUMS, LARGEST_SIGNATURE = 1 << 20, 16 << 10
 #: Maximum for one delivery, so that a delivery host cannot keep the store busy forever.
-MOST_COMPANIONS = 16
+MOST_SIDECARS = 16
 #: A file that is this many times smaller than the largest one beside it is not a delivery.
 IMPLAUSIBLE = 100
 #: A file of this size (bytes) may be the backup of a small cluster, however large the others are.
@@ -94,7 +94,7 @@ def is_sums(name: str, size: int) -> bool:
     return size <= LARGEST_SUMS and _SUMS.search(name) is not None
 
 
-def is_companion(name: str, size: int) -> bool:
+def is_sidecar(name: str, size: int) -> bool:
     """Whether a file is a checksum file, a signature, or an empty marker that other files are complete."""
     if size > LARGEST_SIGNATURE:
         return is_sums(name, size)
@@ -114,14 +114,14 @@ def signed(name: str) -> str:
     return "" if bare == name else bare
 
 
-def beside(companions: Iterable[str], deliveries: Collection[str]) -> dict[str, list[str]]:
+def beside(sidecars: Iterable[str], deliveries: Collection[str]) -> dict[str, list[str]]:
     """For each delivery, the checksum files and signatures in its directory that may belong to it, best matches first.
 
     Names are not enough: ``backup.md5`` may be for ``backup.tar.gz``, and ``all.sha256`` for any file.
     """
     found: dict[str, list[str]] = {name: [] for name in deliveries}
     lists = []
-    for name in companions:
+    for name in sidecars:
         subject, sums = named_after(name), _SUMS.search(name) is not None
         if subject in found:
             found[subject].insert(0, name)
@@ -131,7 +131,7 @@ def beside(companions: Iterable[str], deliveries: Collection[str]) -> dict[str, 
             for one in found:
                 if one.startswith(f"{subject}."):
                     found[one].append(name)
-    return {name: [*own, *lists][:MOST_COMPANIONS] for name, own in found.items()}
+    return {name: [*own, *lists][:MOST_SIDECARS] for name, own in found.items()}
 
 
 def read_sums(data: bytes) -> list[Sum]:
