@@ -92,7 +92,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options
     chosen_store,
     store_spec,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.pins import Saying
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.pins import Annotation
 
 
 def argument_spec() -> dict[str, t.Any]:
@@ -129,8 +129,8 @@ def body(shell: Shell) -> Outcome:
         pinned = store.entry(params["id"]).notes.pin is not None
         told = {"cluster_id": store.identity.cluster_id, "pinned": pinned, "cleared": cleared}
         return Outcome(bool(cleared), before={"suspect": cleared}, after={"suspect": []}, **told)
-    saying = Saying(params["who"], utc_text(time.time()), params["why"], params["until"])
-    before, after = store.note(params["id"], params["state"], saying, not shell.check_mode)
+    annotation = Annotation(params["who"], utc_text(time.time()), params["why"], params["until"])
+    before, after = store.note(params["id"], params["state"], annotation, not shell.check_mode)
     return Outcome(
         after is not before,
         before=before.as_dict(),

@@ -46,7 +46,7 @@ def check(options: Options, logins: t.Mapping[str, Options], more: t.Iterable[st
         if login["host"] and not login["user"]:
             found.append(f"{name} has a host, but no user")
     if found:
-        reasons = [Reason("BAD_OPTION", f"{one}.", "See ansible-doc for the valid values.") for one in found]
+        reasons = [Reason("BAD_OPTION", f"{mistake}.", "See ansible-doc for the valid values.") for mistake in found]
         raise Refused("Invalid module options.", "BAD_OPTION", reasons=reasons)
 
 
@@ -55,7 +55,7 @@ def _shipping_mistakes(options: Options) -> t.Iterator[str]:
         yield "sources is empty, so it is unknown where backups are delivered to"
     for index, source in enumerate(options["sources"]):
         if source["bucket"]:
-            yield from (f"sources[{index}].bucket: {one}" for one in bucket_settings.mistakes(source["bucket"]))
+            yield from (f"sources[{index}].bucket: {mistake}" for mistake in bucket_settings.mistakes(source["bucket"]))
             if source["host"]:
                 yield f"sources[{index}] has both a host and a bucket"
     for option, table in (("sources", "hashes"), ("there_before", "backups")):
@@ -63,7 +63,7 @@ def _shipping_mistakes(options: Options) -> t.Iterator[str]:
             for path, value in (item[table] or {}).items():
                 if not SHA256.match(str(value)):
                     yield f"{option}[{index}].{table}: {value!r} of {path} is not a SHA-256 in lower-case hex"
-    times = {f"sealed_for[{index}].joined_at": one["joined_at"] for index, one in enumerate(options["sealed_for"])}
+    times = {f"sealed_for[{index}].joined_at": node["joined_at"] for index, node in enumerate(options["sealed_for"])}
     for name, value in {"snapshot_started": options["snapshot_started"], **times}.items():
         try:
             utc_seconds(value or "1970-01-01T00:00:00Z")
@@ -75,12 +75,12 @@ def _shipping_mistakes(options: Options) -> t.Iterator[str]:
 
 
 def path_mistake(path: str) -> str | None:
-    """Why a path cannot be used, as the end of a sentence about it."""
+    """Return why a path cannot be used, as the end of a sentence about it."""
     return path_problem(path.strip("/")) if path.startswith("/") else "is not absolute"
 
 
 def endpoint(login: Options, options: Options) -> Endpoint:
-    """The bucket or the host of a login, or this host if it names neither."""
+    """Return the bucket or the host of a login, or this host if it names neither."""
     if login.get("bucket"):
         return BucketEndpoint(login["bucket"], options)
     given = {**options, **login}
@@ -89,25 +89,31 @@ def endpoint(login: Options, options: Options) -> Endpoint:
 
 
 def sources(options: Options) -> list[Source]:
-    """The sources of a run that ships. Raises :class:`Refused` (BAD_OPTION, SOURCE_IS_STORE)."""
-    logins = {f"sources[{index}]": one for index, one in enumerate(options["sources"])}
+    """Return the sources of a run that ships. Raises :class:`Refused` (BAD_OPTION, SOURCE_IS_STORE)."""
+    logins = {f"sources[{index}]": source for index, source in enumerate(options["sources"])}
     check(options, logins, _shipping_mistakes(options))
-    found, exclude = [], (*options["exclude"], *options["extend_exclude"])
-    for one in options["sources"]:
-        is_local = not (one["host"] or one["bucket"])
-        path, hashes, skew = one["path"], one["hashes"] or {}, 0 if is_local else one["clock_skew"]
-        if one["bucket"]:
+    found = []
+    exclude = (*options["exclude"], *options["extend_exclude"])
+    for source in options["sources"]:
+        is_local = not (source["host"] or source["bucket"])
+        path = source["path"]
+        hashes = source["hashes"] or {}
+        skew = 0 if is_local else source["clock_skew"]
+        if source["bucket"]:
             path = f"/{path.lstrip('/')}"
         if is_local and not path_mistake(path):
             # Links above the first wildcard are the operator's. Delivered ones are refused later, one by one.
             top, below = split(path)
             real = os.path.realpath(top)
-            path, matches = os.path.join(real, *below), []
+            path = os.path.join(real, *below)
+            matches = []
             hashes = {os.path.join(real, os.path.relpath(name or top, top)): sha256 for name, sha256 in hashes.items()}
             with contextlib.suppress(Refused):
                 matches = [match.path for match in Glob(LocalSession(), path, exclude).matches if not match.left]
             refuse_overlap(options["store"], path, *matches)
-        found.append(Source(endpoint(one, options), path, one["layout"], hashes, skew, exclude, one["audit_log"]))
+        found.append(
+            Source(endpoint(source, options), path, source["layout"], hashes, skew, exclude, source["audit_log"])
+        )
     return found
 
 

@@ -41,14 +41,15 @@ class BucketEndpoint:
 
     def __init__(self, bucket: Bucket, options: t.Mapping[str, t.Any]) -> None:
         self.host = self.place = self.label = bucket_settings.place(bucket)
-        self._bucket, self._options = bucket, options
+        self._bucket = bucket
+        self._options = options
 
     def connect(self) -> BucketSession:
         timeouts = self._options["connect_timeout"], self._options["stall_timeout"]
         return BucketSession(Rclone(self._bucket, self._credentials(), *timeouts))
 
     def _credentials(self) -> Credentials:
-        """The credentials from the options of the module, else from the file on the store."""
+        """Return the credentials from the options of the module, else from the file on the store."""
         if bucket_settings.uses_instance_role(self._bucket):
             return {}
         name = self._bucket["name"]
@@ -122,7 +123,8 @@ class BucketSession:
                     raise OSError(errno.EFBIG, f"it has more than {MOST_OBJECTS} objects", top)
         directories: dict[str, dict[str, Attributes]] = {top: {}}
         for key, attributes in map(_entry, lines):
-            directory, (*parents, name) = top, key.split("/")
+            directory = top
+            (*parents, name) = key.split("/")
             for parent in parents:
                 directories[directory][parent] = _DIRECTORY
                 directory = posixpath.join(directory, parent)
@@ -150,7 +152,7 @@ class BucketSession:
 
 
 def _entry(text: bytes) -> tuple[str, Attributes]:
-    """The relative path and the attributes of an object, as ``rclone lsjson`` prints it."""
+    """Return the relative path and the attributes of an object, as ``rclone lsjson`` prints it."""
     try:
         entry = json.loads(text)
         if entry["IsDir"]:

@@ -26,7 +26,7 @@ _AZURE = re.compile(r"https://([a-z0-9]+)\.blob\.core\.windows\.net/?")
 
 
 def place(bucket: Bucket) -> str:
-    """What identifies a bucket in manifests and messages, such as ``s3://dsm-backups``."""
+    """Return what identifies a bucket in manifests and messages, such as ``s3://dsm-backups``."""
     endpoint = str(bucket.get("endpoint") or "")
     server = urlsplit(endpoint).netloc if _ENDPOINT.fullmatch(endpoint) else ""
     return f"{bucket.get('type')}://{'/'.join(filter(None, (server, str(bucket.get('name') or ''))))}"
@@ -43,7 +43,8 @@ def mistakes(bucket: Bucket) -> t.Iterator[str]:
             near = difflib.get_close_matches(str(key), _KEYS, 1, 0.7)
             hint = f"use {near[0]}" if near else "credentials belong in dsm_bucket_credentials"
             yield f"it has no key {key} ({hint})"
-    kind, endpoint = bucket.get("type"), str(bucket.get("endpoint") or "")
+    kind = bucket.get("type")
+    endpoint = str(bucket.get("endpoint") or "")
     if kind not in NEEDED:
         yield "type is neither s3 nor azure"
     if not _NAME.fullmatch(str(bucket.get("name") or "")):
@@ -75,7 +76,8 @@ def environment(bucket: Bucket, credentials: Credentials) -> dict[str, str]:
 
 
 def _s3(bucket: Bucket, credentials: Credentials) -> dict[str, str]:
-    endpoint, by_role = bucket.get("endpoint") or "", uses_instance_role(bucket)
+    endpoint = bucket.get("endpoint") or ""
+    by_role = uses_instance_role(bucket)
     keys = () if by_role else (*NEEDED["s3"], "session_token")
     return {
         "type": "s3",

@@ -34,51 +34,80 @@ def shown(name: str) -> str:
     return name.encode("utf-8", "backslashreplace").decode("utf-8")
 
 
+def _lowest_age(delivery: Delivery) -> float:
+    """Return the seconds since a delivery was last written, with a margin for the clock of its host."""
+    skew = delivery.source.clock_skew
+    correction = -SURELY_OLD if skew is None else skew - 2
+    return time.time() - delivery.newest + correction
+
+
+def _merged(deliveries: list[Delivery]) -> list[Delivery]:
+    """Return each delivery once, with the hashes of all sources that list it. It is refused if they contradict."""
+    by_key: dict[str, Delivery] = {}
+    for delivery in deliveries:
+        first = by_key.setdefault(delivery.key, delivery)
+        for path, sha256 in delivery.hashes.items():
+            if first.hashes.setdefault(path, sha256) != sha256:
+                first.refuse("SOURCE_HASH", f"Two sources give different hashes for {path}")
+    return list(by_key.values())
+
+
 class Arrivals:
     """The deliveries of one run."""
 
     def __init__(self, run: Intake, sources: list[Source], history: History) -> None:
-        self.run, self.options, self.sources, self.history = run, run.options, sources, history
+        self.run = run
+        self.options = run.options
+        self.sources = sources
+        self.history = history
         self.deadline = time.monotonic() + self.options["patience"]
         #: all deliveries of each source that could be listed
         self.listed: dict[Source, list[Delivery]] = {}
         #: the delivery of the backup that was started for this run
         self.requested: Delivery | None = None
-        log, mine = run.store.ledger.chain().events, self.options["cluster"]["fingerprint"]
-        known = EventLog(run.store.ledger.state().as_dict()), [one.data for one in log if one.kind == "shipped"]
+        log = run.store.ledger.chain().events
+        mine = self.options["cluster"]["fingerprint"]
+        known = EventLog(run.store.ledger.state().as_dict()), [event.data for event in log if event.kind == "shipped"]
         accept = self.options["accept"]
-        self.places = {one: owners.Place(*known, mine, (one.endpoint.host, one.path), accept) for one in sources}
-        restores = (one for one in log if one.kind == "restored" and one.data.get("fingerprint") == mine)
-        self.created = next((one.data.get(ORIGIN, {}).get("time", one.time) for one in restores), "")
-        resets = [one for one in log if one.kind == "trial_reset" and one.data.get("called_off")]
+        self.places = {
+            source: owners.Place(*known, mine, (source.endpoint.host, source.path), accept) for source in sources
+        }
+        restores = (event for event in log if event.kind == "restored" and event.data.get("fingerprint") == mine)
+        self.created = next((event.data.get(ORIGIN, {}).get("time", event.time) for event in restores), "")
+        resets = [event for event in log if event.kind == "trial_reset" and event.data.get("called_off")]
         #: when each recovery was called off
         self.called_off = {
-            str(one.data.get("fingerprint")): one.data.get(ORIGIN, {}).get("time", one.time) for one in resets
+            str(event.data.get("fingerprint")): event.data.get(ORIGIN, {}).get("time", event.time) for event in resets
         }
         #: bytes of the largest backup, by host and directory
         self.largest: collections.Counter[tuple[str, str]] = collections.Counter()
-        for one in history.manifests:
-            self._largest(one.source["host"], one.source["path"], one.bytes)
+        for manifest in history.manifests:
+            self._largest(manifest.source["host"], manifest.source["path"], manifest.bytes)
 
     def collect(self) -> list[Delivery]:
-        """The deliveries to ship and those that are stored already, oldest first."""
+        """Return the deliveries to ship and those that are stored already, oldest first."""
         self._await_backup()
         if not any(self.listed.values()) and not self.run.reasons:
-            left = [path for source in self.sources for path in source.excluded]
-            names = f" ({len(left)} skipped by exclude, the first is {left[0]})" if left else ""
-            what = f"No backup was found at {', '.join(source.label for source in self.sources)}{names}."
-            self.run.reasons.add("SOURCE_EMPTY", what, "Check the path, and whether the backup job of DSM has run.")
-        merged: dict[str, Delivery] = {}
-        for one in self._await_quiet([one for source in self.listed for one in self._selected(source)]):
-            first = merged.setdefault(one.key, one)
-            for path, sha256 in one.hashes.items():
-                if first.hashes.setdefault(path, sha256) != sha256:
-                    first.refuse("SOURCE_HASH", f"Two sources give different hashes for {path}")
-        good = [one for one in merged.values() if self.run.passes(one.reasons)]
-        good.sort(key=lambda one: (one.newest, one.name))
+            self._report_empty_sources()
+        selected: list[Delivery] = []
+        for source in self.listed:
+            selected += self._selected(source)
+        sound = [delivery for delivery in _merged(self._await_quiet(selected)) if self.run.passes(delivery.reasons)]
+        sound.sort(key=lambda delivery: (delivery.newest, delivery.name))
         if self.options["snapshot_started"]:
-            self._find_requested(good)
-        return [one for one in good if one.key in self.history.stored or one is self.requested or self._is_ours(one)]
+            self._find_requested(sound)
+        return [delivery for delivery in sound if self._is_known_as_ours(delivery) or self._is_ours(delivery)]
+
+    def _is_known_as_ours(self, delivery: Delivery) -> bool:
+        """Return whether a delivery is in the store already, or is the one that this run has requested."""
+        return delivery.key in self.history.stored or delivery is self.requested
+
+    def _report_empty_sources(self) -> None:
+        """Add the reason SOURCE_EMPTY, which names an excluded path if there is one."""
+        excluded = [path for source in self.sources for path in source.excluded]
+        hint = f" ({len(excluded)} skipped by exclude, the first is {excluded[0]})" if excluded else ""
+        message = f"No backup was found at {', '.join(source.label for source in self.sources)}{hint}."
+        self.run.reasons.add("SOURCE_EMPTY", message, "Check the path, and whether the backup job of DSM has run.")
 
     def _largest(self, host: str, name: str, size: int) -> int:
         directory = host, posixpath.dirname(name)
@@ -86,142 +115,181 @@ class Arrivals:
         return self.largest[directory]
 
     def _list(self, source: Source, *only: str) -> list[Delivery]:
-        """The deliveries at a source, each with all reasons against it."""
+        """Return the deliveries at a source, each with all reasons against it."""
         if why := path_mistake(source.path):
             remedy = "Use an absolute path such as /home/dsmbackup/backup/*; wildcards are * ? and [...]."
             raise Refused(f"The source path {source.path!r} cannot be used: it {why}.", "BAD_SOURCE", remedy)
         found = source.deliveries(*only)
-        self.history.look_up({one.name for one in found})
-        members, capacity = len(self.options["cluster"]["members"]), self.run.store.capacity()
-        for one in sorted(found, key=lambda one: -one.size):
+        self.history.look_up({delivery.name for delivery in found})
+        members = len(self.options["cluster"]["members"])
+        capacity = self.run.store.capacity()
+        for delivery in sorted(found, key=lambda delivery: -delivery.size):
             # Earlier releases counted checksum files for the key.
-            if one.identity(one.items) in self.history.complete:
-                one.key = one.identity(one.items)
-            largest = self._largest(source.endpoint.host, one.name, one.size)
-            if not any(reason.hard for reason in one.reasons):
-                one.refuse_small({one.name: one.size}, largest)
-            if source.layout == "per_node" and one.parts < members:
-                one.refuse("PARTS_MISSING", f"{one.name} has {one.parts} parts, the cluster has {members} members")
-            if (need := with_headroom(one.size, self.options["headroom"])) > capacity:
-                one.refuse("TOO_LARGE", f"{one.name} needs {need} bytes with headroom; an empty store has {capacity}")
-            if self.history.unfit.get(one.key) == OVER_LIMIT:
-                one.refuse(OVER_LIMIT, f"{one.name} unpacks to far more than a backup does, as an earlier run found")
-            if one.key in self.history.stored:
-                one.reasons.clear()
+            if delivery.identity(delivery.items) in self.history.complete:
+                delivery.key = delivery.identity(delivery.items)
+            largest = self._largest(source.endpoint.host, delivery.name, delivery.size)
+            if not any(reason.hard for reason in delivery.reasons):
+                delivery.refuse_small({delivery.name: delivery.size}, largest)
+            if source.layout == "per_node" and delivery.parts < members:
+                delivery.refuse(
+                    "PARTS_MISSING", f"{delivery.name} has {delivery.parts} parts, the cluster has {members} members"
+                )
+            if (need := with_headroom(delivery.size, self.options["headroom"])) > capacity:
+                delivery.refuse(
+                    "TOO_LARGE", f"{delivery.name} needs {need} bytes with headroom; an empty store has {capacity}"
+                )
+            if self.history.unfit.get(delivery.key) == OVER_LIMIT:
+                delivery.refuse(
+                    OVER_LIMIT, f"{delivery.name} unpacks to far more than a backup does, as an earlier run found"
+                )
+            if delivery.key in self.history.stored:
+                delivery.reasons.clear()
         return found
 
-    def _standing(self, one: Delivery) -> set[str]:
-        return {reason.code for reason in split(one.reasons, self.options["accept"])[0]}
+    def _standing(self, delivery: Delivery) -> set[str]:
+        return {reason.code for reason in split(delivery.reasons, self.options["accept"])[0]}
 
     def _selected(self, source: Source) -> list[Delivery]:
-        """All backups of a source, or the newest and each one that may be newer, by the option ``select``."""
+        """Return all backups of a source, or the newest and each one that may be newer, by the option ``select``."""
         found = self.listed[source]
         if self.options["select"] == "newest":
-            odd = [one for one in found if self._standing(one) & {*UNSEEN, "TOO_SMALL"}]
-            dated = [one for one in found if one not in odd]
+            odd = [delivery for delivery in found if self._standing(delivery) & {*UNSEEN, "TOO_SMALL"}]
+            dated = [delivery for delivery in found if delivery not in odd]
             # A backup with a time in the future would always be the newest, so it is ignored if there are others.
-            found = odd + ([one for one in dated if one.newest <= time.time() + MAX_SKEW] or dated)[-1:]
-        elif unused := sorted(set(source.hashes).difference(*(one.hashes for one in found))):
+            found = odd + ([delivery for delivery in dated if delivery.newest <= time.time() + MAX_SKEW] or dated)[-1:]
+        elif unused := sorted(set(source.hashes).difference(*(delivery.hashes for delivery in found))):
             self.run.notes.append(f"{len(unused)} hashes do not belong to any file at {source.label}: {unused[0]}.")
-        return self._without_archived([one for one in found if one.key not in self.history.gone])
+        return self._without_archived([delivery for delivery in found if delivery.key not in self.history.gone])
 
     def _without_archived(self, found: list[Delivery]) -> list[Delivery]:
-        """Leave archived deliveries in their bucket if it has a newer one. They would count as the newest."""
-        newest = max((one.newest for one in found if not one.is_archived), default=0)
-        left = {one for one in found if one.is_archived and one.newest < newest and one.key not in self.history.stored}
+        """Return the deliveries without archived ones that are older than another: they would count as the newest."""
+        newest = max((delivery.newest for delivery in found if not delivery.is_archived), default=0)
+        left = {
+            delivery
+            for delivery in found
+            if delivery.is_archived and delivery.newest < newest and delivery.key not in self.history.stored
+        }
         if left:
-            last = max(left, key=lambda one: one.newest)
+            last = max(left, key=lambda delivery: delivery.newest)
             self.run.notes.append(f"ARCHIVED: {len(left)} older deliveries stay archived, the last is {last.name}.")
-        return [one for one in found if one not in left]
+        return [delivery for delivery in found if delivery not in left]
 
     # -- waiting ----------------------------------------------------------------------------------------------------
     def _await_backup(self) -> None:
         """List the sources. If a backup was requested, do so until it has arrived with all its parts."""
         before: dict[Source, list[Delivery]] = {}
         while True:
-            waiting = self.options["snapshot_started"] and time.monotonic() <= self.deadline
+            may_wait = self.options["snapshot_started"] and time.monotonic() <= self.deadline
             for source in before or self.sources:
                 with self.run.attempt(f"{source.label}: "):
                     try:
                         self.listed[source] = self._list(source)
                     except DsmError as error:
-                        # A host that responded before may be restarting.
-                        if not (waiting and before and error.code in TRANSIENT):
+                        may_be_restarting = source in before and error.code in TRANSIENT
+                        if not (may_wait and may_be_restarting):
                             raise
                         self.listed[source] = before[source]
-            sound = (one for found in self.listed.values() for one in found if not self._standing(one))
-            if not waiting or not self.listed or any(self.is_later(one) and not self._doubt(one) for one in sound):
+            if not may_wait or not self.listed or self._requested_has_arrived():
                 return
-            before, self.listed = self.listed, {}
+            before = self.listed
+            self.listed = {}
             time.sleep(1.0)
+
+    def _requested_has_arrived(self) -> bool:
+        """Return whether a source has a sound delivery that is surely newer than the request."""
+        for deliveries in self.listed.values():
+            for delivery in deliveries:
+                if not self._standing(delivery) and self.is_later(delivery) and not self._doubt(delivery):
+                    return True
+        return False
 
     def _await_quiet(self, found: list[Delivery]) -> list[Delivery]:
         """Wait until the deliveries have not changed for ``quiet`` seconds. Returns them as they are then."""
-        quiet, complete = self.options["quiet"], {*self.history.stored, *self.options["complete"]}
+        quiet = self.options["quiet"]
+        complete = {*self.history.stored, *self.options["complete"]}
         # Even after a long wait for a backup, there must be time to see that it does not change.
         deadline = max(self.deadline, time.monotonic() + min(self.options["patience"], quiet + 1))
         done: list[Delivery] = []
         young: list[Delivery] = []
-        for one in found:
-            skew = one.source.clock_skew
-            age = time.time() - one.newest + (-SURELY_OLD if skew is None else skew - 2)
-            (done if one.key in complete or age >= quiet else young).append(one)
+        for delivery in found:
+            if delivery.key in complete or _lowest_age(delivery) >= quiet:
+                done.append(delivery)
+            else:
+                young.append(delivery)
         while young:
             time.sleep(min(1.0, max(quiet, 0.05)))
-            watched, young = young, []
-            for source in dict.fromkeys(one.source for one in watched):
+            watched = young
+            young = []
+            for source in dict.fromkeys(delivery.source for delivery in watched):
                 with self.run.attempt(f"{source.label}: "):
-                    before = {one.name: one for one in watched if one.source is source}
-                    for now in self._list(source, *before):
-                        one = before.pop(now.name)
-                        if source.clock_skew is None and now.newest > one.newest:
-                            # The time of a growing file shows the clock of its host.
-                            source.clock_skew = now.newest - round(time.time())
-                        if now.state == one.state and now.listed - one.listed >= quiet:
-                            done.append(now)
-                        else:
-                            young.append(one if now.state == one.state else now)
-                    for one in before.values():
-                        one.refuse("SOURCE_CHANGED", f"{one.name} vanished from {source.endpoint.label}")
-                        done.append(one)
+                    settled, unsettled = self._list_again(source, watched)
+                    done += settled
+                    young += unsettled
             if time.monotonic() > deadline:
                 break
-        for one in young:
-            one.reasons.clear()
-            one.refuse("GROWING", f"{one.source.endpoint.label}:{one.name} is still being written (quiet: {quiet:g} s)")
+        for delivery in young:
+            where = f"{delivery.source.endpoint.label}:{delivery.name}"
+            delivery.reasons.clear()
+            delivery.refuse("GROWING", f"{where} is still being written (quiet: {quiet:g} s)")
         return done + young
 
+    def _list_again(self, source: Source, watched: list[Delivery]) -> tuple[list[Delivery], list[Delivery]]:
+        """Return the watched deliveries of a source that are quiet or have vanished, and those to go on watching."""
+        unseen = {delivery.name: delivery for delivery in watched if delivery.source is source}
+        settled = []
+        unsettled = []
+        for now in self._list(source, *unseen):
+            before = unseen.pop(now.name)
+            if source.clock_skew is None and now.newest > before.newest:
+                # The time of a growing file shows the clock of its host.
+                source.clock_skew = now.newest - round(time.time())
+            if now.state != before.state:
+                unsettled.append(now)
+            elif now.listed - before.listed >= self.options["quiet"]:
+                settled.append(now)
+            else:
+                # The earlier listing shows since when it is unchanged.
+                unsettled.append(before)
+        for vanished in unseen.values():
+            vanished.refuse("SOURCE_CHANGED", f"{vanished.name} vanished from {source.endpoint.label}")
+            settled.append(vanished)
+        return settled, unsettled
+
     # -- the requested backup, and those of other clusters ------------------------------------------------------------
-    def is_later(self, one: Delivery) -> bool:
-        """Whether a delivery arrived after the request. Without a list from before, the times of its files decide."""
-        if not self.options["snapshot_started"] or self.places[one.source].is_foreign:
+    def is_later(self, delivery: Delivery) -> bool:
+        """Return whether a delivery arrived after the request.
+
+        Without a list from before, the times of its files decide.
+        """
+        if not self.options["snapshot_started"] or self.places[delivery.source].is_foreign:
             return False
         if self.options["there_before"] is None:
-            return one.oldest >= int(utc_seconds(self.options["snapshot_started"]))
-        return one.key not in self._before(one)
+            return delivery.oldest >= int(utc_seconds(self.options["snapshot_started"]))
+        return delivery.key not in self._before(delivery)
 
-    def _before(self, one: Delivery) -> set[str]:
-        """Keys of earlier deliveries with this name, or of directories above it that could not be listed."""
-        parts = shown(one.name).split("/")
+    def _before(self, delivery: Delivery) -> set[str]:
+        """Return the keys of earlier deliveries with this name, or of directories above it that could not be listed."""
+        parts = shown(delivery.name).split("/")
         names = {"/".join(parts[: count + 1]) for count in range(len(parts))}
-        looks = [look for look in self.options["there_before"] or () if look["place"] == one.source.endpoint.place]
+        looks = [look for look in self.options["there_before"] or () if look["place"] == delivery.source.endpoint.place]
         return {look["backups"][name] for look in looks for name in names if name in look["backups"]}
 
-    def _doubt(self, one: Delivery) -> str:
-        """Why a delivery may be older than the request, although it arrived later."""
-        looks, place = self.options["there_before"], (one.source.endpoint.place, one.source.path)
+    def _doubt(self, delivery: Delivery) -> str:
+        """Return why a delivery may be older than the request, although it arrived later."""
+        looks = self.options["there_before"]
+        place = (delivery.source.endpoint.place, delivery.source.path)
         if looks is not None and place not in [(look["place"], look["path"]) for look in looks]:
-            return f"{one.source.label} could not be listed before the backup was requested"
-        if self._before(one) - self.history.complete:
+            return f"{delivery.source.label} could not be listed before the backup was requested"
+        if self._before(delivery) - self.history.complete:
             return "a delivery of this name that was not transferred yet was there before the backup was requested"
         return ""
 
     def _find_requested(self, found: list[Delivery]) -> None:
         """Take the newest one that came after the request. Even a later backup did not start before that time."""
-        later = [one for one in found if self.is_later(one)]
-        new = [one for one in later if one.key not in self.history.stored]
-        sure = [one for one in later if not self._doubt(one)]
-        self.requested = next((one for one in reversed(new) if one in sure), None)
+        later = [delivery for delivery in found if self.is_later(delivery)]
+        new = [delivery for delivery in later if delivery.key not in self.history.stored]
+        sure = [delivery for delivery in later if not self._doubt(delivery)]
+        self.requested = next((delivery for delivery in reversed(new) if delivery in sure), None)
         if new and not sure:
             what = f"The start of the snapshot is not recorded for {new[-1].name}, because {self._doubt(new[-1])}."
             self.run.notes.append(f"{what} Transfer the existing backups, then create another one.")
@@ -233,23 +301,26 @@ class Arrivals:
                 "delivery host. For a large cluster, increase patience.",
             )
 
-    def _is_ours(self, one: Delivery) -> bool:
-        """Whether a new delivery counts as one of this cluster. Says so if another cluster delivers there, too."""
-        place = self.places[one.source]
+    def _is_ours(self, delivery: Delivery) -> bool:
+        """Return whether a new delivery counts as one of this cluster.
+
+        Says so if another cluster delivers there, too.
+        """
+        place = self.places[delivery.source]
         if self.options["identify_argv"]:
             return True
-        if why := place.why_not(one.oldest - (one.source.clock_skew or 0), self.created):
-            self.run.notes.append(f"SHARED_DIRECTORY: {one.name} is left at the source: {why}.")
+        if why := place.why_not(delivery.oldest - (delivery.source.clock_skew or 0), self.created):
+            self.run.notes.append(f"SHARED_DIRECTORY: {delivery.name} is left at the source: {why}.")
             return False
-        doubts = place.doubt(one.name)
+        doubts = place.doubt(delivery.name)
         if place.rival and not doubts:
             self.run.notes.append(
-                f"SHARED_DIRECTORY: {one.name} counts as a backup of this cluster by its time alone. Cluster "
+                f"SHARED_DIRECTORY: {delivery.name} counts as a backup of this cluster by its time alone. Cluster "
                 f"{place.rival[:16]} has delivered there, too, and must stay switched off. {owners.REMEDY}"
             )
-        if called_off := place.called_off(one.oldest - (one.source.clock_skew or 0), self.called_off):
+        if called_off := place.called_off(delivery.oldest - (delivery.source.clock_skew or 0), self.called_off):
             self.run.notes.append(
-                f"SHARED_DIRECTORY: {one.name} counts as a backup of this cluster, but it was written before the "
+                f"SHARED_DIRECTORY: {delivery.name} counts as a backup of this cluster, but it was written before the "
                 f"recovery {called_off[:16]} was called off, which has delivered there, too. Take a new backup: "
                 "run ship_backups with -e dsm_backup_now=true."
             )

@@ -50,7 +50,8 @@ class Glob:
 
     def __init__(self, session: Session, pattern: str, exclude: tuple[str, ...], within: str = "") -> None:
         self._within = within
-        self._session, self._exclude = session, exclude
+        self._session = session
+        self._exclude = exclude
         self._top, parts = split(pattern)
         self._seen: set[tuple[str, int]] = set()
         #: each excluded path with its pattern
@@ -117,7 +118,7 @@ class Glob:
         return [(name, self._session.lstat(above + name))]
 
     def _is_alias(self, match: Match) -> bool:
-        """Whether this is a link (``latest -> sdkms_backup_...``) to a path that matches itself."""
+        """Return whether this is a link (``latest -> sdkms_backup_...``) to a path that matches itself."""
         with contextlib.suppress(OSError):
             if stat.S_ISLNK(match.attributes.mode):
                 target = posixpath.relpath(self._session.realpath(match.path), self._session.realpath(self._top))

@@ -40,8 +40,10 @@ class History:
         #: deliveries whose content was refused, each with the code of the reason
         self.unfit = _texts(note.get("unfit"))
         self._noted = dict(self.unfit)
-        names, records = store.backup_names(), store.ledger.state().backups
-        older, repeated = names[:-_NEWEST] if lazy else [], set(self._repeated.values())
+        names = store.backup_names()
+        records = store.ledger.state().backups
+        older = names[:-_NEWEST] if lazy else []
+        repeated = set(self._repeated.values())
         self._unread = {
             name: records[name]
             for name in older
@@ -118,8 +120,10 @@ class History:
         self.complete = {*self.stored, *self.gone, *(manifest.source["key"] for manifest in self.manifests)}
 
     def same(self, content: str) -> Manifest | None:
-        """The backup with this content, if its last verification succeeded and none of its files is missing."""
-        return next((one.manifest for one in self._verified.get(content, ()) if not self._store.lacking(one)), None)
+        """Return the backup with this content, if its last verification succeeded and none of its files is missing."""
+        return next(
+            (entry.manifest for entry in self._verified.get(content, ()) if not self._store.lacking(entry)), None
+        )
 
     def add(self, manifest: Manifest) -> None:
         """Note a backup that this run has published."""

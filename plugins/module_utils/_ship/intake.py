@@ -35,7 +35,7 @@ class Unfit(Refused):
 
 
 def read_note(path: Path) -> dict[str, t.Any]:
-    """A document that only saves work; empty if it cannot be read."""
+    """Return adocument that only saves work; empty if it cannot be read."""
     try:
         return load(disk.read_bytes(str(path)), path.name)
     except (OSError, Invalid, DsmError):
@@ -46,15 +46,19 @@ class Intake:
     """One run of a module. Unless ``write`` is set (check mode), it only says what would happen."""
 
     def __init__(self, module: str, options: Options, store: ClusterStore, write: bool) -> None:
-        self.options, self.store, self.write = options, store, write
+        self.options = options
+        self.store = store
+        self.write = write
         self.meter = Meter(follow(module), options["rate_limit"])
         self.backups: list[dict[str, t.Any]] = []
         self.notes: list[str] = []
-        self.reasons, self.accepted = Reasons(), Reasons()
+        self.reasons = Reasons()
+        self.accepted = Reasons()
 
     def begin(self, copied: t.Callable[[str], Options] = lambda _hash: {}) -> None:
         """Finish what a killed run has left. ``copied`` adds to the record of a backup, by the event before it."""
-        chain, known = self.store.ledger.chain(), self.store.ledger.state().backups
+        chain = self.store.ledger.chain()
+        known = self.store.ledger.state().backups
         if chain.problems:
             what = f"The event log of this store is damaged after {len(chain.events)} events."
             remedy = f"{self.store.ledger.remedy} Backups are still transferred, but not recorded until then."
@@ -63,9 +67,11 @@ class Intake:
             with self.attempt():
                 self.store.take_back()
             leftovers.sweep(self.store)
-        for one in [self.store.entry(name).manifest for name in self.store.backup_names() if name not in known]:
-            if one is not None:
-                self.record(("shipped", one.id, {**events.shipped_data(one), **copied(one.ledger["hash"])}))
+        for manifest in [self.store.entry(name).manifest for name in self.store.backup_names() if name not in known]:
+            if manifest is not None:
+                self.record(
+                    ("shipped", manifest.id, {**events.shipped_data(manifest), **copied(manifest.ledger["hash"])})
+                )
 
     def passes(self, reasons: t.Sequence[Reason]) -> bool:
         """Report reasons. Returns whether all of them are soft and accepted."""
@@ -81,8 +87,10 @@ class Intake:
             yield
         except (DsmError, OSError) as caught:
             error = self._disk_failure(caught) if isinstance(caught, OSError) else caught
-            for one in reasons_of(error):
-                self.reasons.append(replace(one, message=about + one.message, remedy=one.remedy or error.remedy))
+            for reason in reasons_of(error):
+                self.reasons.append(
+                    replace(reason, message=about + reason.message, remedy=reason.remedy or error.remedy)
+                )
 
     def _disk_failure(self, error: OSError) -> Refused:
         path = str(error.filename or self.store.path)
@@ -101,26 +109,33 @@ class Intake:
             self.store.ledger.append_all(self.options["run_id"], records)
 
     def room_for(self, wanted: t.Sequence[tuple[str, str, str, Room]], spare: int, skip: bool) -> int:
-        """How many backups (key, name, host, size; newest first) fit if ``spare`` more bytes count as free.
+        """Return how many backups (key, name, host, size; newest first) fit if ``spare`` more bytes count as free.
 
-        If none does, the event log tells pruning what the newest needs. With ``skip``, it notes the older ones that
-        give way to newer ones: they are never shipped later, because the backup that comes last counts as the newest.
+        If none does, the event log records for pruning what the newest needs. With ``skip``, it records the older ones
+        that are left out for newer ones: they are never shipped later, because the last backup counts as the newest.
         """
-        (free, inodes), headroom = self.store.free(), self.options["headroom"]
-        count = fitting([size for *_names, size in wanted], free + spare, inodes, headroom)
-        left, log = wanted[count:], self.store.ledger.chain().events
-        if left:
-            why = (
-                f"{sum(size.bytes for *_names, size in wanted)} bytes and {headroom:.0%} headroom are needed, "
-                f"{free + spare} bytes and {inodes} inodes are free; {count} fit, {len(left)} backups are "
-                + ("older and are skipped permanently" if skip and count else "waiting")
-            )
-            self.reasons += reasons_of(disk.store_full(self.store.path, OSError(why)))
-        for key, name, host, size in left[:1] if not count else left if skip else ():
+        free, inodes = self.store.free()
+        headroom = self.options["headroom"]
+        sizes = [size for *_names, size in wanted]
+        count = fitting(sizes, free + spare, inodes, headroom)
+        left_out = wanted[count:]
+        log = self.store.ledger.chain().events
+        if not left_out:
+            return count
+        fate = "older and are skipped permanently" if skip and count else "waiting"
+        why = (
+            f"{sum(size.bytes for size in sizes)} bytes and {headroom:.0%} headroom are needed, "
+            f"{free + spare} bytes and {inodes} inodes are free; {count} fit, {len(left_out)} backups are {fate}"
+        )
+        self.reasons += reasons_of(disk.store_full(self.store.path, OSError(why)))
+        if count and not skip:
+            return count
+        newer = [key for key, *_rest in wanted[:count]]
+        for key, name, host, size in left_out if count else left_out[:1]:
             need = Room(with_headroom(size.bytes, headroom), size.files)
-            data = {"name": name, "host": host, **need._asdict(), "newer": [one[0] for one in wanted[:count]]}
-            known = events.repeated(log, "", "no_room", key, data) if count else ledger.wanted_room(log) == need
-            if not known:
+            data = {"name": name, "host": host, **need._asdict(), "newer": newer}
+            is_recorded = events.repeated(log, "", "no_room", key, data) if count else ledger.wanted_room(log) == need
+            if not is_recorded:
                 with self.attempt():
                     self.record(("no_room", key, data))
         return count
@@ -148,12 +163,16 @@ class Intake:
             raise
 
     def finish(self, what: str, code: str, **returns: t.Any) -> dict[str, t.Any]:
-        """The return values of the module. If anything was refused, they are the details of a :class:`Refused`."""
+        """Return the return values of the module.
+
+        If anything was refused, they are the details of a :class:`Refused`.
+        """
         returns.update(self.meter.returns(), cluster_id=self.store.identity.cluster_id, backups=self.backups)
         returns.update(accepted=[reason.as_dict() for reason in self.accepted], notes=self.notes)
         reasons = list(dict.fromkeys(self.reasons))
         if reasons:
-            codes, done = {reason.code for reason in reasons}, sum(item["published"] for item in self.backups)
+            codes = {reason.code for reason in reasons}
+            done = sum(item["published"] for item in self.backups)
             what = f"{what} is not complete ({len(reasons)} refused, {done} published)."
             raise Refused(what, codes.pop() if len(codes) == 1 else code, reasons=reasons, **returns)
         return returns

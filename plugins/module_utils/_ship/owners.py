@@ -28,24 +28,38 @@ class Place:
     def __init__(
         self, log: EventLog, shipped: t.Sequence[Record], mine: str, at: tuple[str, str], accept: t.Container[str]
     ) -> None:
-        self._log, self._mine = log, mine
-        here = [one for one in shipped if is_from(one.get("source"), *at)]
-        self._users = [str(one.get("fingerprint")) for one in here]
+        self._log = log
+        self._mine = mine
+        from_here = [record for record in shipped if is_from(record.get("source"), *at)]
+        #: the cluster of each backup that came from here, oldest first
+        self._users = [str(record.get("fingerprint")) for record in from_here]
         self.is_used = mine in self._users
-        self._others = [one for one in dict.fromkeys(self._users) if one != mine and log.generation(one)]
-        running = [] if "SHARED_DIRECTORY" in accept else [one for one in self._others if not self._has_ended(one)]
+        #: the other generations that have delivered here
+        self._others = [user for user in dict.fromkeys(self._users) if user != mine and log.generation(user)]
         #: another cluster that has delivered here, and may still do so
-        self.rival = running[-1] if running else ""
-        own = (one for one in shipped if one.get("fingerprint") == mine)
-        elsewhere = list(itertools.takewhile(lambda one: not is_from(one.get("source"), *at), own))
-        turns = [one for one, before, user in zip(here[1:], self._users, self._users[1:]) if user == mine != before]
+        self.rival = "" if "SHARED_DIRECTORY" in accept else self._last_running()
+
+        own = [record for record in shipped if record.get("fingerprint") == mine]
+        earlier_elsewhere = list(itertools.takewhile(lambda record: not is_from(record.get("source"), *at), own))
+        marks = [*earlier_elsewhere, *self._takeovers(from_here)]
         #: when this cluster took the place over: the time of its backup after another's, else of its last one elsewhere
-        self._since = next((one.get("oldest_mtime", 0) for one in reversed([*elsewhere, *turns])), 0)
+        self._since = marks[-1].get("oldest_mtime", 0) if marks else 0
         #: whether the place is the rival's alone
-        self.is_foreign = bool(self.rival and elsewhere) and not self.is_used
+        self.is_foreign = bool(self.rival and earlier_elsewhere) and not self.is_used
+
+    def _last_running(self) -> str:
+        """Return the last of the other clusters here that is not known to have ended; "" if there is none."""
+        running = [cluster for cluster in self._others if not self._has_ended(cluster)]
+        return running[-1] if running else ""
+
+    def _takeovers(self, from_here: t.Sequence[Record]) -> list[Record]:
+        """Return the backups of this cluster that followed one of another cluster at this place."""
+        successions = zip(from_here[1:], self._users, self._users[1:])
+        return [record for record, previous, user in successions if user == self._mine and previous != self._mine]
 
     def _has_ended(self, cluster: str) -> bool:
-        """Whether it is a cancelled recovery in our place, or was production and most of its nodes are in ours."""
+        """Return whether it is a cancelled recovery in our place, or was production and most of its nodes are in
+        ours."""
         if self._log.is_called_off(cluster):
             return self.is_used
         present = {name for node in self._log.members() for name in names_of(node)}
@@ -53,7 +67,10 @@ class Place:
         return self._log.is_retired(cluster) and 2 * sum(moved) > len(moved)
 
     def why_not(self, written: float, created: str) -> str:
-        """Why a backup that this run did not request is another cluster's. ``created``: when this one was restored."""
+        """Return why a backup that this run did not request is another cluster's.
+
+        ``created``: when this one was restored.
+        """
         if self.is_foreign:
             return f"only cluster {self.rival[:16]} delivers there"
         if self._others and written < max(utc_seconds(created) if created else 0, self._since):
@@ -63,11 +80,18 @@ class Place:
         return ""
 
     def called_off(self, written: float, times: t.Mapping[str, str]) -> str:
-        """A recovery that has delivered here, and was not called off yet at a time. ``times``: when each one was."""
-        return next((one for one in self._others if one in times and written <= utc_seconds(times[one])), "")
+        """Return arecovery that has delivered here, and was not called off yet at a time.
+
+        ``times``: when each one was.
+        """
+        return next(
+            (cluster for cluster in self._others if cluster in times and written <= utc_seconds(times[cluster])), ""
+        )
 
     def doubt(self, name: str) -> list[Reason]:
-        """A reason if the rival is known to run: it is an open recovery, or has delivered here after this cluster."""
+        """Return areason if the rival is known to run: it is an open recovery, or has delivered here after this
+        cluster.
+        """
         returned = self.is_used and self._users[-1] == self.rival
         if not self.rival or (self._log.is_accepted(self.rival) and not returned):
             return []
@@ -76,7 +100,16 @@ class Place:
 
 
 def is_from(source: Record | None, host: str, pattern: str) -> bool:
-    """Whether the ``source`` of a backup is this place. A backup of several nodes has the name of their directory."""
+    """Return whether the ``source`` of a backup is this place.
+
+    A backup of several nodes has the name of their directory.
+    """
     path = str((source or {}).get("path"))
-    patterns = (one for one in (pattern.rstrip("/"), posixpath.dirname(pattern)) if one.count("/") == path.count("/"))
-    return (source or {}).get("host") == host and any(path == one or fnmatch.fnmatchcase(path, one) for one in patterns)
+    patterns = (
+        candidate
+        for candidate in (pattern.rstrip("/"), posixpath.dirname(pattern))
+        if candidate.count("/") == path.count("/")
+    )
+    return (source or {}).get("host") == host and any(
+        path == candidate or fnmatch.fnmatchcase(path, candidate) for candidate in patterns
+    )

@@ -82,14 +82,19 @@ def _sealed_for(joins: t.Mapping[str, Result], seen: Result) -> list[dict[str, t
 
 
 def _sealed_release(join: Result, seen: Result, member: bool) -> str:
-    """The DSM release for which the node's copy of the master key is sealed. It is "" if a member may have been
-    upgraded since it joined, because it then has another copy."""
-    sealed, now = str(join.get("version") or ""), seen.get("version")
+    """Return the DSM release for which the node's copy of the master key is sealed.
+
+    It is "" if a member may have been upgraded since it joined, because it then has another copy.
+    """
+    sealed = str(join.get("version") or "")
+    now = seen.get("version")
     return "" if member and now and now != sealed else sealed
 
 
 def _alone_reasons(folded: Result, joins: t.Iterable[str]) -> list[Reason]:
-    """Reasons why a run must query the members: the event log does not show who is a member when a snapshot starts."""
+    """Return the reasons why a run must query the members: the event log does not show who is a member when a snapshot
+    starts.
+    """
     found = Reasons()
     if not folded.get("production_fingerprint"):
         what = "no run that queries the members has shipped to this store yet, so the cluster of the backups is unknown"
@@ -185,14 +190,14 @@ def _no_source_left(foreign_places: t.Sequence[str]) -> Reason:
 
 
 def place_of(source: Result) -> tuple[str, str]:
-    """The host or bucket of a source as manifests name it, and its path."""
+    """Return the host or bucket of a source as manifests name it, and its path."""
     if isinstance(source.get("bucket"), t.Mapping):
         return bucket_settings.place(source["bucket"]), f"/{str(source.get('path')).lstrip('/')}"
     return str(source.get("address") or ""), str(source.get("path"))
 
 
 def _option(source: Result, login: Result) -> dict[str, t.Any]:
-    """A source of the inventory as an item of the option ``sources``."""
+    """Return asource of the inventory as an item of the option ``sources``."""
     option = {"path": source["path"], "layout": source.get("layout", "single")}
     if "address" in source:
         option.update(login, host=source["address"], port=_port(source), user=source.get("user"))
@@ -211,7 +216,8 @@ def _host(source: Result) -> str:
 
 
 def _port(source: Result) -> int:
-    """The port of a source; 0 if it is not a number, so that the module refuses it with the name of the option."""
+    """Return the port of a source; 0 if it is not a number, so that the module refuses it with the name of the
+    option."""
     port = str(source.get("port", 22)).strip()
     return int(port) if port.isdecimal() else 0
 
@@ -228,19 +234,25 @@ def hashes(
     :returns: ``files`` to hash by host, their ``newest`` time, ``hosts`` that have some, ``found`` hashes by host and
         path, keys of ``complete`` backups, and ``reasons``: hosts that did not return all hashes, which stops nothing
     """
-    backups, found, reasons = _returns(look).get("backups", ()), {}, []
+    backups = _returns(look).get("backups", ())
+    found = {}
+    reasons = []
     files: dict[str, list[Result]] = {}
     for backup in backups:
         host = backup.get("place", backup["source"]["host"])
-        for one in backup["files"] if not backup["already"] and host in map(_host, given) else ():
-            files.setdefault(host, []).append({"path": one["source_path"], "size": one["size"], "mtime": one["mtime"]})
+        if backup["already"] or host not in map(_host, given):
+            continue
+        for file in backup["files"]:
+            to_hash = {"path": file["source_path"], "size": file["size"], "mtime": file["mtime"]}
+            files.setdefault(host, []).append(to_hash)
     for source in managed:
         if "backups" not in look and source["address"] not in files:
             reasons.append(
                 _no_hash(source, "was not queried, because the sources could not be listed", look.get("msg"))
             )
     for answer in answers or ():
-        source, left = answer["__backup_ship_host"], answer.get("unhashed")
+        source = answer["__backup_ship_host"]
+        left = answer.get("unhashed")
         if "hashes" not in answer:
             what = "is unreachable" if answer.get("unreachable") else "hashed nothing"
             reasons.append(_no_hash(source, what, answer.get("msg")))
@@ -249,7 +261,8 @@ def hashes(
         if left:
             what = f"skipped {len(left)} of {len(left) + len(answer['hashes'])} files"
             reasons.append(_no_hash(source, what, f"the first is {left[0]['code']}, {left[0]['message']}"))
-    hosts, keys = [one for one in managed if one["address"] in files], [one["source"]["key"] for one in backups]
+    hosts = [source for source in managed if source["address"] in files]
+    keys = [backup["source"]["key"] for backup in backups]
     newest = max((file["mtime"] for there in files.values() for file in there), default=0)
     return {"files": files, "newest": newest, "hosts": hosts, "found": found, "complete": keys, "reasons": reasons}
 
@@ -265,29 +278,35 @@ def _no_hash(source: Result, what: str, why: t.Any) -> Result:
 
 
 def _returns(result: Result) -> Result:
-    """The return values of ``backup_ship``. After a failure, they are its ``details``."""
+    """Return the return values of ``backup_ship``. After a failure, they are its ``details``."""
     return result.get("details") or result
 
 
 def report(result: Result, node: str = "") -> dict[str, t.Any]:
-    """Summary of a result of ``backup_ship``, also of a failed run: the ``cluster_id``, ids that were ``published``
-    now, ids that are ``golden`` for the node, and ``lines`` for people."""
-    backups = _returns(result).get("backups", ())
+    """Return the summary of a result of ``backup_ship``, also of a failed run.
+
+    :returns: the ``cluster_id``, ids that were ``published`` now, ids that are ``golden`` for the node, and ``lines``
+        for people
+    """
+    returns = _returns(result)
+    backups = returns.get("backups", ())
     new = [backup for backup in backups if not backup["already"]]
     moved = f", {result['bytes']} bytes transferred in {result['seconds']:.1f} s" if result.get("bytes") else ""
-    lines = [f"{len(new)} of {len(backups)} backups at the sources are new{moved}"]
-    for one in new:
-        opens = "".join(f", {pair['node']} {_OPENS[pair['kind']]}" for pair in one["pairs"])
-        suspect = ", but suspect" if one.get("suspect") else ""
-        lines.append(
-            f"{one['id']}, {one['bytes']} bytes, {'' if one['published'] else 'to be '}published{suspect}{opens}"
-        )
-    lines += [note for note in _returns(result).get("notes", ()) if note.startswith(("SOURCE_SKIPPED", "SUSPECT"))]
-    trusted = [one for one in backups if not one.get("suspect")]
-    kinds = {one["id"]: pair["kind"] for one in trusted for pair in one["pairs"] if pair["node"] == node}
+    lines = [f"{len(new)} of {len(backups)} backups at the sources are new{moved}", *map(_line, new)]
+    lines += [note for note in returns.get("notes", ()) if note.startswith(("SOURCE_SKIPPED", "SUSPECT"))]
+    trusted = [backup for backup in backups if not backup.get("suspect")]
+    kinds = {backup["id"]: pair["kind"] for backup in trusted for pair in backup["pairs"] if pair["node"] == node}
     return {
-        "cluster_id": _returns(result).get("cluster_id") or "",
+        "cluster_id": returns.get("cluster_id") or "",
         "published": [backup["id"] for backup in new if backup["published"]],
         "golden": [name for name, kind in kinds.items() if kind in ("golden", "proved")],
         "lines": lines,
     }
+
+
+def _line(backup: Result) -> str:
+    """Return the line about a new backup: its size, its state, and which nodes can open it."""
+    state = "published" if backup["published"] else "to be published"
+    suspect = ", but suspect" if backup.get("suspect") else ""
+    opens = "".join(f", {pair['node']} {_OPENS[pair['kind']]}" for pair in backup["pairs"])
+    return f"{backup['id']}, {backup['bytes']} bytes, {state}{suspect}{opens}"

@@ -34,7 +34,10 @@ _ELSEWHERE = "Use an absolute path of a directory that the user can write to, an
 
 
 def newest(store: ClusterStore) -> str:
-    """The newest backup whose last verification did not fail. A damaged event log may hide failures, and is refused."""
+    """Return the newest backup whose last verification did not fail.
+
+    A damaged event log may hide failures, and is refused.
+    """
     store.ledger.trusted()
     found = distinct(entry for entry in store.entries() if entry.usable)
     if not found:
@@ -44,7 +47,8 @@ def newest(store: ClusterStore) -> str:
 
 def stage(options: arguments.Options, write: bool) -> tuple[bool, dict[str, t.Any]]:
     """Copy a backup to a node unless it is there. Returns whether the node changed, and the results of the module."""
-    push, fingerprint = options["push"], (options["cluster"] or {}).get("fingerprint") or ""
+    push = options["push"]
+    fingerprint = (options["cluster"] or {}).get("fingerprint") or ""
     mistakes = [] if fingerprint or options["cluster_id"] else ["set cluster_id or cluster to select the cluster"]
     arguments.check(options, {"push": push}, mistakes if push["host"] else [*mistakes, "push.host is empty"])
     if why := arguments.path_mistake(push["path"]):
@@ -71,10 +75,14 @@ class _Copy:
     """The copy of one backup on one node."""
 
     def __init__(self, link: Link, store: ClusterStore, backup_id: str, options: arguments.Options) -> None:
-        self.link, self.manifest, self.data = link, store.published(backup_id), store.data_path(backup_id)
-        self.meter, self.headroom = Meter(follow("backup_ship"), options["rate_limit"]), options["headroom"]
+        self.link = link
+        self.manifest = store.published(backup_id)
+        self.data = store.data_path(backup_id)
+        self.meter = Meter(follow("backup_ship"), options["rate_limit"])
+        self.headroom = options["headroom"]
         self.top = posixpath.normpath(options["push"]["path"])
-        self.target, self.partial = f"{self.top}/{backup_id}", f"{self.top}/.{backup_id}.incoming"
+        self.target = f"{self.top}/{backup_id}"
+        self.partial = f"{self.top}/.{backup_id}.incoming"
         self.document = dump(self.manifest)
         self.files = {f"data/{file.path}": file for file in self.manifest.files}
         self.files["manifest.json"] = FileEntry("", len(self.document), 0, hashlib.sha256(self.document).hexdigest())
@@ -91,13 +99,19 @@ class _Copy:
         leftovers = dict(self._leftovers())
         for path in leftovers if write else ():
             self._remove(path)
-        way = [self.top]
-        while way[0] != "/" and not self._exists(way[0]):
-            way.insert(0, posixpath.dirname(way[0]))
-        self._check_room(way[0], self.manifest.bytes * (1 + self.headroom) - (0 if write else sum(leftovers.values())))
+        down_to_top = [self.top]
+        while down_to_top[0] != "/" and not self._exists(down_to_top[0]):
+            down_to_top.insert(0, posixpath.dirname(down_to_top[0]))
+        self._check_room(
+            down_to_top[0], self.manifest.bytes * (1 + self.headroom) - (0 if write else sum(leftovers.values()))
+        )
         if not write:
             return True
-        for path in (*way[1:], self.partial, *(f"{self.partial}/{one}" for one in self.directories)):
+        for path in (
+            *down_to_top[1:],
+            self.partial,
+            *(f"{self.partial}/{directory}" for directory in self.directories),
+        ):
             self.sftp.mkdir(path)
         try:
             for path, file in self.files.items():
@@ -119,41 +133,43 @@ class _Copy:
 
     def _content(self, file: FileEntry) -> t.Iterator[bytes]:
         """Read a file of the backup in the store. Raises :class:`Unreadable` if it changed since it was published."""
-        whole = hashlib.sha256()
+        hasher = hashlib.sha256()
         with contextlib.suppress(OSError):
             for piece in pieces(os.path.join(self.data, file.path)):
-                whole.update(piece)
+                hasher.update(piece)
                 time.sleep(self.meter.delay(len(piece)))
                 yield bytes(piece)
                 self.meter.count(len(piece))
-        if whole.hexdigest() != file.sha256:
+        if hasher.hexdigest() != file.sha256:
             what = f"The copy of {self.manifest.id} in the store is damaged: {file.path} is not what was published."
             raise Unreadable(what, "CORRUPT", "Run verify_backups, so that a failover takes another backup.")
 
     def _is_complete(self, top: str) -> bool:
-        """Whether a directory has the files of the backup with their sizes, and no other data."""
+        """Return whether a directory has the files of the backup with their sizes, and no other data."""
         found = {
-            path: its.size if stat.S_ISREG(its.mode) else None
-            for path, its in self._tree(top)
+            path: attributes.size if stat.S_ISREG(attributes.mode) else None
+            for path, attributes in self._tree(top)
             if path.split("/")[0] in ("data", "manifest.json") and path not in self.directories
         }
         return found == {path: file.size for path, file in self.files.items()}
 
     def _is_right(self, path: str) -> bool:
-        whole = hashlib.sha256()
+        hasher = hashlib.sha256()
         for data in self.sftp.stream(f"{self.target}/{path}", self.files[path].size):
-            whole.update(data)
-        return whole.hexdigest() == self.files[path].sha256
+            hasher.update(data)
+        return hasher.hexdigest() == self.files[path].sha256
 
     def _leftovers(self) -> t.Iterator[tuple[str, int]]:
-        """Unfinished copies of killed runs, with their bytes: of this backup, and of others after :data:`_GRACE`."""
+        """Yield unfinished copies of killed runs, with their bytes: of this backup, and of others after
+        :data:`_GRACE`."""
         for name, attributes in self.sftp.listdir(self.top) if self._exists(self.top) else ():
-            path, backup_id = f"{self.top}/{name}", name[1 : -len(".incoming")]
+            path = f"{self.top}/{name}"
+            backup_id = name[1 : -len(".incoming")]
             if name == f".{backup_id}.incoming" and BACKUP_ID.match(backup_id) and stat.S_ISDIR(attributes.mode):
                 with contextlib.suppress(PermissionError):
                     inside = [attributes, *dict(self._tree(path)).values()]
-                    if path == self.partial or max(one.mtime for one in inside) + _GRACE < time.time():
-                        yield path, sum(one.size for one in inside)
+                    if path == self.partial or max(entry.mtime for entry in inside) + _GRACE < time.time():
+                        yield path, sum(entry.size for entry in inside)
 
     def _check_room(self, path: str, need: float) -> None:
         free, inodes = self.sftp.space(path) or (need, 0)
@@ -168,7 +184,7 @@ class _Copy:
         return False
 
     def _tree(self, top: str, below: str = "") -> t.Iterator[tuple[str, Attributes]]:
-        """All relative paths in a directory, with the content of each directory first. Links are not followed."""
+        """Yield all relative paths in a directory, with the content of each directory first. Links are not followed."""
         if below.count("/") > DEEPEST + 2:
             raise OSError(0, "it has more nested directories than staging creates", top)
         with contextlib.suppress(FileNotFoundError):

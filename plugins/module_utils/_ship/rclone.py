@@ -78,7 +78,8 @@ class Rclone:
     """The program with the settings of one bucket. Times are in seconds."""
 
     def __init__(self, bucket: Bucket, credentials: Credentials, connect_timeout: float, stall_timeout: float) -> None:
-        self._bucket, self._label = bucket, bucket_settings.place(bucket)
+        self._bucket = bucket
+        self._label = bucket_settings.place(bucket)
         program = shutil.which("rclone")
         if program is None:
             remedy = "Run ship_backups from a controller, which installs it, or install the package rclone."
@@ -97,7 +98,9 @@ class Rclone:
         self._environment.update(bucket_settings.environment(bucket, credentials), HOME="/nonexistent")
         signatures = parse_qs(credentials.get("sas_token", "").lstrip("?")).get("sig", [])
         secrets = [*credentials.values(), *signatures]
-        self._secrets = sorted({*secrets, *(quote(one, safe="") for one in secrets)} - {""}, key=len, reverse=True)
+        self._secrets = sorted(
+            {*secrets, *(quote(secret, safe="") for secret in secrets)} - {""}, key=len, reverse=True
+        )
 
     @contextlib.contextmanager
     def output(self, command: t.Sequence[str], path: str) -> t.Iterator[t.IO[bytes]]:
@@ -117,25 +120,25 @@ class Rclone:
                 errors.seek(0)
                 raise self._failure(process.returncode, errors.read(1 << 20).decode("utf-8", "replace"), path)
 
-    def _failure(self, status: int, said: str, path: str) -> DsmError | OSError:
+    def _failure(self, status: int, stderr: str, path: str) -> DsmError | OSError:
         # The name of an object may contain any word.
-        about = said.replace(path.rpartition("/")[2] or "\0", "")
+        about = stderr.replace(path.rpartition("/")[2] or "\0", "")
         for pattern, code, meaning, remedy in _FAILURES:
             if re.search(pattern, about):
-                return Refused(f"{self._label}{path} {meaning} (rclone: {self._last_words(said)}).", code, remedy)
+                return Refused(f"{self._label}{path} {meaning} (rclone: {self._last_words(stderr)}).", code, remedy)
         if status in _NOT_FOUND or re.search("NoSuchBucket|NoSuchKey|(Container|Blob)NotFound", about):
             return FileNotFoundError(errno.ENOENT, "there is no such bucket or object", path)
         return ConnectionLost(
-            f"{self._label}{path} cannot be read (rclone: {self._last_words(said) or f'exit code {status}'}).",
+            f"{self._label}{path} cannot be read (rclone: {self._last_words(stderr) or f'exit code {status}'}).",
             "CONNECTION_LOST",
             "Check endpoint of the bucket, and the route and the firewall between the store and it, then run this "
             "again: transferred data is kept.",
         )
 
-    def _last_words(self, said: str) -> str:
+    def _last_words(self, stderr: str) -> str:
         """Return its last message, without secrets."""
         for secret in self._secrets:
-            said = said.replace(secret, "(hidden)")
-        without_queries = re.sub(r"\?[^\s\"]+", "", said)
+            stderr = stderr.replace(secret, "(hidden)")
+        without_queries = re.sub(r"\?[^\s\"]+", "", stderr)
         messages = re.split(r"(?m)^(?:<\d>|\d{4}/\d\d/\d\d [\d:]+ )", without_queries)
         return printed(messages[-1].encode())

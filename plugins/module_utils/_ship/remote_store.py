@@ -26,7 +26,9 @@ class Remote:
     """A directory of the other store. What is missing is empty or None, other errors are :class:`Unreadable`."""
 
     def __init__(self, link: Link, path: str) -> None:
-        self.link, self.path, self.label = link, path, f"{link.endpoint.label}:{path}"
+        self.link = link
+        self.path = path
+        self.label = f"{link.endpoint.label}:{path}"
 
     def __truediv__(self, name: str) -> Remote:
         return Remote(self.link, f"{self.path}/{name}")
@@ -49,7 +51,7 @@ class Remote:
 
 
 def clusters(root: Remote) -> dict[str, StoreIdentity]:
-    """The clusters in a store, by their ids."""
+    """Return the clusters in a store, by their ids."""
     documents = {name: root.read(f"{name}/store.json") for name in root.names() if CLUSTER_ID.match(name)}
     try:
         found = {name: parse_identity(data, name) for name, data in documents.items() if data is not None}
@@ -62,7 +64,10 @@ def clusters(root: Remote) -> dict[str, StoreIdentity]:
 
 
 def manifest_of(backups: Remote, name: str, identity: StoreIdentity) -> Manifest | None:
-    """The manifest of a backup; None if that is being published or deleted, or is no backup. Raises ``Invalid``."""
+    """Return the manifest of a backup; None if that is being published or deleted, or is no backup.
+
+    Raises ``Invalid``.
+    """
     data = backups.read(f"{name}/manifest.json")
     if data is None:
         return None
@@ -74,12 +79,12 @@ def manifest_of(backups: Remote, name: str, identity: StoreIdentity) -> Manifest
 
 
 def items_of(backup: Remote, manifest: Manifest) -> list[Item]:
-    """The files to fetch."""
-    return [Item(f"{backup.path}/data/{one.path}", one.path, Attributes(one.size, 0, 0)) for one in manifest.files]
+    """Return the files to fetch."""
+    return [Item(f"{backup.path}/data/{file.path}", file.path, Attributes(file.size, 0, 0)) for file in manifest.files]
 
 
 def sidecars_of(backup: Remote, known: t.Container[str] = ()) -> t.Iterator[tuple[str, bytes]]:
-    """Checksum files and signatures of a backup, except ``known`` ones. What cannot be read is left out."""
+    """Yield checksum files and signatures of a backup, except ``known`` ones. What cannot be read is left out."""
     with contextlib.suppress(DsmError):
         for name in (backup / BESIDE).names()[: sidecar_files.MOST_SIDECARS]:
             text = b"" if name in known else backup.read(f"{BESIDE}/{name}", sidecar_files.LARGEST_SUMS)

@@ -62,14 +62,16 @@ _REMEDIES = {
 
 def replicate(options: arguments.Options, write: bool) -> tuple[State, State, State]:
     """Copy and repair. Returns what this store lacked before and what it lacks now, and the results of the module."""
-    other, path = options["other"], options["other"]["path"]
+    other = options["other"]
+    path = options["other"]["path"]
     wrong = arguments.path_mistake(path) or WILD & set(path)
     mistakes = [f"other.path is {path!r}; use the absolute path of the root directory there"] if wrong else []
     arguments.check(options, {"other": other}, mistakes)
     if not other["host"]:
         path = os.path.realpath(path)
         arguments.refuse_overlap(options["store"], path)
-    site, now = other["name"] or other["host"] or "other", utc_text(time.time())
+    site = other["name"] or other["host"] or "other"
+    now = utc_text(time.time())
     with contextlib.closing(Link(arguments.endpoint(other, options))) as link:
         root = Remote(link, path.rstrip("/"))
         theirs = replica_rules.choose(identities(options["store"]), remote_store.clusters(root), options)
@@ -83,8 +85,8 @@ def replicate(options: arguments.Options, write: bool) -> tuple[State, State, St
             if write and store.identity != mine:
                 store.save_identity()
             before, after, returns = run.go()
-    before["generations"] = [one.fingerprint for one in mine.generations] if mine else []
-    after["generations"] = [one.fingerprint for one in store.identity.generations]
+    before["generations"] = [generation.fingerprint for generation in mine.generations] if mine else []
+    after["generations"] = [generation.fingerprint for generation in store.identity.generations]
     return before, after, returns
 
 
@@ -93,10 +95,12 @@ class Replication(Intake):
 
     def __init__(self, options: arguments.Options, store: ClusterStore, write: bool, other: Remote, site: str) -> None:
         super().__init__("backup_replicate", options, store, write)
-        self.other, self.site, self.only_repair = other, site, options["state"] == "repaired"
+        self.other = other
+        self.site = site
+        self.only_repair = options["state"] == "repaired"
         self.log = other.read("ledger.jsonl", 1 << 30) or b""
         self.chain, self.doubts = replica_rules.follow(store.other_ledger(), self.log)
-        reasons = [Reason(one.code, f"{one.message}.", _REMEDIES[one.code], hard=False) for one in self.doubts]
+        reasons = [Reason(doubt.code, f"{doubt.message}.", _REMEDIES[doubt.code], hard=False) for doubt in self.doubts]
         self.accepted += refuse_unless_accepted(reasons, options["accept"], "The other store was not replicated.")
         records = ledger.fold(self.chain.events).backups
         #: the backups of the other store, each with what its event log says
@@ -106,7 +110,10 @@ class Replication(Intake):
         self.kept = 0
 
     def go(self) -> tuple[State, State, State]:
-        """Copy events, bundles and backups, the newest backup first: if the run fails later, that one is here."""
+        """Copy events, bundles and backups. Returns the same as :func:`replicate`.
+
+        The newest backup comes first: if the run fails later, that one is here.
+        """
         hashes = {event.hash for event in self.chain.events}
         self.begin(lambda before: {events.COPIED_FROM: self.site} if before in hashes else {})
         entries = {entry.id: entry for entry in self.store.entries() if BACKUP_ID.match(entry.id)}
@@ -114,9 +121,12 @@ class Replication(Intake):
         wanted = list(filter(None, (self._wanted(name, entries.get(name)) for name in sorted(names, reverse=True))))
         taken = {"events": self._take_events(), "parts": list(self._take_documents())}
         spare = landed_bytes(self.store.incoming_path) + landed_bytes(self.store.repairs_path)
-        sizes = [(one.id, one.id, self.site, Room(one.bytes, len(one.files))) for one in wanted]
+        sizes = [
+            (manifest.id, manifest.id, self.site, Room(manifest.bytes, len(manifest.files))) for manifest in wanted
+        ]
         for manifest in wanted[: self.room_for(sizes, spare, skip=False)]:
-            action, known = self.lacking[manifest.id], len(self.reasons)
+            action = self.lacking[manifest.id]
+            known = len(self.reasons)
             if self.write:
                 with self.attempt():
                     self._copy(manifest, action == "repair")
@@ -132,7 +142,7 @@ class Replication(Intake):
             "Replication", "REPLICATION_INCOMPLETE", kept=self.kept, sites=sites.sites(self.store), **taken
         )
         done = {
-            lack: sorted(one["id"] for one in self.backups if one["action"] == action)
+            lack: sorted(backup["id"] for backup in self.backups if backup["action"] == action)
             for lack, action in (("missing", "bring"), ("bad", "repair"))
         }
         return {**done, **taken}, {"missing": [], "bad": [], "events": 0, "parts": []}, returns
@@ -202,7 +212,7 @@ class Replication(Intake):
         return None
 
     def _offered(self, name: str, record: State) -> tuple[Manifest | None, str]:
-        """The manifest of the other copy, if there is one, or why it is not trusted."""
+        """Return the manifest of the other copy, if there is one, or why it is not trusted."""
         if self.there.get(name, {}).get("verdict") == "failed":
             return None, "its verification failed there"
         try:
@@ -223,7 +233,8 @@ class Replication(Intake):
 
     def _copy(self, manifest: Manifest, repair: bool) -> None:
         """Fetch, check, publish and record one backup."""
-        name, backup = manifest.id, self.other / "backups" / manifest.id
+        name = manifest.id
+        backup = self.other / "backups" / manifest.id
         place = Path(self.store.repairs_path if repair else self.store.incoming_path, name)
         note = {"state": manifest.digest, "name": f"{name} from {self.site}"}
         try:
@@ -260,7 +271,9 @@ class Replication(Intake):
     def _take_late_sidecars(self, entries: t.Iterable[Entry]) -> None:
         """Copy checksum files and signatures that the newest backups have got there since they were copied."""
         equal = [
-            one for one in entries if one.manifest and one.manifest.digest == self.there.get(one.id, {}).get("digest")
+            entry
+            for entry in entries
+            if entry.manifest and entry.manifest.digest == self.there.get(entry.id, {}).get("digest")
         ]
         for entry in equal[-_WATCHED:]:
             backup = Path(self.store.backups_path, entry.id)
@@ -269,18 +282,23 @@ class Replication(Intake):
                 sums.keep(backup, dict(remote_store.sidecars_of(self.other / "backups" / entry.id, have)))
 
     def _take_events(self) -> int:
-        """Record new events, then copy the other event log. After a kill in between, nothing is recorded twice."""
+        """Record new events, then copy the other event log. Returns their number.
+
+        After a kill in between, nothing is recorded twice.
+        """
         if self.doubts:
             return 0
-        mine, seen, path = self.store.ledger.chain(), self.store.other_ledger(), f"{self.store.path}/other.jsonl"
+        mine = self.store.ledger.chain()
+        seen = self.store.other_ledger()
+        path = f"{self.store.path}/other.jsonl"
         new = [] if self.only_repair or mine.problems else replica_rules.taken_over(mine.events, self.chain.events)
         self.record(*new)
-        whole = self.log[: len(self.log) - self.chain.torn]
-        if self.write and whole != seen:
-            if not whole.startswith(seen):
+        complete_lines = self.log[: len(self.log) - self.chain.torn]
+        if self.write and complete_lines != seen:
+            if not complete_lines.startswith(seen):
                 # The other event log was repaired. Keep the previous copy, which has the events that were lost there.
                 write_to_store(aside_of(path, seen, "before-repair"), seen)
-            write_to_store(path, whole)
+            write_to_store(path, complete_lines)
         return len(new)
 
     def _take_documents(self) -> t.Iterator[str]:
@@ -306,7 +324,10 @@ class Replication(Intake):
         for name in set(self.store.repairs()) - set(self.lacking):
             with self.attempt():
                 remove_tree(os.path.join(self.store.repairs_path, name))
-        copies = [sites.Copy(name, one.get("recorded_at"), one.get("verdict", "")) for name, one in self.there.items()]
+        copies = [
+            sites.Copy(name, record.get("recorded_at"), record.get("verdict", ""))
+            for name, record in self.there.items()
+        ]
         missing = [copy for copy in copies if copy.verdict != "failed" and copy.id in self.lacking]
         sites.remember(self.store, sites.site(self.site, utc_text(time.time()), sorted(copies), missing))
 
@@ -320,6 +341,6 @@ class Replication(Intake):
             self.reasons.append(reason)
 
     def _report(self, name: str, action: str, reasons: t.Sequence[Reason], size: int = 0) -> None:
-        told = [{"code": one.code, "message": one.message} for one in reasons]
+        described = [{"code": reason.code, "message": reason.message} for reason in reasons]
         published = action != "leave" and name not in self.lacking
-        self.backups.append({"id": name, "action": action, "bytes": size, "published": published, "reasons": told})
+        self.backups.append({"id": name, "action": action, "bytes": size, "published": published, "reasons": described})

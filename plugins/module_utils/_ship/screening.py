@@ -40,33 +40,40 @@ class Screening:
     """The suspicions of one run. ``new``: the deliveries that the store lacks, except one that the run requested."""
 
     def __init__(self, store: ClusterStore, options: Options, history: History, new: t.Sequence[Delivery]) -> None:
-        self._store, self._options, self._history = store, options, history
+        self._store = store
+        self._options = options
+        self._history = history
         self._shapes: dict[str, Shape] = {}
         self._trusted: dict[Source, list[Manifest]] = {}
-        self._names = {one.source["path"] for one in history.trusted}
-        self._contents = {one.content for one in history.trusted}
+        self._names = {manifest.source["path"] for manifest in history.trusted}
+        self._contents = {manifest.content for manifest in history.trusted}
         self._floods: dict[Delivery, list[Problem]] = {}
-        for source in dict.fromkeys(one.source for one in new):
-            arrived = [one for one in new if one.source is source]
+        for source in dict.fromkeys(delivery.source for delivery in new):
+            arrived = [delivery for delivery in new if delivery.source is source]
             if self._flood(source, arrived):
                 # Files that are suspect anyway may stay at the source for long. They make no good backup suspect.
-                usual = [one for one in arrived if not self._differences(one, _peek(one))]
+                usual = [delivery for delivery in arrived if not self._differences(delivery, _peek(delivery))]
                 self._floods.update(dict.fromkeys(usual, self._flood(source, usual)))
 
-    def at_source(self, one: Delivery) -> list[Problem]:
+    def at_source(self, delivery: Delivery) -> list[Problem]:
         """Return why a delivery is suspect, as far as that shows without transferring it."""
-        return self._judged(one, _peek(one) if self._before(one.source) else [])
+        return self._judged(delivery, _peek(delivery) if self._before(delivery.source) else [])
 
-    def landed(self, one: Delivery, manifest: Manifest, data: Path) -> Manifest:
-        """Add why a delivery that was transferred to ``data`` is suspect. Another copy of a good backup is not."""
+    def landed(self, delivery: Delivery, manifest: Manifest, data: Path) -> Manifest:
+        """Return the manifest of a delivery that was transferred to ``data``, with the reasons why it is suspect.
+
+        Another copy of a good backup has none.
+        """
         heads = _heads(data, manifest)
-        problems = [] if manifest.content in self._contents else self._judged(one, heads)
+        problems = [] if manifest.content in self._contents else self._judged(delivery, heads)
         return (
-            replace(manifest, suspect=tuple(problems), begins=_of_delivery(one, heads).begins) if problems else manifest
+            replace(manifest, suspect=tuple(problems), begins=_of_delivery(delivery, heads).begins)
+            if problems
+            else manifest
         )
 
-    def is_bloated(self, one: Delivery) -> bool:
-        return suspects.is_bloated(one.size, self._before(one.source))
+    def is_bloated(self, delivery: Delivery) -> bool:
+        return suspects.is_bloated(delivery.size, self._before(delivery.source))
 
     def trust(self, source: Source, manifest: Manifest) -> None:
         """Compare later deliveries with a backup that this run has published."""
@@ -74,50 +81,62 @@ class Screening:
         self._names.add(manifest.source["path"])
         self._contents.add(manifest.content)
 
-    def _judged(self, one: Delivery, heads: t.Sequence[bytes]) -> list[Problem]:
-        if any(reason.code == "TOO_SMALL" for reason in one.reasons):
+    def _judged(self, delivery: Delivery, heads: t.Sequence[bytes]) -> list[Problem]:
+        if any(reason.code == "TOO_SMALL" for reason in delivery.reasons):
             # It was refused for its size, and a person has accepted that.
             return []
-        found = [*self._differences(one, heads), *self._floods.get(one, ())]
-        is_told_apart = bool(self._options["extend_exclude"] or one.source.audit_logs)
-        if one.source.shared_with_audit_log and not is_told_apart:
+        found = [*self._differences(delivery, heads), *self._floods.get(delivery, ())]
+        are_excluded = bool(self._options["extend_exclude"] or delivery.source.audit_logs)
+        if delivery.source.shared_with_audit_log and not are_excluded:
             found.append(_MAY_BE_AUDIT_LOG)
         return found
 
-    def _differences(self, one: Delivery, heads: t.Sequence[bytes]) -> list[Problem]:
-        return list(suspects.differences(_of_delivery(one, heads), self._before(one.source), self._names))
+    def _differences(self, delivery: Delivery, heads: t.Sequence[bytes]) -> list[Problem]:
+        return list(suspects.differences(_of_delivery(delivery, heads), self._before(delivery.source), self._names))
 
     def _of(self, source: Source) -> list[Manifest]:
-        """The trusted backups that this cluster has delivered to a source, oldest first."""
+        """Return the trusted backups that this cluster has delivered to a source, oldest first."""
         if source not in self._trusted:
-            own = (one for one in self._history.trusted if one.fingerprint == self._options["cluster"]["fingerprint"])
+            own = (
+                manifest
+                for manifest in self._history.trusted
+                if manifest.fingerprint == self._options["cluster"]["fingerprint"]
+            )
             at = source.endpoint.host, source.path
-            self._trusted[source] = [one for one in own if owners.is_from(one.source, *at)]
+            self._trusted[source] = [manifest for manifest in own if owners.is_from(manifest.source, *at)]
         return self._trusted[source]
 
     def _before(self, source: Source) -> list[Shape]:
         last = self._of(source)[-suspects.COMPARED :]
-        for one in last:
-            if one.id not in self._shapes:
-                heads = _heads(Path(self._store.data_path(one.id)), one)
-                self._shapes[one.id] = _shape(one.source["path"], one.bytes, [file.path for file in one.files], heads)
-        return [self._shapes[one.id] for one in last]
+        for manifest in last:
+            if manifest.id not in self._shapes:
+                heads = _heads(Path(self._store.data_path(manifest.id)), manifest)
+                self._shapes[manifest.id] = _shape(
+                    manifest.source["path"], manifest.bytes, [file.path for file in manifest.files], heads
+                )
+        return [self._shapes[manifest.id] for manifest in last]
 
     def _flood(self, source: Source, arrived: t.Sequence[Delivery]) -> list[Problem]:
-        """Compare the number of backups with the schedule: since the last shipment, and in about a day.
+        """Return a problem if far more backups came than the schedule explains: since the last shipment, or in a day.
 
         Times of new files are whatever their sender wants, so only those of trusted backups and this clock count.
         """
-        trusted, schedule, now = self._of(source), _schedule(self._options["cron_schedule"]), time.time()
+        trusted = self._of(source)
+        schedule = _schedule(self._options["cron_schedule"])
+        now = time.time()
         if not trusted or schedule is None:
             return []
-        known = {(posixpath.basename(one.source["path"]), one.bytes) for one in trusted}
-        fresh = [one for one in arrived if (posixpath.basename(one.name), one.size) not in known]
-        count = sum(one.key not in self._history.unfit for one in fresh)
+        known = {(posixpath.basename(manifest.source["path"]), manifest.bytes) for manifest in trusted}
+        fresh = [delivery for delivery in arrived if (posixpath.basename(delivery.name), delivery.size) not in known]
+        count = sum(delivery.key not in self._history.unfit for delivery in fresh)
         # The first shipment may have had any backlog.
         day_begins = max(now - _DAY, utc_seconds(trusted[0].published_at) + _HOUR)
-        earlier = [one for one in trusted if utc_seconds(one.published_at) <= day_begins] or trusted
-        today = [one for one in trusted[len(earlier) :] if one.snapshot_source != "observed" and not one.suspect]
+        earlier = [manifest for manifest in trusted if utc_seconds(manifest.published_at) <= day_begins] or trusted
+        today = [
+            manifest
+            for manifest in trusted[len(earlier) :]
+            if manifest.snapshot_source != "observed" and not manifest.suspect
+        ]
         for last, number, by_hand in (
             (trusted[-1], count, suspects.BY_HAND_AT_ONCE),
             (earlier[-1], count + len(today), suspects.BY_HAND_IN_A_DAY),
@@ -129,12 +148,12 @@ class Screening:
         return []
 
 
-def _of_delivery(one: Delivery, heads: t.Sequence[bytes]) -> Shape:
-    return _shape(one.name, one.size, [item.path for item in one.core], heads)
+def _of_delivery(delivery: Delivery, heads: t.Sequence[bytes]) -> Shape:
+    return _shape(delivery.name, delivery.size, [item.path for item in delivery.core], heads)
 
 
 def _shape(name: str, size: int, paths: t.Sequence[str], heads: t.Sequence[bytes]) -> Shape:
-    """``heads``: the beginnings of those large files that were read."""
+    """Return the shape of a backup. ``heads``: the beginnings of those large files that were read."""
     if any(path.endswith(f"-{sstable.CONTENTS}") for path in paths):
         return Shape(name, size, frozenset({"snapshot"}))
     is_single = len(paths) == 1 and bool(heads)
@@ -142,21 +161,21 @@ def _shape(name: str, size: int, paths: t.Sequence[str], heads: t.Sequence[bytes
 
 
 def _heads(data: Path, manifest: Manifest) -> list[bytes]:
-    """The beginnings of the largest file of a backup, and of those that are not much smaller."""
+    """Return the beginnings of the largest file of a backup, and of those that are not much smaller."""
     files = sorted(manifest.files, key=lambda file: file.size, reverse=True)[:_MOST_READ]
     heads = []
-    for one in (file for file in files if file.size * suspects.BLOATED >= files[0].size):
-        with contextlib.suppress(OSError), open(data / one.path, "rb") as file:
+    for large in (file for file in files if file.size * suspects.BLOATED >= files[0].size):
+        with contextlib.suppress(OSError), open(data / large.path, "rb") as file:
             heads.append(file.read(HEAD))
     return heads
 
 
-def _peek(one: Delivery) -> list[bytes]:
-    """The beginning of the largest file at the source. If it cannot be read, the transfer says why."""
+def _peek(delivery: Delivery) -> list[bytes]:
+    """Return the beginning of the largest file at the source. If it cannot be read, the transfer says why."""
     try:
-        return [one.head()]
+        return [delivery.head()]
     except DsmError:
-        one.source.link.close()
+        delivery.source.link.close()
         return []
 
 

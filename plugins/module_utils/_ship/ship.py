@@ -49,7 +49,8 @@ Identify = t.Optional[t.Callable[[str], str]]
 
 def ship(options: arguments.Options, write: bool, identify: Identify) -> tuple[bool, dict[str, t.Any]]:
     """Ship every backup that the store lacks. Returns whether the store changed, and the results of the module."""
-    sources, cluster = arguments.sources(options), options["cluster"]
+    sources = arguments.sources(options)
+    cluster = options["cluster"]
     clusters = identities(options["store"])
     store = ClusterStore.open(
         options["store"],
@@ -91,14 +92,14 @@ def list_sources(options: arguments.Options) -> list[dict[str, t.Any]]:
     for source in arguments.sources(options):
         with contextlib.closing(source.link):
             found = source.deliveries()
-            for newest in [one for one in found if one.size][-1:]:
+            for newest in [delivery for delivery in found if delivery.size][-1:]:
                 newest.head()
         listed.append({"place": source.endpoint.place, "path": source.path, "backups": _keys(found)})
     return listed
 
 
 def _keys(found: t.Iterable[Delivery]) -> dict[str, str]:
-    return {shown(one.name): one.key for one in found}
+    return {shown(delivery.name): delivery.key for delivery in found}
 
 
 class Shipment(Intake):
@@ -109,27 +110,29 @@ class Shipment(Intake):
     ) -> None:
         super().__init__("backup_ship", options, store, write)
         self.begin()
-        self.identify, self.changed, self.history = identify, False, History(store, lazy=options["brief"] and not write)
+        self.identify = identify
+        self.changed = False
+        self.history = History(store, lazy=options["brief"] and not write)
         self.arrivals = Arrivals(self, sources, self.history)
-        self.cluster = {**options["cluster"], "members": [_member(one) for one in options["cluster"]["members"]]}
+        self.cluster = {**options["cluster"], "members": [_member(node) for node in options["cluster"]["members"]]}
         self.observed = [event.data for event in store.ledger.chain().events if event.kind == "observed_members"]
 
     def go(self) -> None:
         """Ship the new backups, oldest first, because the one that arrives last counts as the newest."""
         found = self.arrivals.collect()
-        new = [one for one in found if one.key not in self.history.stored]
-        unasked = [one for one in new if one is not self.arrivals.requested]
+        new = [delivery for delivery in found if delivery.key not in self.history.stored]
+        unasked = [delivery for delivery in new if delivery is not self.arrivals.requested]
         self.screening = Screening(self.store, self.options, self.history, unasked)
         self.suspect: list[Manifest] = []
         ids = self._admit(self._worth_the_room(new))
-        for one in found:
-            with self.attempt(f"{one.source.label}: "):
-                if one in ids:
-                    with self._remembering_unfit(one):
-                        self.bring(one, ids[one])
-                elif one.key in self.history.stored:
-                    self._report(one, self.history.stored[one.key], already=True)
-                    self._check_late_sums(one, self.history.stored[one.key])
+        for delivery in found:
+            with self.attempt(f"{delivery.source.label}: "):
+                if delivery in ids:
+                    with self._remembering_unfit(delivery):
+                        self.bring(delivery, ids[delivery])
+                elif delivery.key in self.history.stored:
+                    self._report(delivery, self.history.stored[delivery.key], already=True)
+                    self._check_late_sums(delivery, self.history.stored[delivery.key])
         self._report_suspects()
         if self.write:
             with self.attempt():
@@ -137,169 +140,204 @@ class Shipment(Intake):
         if self.cluster["members"] and self.history.manifests and self.observed[-1:] != [self.cluster]:
             self.record(("observed_members", self.store.identity.cluster_id, self.cluster))
 
-    def bring(self, one: Delivery, backup_id: str) -> None:
+    def bring(self, delivery: Delivery, backup_id: str) -> None:
         """Transfer, check, publish and record one backup."""
-        expected = self._manifest(one, backup_id, {item.path: one.hashes.get(item.source, "") for item in one.items})
-        if self._is_repeated(one, expected):
+        expected = self._manifest(
+            delivery, backup_id, {item.path: delivery.hashes.get(item.source, "") for item in delivery.items}
+        )
+        if self._is_repeated(delivery, expected):
             return
         self.changed = True
         if not self.write:
-            self._report(one, replace(expected, suspect=tuple(self.screening.at_source(one))), already=False)
+            self._report(delivery, replace(expected, suspect=tuple(self.screening.at_source(delivery))), already=False)
             return
 
         incoming = Path(self.store.incoming_path, backup_id)
-        with self.landed(incoming, _note(one), one.source.link, one.items) as sha256:
-            self._check_unchanged(one)
-            inside = [item for item in one.items if sidecar_files.is_sums(item.path, item.attributes.size)]
-            contradictions, beside = sums.check(one, [*one.beside, *inside], incoming / "data", sha256)
+        with self.landed(incoming, _note(delivery), delivery.source.link, delivery.items) as sha256:
+            self._check_unchanged(delivery)
+            inside = [item for item in delivery.items if sidecar_files.is_sums(item.path, item.attributes.size)]
+            contradictions, beside = sums.check(delivery, [*delivery.beside, *inside], incoming / "data", sha256)
             if contradictions:
-                raise Unfit(f"{one.name} does not match its checksum.", reasons=contradictions)
-            structure = self._check_structure(one, incoming / "data", list(sha256))
-            manifest = replace(self._manifest(one, backup_id, sha256), structure=structure)
+                raise Unfit(f"{delivery.name} does not match its checksum.", reasons=contradictions)
+            structure = self._check_structure(delivery, incoming / "data", list(sha256))
+            manifest = replace(self._manifest(delivery, backup_id, sha256), structure=structure)
             self._check_cluster(manifest, incoming / "data")
-        if self._is_repeated(one, manifest):
+        if self._is_repeated(delivery, manifest):
             remove_tree(str(incoming))
             return
 
-        manifest = self.screening.landed(one, manifest, incoming / "data")
+        manifest = self.screening.landed(delivery, manifest, incoming / "data")
         self.store.publish(manifest)
         if not manifest.suspect:
-            self.screening.trust(one.source, manifest)
-        self._report(one, manifest, already=False)
-        self._check_clock(one)
+            self.screening.trust(delivery.source, manifest)
+        self._report(delivery, manifest, already=False)
+        self._check_clock(delivery)
         self.history.add(manifest)
         self.record(("shipped", backup_id, events.shipped_data(manifest)))
         sums.keep(Path(self.store.backups_path, backup_id), beside)
 
     @contextlib.contextmanager
-    def _remembering_unfit(self, one: Delivery) -> t.Iterator[None]:
+    def _remembering_unfit(self, delivery: Delivery) -> t.Iterator[None]:
         try:
             yield
         except Unfit as error:
-            self.history.unfit[one.key] = error.code
+            self.history.unfit[delivery.key] = error.code
             raise
-        self.history.unfit.pop(one.key, None)
+        self.history.unfit.pop(delivery.key, None)
 
     def _worth_the_room(self, new: list[Delivery]) -> list[Delivery]:
-        """If not all deliveries fit, leave the suspect ones at the source. No backup gives way to them."""
+        """Return the deliveries to transfer: all if they fit, else those that are not suspect.
+
+        Suspect ones then stay at the source, so that no backup is deleted or skipped for them.
+        """
         if self._fit(new) or "SUSPECT_NO_ROOM" in codes(self.options["accept"]):
             return new
         left = []
-        for one in new:
-            problems = self.screening.at_source(one)
-            if self.screening.is_bloated(one) and not self._fit([one]):
-                problems.append(Problem("BLOATED", f"it has {one.size} bytes, far more than the backups before it"))
+        for delivery in new:
+            problems = self.screening.at_source(delivery)
+            if self.screening.is_bloated(delivery) and not self._fit([delivery]):
+                problems.append(
+                    Problem("BLOATED", f"it has {delivery.size} bytes, far more than the backups before it")
+                )
             if problems:
-                left.append((one, problems))
+                left.append((delivery, problems))
         if not left:
             return new
         last, problems = left[-1]
         name = _and_others(last.name, len(left))
         self.reasons.add(
             "STORE_FULL",
-            f"{name} is suspect and does not fit into the store: {suspects.told(problems)}.",
+            f"{name} is suspect and does not fit into the store: {suspects.explained(problems)}.",
             "Check the delivery host for an intruder. No backup is deleted for a suspect one. If it is good, enlarge "
             "the store, or run ship_backups once with -e dsm_accept=SUSPECT_NO_ROOM, and then prune_backups.",
         )
         suspect = dict(left)
-        return [one for one in new if one not in suspect]
+        return [delivery for delivery in new if delivery not in suspect]
 
     def _fit(self, deliveries: t.Sequence[Delivery]) -> bool:
         free, inodes = self.store.free()
-        sizes = [Room(one.size, len(one.items)) for one in deliveries]
+        sizes = [Room(delivery.size, len(delivery.items)) for delivery in deliveries]
         room = free + landed_bytes(self.store.incoming_path)
         return fitting(sizes, room, inodes, self.options["headroom"]) == len(sizes)
 
     def _report_suspects(self) -> None:
         """One reason for all backups that are suspect in the same way."""
         kinds: dict[tuple[str, ...], list[Manifest]] = {}
-        for one in self.suspect:
-            kinds.setdefault(tuple(problem.code for problem in one.suspect), []).append(one)
+        for manifest in self.suspect:
+            kinds.setdefault(tuple(problem.code for problem in manifest.suspect), []).append(manifest)
         for alike in kinds.values():
             last = alike[-1]
             name = _and_others(f"{last.id} ({last.source['path']})", len(alike))
-            what = f"{name} is kept, but suspect, so that nothing relies on it: {suspects.told(last.suspect)}."
+            what = f"{name} is kept, but suspect, so that nothing relies on it: {suspects.explained(last.suspect)}."
             remedy = suspects.remedy(self.store.root, self.store.identity.cluster_id, last.id)
             if self.passes([Reason("SUSPECT", what, remedy, hard=False)]):
                 self.notes.append(f"SUSPECT: {what}")
 
     def _admit(self, new: list[Delivery]) -> dict[Delivery, str]:
-        """Give ids to the newest backups that fit, and discard the unfinished transfers that are of no use."""
-        top, used = Path(self.store.incoming_path), self.store.seen_ids()
-        notes = {name: read_note(top / name / "source.json") for name in self.store.incoming()}
-        sizes = {name: landed_bytes(str(top / name)) for name in notes}
-        wanted = [(one.key, one.name, one.source.endpoint.host, Room(one.size, len(one.items))) for one in new]
-        coming = new[len(new) - self.room_for(wanted[::-1], sum(sizes.values()), skip=True) :]
-        ids = {one: name for one in coming for name in notes if notes[name] == _note(one)}
-        need, headroom = sum(one.size for one in coming), self.options["headroom"]
-        free = self.store.free()[0] + sum(sizes[name] for name in ids.values())
-        for name in sorted(notes.keys() - ids.values(), key=lambda name: (self._may_come(notes[name], coming), name)):
-            useful = self._may_come(notes[name], coming)
-            if self.write and (not useful or with_headroom(need, headroom) > free):
-                with self.attempt():
-                    remove_tree(str(top / name))
-                    free += sizes[name]
-                    why = "its space is needed for other backups" if useful else "its source is no longer the same"
-                    self.notes.append(f"Discarded the unfinished transfer {name}: {why}.")
-        largest = max((one.size for one in coming), default=0)
-        if with_headroom(largest, headroom) > free - need:
-            self.notes.append(
-                f"After this run, {free - need} bytes are free in {self.store.path}: the next backup of {largest} "
-                "bytes will not fit. Delete expired backups (playbook prune_backups) or enlarge the file system."
-            )
-        highest = max(filter(BACKUP_ID.match, used), default="")
-        for one in coming:
-            highest = max(highest, ids.setdefault(one, next_id([highest], one.newest)))
+        """Return the ids for the newest deliveries that fit, and discard unfinished transfers that are of no use."""
+        incoming = Path(self.store.incoming_path)
+        used_ids = self.store.seen_ids()
+        unfinished = {name: read_note(incoming / name / "source.json") for name in self.store.incoming()}
+        landed = {name: landed_bytes(str(incoming / name)) for name in unfinished}
+        newest_first = [_wanted_room(delivery) for delivery in reversed(new)]
+        fit = self.room_for(newest_first, sum(landed.values()), skip=True)
+        coming = new[len(new) - fit :]
+
+        # A delivery whose transfer was begun keeps its id, so that the transfer is continued.
+        ids = {delivery: name for delivery in coming for name in unfinished if unfinished[name] == _note(delivery)}
+        others = {name: note for name, note in unfinished.items() if name not in ids.values()}
+        free = self.store.free()[0] + sum(landed[name] for name in ids.values())
+        if self.write:
+            free = self._discard(others, landed, coming, free)
+        self._warn_if_the_next_will_not_fit(coming, free)
+
+        highest = max(filter(BACKUP_ID.match, used_ids), default="")
+        for delivery in coming:
+            highest = max(highest, ids.setdefault(delivery, next_id([highest], delivery.newest)))
         return ids
 
+    def _discard(
+        self, notes: t.Mapping[str, arguments.Options], landed: t.Mapping[str, int], coming: list[Delivery], free: int
+    ) -> int:
+        """Delete unfinished transfers: those that cannot be continued, then others while ``coming`` lacks space.
+
+        Returns the bytes that are free afterwards.
+
+        :param notes: the note of each transfer, by its id
+        :param landed: the bytes of each transfer
+        """
+        need = with_headroom(sum(delivery.size for delivery in coming), self.options["headroom"])
+        is_useful = {name: self._may_come(note, coming) for name, note in notes.items()}
+        for name in sorted(notes, key=lambda name: (is_useful[name], name)):
+            if is_useful[name] and need <= free:
+                continue
+            with self.attempt():
+                remove_tree(str(Path(self.store.incoming_path, name)))
+                free += landed[name]
+                why = "its space is needed for other backups" if is_useful[name] else "its source is no longer the same"
+                self.notes.append(f"Discarded the unfinished transfer {name}: {why}.")
+        return free
+
+    def _warn_if_the_next_will_not_fit(self, coming: list[Delivery], free: int) -> None:
+        """Add a note if no space will be left for another backup like the largest of this run."""
+        free_afterwards = free - sum(delivery.size for delivery in coming)
+        largest = max((delivery.size for delivery in coming), default=0)
+        if with_headroom(largest, self.options["headroom"]) > free_afterwards:
+            self.notes.append(
+                f"After this run, {free_afterwards} bytes are free in {self.store.path}: the next backup of {largest} "
+                "bytes will not fit. Delete expired backups (playbook prune_backups) or enlarge the file system."
+            )
+
     def _may_come(self, note: arguments.Options, coming: list[Delivery]) -> bool:
-        """Whether a later run may continue a transfer. An empty source proves nothing: it may not be mounted."""
+        """Return whether a later run may continue a transfer. An empty source proves nothing: it may not be mounted."""
         for source, found in self.arrivals.listed.items():
             if found and (source.endpoint.place, source.path) == (note.get("place"), note.get("path")):
-                left = {one.name for one in found if one.key not in self.history.complete} - {c.name for c in coming}
+                left = {delivery.name for delivery in found if delivery.key not in self.history.complete} - {
+                    c.name for c in coming
+                }
                 return any(f"{note.get('name')}/".startswith(f"{name}/") for name in left)
         return bool(note)
 
     # -- checks -----------------------------------------------------------------------------------------------------
-    def _is_repeated(self, one: Delivery, manifest: Manifest) -> bool:
-        """Whether the store has this content already, or had it until retention deleted it."""
+    def _is_repeated(self, delivery: Delivery, manifest: Manifest) -> bool:
+        """Return whether the store has this content already, or had it until retention deleted it."""
         same = self.history.same(manifest.content)
-        if one is self.arrivals.requested or not (same or manifest.digest in self.history.deleted):
+        if delivery is self.arrivals.requested or not (same or manifest.digest in self.history.deleted):
             return False
         what = f"the same as {same.id}" if same else "a backup that was deleted from the store earlier"
-        self.notes.append(f"{one.name} is {what}: it is not published again.")
+        self.notes.append(f"{delivery.name} is {what}: it is not published again.")
         if same:
-            self._report(one, same, already=True)
+            self._report(delivery, same, already=True)
         if self.write:
-            self.history.remember(one.key, (same or manifest).digest)
+            self.history.remember(delivery.key, (same or manifest).digest)
         return True
 
-    def _check_unchanged(self, one: Delivery) -> None:
+    def _check_unchanged(self, delivery: Delivery) -> None:
         """List a backup again, a second after the last time at the earliest: a file may grow and keep its time."""
-        time.sleep(max(0.0, one.listed + min(1.0, self.options["quiet"]) - time.monotonic()))
-        if not one.source.still_has(one):
-            raise changed(one.name, "a second check had a different result")
+        time.sleep(max(0.0, delivery.listed + min(1.0, self.options["quiet"]) - time.monotonic()))
+        if not delivery.source.still_has(delivery):
+            raise changed(delivery.name, "a second check had a different result")
 
-    def _check_structure(self, one: Delivery, data: Path, paths: list[str]) -> str:
+    def _check_structure(self, delivery: Delivery, data: Path, paths: list[str]) -> str:
         """Refuse an archive that is cut off, or that unpacks to too much. Returns what could be checked."""
         structure, problems = archive_check.check(str(data), paths, remark=self.notes.append)
         if broken := [problem for problem in problems if problem.code != archive_check.OVER_LIMIT]:
             remedy = "The backup job of the cluster was interrupted while it was writing. Start it again."
-            raise Unfit(f"{one.name} is not complete.", reasons=as_reasons(broken, remedy))
+            raise Unfit(f"{delivery.name} is not complete.", reasons=as_reasons(broken, remedy))
         for code, message in problems:
-            too_large = Reason(code, f"{one.name}: {message}.", OVER_LIMIT_REMEDY, hard=False)
+            too_large = Reason(code, f"{delivery.name}: {message}.", OVER_LIMIT_REMEDY, hard=False)
             if code not in codes(self.options["accept"]):
                 raise Unfit(too_large.message, code, reasons=[too_large])
             self.accepted.append(too_large)
-            one.reasons.append(too_large)
+            delivery.reasons.append(too_large)
         return structure
 
     def _check_cluster(self, manifest: Manifest, data: Path) -> None:
         """Refuse a backup if the operator's command does not recognise it, or if another cluster has the same one."""
         what = f"{manifest.source['path']} is not a backup of this cluster"
         if self.identify is not None:
-            said = self.identify(str(data / manifest.archive.path if manifest.archive else data))
-            if not any(mark and mark in said for mark in (self.cluster["fingerprint"], self.cluster["uid"])):
+            output = self.identify(str(data / manifest.archive.path if manifest.archive else data))
+            if not any(mark and mark in output for mark in (self.cluster["fingerprint"], self.cluster["uid"])):
                 remedy = "Check sources, and run the command of identify_argv manually."
                 raise Unfit(f"{what}: identify_argv prints neither its fingerprint nor its uid.", "FOREIGN", remedy)
         if other := self._of_other_clusters.get(manifest.digest):
@@ -310,28 +348,42 @@ class Shipment(Intake):
     @functools.cached_property
     def _of_other_clusters(self) -> dict[str, Manifest]:
         """The backups of the other clusters in the store, by their digests."""
-        others = [one for name, one in identities(self.store.root).items() if name != self.store.identity.cluster_id]
-        entries = [entry for one in others for entry in ClusterStore(self.store.root, one).entries()]
+        others = [
+            identity for name, identity in identities(self.store.root).items() if name != self.store.identity.cluster_id
+        ]
+        entries = [entry for identity in others for entry in ClusterStore(self.store.root, identity).entries()]
         return {entry.manifest.digest: entry.manifest for entry in reversed(entries) if entry.manifest}
 
-    def _check_clock(self, one: Delivery) -> None:
+    def _check_clock(self, delivery: Delivery) -> None:
         """Say if a new backup has an earlier time than the one that came from its source before it."""
-        at = one.source.endpoint.host, one.source.path
+        at = delivery.source.endpoint.host, delivery.source.path
         last = next((other for other in reversed(self.history.manifests) if owners.is_from(other.source, *at)), None)
-        if last and one.key not in self.history.complete and one.newest < min(f.mtime for f in last.files) - MAX_SKEW:
+        if (
+            last
+            and delivery.key not in self.history.complete
+            and delivery.newest < min(file.mtime for file in last.files) - MAX_SKEW
+        ):
             self.notes.append(
-                f"{one.name} arrived after backup {last.id} and counts as newer, but has an earlier time "
-                f"({utc_text(one.newest)}). The clock of its host went back, or an old backup was copied there."
+                f"{delivery.name} arrived after backup {last.id} and counts as newer, but has an earlier time "
+                f"({utc_text(delivery.newest)}). The clock of its host went back, or an old backup was copied there."
             )
 
-    def _check_late_sums(self, one: Delivery, manifest: Manifest) -> None:
+    def _check_late_sums(self, delivery: Delivery, manifest: Manifest) -> None:
         """Check and store checksum files that were delivered after their backup had been published."""
-        backup, sha256 = Path(self.store.backups_path, manifest.id), {file.path: file.sha256 for file in manifest.files}
-        late = [item for item in one.items if item.path not in sha256]
-        late = [item for item in (*one.beside, *late) if not (backup / sums.BESIDE / Path(item.path).name).exists()]
-        if late and self.write and manifest.source["key"] == one.key:
-            wrong, beside = sums.check(one, late, backup / "data", sha256)
-            self.passes([replace(it, message=f"{manifest.id} is published. {it.message}", hard=False) for it in wrong])
+        backup = Path(self.store.backups_path, manifest.id)
+        sha256 = {file.path: file.sha256 for file in manifest.files}
+        late = [item for item in delivery.items if item.path not in sha256]
+        late = [
+            item for item in (*delivery.beside, *late) if not (backup / sums.BESIDE / Path(item.path).name).exists()
+        ]
+        if late and self.write and manifest.source["key"] == delivery.key:
+            wrong, beside = sums.check(delivery, late, backup / "data", sha256)
+            self.passes(
+                [
+                    replace(reason, message=f"{manifest.id} is published. {reason.message}", hard=False)
+                    for reason in wrong
+                ]
+            )
             sums.keep(backup, {} if wrong else beside)
 
     # -- what is recorded about a backup ----------------------------------------------------------------------------
@@ -402,17 +454,18 @@ class Shipment(Intake):
             "clock_skew": self.history.skews.get(host) if skew is None else skew,
         }
 
-    def _report(self, one: Delivery, manifest: Manifest, already: bool) -> None:
+    def _report(self, delivery: Delivery, manifest: Manifest, already: bool) -> None:
         if already and self.options["brief"]:
             return
         if manifest.suspect and not already:
             self.suspect.append(manifest)
-        told, there = describe(manifest), {item.path: item.source for item in one.items}
-        told["files"] = [{**file, "source_path": there.get(file["path"], one.name)} for file in told["files"]]
-        told.update(published=already or self.write, already=already, place=one.source.endpoint.place)
-        if not told["published"]:
-            told.update(sha256=None, digest=None, published_at=None)
-        self.backups.append(told)
+        backup = describe(manifest)
+        there = {item.path: item.source for item in delivery.items}
+        backup["files"] = [{**file, "source_path": there.get(file["path"], delivery.name)} for file in backup["files"]]
+        backup.update(published=already or self.write, already=already, place=delivery.source.endpoint.place)
+        if not backup["published"]:
+            backup.update(sha256=None, digest=None, published_at=None)
+        self.backups.append(backup)
 
 
 def _scheduled(manifest: Manifest, schedule: str | None, written: float) -> Manifest:
@@ -433,6 +486,11 @@ def _scheduled(manifest: Manifest, schedule: str | None, written: float) -> Mani
     return replace(manifest, snapshot_started=started, snapshot_source="attested", sealed_for=sealed_for)
 
 
+def _wanted_room(delivery: Delivery) -> tuple[str, str, str, Room]:
+    """Return a delivery as :meth:`Intake.room_for` takes it: key, name, host and size."""
+    return delivery.key, delivery.name, delivery.source.endpoint.host, Room(delivery.size, len(delivery.items))
+
+
 def _and_others(name: str, count: int) -> str:
     return f"{name}, like {count - 1} before it," if count > 1 else name
 
@@ -442,6 +500,11 @@ def _member(node: arguments.Options) -> dict[str, t.Any]:
     return {"name": node["name"], "addresses": addresses, "host_id": str(node.get("host_id") or "")}
 
 
-def _note(one: Delivery) -> dict[str, str]:
-    """What tells a later run whose unfinished transfer it has found."""
-    return {"state": one.state, "name": one.name, "place": one.source.endpoint.place, "path": one.source.path}
+def _note(delivery: Delivery) -> dict[str, str]:
+    """Return the note by which a later run recognises the unfinished transfer of a delivery."""
+    return {
+        "state": delivery.state,
+        "name": delivery.name,
+        "place": delivery.source.endpoint.place,
+        "path": delivery.source.path,
+    }

@@ -28,16 +28,16 @@ def report(run: Intake, history: History, arrivals: Arrivals) -> None:
     """Name deliveries there that the store lacks. It is a reason if they are newer than all of this cluster's."""
     if not run.options["skipped_sources"]:
         return
-    own = [one for one in history.manifests if one.fingerprint == run.options["cluster"]["fingerprint"]]
-    times = [file.mtime for one in own for file in one.files]
-    times += [one.newest for found in arrivals.listed.values() for one in found]
+    own = [manifest for manifest in history.manifests if manifest.fingerprint == run.options["cluster"]["fingerprint"]]
+    times = [file.mtime for manifest in own for file in manifest.files]
+    times += [delivery.newest for found in arrivals.listed.values() for delivery in found]
     timeout = min(run.options["connect_timeout"], _TIMEOUT)
     options = {**run.options, "sources": run.options["skipped_sources"], "connect_timeout": timeout}
     for source in arguments.sources(options):
         with contextlib.suppress(DsmError), contextlib.closing(source.link):
-            found = [one for one in source.deliveries() if not one.reasons]
-            history.look_up({one.name for one in found})
-            new = [one for one in found if one.key not in history.complete]
+            found = [delivery for delivery in source.deliveries() if not delivery.reasons]
+            history.look_up({delivery.name for delivery in found})
+            new = [delivery for delivery in found if delivery.key not in history.complete]
             if not new:
                 continue
             what = (

@@ -29,36 +29,42 @@ class File(NamedTuple):
 
 
 def plan(options: Data, root: str, now: float) -> Iterator[tuple[Data, list[File], list[Problem]]]:
-    """The backups that the options of ``source_clean`` select, oldest first, with files and reasons to keep them."""
-    mine = [one for one in options["backups"] if isinstance(one.get("source"), dict)]
-    mine = [one for one in mine if one["source"].get("host") == options["host"]]
-    newer = sum(not one.get("suspect") for one in mine)
-    for one in sorted(mine, key=lambda one: int(one.get("sequence", 0))):
-        files, reasons = _files(one, root)
-        if one.get("suspect"):
+    """Yield the backups that the options of ``source_clean`` select, oldest first, with files and reasons to keep
+    them."""
+    mine = [backup for backup in options["backups"] if isinstance(backup.get("source"), dict)]
+    mine = [backup for backup in mine if backup["source"].get("host") == options["host"]]
+    newer = sum(not backup.get("suspect") for backup in mine)
+    for backup in sorted(mine, key=lambda backup: int(backup.get("sequence", 0))):
+        files, reasons = _files(backup, root)
+        if backup.get("suspect"):
             reasons.append(Problem("SUSPECT", "it is suspect"))
         else:
             newer -= 1
-        if one.get("verified") is not True or one.get("published") is not True:
+        if backup.get("verified") is not True or backup.get("published") is not True:
             reasons.append(Problem("NOT_VERIFIED", "the store has not verified it"))
         if newer < options["keep"]:
             reasons.append(Problem("NEWEST", f"one of the {options['keep']} newest from this source"))
         age = now - max((file.mtime for file in files), default=now)
         if age <= options["older_than"]:
             reasons.append(Problem("TOO_YOUNG", f"it is {age:.0f} s old, {options['older_than']:.0f} s are required"))
-        if options["only"] is None or str(one.get("id")) in options["only"]:
-            yield {"id": str(one.get("id")), "name": str(one["source"].get("path"))}, files, reasons
+        if options["only"] is None or str(backup.get("id")) in options["only"]:
+            yield {"id": str(backup.get("id")), "name": str(backup["source"].get("path"))}, files, reasons
 
 
 def _files(backup: Data, root: str) -> tuple[list[File], list[Problem]]:
-    """The files of a backup at the source, and the reasons if their paths cannot be determined."""
-    name, layout, listed = str(backup["source"].get("path")), backup["source"].get("layout"), backup.get("files")
+    """Return the files of a backup at the source, and the reasons if their paths cannot be determined."""
+    name = str(backup["source"].get("path"))
+    layout = backup["source"].get("layout")
+    listed = backup.get("files")
     if layout not in ("single", "per_node"):
         return [], [Problem("LAYOUT", f"layout {layout} does not show where each file was")]
     if not listed or not all(map(_is_described, listed)):
         return [], [Problem("NOT_DESCRIBED", "size, time and SHA-256 of its files are missing")]
     alone = len(listed) == 1 and posixpath.basename(name) == listed[0]["path"]
-    files = [File(name if alone else f"{name}/{it['path']}", it["size"], it["mtime"], it["sha256"]) for it in listed]
+    files = [
+        File(name if alone else f"{name}/{item['path']}", item["size"], item["mtime"], item["sha256"])
+        for item in listed
+    ]
     outside = [file.path for file in files if not file.path.startswith(f"{root}/") or path_problem(file.path[1:])]
     return files, [Problem("OUTSIDE", f"{path} is not below {root}") for path in outside]
 
@@ -69,18 +75,26 @@ def _is_described(item: Any) -> bool:
 
 
 def summary(sources: Iterable[Data], store: str, results: Sequence[Data] | None = None) -> dict[str, Any]:
-    """The ``places`` to clean, and from the results there the ids that are ``removed`` and a line for what ``stays``.
+    """Return the ``places`` to clean, and from the results there the ids that are ``removed`` and a line for what
+    ``stays``.
 
     A place has an inventory ``name`` (by default ``store``), an address ``host`` and the directory ``root``.
     """
     sources = list(sources)
-    hosts = [one for one in sources if not one.get("bucket")]
-    places = [(one.get("name", store), one.get("address", ""), _BELOW.sub("", str(one["path"]))) for one in hosts]
+    hosts = [source for source in sources if not source.get("bucket")]
+    places = [
+        (source.get("name", store), source.get("address", ""), _BELOW.sub("", str(source["path"]))) for source in hosts
+    ]
     why = [{"message": "the store can only read a bucket, so let a lifecycle rule there delete old backups"}]
-    buckets = [{"name": bucket_settings.place(one["bucket"]), "reasons": why} for one in sources if one.get("bucket")]
-    stays = buckets + [one for result in results or () for one in result.get("stays") or ()]
+    buckets = [
+        {"name": bucket_settings.place(source["bucket"]), "reasons": why} for source in sources if source.get("bucket")
+    ]
+    stays = buckets + [delivery for result in results or () for delivery in result.get("stays") or ()]
     return {
         "places": [{"name": str(name), "host": str(host), "root": root} for name, host, root in dict.fromkeys(places)],
         "removed": sorted({name for result in results or () for name in result.get("removed") or ()}),
-        "stays": [f"kept: {one['name']} ({'; '.join(why['message'] for why in one['reasons'])})" for one in stays],
+        "stays": [
+            f"kept: {delivery['name']} ({'; '.join(why['message'] for why in delivery['reasons'])})"
+            for delivery in stays
+        ],
     }

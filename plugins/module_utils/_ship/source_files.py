@@ -30,7 +30,7 @@ class State(t.NamedTuple):
 
 
 def state(path: str) -> State | None:
-    """The current state of the file at a path; None if it cannot be read."""
+    """Return the current state of the file at a path; None if it cannot be read."""
     try:
         found = os.lstat(path)
     except OSError:
@@ -39,17 +39,21 @@ def state(path: str) -> State | None:
 
 
 def sha256_of(path: str, size: int, mtime: int | None) -> str | Problem:
-    """SHA-256 (hex) of a regular file that has this size and time (s; None: any) before it is read and afterwards."""
+    """Return the SHA-256 (hex) of a file, or why it has none.
+
+    It must be a regular file with this size and time (s; None: any) before it is read and afterwards.
+    """
 
     def is_expected() -> bool:
         found = os.fstat(file)
         return stat.S_ISREG(found.st_mode) and found.st_size == size and mtime in (None, int(found.st_mtime))
 
     try:
-        whole, file = hashlib.sha256(), os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
+        hasher = hashlib.sha256()
+        file = os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
         try:
             while (same := is_expected()) and (piece := os.read(file, 1 << 20)):
-                whole.update(piece)
+                hasher.update(piece)
             same = same and is_expected()
         finally:
             os.close(file)
@@ -57,11 +61,11 @@ def sha256_of(path: str, size: int, mtime: int | None) -> str | Problem:
         return Problem("GONE", f"{path} no longer exists")
     except OSError as error:
         return Problem("UNREADABLE", f"{path} cannot be read: {error.strerror}")
-    return whole.hexdigest() if same else Problem("CHANGED", f"{path} has another type, size or time than expected")
+    return hasher.hexdigest() if same else Problem("CHANGED", f"{path} has another type, size or time than expected")
 
 
 def difference(file: File) -> Problem | None:
-    """How a file differs from its copy in the store. A host may show another mtime after a clock change."""
+    """Return how a file differs from its copy in the store. A host may show another mtime after a clock change."""
     if _by_link(file):
         return Problem("LINK", f"a symbolic link points to {file.path}")
     found = sha256_of(file.path, file.size, None)
@@ -71,10 +75,11 @@ def difference(file: File) -> Problem | None:
 
 
 def remove(name: str, files: t.Mapping[File, State | None], root: str) -> list[Problem]:
-    """Remove the files of the delivery ``name``, then its own directories if they are empty.
+    """Remove the files of the delivery ``name``, then its own directories if they are empty. Returns what stopped it.
 
     ``files``: each with its state from before it was read. If one has changed or cannot be removed, the rest stays.
     """
+    # The first pass only checks, so that a changed file keeps the whole delivery.
     for removing in (False, True):
         for file, before in files.items():
             now = state(file.path)
@@ -97,9 +102,12 @@ def _by_link(file: File) -> bool:
 
 
 def _same(before: State, now: State) -> bool:
-    """Whether a file is unchanged. Removing another hard link to it only changes its ctime. On
-    some mounts the inode may change at any time: there an equal ctime is enough. This does not hold for mounts that
-    show mtime as ctime, because the mtime of a replaced file can be set."""
+    """Return whether a file is unchanged.
+
+    Removing another hard link to it only changes its ctime. On some mounts the inode may change at any time: there an
+    equal ctime is enough. This does not hold for mounts that show mtime as ctime, because the mtime of a replaced file
+    can be set.
+    """
     if (before.device, before.size, before.mtime) != (now.device, now.size, now.mtime):
         return False
     if before.ctime == now.ctime:

@@ -77,23 +77,27 @@ class Source:
     shared_with_audit_log: bool = False
 
     def __post_init__(self) -> None:
-        self.link, self.label = Link(self.endpoint), f"{self.endpoint.label}:{self.path}"
+        self.link = Link(self.endpoint)
+        self.label = f"{self.endpoint.label}:{self.path}"
         #: the paths that the last listing has excluded, each with its pattern
         self.excluded: dict[str, str] = {}
         #: the backups of the audit log among them
         self.audit_logs: list[str] = []
 
     def deliveries(self, *only: str) -> list[Delivery]:
-        """The backups that are here now; with ``only``, just those of these names."""
+        """Return the backups that are here now; with ``only``, just those of these names."""
         return self._listed(only)
 
-    def still_has(self, one: Delivery) -> bool:
-        """Whether a delivery is as it was. Only if it seems to differ, the others beside it are listed as well."""
+    def still_has(self, delivery: Delivery) -> bool:
+        """Return whether a delivery is as it was.
+
+        Only if it seems to differ, the others beside it are listed as well.
+        """
         with contextlib.suppress(Refused):
-            alone = self._listed([one.name], within=one.name)
-            if [now.state for now in alone] == [one.state]:
+            alone = self._listed([delivery.name], within=delivery.name)
+            if [now.state for now in alone] == [delivery.state]:
                 return True
-        return [now.state for now in self.deliveries(one.name)] == [one.state]
+        return [now.state for now in self.deliveries(delivery.name)] == [delivery.state]
 
     def _listed(self, only: t.Collection[str], within: str = "") -> list[Delivery]:
         def afresh() -> list[Delivery]:
@@ -104,7 +108,7 @@ class Source:
 
 
 def discover(session: Session, source: Source, only: t.Collection[str] = (), within: str = "") -> list[Delivery]:
-    """All backups of a source, oldest first; with ``only``, just those of these names.
+    """Return all backups of a source, oldest first; with ``only``, just those of these names.
 
     :param within: a path beside which nothing is listed
     """
@@ -113,7 +117,8 @@ def discover(session: Session, source: Source, only: t.Collection[str] = (), wit
     if not within:
         source.audit_logs = sorted(audit_logs)
         source.excluded = {**glob.excluded, **dict.fromkeys(source.audit_logs, "*audit*")}
-    groups, names = collections.defaultdict(list), collections.defaultdict(list)
+    groups = collections.defaultdict(list)
+    names = collections.defaultdict(list)
     for match in [match for match in glob.matches if match.path not in audit_logs]:
         directory, name = posixpath.split(match.path)
         if not _is_sidecar(match):
@@ -125,24 +130,24 @@ def discover(session: Session, source: Source, only: t.Collection[str] = (), wit
         elif not _is_sidecar(match):
             groups[match.path].append(match)
     beside = {
-        posixpath.join(directory, name): [lying[one] for one in its]
+        posixpath.join(directory, name): [lying[sidecar] for sidecar in own_sidecars]
         for directory, lying in glob.sidecars.items()
-        for name, its in sidecar_files.beside(lying, names[directory]).items()
+        for name, own_sidecars in sidecar_files.beside(lying, names[directory]).items()
     }
     wanted = set(only or groups)
     found = [Delivery(session, source, name, groups[name], beside) for name in groups if name in wanted]
-    return sorted(found, key=lambda one: (one.newest, one.name))
+    return sorted(found, key=lambda delivery: (delivery.newest, delivery.name))
 
 
 def _is_audit_log(path: str, pattern: str) -> bool:
-    """Whether a wildcard has matched a backup of the audit log. A pattern with that word asks for such names."""
+    """Return whether a wildcard has matched a backup of the audit log. A pattern with that word asks for such names."""
     parts = zip(path.strip("/").split("/"), pattern.strip("/").split("/"))
     return any(suspects.is_audit_log(name) and "audit" not in part.lower() for name, part in parts)
 
 
-def _is_sidecar(one: Match | Item) -> bool:
-    is_file = stat.S_IFMT(one.attributes.mode) not in (0, stat.S_IFDIR)
-    return is_file and sidecar_files.is_sidecar(posixpath.basename(one.path), one.attributes.size)
+def _is_sidecar(file: Match | Item) -> bool:
+    is_file = stat.S_IFMT(file.attributes.mode) not in (0, stat.S_IFDIR)
+    return is_file and sidecar_files.is_sidecar(posixpath.basename(file.path), file.attributes.size)
 
 
 class Delivery:
@@ -151,7 +156,10 @@ class Delivery:
     def __init__(
         self, session: Session, source: Source, name: str, matches: list[Match], beside: t.Mapping[str, list[Item]]
     ) -> None:
-        self.source, self.name, self._session, self._visited = source, name, session, 0
+        self.source = source
+        self.name = name
+        self._session = session
+        self._visited = 0
         self.listed = time.monotonic()
         self.items: list[Item] = []
         self.reasons: list[Reason] = []
@@ -161,9 +169,10 @@ class Delivery:
         #: all files except checksum files and the like, which may be delivered or rewritten later than the rest
         self.core = [item for item in self.items if not _is_sidecar(item)]
         #: checksum files and signatures next to it that may belong to it
-        self.beside = sorted({one for match in matches for one in beside.get(match.path, ())} - set(self.items))
+        self.beside = sorted({sidecar for match in matches for sidecar in beside.get(match.path, ())} - set(self.items))
         times = [item.attributes.mtime for item in self.core] or [0]
-        self.oldest, self.newest = min(times), max(times)
+        self.oldest = min(times)
+        self.newest = max(times)
         self.key = self.identity(self.core)
         #: changes with any sign that a file was written
         self.state = digest([self.key, [item.attributes.changed_ns for item in self.core]])
@@ -173,7 +182,7 @@ class Delivery:
         self._check_files()
 
     def identity(self, items: t.Iterable[Item]) -> str:
-        """The hash of its host and name, and of path, size and time of these files."""
+        """Return the hash of its host and name, and of path, size and time of these files."""
         files = [[item.path, item.attributes.size, item.attributes.mtime] for item in items]
         return digest({"host": self.source.endpoint.place, "name": self.name, "files": files})
 
@@ -204,9 +213,9 @@ class Delivery:
         # If the matches are in several directories, paths below the common one tell their files apart.
         common = posixpath.commonpath([posixpath.dirname(match.path) for match in matches])
         for path, left, attributes, why in matches:
-            whole = stat.S_ISDIR(attributes.mode)
-            self._base = path if whole and self.source.layout == "single" else common
-            self._root = path if whole or left else posixpath.dirname(path)
+            is_directory = stat.S_ISDIR(attributes.mode)
+            self._base = path if is_directory and self.source.layout == "single" else common
+            self._root = path if is_directory or left else posixpath.dirname(path)
             if why:
                 self.refuse("SOURCE_UNREADABLE", f"{path!r} cannot be checked: {why}")
             else:
@@ -215,7 +224,8 @@ class Delivery:
     def _visit(self, path: str, attributes: Attributes) -> None:
         """Take a regular file, a link to one of the same backup, or all that is in a directory."""
         self._visited += 1
-        relative, problem = posixpath.relpath(path, self._base), path_problem(path.strip("/"))
+        relative = posixpath.relpath(path, self._base)
+        problem = path_problem(path.strip("/"))
         if self._visited >= MOST_ENTRIES:
             if self._visited == MOST_ENTRIES:
                 self.refuse("TOO_MANY_FILES", f"{self._root} has {MOST_ENTRIES} or more entries")
@@ -240,8 +250,8 @@ class Delivery:
             self._visit_directory(path)
 
     def _visit_directory(self, path: str) -> None:
-        system = tuple(one for one in self.source.exclude if one in sidecar_files.SYSTEM)
-        unfinished = tuple(one for one in self.source.exclude if one in sidecar_files.UNFINISHED)
+        system = tuple(pattern for pattern in self.source.exclude if pattern in sidecar_files.SYSTEM)
+        unfinished = tuple(pattern for pattern in self.source.exclude if pattern in sidecar_files.UNFINISHED)
         try:
             entries = [entry for entry in self._session.listdir(path) if not sidecar_files.excluded(entry[0], system)]
         except OSError as error:
@@ -255,8 +265,11 @@ class Delivery:
             self._visit(f"{path}/{name}", attributes)
 
     def _count_nodes(self, matches: list[Match]) -> int:
-        """How many nodes delivered their part, a directory or a file. If there are both, only directories count:
-        otherwise a marker file could hide that the directory of a node is missing."""
+        """Return how many nodes delivered their part, a directory or a file.
+
+        If there are both, only directories count: otherwise a marker file could hide that the directory of a node is
+        missing.
+        """
         directories = [match.path for match in matches if stat.S_ISDIR(match.attributes.mode)]
         files = [match.path for match in matches if match.path not in directories and not _is_sidecar(match)]
         sizes: collections.Counter[str] = collections.Counter()
@@ -289,7 +302,7 @@ class Delivery:
                     self.refuse("ZERO_LENGTH_PART", f"{path} has zero bytes")
 
     def _may_be_empty(self, path: str, table: t.Mapping[str, int]) -> bool:
-        """Whether Cassandra's list of a table has this file. The size of the list usually shows this already."""
+        """Return whether Cassandra's list of a table has this file. The size of the list usually shows this already."""
         contents = sstable.contents_of(path)
         if contents not in table or sstable.names_all(contents, table):
             return contents in table

@@ -29,35 +29,38 @@ _REMEDY = (
 
 
 def check(
-    one: Delivery, files: t.Sequence[Item], data: Path, sha256: t.Mapping[str, str]
+    delivery: Delivery, files: t.Sequence[Item], data: Path, sha256: t.Mapping[str, str]
 ) -> tuple[Reasons, dict[str, bytes]]:
-    """Compare the copy in ``data``, whose ``sha256`` is known by path, with ``one.hashes`` and with checksum ``files``.
+    """Compare the copy in ``data``, whose ``sha256`` is known by path, with its ``hashes`` and with checksum ``files``.
 
-    Returns the contradictions, and the files that belong to the backup by name. Adds to ``one.hashes`` what they say.
+    Returns the contradictions, and the files that belong to the backup by name. Adds to its ``hashes`` what they say.
     """
-    paths = {item.source: item.path for item in one.items if item.path in sha256 and item not in files}
-    said = [("The source", file, {("sha256", value)}) for file, value in one.hashes.items() if file in paths]
+    paths = {item.source: item.path for item in delivery.items if item.path in sha256 and item not in files}
+    all_claims = [("The source", file, {("sha256", value)}) for file, value in delivery.hashes.items() if file in paths]
     reasons = Reasons()
     kept: dict[str, bytes] = {}
     for item in sorted(files, key=lambda item: item.source):
-        name, text = posixpath.basename(item.path), _read(one.source.link, item)
+        name = posixpath.basename(item.path)
+        text = _read(delivery.source.link, item)
         claims = sidecar_files.claims(item.source, sidecar_files.read_sums(text), paths)
-        said += [(item.source, file, values) for file, values in claims.items()]
-        if item.path not in sha256 and (claims or sidecar_files.signed(name) in (posixpath.basename(one.name), *kept)):
+        all_claims += [(item.source, file, values) for file, values in claims.items()]
+        if item.path not in sha256 and (
+            claims or sidecar_files.signed(name) in (posixpath.basename(delivery.name), *kept)
+        ):
             kept[name] = text
-    for speaker, file, values in said:
+    for speaker, file, values in all_claims:
         for algorithm, value in dict(sorted(values)).items():
             real = sha256[paths[file]] if algorithm == "sha256" else _hash(data / paths[file], algorithm)
             if (algorithm, real) not in values:
                 reasons.add("SOURCE_HASH", f"{speaker} says {algorithm} {value} of {file}, which has {real}.", _REMEDY)
             elif algorithm == "sha256":
-                one.hashes[file] = real
+                delivery.hashes[file] = real
     return reasons, kept
 
 
 @functools.lru_cache(maxsize=2 * sidecar_files.MOST_SIDECARS)
 def _read(link: Link, item: Item) -> bytes:
-    """A small file at the source, which may be about many backups; empty if it is a link or cannot be read."""
+    """Return asmall file at the source, which may be about many backups; empty if it is a link or cannot be read."""
     with contextlib.suppress(OSError):
         if stat.S_ISREG(item.attributes.mode):
             return link.retry(lambda: link.session.read(item.source, sidecar_files.LARGEST_SUMS))
@@ -66,10 +69,10 @@ def _read(link: Link, item: Item) -> bytes:
 
 def _hash(path: Path, algorithm: str) -> str:
     # In FIPS mode, MD5 is only allowed if it is not used for security.
-    whole = hashlib.new(algorithm, usedforsecurity=False)
+    hasher = hashlib.new(algorithm, usedforsecurity=False)
     for piece in pieces(str(path)):
-        whole.update(piece)
-    return whole.hexdigest()
+        hasher.update(piece)
+    return hasher.hexdigest()
 
 
 def keep(backup: Path, files: t.Mapping[str, bytes]) -> None:

@@ -33,7 +33,7 @@ _MEMBER = 4096
 #: Code of the problem of a backup that unpacks to more.
 OVER_LIMIT = "UNPACKS_TOO_LARGE"
 #: Maximum number of missing components that are reported for a table.
-_TOLD_MISSING = 10
+_MOST_REPORTED = 10
 #: Flags of zip members that cannot be read: encrypted ones and patches.
 _LOCKED = 0x1 | 0x20 | 0x40
 #: Methods of zip members of which ``zipfile`` unpacks whatever it has read into memory, and bytes to read at a time
@@ -69,7 +69,9 @@ class _Unpacked:
     """A stream that is being unpacked, and that ends with its budget. It only goes forward."""
 
     def __init__(self, stream: t.Any, budget: _Budget) -> None:
-        self._stream, self._budget, self._at = stream, budget, 0
+        self._stream = stream
+        self._budget = budget
+        self._at = 0
 
     def read(self, count: int) -> bytes:
         # A header may claim any length for a name.
@@ -89,8 +91,8 @@ class _Unpacked:
 
 
 def format_of(head: bytes) -> str:
-    """The kind of archive that begins with these bytes; '' if it is none."""
-    return "tar" if _is_tar(head) else next((one for one, magic in _MAGIC.items() if head.startswith(magic)), "")
+    """Return the kind of archive that begins with these bytes; '' if it is none."""
+    return "tar" if _is_tar(head) else next((kind for kind, magic in _MAGIC.items() if head.startswith(magic)), "")
 
 
 def check_published(
@@ -105,11 +107,14 @@ def check_published(
 
 
 def check(directory: str, paths: t.Iterable[str], remark: Remark = lambda _text: None) -> tuple[str, list[Problem]]:
-    """What could be checked (``archive``, ``snapshot``, both joined by ``+``, or ``unknown``) and what is broken.
+    """Return what could be checked (``archive``, ``snapshot``, both joined by ``+``, or ``unknown``) and what is
+    broken.
 
     Raises :class:`Unreadable` if the disk fails.
     """
-    listed, kinds, problems = set(paths), set(), []
+    listed = set(paths)
+    kinds = set()
+    problems = []
     budget = _Budget(sum(_size(os.path.join(directory, path)) for path in listed))
     for path in sorted(listed):
         try:
@@ -128,7 +133,7 @@ def check(directory: str, paths: t.Iterable[str], remark: Remark = lambda _text:
 
 
 def _size(path: str) -> int:
-    """The size of a file. If it cannot be read, opening it says why."""
+    """Return the size of a file. If it cannot be read, opening it says why."""
     try:
         return os.path.getsize(path)
     except OSError:
@@ -136,7 +141,7 @@ def _size(path: str) -> int:
 
 
 def check_file(path: str, remark: Remark, budget: _Budget | None = None) -> tuple[str, str]:
-    """The format of one file ('' if its completeness cannot be checked), and what is wrong ('' if nothing)."""
+    """Return the format of one file ('' if its completeness cannot be checked), and what is wrong ('' if nothing)."""
     budget = budget or _Budget(_size(path))
     with open(path, "rb", _PIECE) as file:
         kind = format_of(file.read(512))
@@ -172,7 +177,7 @@ def _is_tar(head: bytes) -> bool:
 
 
 def _drain(stream: t.Any) -> str:
-    """Read to the end, so that the reader checks the whole stream."""
+    """Read to the end, so that the reader checks the whole stream. Returns "": it raises if the stream is damaged."""
     while stream.read(_PIECE):
         pass
     return ""
@@ -187,7 +192,7 @@ class _Header(tarfile.TarInfo):
 
     @classmethod
     def fromtarfile(cls, tarfile: t.Any) -> t.Any:
-        """The next member."""
+        """Return the next member."""
         try:
             return super().fromtarfile(tarfile)
         except _END:
@@ -231,7 +236,10 @@ def _drain_in_sips(member: t.Any, budget: _Budget) -> None:
 
 
 def _table(directory: str, path: str, listed: t.Container[str]) -> t.Iterator[Problem]:
-    """Check an SSTable by one of its files: ``TOC.txt`` lists the others, ``Digest.crc32`` has the CRC of the data."""
+    """Yield the problems of an SSTable that one of its files shows.
+
+    ``TOC.txt`` lists the other files, and ``Digest.crc32`` has the CRC of the data.
+    """
     table, _dash, component = path.rpartition("-")
     data = f"{table}-Data.db"
     if not table or component not in (sstable.CONTENTS, "Digest.crc32"):
@@ -241,8 +249,8 @@ def _table(directory: str, path: str, listed: t.Container[str]) -> t.Iterator[Pr
     if component == sstable.CONTENTS and len(content) > sstable.LONGEST_CONTENTS:
         yield Problem("BAD_CONTENTS", f"{path} is larger than any table of contents that Cassandra writes")
     elif component == sstable.CONTENTS:
-        needed = [f"{table}-{one}" for one in sstable.components(content) if one not in sstable.REBUILT]
-        for name in [one for one in needed if one not in listed][:_TOLD_MISSING]:
+        needed = [f"{table}-{suffix}" for suffix in sstable.components(content) if suffix not in sstable.REBUILT]
+        for name in [file_name for file_name in needed if file_name not in listed][:_MOST_REPORTED]:
             yield Problem("COMPONENT_MISSING", f"{name} is missing")
     elif data in listed:
         checksum = 0

@@ -56,12 +56,13 @@ class Entry:
         return bool(self.having(*FOREIGN))
 
     def having(self, *codes: str) -> list[Problem]:
-        return [one for one in self.problems if one.code in codes]
+        return [problem for problem in self.problems if problem.code in codes]
 
 
 def judged(entry: Entry, state: Folded, log_damaged: bool) -> Entry:
-    """Add what the event log knows to the facts from a backup's directory."""
-    name, manifest = entry.id, entry.manifest
+    """Return the entry of a backup's directory, with what the event log knows about it added."""
+    name = entry.id
+    manifest = entry.manifest
     entry.record = record = state.backups.get(name, {})
     entry.rank = state.rank(manifest.fingerprint if manifest else record.get("fingerprint"), record.get("sequence", 0))
     entry.first = (manifest.sequence, manifest.published_at) if manifest else (int(name[:8]), "")
@@ -74,14 +75,15 @@ def judged(entry: Entry, state: Folded, log_damaged: bool) -> Entry:
         entry.suspect = _suspicion(manifest, state)
     differing = contradictions(manifest, record) if manifest else []
     if differing:
-        facts = ", ".join(one for one in differing if one != "manifest") or "times, members or provenance"
+        facts = ", ".join(fact for fact in differing if fact != "manifest") or "times, members or provenance"
         message = f"{name} has a manifest that differs from the event log ({facts}): one was changed"
         entry.problems.append(Problem("TAMPERED", message))
     if differing or not manifest:
         # It may be repaired, and the event log still tells which nodes need it.
         entry.pairs = list(dict.fromkeys([*entry.pairs, *pairs_of(copy_of_record(name, record), state.opened)]))
         return entry
-    entry.content, entry.verdict = manifest.content, record.get("verdict", "unverified")
+    entry.content = manifest.content
+    entry.verdict = record.get("verdict", "unverified")
     earlier = state.first_shipped.get(manifest.digest, entry.first)
     if earlier[0] < manifest.sequence:
         entry.first = earlier
@@ -92,7 +94,7 @@ def judged(entry: Entry, state: Folded, log_damaged: bool) -> Entry:
 
 
 def _suspicion(manifest: Manifest, state: Folded) -> t.Sequence[Problem]:
-    """Why a backup is suspect now. Earlier releases have published backups of the audit log like any other."""
+    """Return why a backup is suspect now. Earlier releases have published backups of the audit log like any other."""
     found = manifest.suspect
     if is_audit_log(manifest.source["path"]) and "AUDIT_LOG" not in manifest.accepted:
         found = (*found, Problem("AUDIT_LOG", "its name says that it has the audit log only"))
@@ -100,9 +102,9 @@ def _suspicion(manifest: Manifest, state: Folded) -> t.Sequence[Problem]:
 
 
 def equals(entries: t.Iterable[Entry]) -> list[list[Entry]]:
-    """Group backups by their content, oldest first. The first copy tells whose backup it is."""
+    """Return the backups in groups of equal content, oldest first. The first copy shows whose backup it is."""
     groups: dict[str, list[Entry]] = {}
-    for entry in sorted(entries, key=lambda one: (one.first[0], one.id)):
+    for entry in sorted(entries, key=lambda entry: (entry.first[0], entry.id)):
         groups.setdefault(entry.content or entry.id, []).append(entry)
     return sorted(groups.values(), key=lambda group: group[0].rank)
 
@@ -112,15 +114,17 @@ def published(entries: t.Iterable[Entry]) -> list[list[Entry]]:
 
     Suspect ones do not, nor do those that a replaced production went on delivering.
     """
-    groups = equals(one for one in entries if one.manifest and one.manifest.is_backup and not one.suspect)
+    groups = equals(entry for entry in entries if entry.manifest and entry.manifest.is_backup and not entry.suspect)
     return [group for group in groups if group[0].rank != STRAY]
 
 
 def suspect_since_last_good(entries: t.Iterable[Entry]) -> list[Entry]:
     """Return the suspect backups that arrived after the last one that is not, oldest first."""
-    arrived = sorted((one for one in entries if one.content and one.rank != STRAY), key=lambda one: one.first[0])
-    last_good = max((one.first[0] for one in arrived if not one.suspect), default=0)
-    return [one for one in arrived if one.first[0] > last_good]
+    arrived = sorted(
+        (entry for entry in entries if entry.content and entry.rank != STRAY), key=lambda entry: entry.first[0]
+    )
+    last_good = max((entry.first[0] for entry in arrived if not entry.suspect), default=0)
+    return [entry for entry in arrived if entry.first[0] > last_good]
 
 
 def distinct(entries: t.Iterable[Entry]) -> list[Entry]:

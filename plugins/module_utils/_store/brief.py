@@ -23,10 +23,10 @@ Result = t.Mapping[str, t.Any]
 
 def pack(cluster_id: str, entries: t.Iterable[Entry]) -> list[t.Any]:
     """Return the published backups of a cluster as runs: facts, and a row for each backup in a row that has them."""
-    published = [(one, one.manifest) for one in entries if one.manifest]
+    published = [(entry, entry.manifest) for entry in entries if entry.manifest]
     return [
-        [{**_facts(*run[0]), "cluster_id": cluster_id}, [_row(*one) for one in run]]
-        for run in (list(same) for _key, same in itertools.groupby(published, lambda one: _key_of(*one)))
+        [{**_facts(*run[0]), "cluster_id": cluster_id}, [_row(*backup) for backup in run]]
+        for run in (list(same) for _key, same in itertools.groupby(published, lambda backup: _key_of(*backup)))
     ]
 
 
@@ -42,14 +42,14 @@ def _facts(entry: Entry, manifest: Manifest) -> dict[str, t.Any]:
         "fingerprint": manifest.fingerprint,
         "version": manifest.version,
         "members": manifest.members,
-        "sealed_for": [vars(one) for one in manifest.sealed_for],
+        "sealed_for": [vars(sealed) for sealed in manifest.sealed_for],
         "snapshot_source": manifest.snapshot_source,
         "verdict": entry.verdict,
         "verified": entry.verdict == "ok",
         "pin": entry.notes.as_dict()["pin"],
-        "suspect": [one._asdict() for one in entry.suspect],
+        "suspect": [problem._asdict() for problem in entry.suspect],
         # A changed manifest is followed by the pairs from the event log.
-        "pairs": [{"node": one.node, "kind": one.kind} for one in entry.pairs[: len(manifest.sealed_for)]],
+        "pairs": [{"node": pair.node, "kind": pair.kind} for pair in entry.pairs[: len(manifest.sealed_for)]],
     }
 
 
@@ -92,8 +92,8 @@ def shortened(folded: Result) -> dict[str, t.Any]:
     Of backups in a row with the same cluster, directory and verdict, the first and the last stay. So do those that
     were restored.
     """
-    kept = {one.get("backup") for one in folded["generations"]} | {
-        one["restored"] for one in folded["clusters"].values()
+    kept = {generation.get("backup") for generation in folded["generations"]} | {
+        cluster["restored"] for cluster in folded["clusters"].values()
     }
     for _key, same in itertools.groupby(sorted(folded["backups"].items()), lambda item: _origin(item[1])):
         names = [name for name, _record in same]

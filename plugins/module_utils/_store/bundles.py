@@ -53,7 +53,7 @@ def parse(data: bytes, *, cluster_id: str, part: str, bundle_id: str) -> Bundle:
 
 
 def bundles(store: ClusterStore, part: str) -> list[Bundle]:
-    """The bundles with a valid ``part.json``, oldest first."""
+    """Return the bundles with a valid ``part.json``, oldest first."""
     found = []
     for name in names_in(store.path, part):
         with contextlib.suppress(FileNotFoundError, Invalid, DsmError):
@@ -63,16 +63,19 @@ def bundles(store: ClusterStore, part: str) -> list[Bundle]:
 
 
 def states(store: ClusterStore) -> dict[str, dict[str, str]]:
-    """Fingerprint of each generation -> part -> ``ok``, ``missing`` or ``failed``. Reads every byte."""
-    newest = {(one.fingerprint, part): one for part in PARTS for one in bundles(store, part)}
-    generations = [one.fingerprint for one in store.identity.generations]
-    return {one: {part: _state(store, newest.get((one, part))) for part in PARTS} for one in generations}
+    """Return the fingerprint of each generation -> part -> ``ok``, ``missing`` or ``failed``. Reads every byte."""
+    newest = {(bundle.fingerprint, part): bundle for part in PARTS for bundle in bundles(store, part)}
+    generations = [generation.fingerprint for generation in store.identity.generations]
+    return {
+        fingerprint: {part: _state(store, newest.get((fingerprint, part))) for part in PARTS}
+        for fingerprint in generations
+    }
 
 
 def missing(parts: t.Mapping[str, str], required: t.Sequence[str]) -> list[Problem]:
-    """Why a backup with these states of its parts is incomplete."""
-    lacking = (one for one in required if parts.get(one) != "ok")
-    return [Problem("INCOMPLETE", f"part {one} is {parts.get(one, 'missing')}") for one in lacking]
+    """Return why a backup with these states of its parts is incomplete."""
+    lacking = (part for part in required if parts.get(part) != "ok")
+    return [Problem("INCOMPLETE", f"part {part} is {parts.get(part, 'missing')}") for part in lacking]
 
 
 def _state(store: ClusterStore, bundle: Bundle | None) -> str:
@@ -86,8 +89,8 @@ def _state(store: ClusterStore, bundle: Bundle | None) -> str:
 
 
 def wanted(store: ClusterStore, part: str, listed: t.Iterable[str], *, only_repair: bool) -> frozenset[str]:
-    """Which bundles to copy from another site: damaged ones and, unless ``only_repair``, missing ones."""
-    lacking = frozenset(listed) - {one.id for one in bundles(store, part) if _state(store, one) == "ok"}
+    """Return which bundles to copy from another site: damaged ones and, unless ``only_repair``, missing ones."""
+    lacking = frozenset(listed) - {bundle.id for bundle in bundles(store, part) if _state(store, bundle) == "ok"}
     return lacking.intersection(names_in(store.path, part)) if only_repair else lacking
 
 
@@ -121,7 +124,7 @@ def put(
             "Use the fingerprint from cluster_info, or omit it for the newest generation.",
         )
     sha256 = hashlib.sha256(data).hexdigest()
-    before = {one.fingerprint: one for one in bundles(store, part)}.get(fingerprint)
+    before = {bundle.fingerprint: bundle for bundle in bundles(store, part)}.get(fingerprint)
     if before is not None and before.sha256 == sha256 and _state(store, before) == "ok":
         return before, before
     now = time.time()
@@ -139,7 +142,7 @@ def put(
 
 
 def _readable(source: str) -> bytes:
-    """The bytes of an encrypted bundle."""
+    """Return the bytes of an encrypted bundle."""
     try:
         if os.stat(source).st_size > LARGEST:
             raise Refused(f"{source} is too large for a bundle.", "TOO_LARGE", f"A bundle has at most {LARGEST} bytes.")

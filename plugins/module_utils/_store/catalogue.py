@@ -39,11 +39,11 @@ class StoreIdentity:
     generations: tuple[Generation, ...]
 
     def generation_of(self, fingerprint: str) -> Generation | None:
-        """The generation with this fingerprint; None if the fingerprint is of another cluster."""
-        return next((one for one in self.generations if one.fingerprint == fingerprint), None)
+        """Return the generation with this fingerprint; None if the fingerprint is of another cluster."""
+        return next((generation for generation in self.generations if generation.fingerprint == fingerprint), None)
 
     def with_generation(self, fingerprint: str, **facts: Any) -> StoreIdentity:
-        """The identity with one more generation (unchanged if it is known)."""
+        """Return the identity with one more generation (unchanged if it is known)."""
         if self.generation_of(fingerprint):
             return self
         added = Generation(generation=len(self.generations) + 1, fingerprint=fingerprint, **facts)
@@ -57,19 +57,24 @@ def dump_identity(identity: StoreIdentity) -> bytes:
 def parse_identity(data: bytes, directory: str) -> StoreIdentity:
     """Parse ``store.json`` of the cluster directory with this name. Raises :class:`Invalid`."""
     value, _checksum = _DOCUMENT.parse(data, "store.json", cluster_id=directory)
-    found = tuple(Generation(**dict(one, members=tuple(one["members"]))) for one in value["generations"])
-    numbers = list(range(1, len({one.fingerprint for one in found}) + 1))
+    found = tuple(Generation(**dict(fields, members=tuple(fields["members"]))) for fields in value["generations"])
+    numbers = list(range(1, len({generation.fingerprint for generation in found}) + 1))
     require(
         "store.json",
         (found, "EMPTY", "it has no generation"),
-        ([one.generation for one in found] == numbers, "INCONSISTENT", "a generation is missing or listed twice"),
+        (
+            [generation.generation for generation in found] == numbers,
+            "INCONSISTENT",
+            "a generation is missing or listed twice",
+        ),
         (not found or found[0].fingerprint[:16] == directory, "INCONSISTENT", "its ID is not its first fingerprint"),
     )
     return StoreIdentity(directory, found)
 
 
 def next_id(seen: Iterable[str], newest_mtime: int) -> str:
-    """The id of the next backup: the highest number seen plus one, and the time of the delivery as information."""
+    """Return the id of the next backup: the highest number seen plus one, and the time of the delivery as
+    information."""
     numbers = [int(match.group(1)) for match in map(BACKUP_ID.match, seen) if match]
     return f"{max(numbers, default=0) + 1:08d}-{stamp(newest_mtime)}"
 
@@ -80,9 +85,13 @@ def stamp(seconds: int) -> str:
 
 
 def store_problems(identities: Mapping[str, StoreIdentity], fingerprint: str, *, may_create: bool) -> Sequence[Problem]:
-    """Why backups of the cluster with ``fingerprint`` must not go into a store of ``identities``; empty if they may."""
+    """Return why backups of the cluster with ``fingerprint`` must not go into a store of ``identities``; empty if they
+    may.
+    """
     if any(identity.generation_of(fingerprint) for identity in identities.values()) or may_create or not identities:
         return ()
-    known = ", ".join(f"{name} (now {one.generations[-1].fingerprint[:16]})" for name, one in identities.items())
+    known = ", ".join(
+        f"{name} (now {identity.generations[-1].fingerprint[:16]})" for name, identity in identities.items()
+    )
     message = f"this store belongs to {known}; the requested cluster has the fingerprint {fingerprint[:16]}..."
     return [Problem("ANOTHER_CLUSTER", message)]

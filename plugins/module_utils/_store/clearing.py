@@ -20,13 +20,14 @@ def clear(store: ClusterStore, backup_id: str, who: str, why: str, write: bool) 
             f"who is {who}, which is no person.", "NAME_IS_PLACEHOLDER", f"Replace {YOUR_NAME} with your name."
         )
     store.published(backup_id)
-    named, entries = store.entry(backup_id), store.entries()
+    named = store.entry(backup_id)
+    entries = store.entries()
     if not named.suspect:
         return []
-    newest = max(one.id for one in entries if one.manifest)
+    newest = max(entry.id for entry in entries if entry.manifest)
     store.ledger.append_all("", [("cleared", backup_id, {"by": who, "why": why, "up_to": newest})], write)
-    return [one.id for one in entries if one.suspect and (one.id == backup_id or _is_like(one, named))]
+    return [entry.id for entry in entries if entry.suspect and (entry.id == backup_id or _is_like(entry, named))]
 
 
-def _is_like(one: Entry, named: Entry) -> bool:
-    return bool(named.record.get("suspect")) and is_cleared_with(one.record, named.record, one.id < named.id)
+def _is_like(entry: Entry, named: Entry) -> bool:
+    return bool(named.record.get("suspect")) and is_cleared_with(entry.record, named.record, entry.id < named.id)

@@ -43,18 +43,18 @@ class Pair(NamedTuple):
     reasons: tuple[Problem, ...]
 
     def as_dict(self) -> dict[str, Any]:
-        return {"node": self.node, "kind": self.kind, "reasons": [one._asdict() for one in self.reasons]}
+        return {"node": self.node, "kind": self.kind, "reasons": [reason._asdict() for reason in self.reasons]}
 
 
 def copy_of(manifest: Manifest) -> Copy:
-    """The facts from a manifest."""
+    """Return the facts from a manifest."""
     oldest = min(entry.mtime for entry in manifest.files)
     attested = manifest.snapshot_source == "attested"
     return Copy(manifest.id, manifest.snapshot_started, oldest, manifest.sealed_for, manifest.version or "", attested)
 
 
 def copy_of_record(backup_id: str, backup: Mapping[str, Any]) -> Copy:
-    """The same facts from the event log's record of a backup."""
+    """Return the same facts from the event log's record of a backup."""
     sealed_for = tuple(
         Sealed(
             node=item.get("node", ""),
@@ -65,7 +65,8 @@ def copy_of_record(backup_id: str, backup: Mapping[str, Any]) -> Copy:
         )
         for item in backup.get("sealed_for") or []
     )
-    started, attested = backup.get("snapshot_started") or None, backup.get("snapshot_source") == "attested"
+    started = backup.get("snapshot_started") or None
+    attested = backup.get("snapshot_source") == "attested"
     return Copy(backup_id, started, backup.get("oldest_mtime"), sealed_for, backup.get("version") or "", attested)
 
 
@@ -77,7 +78,7 @@ def classify(
     :param proved: pairs (backup id, node) that a rehearsal opened, which outweighs doubts but no contradiction
     """
     found = tuple(_findings(copy, node, platform_id, version))
-    against = tuple(one for one in found if one.code in _IMPOSSIBLE)
+    against = tuple(finding for finding in found if finding.code in _IMPOSSIBLE)
     if against:
         return Pair(node, "impossible", against)
     if (copy.id, node) in proved:
@@ -87,11 +88,11 @@ def classify(
 
 def pairs_of(copy: Copy, proved: Container[tuple[str, str]] = ()) -> list[Pair]:
     """Classify a backup with each node that it was sealed for."""
-    return [classify(copy, one.node, proved=proved) for one in copy.sealed_for]
+    return [classify(copy, sealed.node, proved=proved) for sealed in copy.sealed_for]
 
 
 def _findings(copy: Copy, node: str, platform_id: str, version: str) -> Iterator[Problem]:
-    sealed = {one.node: one for one in copy.sealed_for}.get(node)
+    sealed = {sealed.node: sealed for sealed in copy.sealed_for}.get(node)
     if sealed is None:
         yield Problem("NOT_SEALED", f"{copy.id} records no copy of the master key sealed for {node}")
         return
@@ -103,7 +104,9 @@ def _findings(copy: Copy, node: str, platform_id: str, version: str) -> Iterator
         yield Problem("VERSION", conflict)
     elif not sealed.version:
         yield Problem("VERSION_UNKNOWN", f"the DSM version of {node} was not recorded with {copy.id}")
-    started, written, joined = copy.snapshot_started, copy.oldest_mtime, sealed.joined_at
+    started = copy.snapshot_started
+    written = copy.oldest_mtime
+    joined = sealed.joined_at
     if joined is None:
         yield Problem("JOIN_UNKNOWN", f"there is no record of when {node} joined")
     elif started and utc_seconds(started) < utc_seconds(joined):
@@ -120,7 +123,7 @@ def _findings(copy: Copy, node: str, platform_id: str, version: str) -> Iterator
 
 
 def release_conflict(node: str, made_by: str, sealed_for: str, now: str) -> str:
-    """Why the DSM releases do not fit together, in one sentence; "" if they do or are not known.
+    """Return why the DSM releases do not fit together, in one sentence; "" if they do or are not known.
 
     A copy of the master key opens under the release that it was sealed for, and a backup is restored under the release
     that made it. So all three have to be the same.
@@ -135,12 +138,12 @@ def release_conflict(node: str, made_by: str, sealed_for: str, now: str) -> str:
 
 
 def describe(manifest: Manifest, pairs: Sequence[Pair] = ()) -> dict[str, Any]:
-    """A backup as modules return it: the manifest, the hash of a single file, and which nodes can open it."""
+    """Return abackup as modules return it: the manifest, the hash of a single file, and which nodes can open it."""
     archive = manifest.archive
     return {
         **manifest.as_dict(),
         "sha256": archive.sha256 if archive else manifest.digest,
         "archive": archive.path if archive else None,
         "file_count": len(manifest.files),
-        "pairs": [one.as_dict() for one in pairs or pairs_of(copy_of(manifest))],
+        "pairs": [pair.as_dict() for pair in pairs or pairs_of(copy_of(manifest))],
     }

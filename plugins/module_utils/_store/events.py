@@ -49,14 +49,14 @@ _TIME = TIME._replace(test=lambda text: not text or is_time(text))
 _CLUSTER = {"fingerprint": str, "generation": COUNT}
 _PLACE = {"addresses": [str], "host_id": str}
 #: What a copy of the master key is sealed for: the serial number of a machine, and a DSM release.
-_SEAT = {"platform_id": str, "version": str}
-_SEALED = {"node": str, **_SEAT, "joined_at": _TIME, "member": bool}
+_SEAL_TARGET = {"platform_id": str, "version": str}
+_SEALED = {"node": str, **_SEAL_TARGET, "joined_at": _TIME, "member": bool}
 _MEMBERS = _named("name", {"name": str, **_PLACE})
 _SNAPSHOT = {"version": str, "snapshot_started": _TIME, "oldest_mtime": int, "sealed_for": _named("node", _SEALED)}
 _VERDICT = {"verdict": one_of("ok", "failed"), "codes": [str], "digest": str, "slice": COUNT, "slices": COUNT}
 KINDS = {
     "observed_members": _Kind({**_CLUSTER, "members": _MEMBERS, "version": str}, needs=("members", "fingerprint")),
-    "joined": _Kind({**_PLACE, **_SEAT, "joined_at": _TIME}, undone_by=("removed", "set_aside")),
+    "joined": _Kind({**_PLACE, **_SEAL_TARGET, "joined_at": _TIME}, undone_by=("removed", "set_aside")),
     "backup_started": _Kind({}),
     "shipped": _Kind({"fingerprint": str, "digest": str, "manifest": str, "bytes": COUNT, **_SNAPSHOT}),
     "verified": _Kind(_VERDICT, undone_by=("shipped", "pruned")),
@@ -64,9 +64,9 @@ KINDS = {
     "set_aside": _Kind({}, undone_by=("joined", "restored", "expanded", "removed")),
     "trial_created": _Kind({}, undone_by=("trial_reset",)),
     "restored": _Kind({**_PLACE, "fingerprint": str, "backup": str}, ("fingerprint", "backup"), ("trial_reset",)),
-    "proved": _Kind({**_SEAT, "backup": str}, needs=("backup",)),
+    "proved": _Kind({**_SEAL_TARGET, "backup": str}, needs=("backup",)),
     "expanded": _Kind({**_PLACE, "joined_at": _TIME}, undone_by=("trial_reset", "joined", "removed", "set_aside")),
-    "trial_reset": _Kind(_SEAT, undone_by=("trial_created",)),
+    "trial_reset": _Kind(_SEAL_TARGET, undone_by=("trial_created",)),
     "fenced": _Kind({"fingerprint": str}, needs=("fingerprint",)),
     "accepted": _Kind(_CLUSTER, needs=("fingerprint",)),
     "pruned": _Kind({"verdict": str, "key": str}, undone_by=("shipped",)),
@@ -117,7 +117,7 @@ class Chain(NamedTuple):
 
 
 def linked(head: Event | None, **fields: Any) -> Event:
-    """The event that follows ``head`` (None: the first), without checking its fields."""
+    """Return the event that follows ``head`` (None: the first), without checking its fields."""
     fields.update(sequence=head.sequence + 1 if head else 1, previous=head.hash if head else GENESIS)
     return Event(hash=digest(fields), **fields)
 
@@ -133,10 +133,10 @@ def make(head: Event | None, *, time: str, run_id: str, kind: str, subject: str,
 
 
 def kind_problems(kind: str, subject: str, data: Mapping[str, Any]) -> list[Problem]:
-    """Why an event is invalid: unknown kind, no subject, or missing or malformed values in its data."""
+    """Return why an event is invalid: unknown kind, no subject, or missing or malformed values in its data."""
     if kind not in KINDS:
         return [Problem("WRONG_VALUE", f"kind {kind!r} is unknown; kinds are {', '.join(KINDS)}")]
-    wrong = [one.message for one in problems(data, KINDS[kind].form, "data", False)]
+    wrong = [problem.message for problem in problems(data, KINDS[kind].form, "data", False)]
     wrong += [f"an event {kind} needs data.{name}" for name in KINDS[kind].needs if not data.get(name)]
     if not subject:
         wrong.append("subject is empty: set it to the node, backup or cluster that the event is about")
@@ -146,7 +146,7 @@ def kind_problems(kind: str, subject: str, data: Mapping[str, Any]) -> list[Prob
 
 
 def understood(event: Event) -> Event | None:
-    """An event without the malformed values that an older release accepted; None if that leaves too little.
+    """Return an event without the malformed values that an older release accepted; None if that leaves too little.
 
     A malformed value is never good news: it voids a verdict ``ok``, and hides no node that may open a backup.
     """
@@ -155,8 +155,8 @@ def understood(event: Event) -> Event | None:
         return event
     data = _well_formed(event.data, kind.form)
     if event.kind == "shipped" and isinstance(event.data.get("sealed_for"), list):
-        nodes = (_well_formed(one, _SEALED) for one in event.data["sealed_for"] if isinstance(one, dict))
-        data["sealed_for"] = [one for one in nodes if one.get("node")]
+        nodes = (_well_formed(node, _SEALED) for node in event.data["sealed_for"] if isinstance(node, dict))
+        data["sealed_for"] = [node for node in nodes if node.get("node")]
     void = event.kind == "verified" and data.get("verdict") == "ok"
     return None if void or kind_problems(event.kind, event.subject, data) else event._replace(data=data)
 
@@ -167,7 +167,8 @@ def _well_formed(data: Mapping[str, Any], form: Mapping[str, Any]) -> dict[str, 
 
 def read(data: bytes, before: Sequence[Event] = ()) -> Chain:
     """Parse an event log file, or the part of it that follows the events ``before``."""
-    events, torn = list(before), len(data) - data.rfind(b"\n") - 1
+    events = list(before)
+    torn = len(data) - data.rfind(b"\n") - 1
     try:
         for event in parse((line + b"\n" for line in data.split(b"\n")[:-1]), before[-1] if before else None):
             events.append(event)
@@ -197,7 +198,8 @@ def parse(lines: Iterable[bytes], head: Event | None = None) -> Iterator[Event]:
 
 
 def repeated(events: Sequence[Event], run_id: str, kind: str, subject: str, data: Mapping[str, Any]) -> Event | None:
-    """The newest event of this kind and subject if it is equal, so that a repeated task does not record it again.
+    """Return the newest event of this kind and subject if it is equal, so that a repeated task does not record it
+    again.
 
     Events of state (a node joined, ...) may be from any run. Evidence must be from the same run, and that must have an
     id.
@@ -212,20 +214,23 @@ def repeated(events: Sequence[Event], run_id: str, kind: str, subject: str, data
 
 
 def is_recovery(event: Event) -> bool:
-    """Whether an event gives the cluster a new generation: restored, and not for a drill."""
+    """Return whether an event gives the cluster a new generation: restored, and not for a drill."""
     return event.kind == "restored" and event.data.get("drill") is False
 
 
 def adds_generation(event: Event) -> bool:
-    """Whether an event adds a generation: a cluster was restored for a recovery, or a person declared it production."""
+    """Return whether an event adds a generation: a cluster was restored for a recovery, or a person declared it
+    production.
+    """
     return is_recovery(event) or (event.kind == "accepted" and bool(event.data.get("declared")))
 
 
 def shipped_data(manifest: Manifest) -> dict[str, Any]:
-    """The data of the event ``shipped``: enough to judge the backup without its manifest, and to detect a changed
-    manifest."""
+    """Return the data of the event ``shipped``: enough to judge the backup without its manifest, and to detect a
+    changed manifest.
+    """
     value = manifest.as_dict()
-    suspect = {"suspect": sorted(one.code for one in manifest.suspect)} if manifest.suspect else {}
+    suspect = {"suspect": sorted(problem.code for problem in manifest.suspect)} if manifest.suspect else {}
     return {
         **suspect,
         **({"begins": manifest.begins} if manifest.begins else {}),
@@ -244,13 +249,13 @@ def shipped_data(manifest: Manifest) -> dict[str, Any]:
 
 
 def contradictions(manifest: Manifest, record: Mapping[str, Any]) -> list[str]:
-    """Names of the facts in which a manifest differs from the event log's ``record`` of the same backup.
+    """Return the names of the facts in which a manifest differs from the event log's ``record`` of the same backup.
 
     If the record has no checksum of the manifest, a repair may have replaced the manifest, and its source may differ.
     """
     if record.get("manifest") and record["manifest"] == manifest.checksum:
         return []
-    told = shipped_data(manifest)
+    facts = shipped_data(manifest)
     if not record.get("manifest"):
-        del told["source"]
-    return sorted(name for name, value in told.items() if name in record and record[name] != value)
+        del facts["source"]
+    return sorted(name for name, value in facts.items() if name in record and record[name] != value)

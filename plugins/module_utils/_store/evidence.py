@@ -89,13 +89,13 @@ def _count_signed(statements: t.Iterable[t.Mapping[str, t.Any]], hashes: t.Seque
 
 
 def report_name(content: bytes, path: str) -> str:
-    """Name of a report in a statement: the one that the page gives itself, for other files the file name."""
+    """Return the name of a report in a statement: the one that the page gives itself, for other files the file name."""
     found = _REPORT.search(content)
     return found[1].decode("utf-8", "replace") if found else os.path.basename(path)
 
 
-def sign(runner: Runner, key: str, said: t.Mapping[str, t.Any]) -> tuple[dict[str, t.Any], str]:
-    """The statement with the time of this host, and its signature. Never asks for a passphrase."""
+def sign(runner: Runner, key: str, statement: t.Mapping[str, t.Any]) -> tuple[dict[str, t.Any], str]:
+    """Return the statement with the time of this host, and its signature. Never asks for a passphrase."""
     if not os.path.isfile(key):
         raise Refused(
             f"There is no key {key} on this host, so the event log is not signed.",
@@ -113,8 +113,8 @@ def sign(runner: Runner, key: str, said: t.Mapping[str, t.Any]) -> tuple[dict[st
             f"See what it says: ssh-keygen -y -f {key}",
         )
     command = ["ssh-keygen", "-q", "-Y", "sign", "-n", NAMESPACE, "-f", key]
-    said = {**said, "signed_at": utc_text(time.time())}
-    done = runner.run(command, stdin=canonical(said).decode("ascii"), check=False, reading=True)
+    statement = {**statement, "signed_at": utc_text(time.time())}
+    done = runner.run(command, stdin=canonical(statement).decode("ascii"), check=False, reading=True)
     armored = re.fullmatch(r"-+BEGIN SSH SIGNATURE-+([^-]+)-+END SSH SIGNATURE-+\s*", done.stdout)
     if done.rc != 0 or not armored:
         raise Refused(
@@ -122,28 +122,33 @@ def sign(runner: Runner, key: str, said: t.Mapping[str, t.Any]) -> tuple[dict[st
             "EVIDENCE_KEY_UNREADABLE",
             f"A key in the PEM format needs its public half beside it: ssh-keygen -y -f {key} > {key}.pub",
         )
-    return said, "".join(armored[1].split())
+    return statement, "".join(armored[1].split())
 
 
-def keep(store: ClusterStore, said: t.Mapping[str, t.Any], signature: str, write: bool) -> tuple[str, bool]:
+def keep(store: ClusterStore, statement: t.Mapping[str, t.Any], signature: str, write: bool) -> tuple[str, bool]:
     """Put a signed statement into the store. Returns its path, and whether it is new."""
-    if said.get("cluster") != store.identity.cluster_id or not _fits(said, _hashes(store)[0]) or not signature:
+    if (
+        statement.get("cluster") != store.identity.cluster_id
+        or not _fits(statement, _hashes(store)[0])
+        or not signature
+    ):
         raise Refused(
             "This signature does not belong to the event log of this cluster.",
             "EVIDENCE_FOREIGN",
             "Pass statement and signature as this module returned them, and check store and cluster_id.",
         )
-    path = os.path.join(store.path, "evidence", _name(said))
+    path = os.path.join(store.path, "evidence", _name(statement))
     new = not os.path.exists(path)
     if new and write:
         make_directory(os.path.dirname(path))
-        write_to_store(path, canonical({"statement": said, "signature": signature}) + b"\n")
+        write_to_store(path, canonical({"statement": statement, "signature": signature}) + b"\n")
     return path, new
 
 
 def _hashes(store: ClusterStore) -> tuple[list[str], set[int]]:
-    """The hash of each event by its number, and the numbers of the timers' events. Keeps no events in memory."""
-    hashes, by_timers = [""], set()
+    """Return the hash of each event by its number, and the numbers of the timers' events. Keeps no events in memory."""
+    hashes = [""]
+    by_timers = set()
     try:
         with contextlib.suppress(FileNotFoundError), open(store.ledger.path, "rb") as log:
             for event in parse(log):
@@ -157,14 +162,14 @@ def _hashes(store: ClusterStore) -> tuple[list[str], set[int]]:
     return hashes, by_timers
 
 
-def _fits(said: t.Mapping[str, t.Any], hashes: t.Sequence[str]) -> bool:
-    """Whether the log still has the event that a statement ends with."""
-    count = said.get("events")
-    return isinstance(count, int) and 0 <= count < len(hashes) and said.get("head") == hashes[count]
+def _fits(statement: t.Mapping[str, t.Any], hashes: t.Sequence[str]) -> bool:
+    """Return whether the log still has the event that a statement ends with."""
+    count = statement.get("events")
+    return isinstance(count, int) and 0 <= count < len(hashes) and statement.get("head") == hashes[count]
 
 
 def _ranges(numbers: t.Iterable[int]) -> list[list[int]]:
-    """Ascending numbers as [first, last] of each range without gaps."""
+    """Return ascending numbers as [first, last] of each range without gaps."""
     rows: list[list[int]] = []
     for number in numbers:
         if rows and rows[-1][1] == number - 1:
@@ -174,19 +179,20 @@ def _ranges(numbers: t.Iterable[int]) -> list[list[int]]:
     return rows
 
 
-def _name(said: t.Mapping[str, t.Any]) -> str:
-    return f"{said['events']:08d}-{digest(said)[:16]}.json"
+def _name(statement: t.Mapping[str, t.Any]) -> str:
+    return f"{statement['events']:08d}-{digest(statement)[:16]}.json"
 
 
 def _kept(store: ClusterStore) -> tuple[dict[str, dict[str, t.Any]], str]:
-    """All statements by file name, and the SHA-256 of the newest file."""
-    found, data = {}, b""
-    for name in (one for one in names_in(store.path, "evidence") if one.endswith(".json")):
+    """Return all statements by file name, and the SHA-256 of the newest file."""
+    found = {}
+    data = b""
+    for name in (name for name in names_in(store.path, "evidence") if name.endswith(".json")):
         path = os.path.join(store.path, "evidence", name)
         data = read_bytes(path)
         with contextlib.suppress(ValueError, KeyError, TypeError):
-            said = load(data, name)["statement"]
-            found[_name(said)] = said
+            statement = load(data, name)["statement"]
+            found[_name(statement)] = statement
         if name not in found:
             remedy = "Find out who did that. To go on signing, move the whole directory aside and keep it."
             raise Unreadable(f"The signature {path} was changed.", "EVIDENCE_DAMAGED", remedy)

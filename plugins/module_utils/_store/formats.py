@@ -23,7 +23,7 @@ class Rule(t.NamedTuple):
 
     kind: type
     test: t.Callable[[t.Any], object]
-    told: str
+    description: str
     code: str = "WRONG_VALUE"
 
 
@@ -46,9 +46,13 @@ _TYPES = {str: "a string", int: "a whole number", bool: "true or false", list: "
 
 
 def fits(value: t.Any, form: t.Any, exact: bool) -> bool:
-    """This runs for every value in a store, so it builds no messages and checks plain values without a call."""
+    """Return whether a value has a format. Unless ``exact``, keys of objects may be missing, null or unknown.
+
+    This runs for every value in a store, so it builds no messages and checks plain values without a call.
+    """
     # Types are compared exactly, because true and false are instances of int.
-    kind, shape = type(value), type(form)
+    kind = type(value)
+    shape = type(form)
     if shape is dict:
         if kind is not dict or (exact and value.keys() != form.keys()):
             return False
@@ -71,22 +75,30 @@ def problems(value: t.Any, form: t.Any, where: str, exact: bool = True) -> list[
     shape = type(form)
     if shape is tuple:
         return problems(value, form[0], where, exact)
-    kind = form.kind if shape is Rule else form if shape is type else shape
-    if value.__class__ is not kind:
-        return [Problem("WRONG_TYPE", f"{where} must be {form.told if shape is Rule else _TYPES[kind]}")]
     if shape is Rule:
-        return [Problem(form.code, f"{where} must be {form.told}")]
+        code = form.code if value.__class__ is form.kind else "WRONG_TYPE"
+        return [Problem(code, f"{where} must be {form.description}")]
+    expected_type = form if shape is type else shape
+    if value.__class__ is not expected_type:
+        return [Problem("WRONG_TYPE", f"{where} must be {_TYPES[expected_type]}")]
+    if shape is dict:
+        return _problems_of_object(value, form, where, exact)
     found: list[Problem] = []
     if shape is list:
         for index, item in enumerate(value):
             found += problems(item, form[0], f"{where}[{index}]", exact)
-    elif shape is dict:
-        if exact:
-            found += [Problem("UNKNOWN_KEY", f"{where}.{key} is unknown") for key in value if key not in form]
-            found += [Problem("MISSING_KEY", f"{where}.{key} is missing") for key in form if key not in value]
-        for key, item in value.items():
-            if key in form and (exact or item is not None):
-                found += problems(item, form[key], f"{where}.{key}", exact)
+    return found
+
+
+def _problems_of_object(value: dict[str, t.Any], form: dict[str, t.Any], where: str, exact: bool) -> list[Problem]:
+    """Return the unknown and missing keys of an object, and the deviations of its values."""
+    found: list[Problem] = []
+    if exact:
+        found += [Problem("UNKNOWN_KEY", f"{where}.{key} is unknown") for key in value if key not in form]
+        found += [Problem("MISSING_KEY", f"{where}.{key} is missing") for key in form if key not in value]
+    for key, item in value.items():
+        if key in form and (exact or item is not None):
+            found += problems(item, form[key], f"{where}.{key}", exact)
     return found
 
 
@@ -98,7 +110,7 @@ def require(what: str, *conditions: tuple[object, str, str]) -> None:
 
 
 def as_reasons(found: t.Iterable[Problem], remedy: str = "") -> list[Reason]:
-    return [Reason(one.code, one.message, remedy) for one in found]
+    return [Reason(problem.code, problem.message, remedy) for problem in found]
 
 
 class Document(t.NamedTuple):
@@ -119,7 +131,8 @@ class Document(t.NamedTuple):
         """
         value = load(data, what)
         stated = value.pop("checksum", None)
-        checksum, schema = digest(value), value.pop("schema", None)
+        checksum = digest(value)
+        schema = value.pop("schema", None)
         if value.pop("kind", None) != self.kind:
             found = [Problem("FOREIGN", "it is not a document of this kind and this collection")]
         elif not fits(schema, int, exact=True) or schema < 1:

@@ -20,24 +20,26 @@ MAX_SKEW = 300
 
 
 def is_in_the_future(moment: float, now: float) -> bool:
-    """Whether a clock is behind something that has happened, so that it tells no ages."""
+    """Return whether a clock is behind something that has happened, so that it tells no ages."""
     return moment > now + MAX_SKEW
 
 
 def age(moment: float, now: float) -> int | None:
-    """Seconds since something has happened; None if the clock is behind it by more than clocks usually differ."""
+    """Return the seconds since something has happened; None if the clock is behind it by more than clocks usually
+    differ.
+    """
     return None if is_in_the_future(moment, now) else max(0, int(now - moment))
 
 
 def last_due(schedule: Schedule, now: float, grace: float) -> float | None:
-    """The last scheduled time whose ``grace`` (s) ended before ``now``; None if there is none."""
+    """Return the last scheduled time whose ``grace`` (s) ended before ``now``; None if there is none."""
     due = schedule.last_until(datetime.fromtimestamp(now - grace, tz=timezone.utc))
     return due.timestamp() if due is not None else None
 
 
 def scheduled_start(schedule: Schedule, written: float) -> str | None:
-    """Start (UTC) of the scheduled snapshot whose oldest file was ``written`` at this time (s, corrected for clock
-    skew).
+    """Return the start (UTC) of the scheduled snapshot whose oldest file was ``written`` at this time (s, corrected for
+    clock skew).
 
     None if it is unknown: shortly before a scheduled time, a slow clock makes it ambiguous, and only the cluster knows
     the times of ``@every``.
@@ -52,8 +54,11 @@ def scheduled_start(schedule: Schedule, written: float) -> str | None:
 
 
 def taken(manifest: Manifest) -> float:
-    """Time (s) when a backup was taken: the start of its snapshot, else its last change (corrected for clock skew), but
-    never after its publication. An old backup that is delivered under a new name stays old."""
+    """Return the time (s) when a backup was taken: the start of its snapshot, else its last change (corrected for clock
+    skew), but never after its publication.
+
+    An old backup that is delivered under a new name stays old.
+    """
     published = utc_seconds(manifest.published_at)
     if manifest.snapshot_started is not None:
         return min(published, utc_seconds(manifest.snapshot_started))
@@ -63,8 +68,9 @@ def taken(manifest: Manifest) -> float:
 
 
 def latest(entries: Iterable[Entry]) -> list[Manifest]:
-    """The manifests of the two newest backups, oldest first, with the time at which their content first arrived."""
-    return [replace(one.manifest, published_at=one.first[1]) for one in distinct(entries)[-2:] if one.manifest]
+    """Return the manifests of the two newest backups, oldest first, with the time at which their content first
+    arrived."""
+    return [replace(entry.manifest, published_at=entry.first[1]) for entry in distinct(entries)[-2:] if entry.manifest]
 
 
 def problems(
@@ -76,7 +82,9 @@ def problems(
     grace: float = 0.0,
     min_ratio: float = 0.0,
 ) -> list[Problem]:
-    """Problems of the newest of ``published`` (sorted by sequence): NO_BACKUP, STALE, LATE, CLOCK_SKEW, SHRUNK."""
+    """Return the problems of the newest of ``published`` (sorted by sequence): NO_BACKUP, STALE, LATE, CLOCK_SKEW,
+    SHRUNK.
+    """
     if not published:
         return [Problem("NO_BACKUP", "there is no published backup")]
     last = published[-1]
@@ -112,7 +120,7 @@ def problems(
 
 
 def spoken(seconds: float) -> str:
-    """An age in days, hours, minutes or seconds. Only a clock that is behind makes it negative."""
+    """Return an age in days, hours, minutes or seconds. Only a clock that is behind makes it negative."""
     if seconds < -MAX_SKEW:
         return f"an unknown time (the clock is at least {spoken(-seconds)} behind)"
     for unit, length in (("days", 86400), ("hours", 3600)):

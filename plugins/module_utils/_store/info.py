@@ -30,10 +30,11 @@ def info(
     """Return values of ``backup_info``. Raises ``Refused`` (STORE_MISSING, UNKNOWN_CLUSTER) or ``Unreadable``."""
     found: dict[str, list[t.Any]] = {"clusters": [], "backups": [], "incoming": [], "sites": []}
     for store in _stores(root, cluster_id, fingerprint):
-        entries, parts = store.entries(), states(store)
-        for one in entries:
-            its = parts[one.manifest.fingerprint] if one.manifest else {}
-            found["backups"].append(_described(store, one, details, its, require))
+        entries = store.entries()
+        parts = states(store)
+        for entry in entries:
+            own_parts = parts[entry.manifest.fingerprint] if entry.manifest else {}
+            found["backups"].append(_described(store, entry, details, own_parts, require))
         found["clusters"].append(dataclasses.asdict(store.identity))
         found["incoming"] += store.incoming()
         found["sites"] += sites(store, entries)
@@ -61,7 +62,9 @@ def _stores(root: str, cluster_id: str, fingerprint: str) -> list[ClusterStore]:
 def _described(
     store: ClusterStore, entry: Entry, details: bool, parts: t.Mapping[str, str], require: t.Sequence[str]
 ) -> dict[str, t.Any]:
-    manifest, notes, lacks = entry.manifest, entry.notes.as_dict(), missing(parts, require)
+    manifest = entry.manifest
+    notes = entry.notes.as_dict()
+    lacks = missing(parts, require)
     item: dict[str, t.Any] = {
         "id": entry.id,
         "cluster_id": store.identity.cluster_id,
@@ -71,8 +74,8 @@ def _described(
         "verdict": entry.verdict,
         "verified": entry.verdict == "ok",
         "pin": notes["pin"],
-        "suspect": [one._asdict() for one in entry.suspect],
-        "reasons": [one._asdict() for one in entry.problems + lacks],
+        "suspect": [problem._asdict() for problem in entry.suspect],
+        "reasons": [problem._asdict() for problem in entry.problems + lacks],
     }
     if details:
         read = entry.record.get("verified_at")
@@ -83,18 +86,20 @@ def _described(
     # A changed manifest is followed by the pairs from the event log.
     pairs = entry.pairs[: len(manifest.sealed_for)]
     if details:
-        data, archive = store.data_path(entry.id), manifest.archive
+        data = store.data_path(entry.id)
+        archive = manifest.archive
         item.update(describe(manifest, pairs), path=os.path.join(data, archive.path) if archive else data)
-        item.update(first_published=entry.arrival, suspect=[one._asdict() for one in entry.suspect])
+        item.update(first_published=entry.arrival, suspect=[problem._asdict() for problem in entry.suspect])
     else:
         item.update({name: getattr(manifest, name) for name in _LISTED})
-        item["pairs"] = [{"node": one.node, "kind": one.kind} for one in pairs]
+        item["pairs"] = [{"node": pair.node, "kind": pair.kind} for pair in pairs]
     return item
 
 
 def _row(item: t.Mapping[str, t.Any]) -> tuple[str, ...]:
     state = "incomplete" if item["verdict"] != "failed" and not item["complete"] else item["state"]
-    started, pin = item.get("snapshot_started") or "unknown", item["pin"]["who"] if item["pin"] else "-"
+    started = item.get("snapshot_started") or "unknown"
+    pin = item["pin"]["who"] if item["pin"] else "-"
     worth = ", ".join(f"{pair['node']}: {pair['kind']}" for pair in item.get("pairs", ()))
     problems = [reason["message"] for reason in (*item["reasons"], *item["suspect"])]
     remarks = "; ".join(filter(None, (worth, *problems)))

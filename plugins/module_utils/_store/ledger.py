@@ -31,7 +31,7 @@ Table = Dict[str, Dict[str, Any]]
 
 
 def fold(events: Iterable[Event]) -> Folded:
-    """The state after ``events``."""
+    """Return the state after ``events``."""
     return Folded().apply(events)
 
 
@@ -74,8 +74,10 @@ class Folded:
             self.applied += 1
             if event and event.kind != "no_room":
                 getattr(self, f"_on_{event.kind}")(event)
-        self.generations, self.guests = list(self._generations.values()), sorted(self._guests)
-        self.members, self.accepted_members = list(self._members.values()), list(self._home.values())
+        self.generations = list(self._generations.values())
+        self.guests = sorted(self._guests)
+        self.members = list(self._members.values())
+        self.accepted_members = list(self._home.values())
         return self
 
     def as_dict(self) -> dict[str, Any]:
@@ -87,18 +89,19 @@ class Folded:
         found = []
         # Sort by id, because a second store records the newest backup first.
         for name, backup in sorted(self.backups.items()):
-            if not any(one.get("member") for one in backup.get("sealed_for") or ()):
+            if not any(node.get("member") for node in backup.get("sealed_for") or ()):
                 continue
             copy = copy_of_record(name, backup)
             facts = {key: backup.get(key) for key in ("snapshot_started", "verdict", "sequence")}
             for sealed in copy.sealed_for:
                 if classify(copy._replace(sealed_for=(sealed,)), sealed.node).kind == "golden":
-                    seat = {key: value for key, value in vars(sealed).items() if key != "member"}
-                    found.append({"id": name, **seat, **facts})
+                    sealed_for = {key: value for key, value in vars(sealed).items() if key != "member"}
+                    found.append({"id": name, **sealed_for, **facts})
         return found
 
     def is_cleared(self, backup: str) -> bool:
-        """Whether a person or a restore has vouched for a backup, or since its arrival for one that is like it."""
+        """Return whether a person or a restore has vouched for a backup, or since its arrival for one that is like
+        it."""
         if backup in self._vouched:
             return True
         vouched_since = (name for name, newest in self._vouched.items() if backup <= newest and name in self._suspects)
@@ -108,11 +111,14 @@ class Folded:
         )
 
     def is_member(self, node: str) -> bool:
-        """A removal outweighs a list of members, which may have been queried before it and recorded after it."""
+        """Return whether a node is a member of production.
+
+        A removal outweighs a list of members, which may have been queried before it and recorded after it.
+        """
         return node in self._members and not self.removed.get(node, {}).get("out")
 
     def rank(self, fingerprint: str | None, sequence: int) -> int:
-        """Rank a backup by the cluster that made it and the number of the event that recorded it."""
+        """Return OWN, EARLIER or STRAY for a backup, by its cluster and the number of the event that recorded it."""
         own = self._generations.get(self.accepted_fingerprint or "")
         if own is None or fingerprint == self.accepted_fingerprint:
             return OWN
@@ -134,7 +140,8 @@ class Folded:
         strange = event.replicated and recovered and fingerprint != self._serving
         if strange or self._superseded(fingerprint):
             return
-        self._members, self.production_fingerprint = seen, fingerprint
+        self._members = seen
+        self.production_fingerprint = fingerprint
         self.version = event.data.get("version") or self.version
         self.observed_at = event.time
         if not self._generations:
@@ -192,8 +199,9 @@ class Folded:
 
     # -- recoveries and drills --------------------------------------------------------------------------------------
     def _on_restored(self, event: Event) -> None:
-        fingerprint, name = event.data["fingerprint"], event.subject
-        self._tell_drill(event)
+        fingerprint = event.data["fingerprint"]
+        name = event.subject
+        self._note_drill(event)
         self._cluster(fingerprint)["restored"] = event.data["backup"]
         if not is_recovery(event) or (event.replicated and self._superseded(fingerprint)):
             return
@@ -201,52 +209,67 @@ class Folded:
         self._serving = self.production_fingerprint = fingerprint
         self._restored_on[fingerprint] = _member(event)
         self._members = {name: _member(event)}
-        for node, one in self.removed.items():
-            one["out"] = one["out"] and event.replicated and node in self._out_here
+        for node, removal in self.removed.items():
+            removal["out"] = removal["out"] and event.replicated and node in self._out_here
 
     def _on_fenced(self, event: Event) -> None:
         self._generations.get(event.data["fingerprint"], {}).update(fenced=True)
 
     def _on_accepted(self, event: Event) -> None:
+        """Make a cluster production: a recovery, or one that a person has declared to be it."""
         fingerprint = event.data["fingerprint"]
+        is_declared = adds_generation(event)
         self._cluster(fingerprint)["accepted"] = True
-        if adds_generation(event):
+        if is_declared:
             self._add_generation(event, None)
-        item, former = self._generations.get(fingerprint), self._generations.get(self.accepted_fingerprint or "", {})
-        if item is None:
+        generation = self._generations.get(fingerprint)
+        former = self._generations.get(self.accepted_fingerprint or "", {})
+        if generation is None:
             return
-        is_earlier_recovery = not item["accepted"] and fingerprint != self._serving
-        if is_earlier_recovery and not event.replicated and not adds_generation(event):
+
+        # A replicated event may be old, so it does not change which cluster serves.
+        takes_over = fingerprint != self._serving and not event.replicated
+        if takes_over and not is_declared and not generation["accepted"]:
             # Of several recoveries, a person has chosen an earlier one. Its other nodes are recorded later.
-            first = self._restored_on[fingerprint]
+            first_node = self._restored_on[fingerprint]
             self._serving = self.production_fingerprint = fingerprint
-            self._members = {first["name"]: dict(first)}
-        item.update(accepted=True, accepted_at=event.time, accepted_by=str(event.data.get("by") or ""))
+            self._members = {first_node["name"]: dict(first_node)}
+        generation.update(accepted=True, accepted_at=event.time, accepted_by=str(event.data.get("by") or ""))
         if event.data.get("home"):
-            item["home"] = True
-        if item is not former:
-            following = 1 + max(one["generation"] for one in self._generations.values())
-            item["generation"] = event.data.get("generation") or following
-        elif event.data.get("declared"):
-            # The nodes of another cluster may have got a higher number while this store was silent.
-            item["generation"] = max(item["generation"], event.data.get("generation") or 0)
-        if adds_generation(event) and fingerprint != self._serving and not event.replicated:
-            # A person declared this cluster production. Its nodes are recorded by the next event.
-            item.update(fenced=False, called_off=False, since=event.sequence)
+            generation["home"] = True
+        generation["generation"] = self._number_when_accepted(event, generation, was_production=generation is former)
+        if takes_over and is_declared:
+            # Its nodes are recorded by the next event.
+            generation.update(fenced=False, called_off=False, since=event.sequence)
             self._serving = self.production_fingerprint = fingerprint
             self._members = {}
+
         if fingerprint == self._serving:
-            if item is not former:
+            if generation is not former:
                 # The replaced production may get power again.
                 former["members"] = list(self._home.values())
-            self.accepted_fingerprint, self._home = fingerprint, dict(self._members)
+            self.accepted_fingerprint = fingerprint
+            self._home = dict(self._members)
+
+    def _number_when_accepted(self, event: Event, generation: dict[str, Any], was_production: bool) -> int:
+        """Return the number that a generation has after an event ``accepted``."""
+        stated: int = event.data.get("generation") or 0
+        current: int = generation["generation"]
+        if not was_production:
+            highest: int = max(other["generation"] for other in self._generations.values())
+            return stated or highest + 1
+        if event.data.get("declared"):
+            # The nodes of another cluster may have got a higher number while this store was silent.
+            return max(current, stated)
+        return current
 
     def _on_trial_created(self, event: Event) -> None:
-        self._tell_drill(event)
+        self._note_drill(event)
         self.trials[event.subject] = _stamped(event, open=True)
 
     def _on_trial_reset(self, event: Event) -> None:
-        fingerprint, refused = event.data.get("fingerprint"), event.data.get("did_not_open")
+        fingerprint = event.data.get("fingerprint")
+        refused = event.data.get("did_not_open")
         self.trials.setdefault(event.subject, {}).update(_stamped(event), open=False)
         if fingerprint:
             self._cluster(str(fingerprint))["called_off"] = bool(event.data.get("called_off"))
@@ -278,7 +301,8 @@ class Folded:
             self._suspects[event.subject] = dict(event.data)
         if BACKUP_ID.match(event.subject):
             self._newest = max(self._newest, event.subject)
-            digest, this = str(event.data.get("digest")), (int(event.subject[:8]), event.time)
+            digest = str(event.data.get("digest"))
+            this = (int(event.subject[:8]), event.time)
             self.first_shipped[digest] = min(this, self.first_shipped.get(digest, this))
         # A second store may fetch a backup again that it pruned because it was damaged.
         self.pruned.pop(event.subject, None)
@@ -287,15 +311,20 @@ class Folded:
         self._vouch(event.subject, event.data.get("up_to") or self._newest)
 
     def _on_verified(self, event: Event) -> None:
-        """Releases up to 0.2 verified slices of a backup's files, which add up if none fails in between."""
-        name, data = event.subject, event.data
-        good, slices = data.get("verdict") == "ok", self._slices.setdefault(name, [])
+        """Record the verdict of a backup.
+
+        Releases up to 0.2 verified slices of a backup's files, which add up if none fails in between.
+        """
+        name = event.subject
+        data = event.data
+        good = data.get("verdict") == "ok"
+        slices = self._slices.setdefault(name, [])
         if good and data.get("partial"):
             if slices is None or data.get("slice") is None:
                 return
             rotation = data.get("digest"), data.get("turns"), data.get("slices")
             slices.append((rotation, data["slice"]))
-            if len({number for its, number in slices if its == rotation}) != data.get("slices"):
+            if len({number for slice_rotation, number in slices if slice_rotation == rotation}) != data.get("slices"):
                 return
         blind = not good and (slices is None or not _STRUCTURAL.isdisjoint(data.get("codes") or [""]))
         self._slices[name] = None if blind else []
@@ -312,7 +341,8 @@ class Folded:
         An upgraded member gets a new copy of the master key. The event has the version of production, but this node may
         not be upgraded yet, so the version of its newest copy is unknown.
         """
-        joined, now = self.joins.get(member, {}), event.data.get("version")
+        joined = self.joins.get(member, {})
+        now = event.data.get("version")
         if now and joined.get("version") and joined["version"] != now:
             joined["version"] = ""
 
@@ -326,15 +356,16 @@ class Folded:
     def _since_join(self, node: str) -> dict[str, list[str]]:
         return self.since_join.setdefault(node, {"opened": [], "did_not_open": []})
 
-    def _tell_drill(self, event: Event) -> None:
+    def _note_drill(self, event: Event) -> None:
         """Record whether a cluster is a drill. One event that says it is not decides."""
-        drill, fingerprint = event.data.get("drill"), event.data.get("fingerprint")
+        drill = event.data.get("drill")
+        fingerprint = event.data.get("fingerprint")
         if isinstance(drill, bool) and fingerprint:
             known = self._cluster(str(fingerprint))
             known["drill"] = drill and known["drill"] is not False
 
     def _superseded(self, fingerprint: str) -> bool:
-        """Whether another generation replaced this one."""
+        """Return whether another generation replaced this one."""
         return fingerprint != self._serving and fingerprint in self._generations
 
     def _add_generation(self, event: Event, backup: str | None) -> None:
@@ -347,7 +378,7 @@ class Folded:
 
 
 def passed_over(events: Iterable[Event], here: Container[str]) -> set[str]:
-    """Keys of deliveries that were skipped for lack of space before a newer one was stored.
+    """Return the keys of deliveries that were skipped for lack of space before a newer one was stored.
 
     They are not transferred later, because the backup that is stored last counts as the newest. ``here``: keys of
     backups that were stored.
@@ -357,8 +388,9 @@ def passed_over(events: Iterable[Event], here: Container[str]) -> set[str]:
 
 
 def wanted_room(events: Sequence[Event]) -> Room:
-    """Space that the newest delivery needs (bytes with headroom) if it was skipped for lack of space; empty if a backup
-    was stored since then."""
+    """Return the space that the newest delivery needs (bytes with headroom) if it was skipped for lack of space; empty
+    if a backup was stored since then.
+    """
     for event in filter(None, map(understood, reversed(events))):
         if event.kind == "shipped":
             return Room()

@@ -40,7 +40,9 @@ class LedgerFile:
             f"Repair it: {repair}. This keeps the damaged file and all intact events, and reports the lost ones."
         )
         self._stamp: object = None
-        self._data, self._chain, self._state = bytearray(), Chain(), Folded()
+        self._data = bytearray()
+        self._chain = Chain()
+        self._state = Folded()
 
     def chain(self) -> Chain:
         """Return the events up to the first damaged line."""
@@ -48,7 +50,9 @@ class LedgerFile:
         if stamp != self._stamp or self._chain.torn:
             data = self.content() if stamp else b""
             if self._chain.problems or self._chain.torn or not data.startswith(self._data):
-                self._data, self._chain, self._state = bytearray(), Chain(), Folded()
+                self._data = bytearray()
+                self._chain = Chain()
+                self._state = Folded()
             self._take(data[len(self._data) :], stamp)
         return self._chain
 
@@ -127,7 +131,8 @@ class LedgerFile:
     def _following(self, run_id: str, records: t.Iterable[Record]) -> list[Event]:
         new: list[Event] = []
         for kind, subject, data in records:
-            head, now = new[-1] if new else self.trusted().head, utc_text(time.time())
+            head = new[-1] if new else self.trusted().head
+            now = utc_text(time.time())
             try:
                 new.append(events.make(head, time=now, run_id=run_id, kind=kind, subject=subject, data=data))
             except Invalid as error:
@@ -137,7 +142,8 @@ class LedgerFile:
 
     def _write(self, descriptor: int, lines: bytes) -> None:
         """Write after the last complete line: an unfinished one is from a writer that was killed."""
-        end, written = len(self._data) - self._chain.torn, 0
+        end = len(self._data) - self._chain.torn
+        written = 0
         try:
             os.ftruncate(descriptor, end)
             while written < len(lines):
@@ -154,7 +160,8 @@ class LedgerFile:
 
     def _take(self, lines: bytes, stamp: object) -> None:
         self._data += lines
-        self._chain, self._stamp = events.read(lines, self._chain.events), stamp
+        self._chain = events.read(lines, self._chain.events)
+        self._stamp = stamp
 
     def _stamp_now(self) -> tuple[int, ...]:
         """Return attributes that change with the file. Opening it refreshes the attribute cache of NFS."""

@@ -70,9 +70,12 @@ def repair(store: ClusterStore, run_id: str, write: bool) -> tuple[Repair, str |
         chain = log.chain()
         if not (damaged and chain.problems):
             return Repair(chain.events, len(chain.events), (), (), ()), None
-        data, entries = log.content(past_damage=True), store.entries()
+        data = log.content(past_damage=True)
+        entries = store.entries()
         aside = aside_of(log.path, data, "damaged")
-        known = Evidence(store.identity, [one.manifest for one in entries if one.manifest], {one.id for one in entries})
+        known = Evidence(
+            store.identity, [entry.manifest for entry in entries if entry.manifest], {entry.id for entry in entries}
+        )
         try:
             found = rebuilt(data, known, aside=os.path.basename(aside), time=utc_text(time.time()), run_id=run_id)
         except Invalid as error:
@@ -106,33 +109,34 @@ def rebuilt(data: bytes, evidence: Evidence, *, aside: str, time: str, run_id: s
     if problems:
         raise Invalid(problems)
     backups = fold(events).backups
-    unverified = sorted(name for name, one in backups.items() if one["verdict"] == "unverified")
+    unverified = sorted(name for name, record in backups.items() if record["verdict"] == "unverified")
     return Repair(events, len(kept), lost, unverified, gone)
 
 
 def _sorted_out(data: bytes) -> tuple[list[Event], list[Lost]]:
-    """The intact events in their order, and the lost ones. An unfinished last line is ignored."""
-    whole: dict[int, Event] = {}
+    """Return the intact events in their order, and the lost ones. An unfinished last line is ignored."""
+    intact: dict[int, Event] = {}
     damaged: dict[int, Lost] = {}
     behind = 0
     for line in data.split(b"\n")[:-1]:
         behind += bool(line)
         try:
             value = json.loads(line)
-            number, told = int(value["sequence"]), digest({key: one for key, one in value.items() if key != "hash"})
+            number = int(value["sequence"])
+            real_hash = digest({key: field for key, field in value.items() if key != "hash"})
         except (ValueError, KeyError, TypeError, AttributeError, RecursionError):
             continue
-        if told != value.get("hash"):
+        if real_hash != value.get("hash"):
             damaged[number] = Lost(number, *(value.get(name) for name in Lost._fields[1:]))
             continue
         if set(value) != set(Event._fields) or str(value["kind"]) not in KINDS:
             message = f"line {number} is intact, but has an unknown kind ({value.get('kind')}) or format"
             raise Invalid([Problem("NEWER_RELEASE", message)])
-        whole.setdefault(number, Event(**value))
+        intact.setdefault(number, Event(**value))
         behind = 0
-    end = max(whole, default=0) + behind
-    lost = [damaged.get(number, Lost(number)) for number in range(1, end + 1) if number not in whole]
-    return [whole[number] for number in sorted(whole)], lost
+    end = max(intact, default=0) + behind
+    lost = [damaged.get(number, Lost(number)) for number in range(1, end + 1) if number not in intact]
+    return [intact[number] for number in sorted(intact)], lost
 
 
 class _Book:
@@ -149,7 +153,8 @@ class _Book:
         """Write the intact events and replacements for the lost ones. Returns the backups that are gone."""
         # Recoveries whose event is intact need no replacement.
         self._recovered = {event.data.get("fingerprint") for event in kept if is_recovery(event)}
-        first, last = lost[0].line, lost[-1].line
+        first = lost[0].line
+        last = lost[-1].line
         sure = False
         for event in kept:
             data = event.data
@@ -167,7 +172,11 @@ class _Book:
             self._succeed(generation)
         if not sure:
             self._join(
-                [{**vars(one), "joined_at": None} for two in self._evidence.manifests[-1:] for one in two.sealed_for]
+                [
+                    {**vars(sealed), "joined_at": None}
+                    for newest in self._evidence.manifests[-1:]
+                    for sealed in newest.sealed_for
+                ]
             )
         gone = self._ship(last, sure)
         data = {"verdict": "failed", "codes": [DOUBT], "lost": len(lost), "kept_as": self._aside}
@@ -175,7 +184,8 @@ class _Book:
         return gone
 
     def _add(self, kind: str, subject: str, data: Mapping[str, Any], time: str = "", run_id: str | None = None) -> None:
-        head, run_id = self.events[-1] if self.events else None, self._run_id if run_id is None else run_id
+        head = self.events[-1] if self.events else None
+        run_id = self._run_id if run_id is None else run_id
         self.events.append(linked(head, time=time or self._time, run_id=run_id, kind=kind, subject=subject, data=data))
 
     def _serve(self, event: Event) -> None:
@@ -198,23 +208,23 @@ class _Book:
             (backup,) = generation.because.split()[1:2] or ["unknown"]
             self._take_over([*generation.members, "unknown"][0], generation.fingerprint, backup)
         if generation.members:
-            told = {"members": [{"name": name} for name in generation.members], "fingerprint": generation.fingerprint}
-            self._add("observed_members", self._evidence.identity.cluster_id, {**told, READ_FROM: self._aside})
+            data = {"members": [{"name": name} for name in generation.members], "fingerprint": generation.fingerprint}
+            self._add("observed_members", self._evidence.identity.cluster_id, {**data, READ_FROM: self._aside})
 
     def _take_over(self, node: str, fingerprint: str, backup: str) -> None:
         if fingerprint not in self._recovered:
             self._recovered.add(fingerprint)
-            told = {"fingerprint": fingerprint, "backup": backup, "drill": False, READ_FROM: self._aside}
-            self._add("restored", node, told)
+            data = {"fingerprint": fingerprint, "backup": backup, "drill": False, READ_FROM: self._aside}
+            self._add("restored", node, data)
 
     def _join(self, sealed_for: Sequence[Mapping[str, Any]]) -> None:
         """Record when nodes joined, according to a backup, if the event log has no such event or another time."""
         joins = fold(self.events).joins
-        for one in sealed_for:
-            known = joins.get(one["node"])
-            if known is None or (one.get("joined_at") and known.get("joined_at") != one["joined_at"]):
-                told = {name: one.get(name) for name in ("joined_at", "platform_id", "version")}
-                self._add("joined", one["node"], {**told, READ_FROM: self._aside})
+        for sealed in sealed_for:
+            known = joins.get(sealed["node"])
+            if known is None or (sealed.get("joined_at") and known.get("joined_at") != sealed["joined_at"]):
+                data = {name: sealed.get(name) for name in ("joined_at", "platform_id", "version")}
+                self._add("joined", sealed["node"], {**data, READ_FROM: self._aside})
 
     def _ship(self, last: int, sure: bool) -> list[str]:
         """Record each backup again, as not verified. Returns the backups that are gone.
@@ -226,9 +236,9 @@ class _Book:
         for manifest in self._evidence.manifests:
             data = {**shipped_data(manifest), COPIED_FROM: self._aside}
             if not sure:
-                data["sealed_for"] = [{**one, "joined_at": None} for one in data["sealed_for"]]
+                data["sealed_for"] = [{**sealed, "joined_at": None} for sealed in data["sealed_for"]]
             self._add("shipped", manifest.id, data, manifest.published_at, manifest.run_id)
-        failed = [name for name, one in before.items() if one["verdict"] == "failed"]
+        failed = [name for name, record in before.items() if record["verdict"] == "failed"]
         gone = sorted(name for name in before if name not in self._evidence.names and before[name]["sequence"] <= last)
         for name in failed + gone:
             # Recorded as failed, so that it can be transferred again.

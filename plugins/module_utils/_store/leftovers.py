@@ -29,7 +29,8 @@ def sweep(store: ClusterStore) -> None:
     for directory, below, names in os.walk(store.path):
         below[:] = [name for name in below if name not in _DELIVERED]
         for name in names:
-            path, temporary = os.path.join(directory, name), _TEMPORARY.fullmatch(name)
+            path = os.path.join(directory, name)
+            temporary = _TEMPORARY.fullmatch(name)
             with contextlib.suppress(OSError):
                 if temporary:
                     is_ours_alone = _UNDER_LOCK.fullmatch(temporary[1]) or os.path.basename(directory) == "beside"

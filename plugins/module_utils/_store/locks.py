@@ -76,7 +76,8 @@ def refuse_older_release(directory: str, code: str) -> None:
     except FileNotFoundError:
         return
     except (ValueError, KeyError, TypeError):
-        held, who = True, "its lock file is damaged"
+        held = True
+        who = "its lock file is damaged"
     if held:
         remedy = f"Wait for it to finish. If you are sure that it no longer runs, delete {path}."
         raise Refused(f"An older release of this collection is changing the store ({who}).", code, remedy)

@@ -110,13 +110,13 @@ class Manifest:
     checksum: str = field(default="", compare=False)
 
     def __post_init__(self) -> None:
-        self.bytes = sum(one.size for one in self.files)
+        self.bytes = sum(file.size for file in self.files)
         self.digest = tree_digest(self.files)
-        core = [one for one in self.files if not is_sidecar(one.path.rpartition("/")[2], one.size)]
+        core = [file for file in self.files if not is_sidecar(file.path.rpartition("/")[2], file.size)]
         #: Old releases published checksum files and signatures as backups of their own.
         self.is_backup = bool(core)
         #: The same for backups with equal content, regardless of names and of checksum files, which may arrive later.
-        self.content = hashlib.sha256("".join(sorted(one.sha256 for one in core or self.files)).encode()).hexdigest()
+        self.content = hashlib.sha256("".join(sorted(file.sha256 for file in core or self.files)).encode()).hexdigest()
 
     @property
     def archive(self) -> FileEntry | None:
@@ -124,11 +124,11 @@ class Manifest:
         return self.files[0] if len(self.files) == 1 and "/" not in self.files[0].path else None
 
     def as_dict(self) -> dict[str, Any]:
-        """The document without its checksum, as it is returned to playbooks and hashed."""
+        """Return the document without its checksum, as it is returned to playbooks and hashed."""
         value = {name: getattr(self, name) for name in _FORM}
         value.update({name: [dict(vars(item)) for item in value[name]] for name in ("sealed_for", "files")})
         if self.suspect:
-            value["suspect"] = [one._asdict() for one in self.suspect]
+            value["suspect"] = [problem._asdict() for problem in self.suspect]
         if self.begins:
             value["begins"] = self.begins
         return dict(value, schema=SCHEMA, kind=_DOCUMENT.kind, members=list(self.members), accepted=list(self.accepted))
@@ -143,12 +143,12 @@ def tree_digest(files: Iterable[FileEntry]) -> str:
 
 
 def path_problem(path: str) -> str | None:
-    """Why ``path`` is not a safe relative path, or None."""
+    """Return why ``path`` is not a safe relative path, or None."""
     return next((why for pattern, why in _BAD_PATHS if pattern.search(path)), None)
 
 
 def dump(manifest: Manifest) -> bytes:
-    """The bytes of ``manifest.json``."""
+    """Return the bytes of ``manifest.json``."""
     return _DOCUMENT.dump(manifest.as_dict())
 
 
@@ -166,7 +166,7 @@ def parse(data: bytes, *, cluster_id: str, backup_id: str) -> Manifest:
     require(
         what,
         (files, "EMPTY", "it lists no file"),
-        (len({one.path for one in files}) == len(files), "INCONSISTENT", "a file is listed twice"),
+        (len({file.path for file in files}) == len(files), "INCONSISTENT", "a file is listed twice"),
         (totals == (found.bytes, found.digest), "INCONSISTENT", "bytes or digest do not match the files"),
         (int(found.id[:8]) == found.sequence, "INCONSISTENT", "id does not match sequence"),
         (dated == bool(found.snapshot_started), "INCONSISTENT", "snapshot_started contradicts snapshot_source"),

@@ -55,20 +55,24 @@ def check_path(path: str | None) -> None:
 
 def write(store: ClusterStore, path: str, needed: Needed) -> None:
     """Write the metrics of a store, readable for all. Backups count as in pruning, and unknown values are left out."""
-    now, entries, free, policy = time.time(), store.entries(), Room(*store.free()), _last_policy(store)
+    now = time.time()
+    entries = store.entries()
+    free = Room(*store.free())
+    policy = _last_policy(store)
     plan = decide(store, entries, policy or Policy(keep=1), needed, free)
-    good, failed = {one.content for one in plan.items if one.counts}, sum(one.verdict == "failed" for one in plan.items)
-    suspect = sum(one.suspect and one.verdict != "failed" for one in plan.items)
+    good = {item.content for item in plan.items if item.counts}
+    failed = sum(item.verdict == "failed" for item in plan.items)
+    suspect = sum(item.suspect and item.verdict != "failed" for item in plan.items)
     found = {
         "verified_copies": len(good),
         "unverified_copies": len(plan.items) - len(good) - failed - suspect,
         "suspect_copies": suspect,
         "failed_copies": failed,
-        "bytes": sum(one.size.bytes for one in plan.items),
+        "bytes": sum(item.size.bytes for item in plan.items),
         "free_bytes": free.bytes,
         "written_timestamp_seconds": now,
     }
-    for last in freshness.latest(one for one in entries if one.content in good)[-1:]:
+    for last in freshness.latest(entry for entry in entries if entry.content in good)[-1:]:
         found["last_success_bytes"] = last.bytes
         found["last_success_timestamp_seconds"] = utc_seconds(last.published_at)
         found["last_success_age_seconds"] = max(0.0, now - utc_seconds(last.published_at))
@@ -78,7 +82,7 @@ def write(store: ClusterStore, path: str, needed: Needed) -> None:
         found["expiry_frozen"] = bool(plan.frozen)
     if plan.next_expiry:
         found["next_expiry_timestamp_seconds"] = plan.next_expiry
-    if oldest := min((one.record.get("verified_at") or "" for one in entries if one.content), default=""):
+    if oldest := min((entry.record.get("verified_at") or "" for entry in entries if entry.content), default=""):
         found["least_recent_read_timestamp_seconds"] = utc_seconds(oldest)
     leftovers.sweep_beside(path)
     write_to_store(path, gauges(PREFIX, _HELP, {store.identity.cluster_id: found}).encode("ascii"), mode=0o644)
@@ -92,7 +96,8 @@ def remember_policy(store: ClusterStore, policy: Policy) -> None:
 def _last_policy(store: ClusterStore) -> Policy | None:
     try:
         value = load(read_bytes(os.path.join(store.path, "retention.json")), "retention.json")
-        schema, policy = value.pop("schema", None), Policy(**value)
+        schema = value.pop("schema", None)
+        policy = Policy(**value)
         return policy if schema == 1 and set(policy.require) <= set(PARTS) and not any(policy.problems()) else None
     except (FileNotFoundError, DsmError, Invalid, TypeError):
         return None

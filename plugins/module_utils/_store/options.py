@@ -16,7 +16,7 @@ ONE_NAME = [("cluster_id", "fingerprint")]
 
 
 def store_spec(*groups: str) -> dict[str, t.Any]:
-    """Options of the doc fragment ``store`` and of its variations: ``cluster``, ``new``, ...."""
+    """Return the options of the doc fragment ``store`` and of its variations: ``cluster``, ``new``, ...."""
     options: dict[str, dict[str, t.Any]] = {
         "cluster": {"cluster_id": {"type": "str"}, "fingerprint": {"type": "str"}},
         "new": {"new_cluster": {"type": "bool", "default": False}},
@@ -31,7 +31,7 @@ def store_spec(*groups: str) -> dict[str, t.Any]:
 
 
 def transfer_spec() -> dict[str, t.Any]:
-    """Options of the doc fragment ``transfer``."""
+    """Return the options of the doc fragment ``transfer``."""
     return {
         "headroom": {"type": "float", "default": 0.1},
         "workers": {"type": "int", "default": 8},
@@ -42,7 +42,7 @@ def transfer_spec() -> dict[str, t.Any]:
 
 
 def login_spec() -> dict[str, t.Any]:
-    """Options of an SSH login."""
+    """Return the options of an SSH login."""
     return {
         "port": {"type": "int", "default": 22},
         "key_file": {"type": "path", "no_log": False},
@@ -53,7 +53,7 @@ def login_spec() -> dict[str, t.Any]:
 
 
 def bucket_spec() -> dict[str, t.Any]:
-    """Options of a bucket."""
+    """Return the options of a bucket."""
     return {
         "type": {"type": "str", "choices": ["s3", "azure"], "required": True},
         "name": {"type": "str", "required": True},
@@ -66,12 +66,12 @@ def bucket_spec() -> dict[str, t.Any]:
 
 
 def chosen(params: t.Mapping[str, t.Any]) -> dict[str, str]:
-    """The cluster that the options name, as arguments of :class:`ClusterStore`."""
+    """Return the cluster that the options name, as arguments of :class:`ClusterStore`."""
     return {name: params.get(name) or "" for name in ONE_NAME[0]}
 
 
 def chosen_store(params: t.Mapping[str, t.Any]) -> ClusterStore:
-    """The part of the store that the options name. Raises ``Refused`` (STORE_MISSING, UNKNOWN_CLUSTER)."""
+    """Return the part of the store that the options name. Raises ``Refused`` (STORE_MISSING, UNKNOWN_CLUSTER)."""
     return ClusterStore.require(params["store"], **chosen(params))
 
 

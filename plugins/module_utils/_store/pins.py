@@ -17,13 +17,19 @@ from .formats import TIME, Document
 
 #: A pin is valid for this long (s) after its end, so that a clock that is a day wrong does not end it early.
 MARGIN = 86400.0
-_SAYING = {"who": str, "at": TIME, "why": str, "until": (TIME, None)}
-_FORM = {"cluster_id": str, "id": str, "pin": (_SAYING, None), "released": (_SAYING, None), "notes": [_SAYING]}
+_ANNOTATION = {"who": str, "at": TIME, "why": str, "until": (TIME, None)}
+_FORM = {
+    "cluster_id": str,
+    "id": str,
+    "pin": (_ANNOTATION, None),
+    "released": (_ANNOTATION, None),
+    "notes": [_ANNOTATION],
+}
 _DOCUMENT = Document("kmsops.fortanix_dsm/notes", _FORM)
 
 
 @dataclass(frozen=True)
-class Saying:
+class Annotation:
     """A pin, release or note; ``at`` and ``until`` are UTC. A pin without ``until`` is valid until it is removed."""
 
     who: str
@@ -36,46 +42,50 @@ class Saying:
 class Notes:
     """The pin, release and notes of one backup."""
 
-    pin: Saying | None = None
-    released: Saying | None = None
-    notes: tuple[Saying, ...] = ()
+    pin: Annotation | None = None
+    released: Annotation | None = None
+    notes: tuple[Annotation, ...] = ()
 
     def as_dict(self) -> dict[str, Any]:
-        """Plain objects for documents and module results."""
+        """Return plain objects for documents and module results."""
         return {
             "pin": None if self.pin is None else asdict(self.pin),
             "released": None if self.released is None else asdict(self.released),
             "notes": [asdict(note) for note in self.notes],
         }
 
-    def said(self, state: str, saying: Saying) -> Notes:
-        """The notes after a change to ``state`` pinned, unpinned, released or noted; ``self`` if nothing changes."""
+    def changed(self, state: str, annotation: Annotation) -> Notes:
+        """Return the notes after a change to ``state`` pinned, unpinned, released or noted; ``self`` if nothing
+        changes.
+        """
         if state == "pinned":
-            return self._pinned(saying)
+            return self._pinned(annotation)
         if state == "unpinned":
             return self if self.pin is None and self.released is None else replace(self, pin=None, released=None)
         if state == "released":
-            return self if self.released is not None and self.pin is None else replace(self, pin=None, released=saying)
-        if any(note.why == saying.why and note.who == saying.who for note in self.notes):
+            return (
+                self if self.released is not None and self.pin is None else replace(self, pin=None, released=annotation)
+            )
+        if any(note.why == annotation.why and note.who == annotation.who for note in self.notes):
             return self
-        return replace(self, notes=(*self.notes, saying))
+        return replace(self, notes=(*self.notes, annotation))
 
-    def _pinned(self, saying: Saying) -> Notes:
-        """If two people pin a backup, the longer pin stays and the other one becomes a note."""
+    def _pinned(self, annotation: Annotation) -> Notes:
+        """Return the notes with a new pin. If two people pin a backup, the longer pin stays and the other is a note."""
         if self.pin is None:
-            return replace(self, pin=saying)
-        if (self.pin.why, self.pin.until) == (saying.why, saying.until):
+            return replace(self, pin=annotation)
+        if (self.pin.why, self.pin.until) == (annotation.why, annotation.until):
             return self
-        if self.pin.who == saying.who:
-            return replace(self, pin=saying)
-        longer, other = sorted((self.pin, saying), key=_end, reverse=True)
+        if self.pin.who == annotation.who:
+            return replace(self, pin=annotation)
+        longer, other = sorted((self.pin, annotation), key=_end, reverse=True)
         # Keep only the newest note of a job that extends its pin every day.
         notes = [note for note in self.notes if (note.who, note.why) != (other.who, other.why) or note.until is None]
         known = any((note.who, note.why, note.until) == (other.who, other.why, other.until) for note in self.notes)
         return self if longer is self.pin and known else replace(self, pin=longer, notes=(*notes, other))
 
     def holds(self, now: float) -> list[Problem]:
-        """The pin as a reason to keep the backup, if it has not expired."""
+        """Return the pin as a reason to keep the backup, if it has not expired."""
         if self.pin is None or _end(self.pin) + MARGIN < now:
             return []
         until = f" until {self.pin.until}" if self.pin.until else ""
@@ -85,17 +95,17 @@ class Notes:
 NO_NOTES = Notes()
 
 
-def _end(pin: Saying) -> float:
+def _end(pin: Annotation) -> float:
     return float("inf") if pin.until is None else utc_seconds(pin.until)
 
 
 def dump(notes: Notes, cluster_id: str, backup_id: str) -> bytes:
-    """The bytes of ``notes.json``."""
+    """Return the bytes of ``notes.json``."""
     return _DOCUMENT.dump({"cluster_id": cluster_id, "id": backup_id, **notes.as_dict()})
 
 
 def parse(data: bytes, cluster_id: str, backup_id: str) -> Notes:
-    """The notes about ``backup_id``. Raises :class:`Invalid`."""
+    """Return the notes about ``backup_id``. Raises :class:`Invalid`."""
     value, _checksum = _DOCUMENT.parse(data, f"notes of {backup_id}", cluster_id=cluster_id, id=backup_id)
-    pin, released = (value[name] and Saying(**value[name]) for name in ("pin", "released"))
-    return Notes(pin, released, tuple(Saying(**one) for one in value["notes"]))
+    pin, released = (value[name] and Annotation(**value[name]) for name in ("pin", "released"))
+    return Notes(pin, released, tuple(Annotation(**note) for note in value["notes"]))

@@ -24,7 +24,7 @@ from .._base.files import sync_directory
 from .._base.reasons import Reason, Reasons
 from . import bundles, leftovers, retention
 from .backup_status import FOREIGN, Entry, equals
-from .ledger import Folded, wanted_room
+from .ledger import Event, Folded, wanted_room
 from .manifest import BACKUP_ID
 from .retention import Item, Plan, Policy
 from .space import Room, total
@@ -33,6 +33,7 @@ from .store import BAD, MANIFEST, REMOVED, ClusterStore
 #: The planner's reasons to keep backups, given them oldest first, the event log, and the time of a key rotation.
 Needed = t.Callable[[t.Sequence[Entry], Folded, str], t.Mapping[str, t.Sequence[Problem]]]
 _LACKING = "It is kept for now. Check the disk and run verify_backups, then repair it or transfer it again."
+_AGAIN = "Run again to compute a new plan."
 _FULL = "Enlarge the disk, remove pins, release golden backups that are not the last of their node, or lower keep."
 
 
@@ -113,10 +114,13 @@ def _written_last(oldest_first: t.Sequence[Entry]) -> dict[str, t.Sequence[Probl
 
 
 def _proved(oldest_first: t.Sequence[Entry], state: Folded) -> dict[str, t.Sequence[Problem]]:
-    """The reason to keep the newest backup that a rehearsal or a recovery has proved. Of equal ones, the best copy."""
+    """Return the reason to keep the newest backup that a rehearsal or a recovery has proved.
+
+    Of equal ones, the best copy.
+    """
     opened = {backup for backup, _node in state.opened}
-    contents = {one.content for one in oldest_first if one.id in opened}
-    proved = [one.id for one in oldest_first if one.usable and one.content in contents]
+    contents = {entry.content for entry in oldest_first if entry.id in opened}
+    proved = [entry.id for entry in oldest_first if entry.usable and entry.content in contents]
     return {name: [Problem("PROVED", "the newest that a rehearsal or a recovery has proved")] for name in proved[-1:]}
 
 
@@ -159,7 +163,7 @@ def _items(store: ClusterStore, equal: list[Entry], state: Folded, incomplete: t
 
 
 def _pins(entry: Entry, state: Folded) -> list[Problem]:
-    """Pins of people, and those that golden backups of DR nodes have until a person releases them."""
+    """Return pins of people, and those that golden backups of DR nodes have until a person releases them."""
     found = entry.notes.holds(time.time()) + entry.having("NOTES_UNREADABLE")
     for node, kind, _reasons in () if entry.notes.released else entry.pairs:
         if kind in ("proved", "golden") and not state.is_member(node):
@@ -168,20 +172,27 @@ def _pins(entry: Entry, state: Folded) -> list[Problem]:
 
 
 def _measure(directory: str) -> tuple[Room, float]:
-    """Size of the files below a directory, and the time of its last change. What cannot be read counts as new."""
+    """Return the size of the files below a directory, and the time of its last change.
+
+    What cannot be read counts as new.
+    """
     try:
         files = [os.lstat(os.path.join(parent, name)) for parent, _below, names in os.walk(directory) for name in names]
-        touched = max(one.st_mtime for one in (os.lstat(directory), *files))
+        touched = max(status.st_mtime for status in (os.lstat(directory), *files))
     except OSError:
         return Room(), time.time()
-    return Room(sum(one.st_size for one in files), len(files)), touched
+    return Room(sum(status.st_size for status in files), len(files)), touched
 
 
 class Pruning:
     """One run. It collects errors in :attr:`failures`, so that one backup does not keep the others."""
 
     def __init__(self, store: ClusterStore, policy: Policy, needed: Needed, run_id: str, write: bool) -> None:
-        self.store, self.policy, self.needed, self.run_id, self.write = store, policy, needed, run_id, write
+        self.store = store
+        self.policy = policy
+        self.needed = needed
+        self.run_id = run_id
+        self.write = write
         self.failures = Reasons()
         #: what this run changes
         self.before: dict[str, list[str]] = {"backups": [], "incoming": [], "unpublished": []}
@@ -203,22 +214,34 @@ class Pruning:
             if any(plan.missing):
                 message = f"{plan.missing} are missing for the next backup, and all remaining backups must be kept."
                 self.failures.add("STORE_FULL", message, _FULL)
-            removed = []
-            for name, item in plan.going.items():
-                with self.guarded(name):
-                    if self.write:
-                        self._delete(item, plan)
-                    else:
-                        self._freed.append(item.size)
-                    removed.append(name)
-                if self.failures and self.failures[-1].code == "STAYING_FAILED":
-                    break
+            removed = self._carry_out(plan)
         self.before["backups"] = sorted(self.before["backups"] + removed)
         undone = self.before["unpublished"]
         notes = [f"{name} was unpublished by an interrupted run: it is published again." for name in undone]
-        notes += [f"{one.id} is identical to {one.copy_of}: they count as one." for one in plan.items if one.copy_of]
-        done = {"removed": removed, "cleared": self._cleared, "freed": total(self._freed).bytes, "notes": notes}
-        return {**_described(plan), **done, "accepted": [one.as_dict() for one in accepted]}
+        duplicates = [item for item in plan.items if item.copy_of]
+        notes += [f"{item.id} is identical to {item.copy_of}: they count as one." for item in duplicates]
+        return {
+            **_described(plan),
+            "removed": removed,
+            "cleared": self._cleared,
+            "freed": total(self._freed).bytes,
+            "notes": notes,
+            "accepted": [reason.as_dict() for reason in accepted],
+        }
+
+    def _carry_out(self, plan: Plan) -> list[str]:
+        """Delete the backups that go, and return their ids. Stops if one that was to stay turns out to be damaged."""
+        removed = []
+        for name, item in plan.going.items():
+            with self.guarded(name):
+                if self.write:
+                    self._delete(item, plan)
+                else:
+                    self._freed.append(item.size)
+                removed.append(name)
+            if self.failures and self.failures[-1].code == "STAYING_FAILED":
+                break
+        return removed
 
     @contextlib.contextmanager
     def guarded(self, name: str) -> t.Iterator[None]:
@@ -236,7 +259,7 @@ class Pruning:
 
     def _read(self) -> None:
         self._events = len(self.store.ledger.trusted().events)
-        self._entries = {one.id: one for one in self.store.entries()}
+        self._entries = {entry.id: entry for entry in self.store.entries()}
 
     def _tidy_up(self) -> None:
         """Finish or undo interrupted deletions, and delete what transfers and repairs have abandoned."""
@@ -248,23 +271,34 @@ class Pruning:
             with self.guarded("incoming"):
                 store.take_back()
             leftovers.sweep(store)
-        for name in [one.id for one in self._entries.values() if one.state == "removing"]:
+        half_deleted = [entry.id for entry in self._entries.values() if entry.state == "removing"]
+        for name in half_deleted:
             with self.guarded(name):
                 self._resume(store.entry(name, REMOVED))
-        left = {name: os.path.join(store.incoming_path, name) for name in store.incoming()}
-        left.update({f"repair/{name}": os.path.join(store.repairs_path, name) for name in store.repairs()})
-        left.update({f"{one.id}/{BAD}": store.path_of(one.id, BAD) for one in self._entries.values() if one.manifest})
-        for name in sorted(one for one in left if os.path.isdir(left[one])):
-            size, touched = _measure(left[name])
-            if touched < time.time() - self.policy.incoming_grace:
+        for name, path in sorted(self._work_directories().items()):
+            size, touched = _measure(path)
+            is_abandoned = touched < time.time() - self.policy.incoming_grace
+            if is_abandoned:
                 with self.guarded(name):
                     if self.write:
-                        remove_tree(left[name])
+                        remove_tree(path)
                     self._freed.append(size)
                     self._cleared.append(name)
                     self.before["incoming"].append(name)
 
+    def _work_directories(self) -> dict[str, str]:
+        """Return the paths of unfinished transfers and repairs, and of data that a repair has replaced, by name."""
+        store = self.store
+        paths = {name: os.path.join(store.incoming_path, name) for name in store.incoming()}
+        for name in store.repairs():
+            paths[f"repair/{name}"] = os.path.join(store.repairs_path, name)
+        for entry in self._entries.values():
+            if entry.manifest:
+                paths[f"{entry.id}/{BAD}"] = store.path_of(entry.id, BAD)
+        return {name: path for name, path in paths.items() if os.path.isdir(path)}
+
     def _resume(self, entry: Entry) -> None:
+        """Finish an interrupted deletion if data is gone or it is recorded. Otherwise publish the backup again."""
         problem = self.store.lacking(entry)
         if problem and problem.code == "UNREADABLE":
             raise Refused(problem.message, problem.code, _LACKING)
@@ -281,41 +315,47 @@ class Pruning:
     def _estimate_need(self) -> None:
         """Ask for space for another backup like the newest, and for one that was skipped for lack of space."""
         size, files = wanted_room(self.store.ledger.chain().events)
-        trusted = [one.manifest for one in self._entries.values() if one.manifest and not one.suspect]
+        trusted = [entry.manifest for entry in self._entries.values() if entry.manifest and not entry.suspect]
         for last in [manifest for manifest in trusted if manifest.is_backup][-1:]:
-            size, files = max(size, int(last.bytes * (1 + self.policy.headroom))), max(files, len(last.files))
+            size = max(size, int(last.bytes * (1 + self.policy.headroom)))
+            files = max(files, len(last.files))
         self.policy = self.policy._replace(need=size, need_files=files)
 
     def _plan(self) -> Plan:
-        """Compute a plan that relies on no backup with missing files. Such a backup is kept until it is verified:
-        otherwise it would be recorded as deleted in good condition, and never be transferred again."""
+        """Return a plan that relies on no backup with missing files.
+
+        Such a backup is kept until it is verified: otherwise it would be recorded as deleted in good condition, and
+        never be transferred again.
+        """
         entries = dict(self._entries)
-        looked_at: set[str] = set()
+        checked: set[str] = set()
+        # In check mode, the file system does not show what this run would have freed so far.
         free = total([Room(*self.store.free()), *(() if self.write else self._freed)])
         while True:
             plan = decide(self.store, entries.values(), self.policy, self.needed, free)
-            relied = {name for name, why in plan.reasons.items() if "FLOOR" in dict(why)}
-            relied |= {one.id for one in plan.items if one.needed and one.verdict != "failed"}
-            lacking = {name: found for name in relied - looked_at if (found := self.store.lacking(entries[name]))}
+            relied_on = _relied_on(plan)
+            lacking = {}
+            for name in relied_on - checked:
+                if problem := self.store.lacking(entries[name]):
+                    lacking[name] = problem
             if not plan.going or not lacking:
                 return plan
-            looked_at |= relied
+            checked |= relied_on
             for name, problem in sorted(lacking.items()):
-                entry, unsure = entries[name], problem.code == "UNREADABLE"
-                problems = [*entry.problems, problem if unsure else problem._replace(code="WRECK")]
-                verdict = "unverified" if unsure and entry.usable else "failed"
-                entries[name] = replace(entry, verdict=verdict, problems=problems)
+                entries[name] = _distrusted(entries[name], problem)
                 reason = Reason(problem.code, problem.message, _LACKING)
                 if reason not in self.failures:
                     self.failures.append(reason)
 
     def _delete(self, item: Item, plan: Plan) -> None:
         """Unpublish a backup that is not being read, and erase it if it is still to go."""
-        store, name = self.store, item.id
+        store = self.store
+        name = item.id
         if not os.path.isdir(store.path_of(name)):
             raise Refused("it is not a directory.", "REMOVE_FAILED", "Find out what it is, and move it away.")
         with store.changing(name):
-            entry, listed = store.entry(name), store.has_manifest(name)
+            entry = store.entry(name)
+            listed = store.has_manifest(name)
             if listed:
                 self._rename(name, MANIFEST, REMOVED)
             try:
@@ -327,26 +367,27 @@ class Pruning:
             self._erase(entry, codes)
 
     def _confirm(self, entry: Entry, item: Item, plan: Plan) -> list[str]:
-        """Return why a backup goes. Plans again after a pin or an event of another run, and refuses if it stays."""
-        name, again = entry.id, "Run again to compute a new plan."
+        """Return the codes of why a backup goes, just before it is erased. Raises :class:`Refused` if it has to stay.
+
+        :param entry: the backup as it is now
+        :param item: the backup as it was for ``plan``, the first plan of this run
+        """
+        name = entry.id
         if item.verdict == "failed" and entry.usable:
-            raise Refused("it had failed when the plan was computed, but no longer does.", "NOT_FAILED", again)
-        news, planned = self.store.ledger.trusted().events[self._events :], self._entries.get(name, entry)
-        self._events += len(news)
-        kinds = {one.data.get("verdict") if one.kind == "verified" else one.kind for one in news}
-        if kinds - {"ok", "pruned"} or (entry.notes, entry.problems) != (planned.notes, planned.problems):
+            raise Refused("it had failed when the plan was computed, but no longer does.", "NOT_FAILED", _AGAIN)
+        new_events = self.store.ledger.trusted().events[self._events :]
+        self._events += len(new_events)
+        planned = self._entries.get(name, entry)
+        backup_has_changed = (entry.notes, entry.problems) != (planned.notes, planned.problems)
+        if backup_has_changed or not all(map(_leaves_plan_valid, new_events)):
             self._read()
             self._entries[name] = entry
             self._current = self._plan()
-            stayed = {one.id for one in plan.items if one.verdict != "failed" and one.id not in plan.going}
-            for one in self._current.items:
-                if one.verdict == "failed" and one.id in stayed:
-                    message = f"{one.id}, which was to stay, has failed a verification: no more are deleted."
-                    raise Refused(message, "STAYING_FAILED", again)
-        why = self._current.reasons.get(name) or entry.problems
+            _refuse_if_a_staying_backup_failed(plan, self._current)
+        reasons = self._current.reasons.get(name) or entry.problems
         if name not in self._current.going:
-            raise Refused(f"{why[0].message}.", why[0].code, "Kept, because this changed during the run.")
-        return [one.code for one in why]
+            raise Refused(f"{reasons[0].message}.", reasons[0].code, "Kept, because this changed during the run.")
+        return [reason.code for reason in reasons]
 
     def _rename(self, name: str, old: str, new: str) -> None:
         os.rename(self.store.path_of(name, old), self.store.path_of(name, new))
@@ -354,7 +395,8 @@ class Pruning:
 
     def _erase(self, entry: Entry, codes: t.Iterable[str]) -> None:
         """Delete the data of an unpublished backup, record that, and delete the rest."""
-        store, manifest = self.store, entry.manifest
+        store = self.store
+        manifest = entry.manifest
         size, _touched = _measure(store.path_of(entry.id))
         if self.write:
             remove_tree(store.data_path(entry.id))
@@ -368,22 +410,71 @@ class Pruning:
         self._freed.append(size)
 
 
+def _relied_on(plan: Plan) -> set[str]:
+    """Return the ids of the backups whose good condition allows a plan to delete others."""
+    in_floor = {name for name, reasons in plan.reasons.items() if "FLOOR" in dict(reasons)}
+    needed = {item.id for item in plan.items if item.needed and item.verdict != "failed"}
+    return in_floor | needed
+
+
+def _distrusted(entry: Entry, problem: Problem) -> Entry:
+    """Return a backup with a missing or unreadable file as one that does not count, and is not deleted either."""
+    if problem.code == "UNREADABLE":
+        # It may be complete.
+        verdict = "unverified" if entry.usable else "failed"
+        return replace(entry, verdict=verdict, problems=[*entry.problems, problem])
+    return replace(entry, verdict="failed", problems=[*entry.problems, problem._replace(code="WRECK")])
+
+
+def _leaves_plan_valid(event: Event) -> bool:
+    """Return whether an event needs no new plan: it records a deletion, or a verification that succeeded."""
+    outcome = event.data.get("verdict") if event.kind == "verified" else event.kind
+    return outcome in ("ok", "pruned")
+
+
+def _refuse_if_a_staying_backup_failed(first: Plan, current: Plan) -> None:
+    """Raise :class:`Refused` (STAYING_FAILED) if a backup that the first plan keeps has failed since then."""
+    staying = {item.id for item in first.items if item.verdict != "failed" and item.id not in first.going}
+    for item in current.items:
+        if item.verdict == "failed" and item.id in staying:
+            message = f"{item.id}, which was to stay, has failed a verification: no more are deleted."
+            raise Refused(message, "STAYING_FAILED", _AGAIN)
+
+
+def _shown_verdict(item: Item) -> str:
+    """Return the verdict of a backup for people. It is only ``ok`` if the backup is complete and not suspect."""
+    if item.suspect and item.verdict != "failed":
+        return "suspect"
+    if item.verdict == "ok" and not item.complete:
+        return "unverified"
+    return item.verdict
+
+
 def _described(plan: Plan) -> dict[str, t.Any]:
-    """A plan as the module returns it."""
-    items, rows = [], []
-    for one in plan.items:
-        verdict = "unverified" if one.verdict == "ok" and not one.complete else one.verdict
-        remove, why, age = one.id in plan.going, plan.reasons[one.id], round(plan.ages[one.id]) if plan.ages else None
-        verdict = "suspect" if one.suspect and one.verdict != "failed" else verdict
-        facts = {"id": one.id, "remove": remove, "verdict": verdict, "bytes": one.size.bytes, "age": age}
-        items.append({**facts, "reasons": [reason._asdict() for reason in why]})
-        said = (verdict, "delete" if remove else "keep", "; ".join(map(": ".join, why)))
-        rows.append(tables.Row(one.id, one.size.bytes, said))
+    """Return a plan as results of the module."""
+    described = []
+    rows = []
+    for item in plan.items:
+        verdict = _shown_verdict(item)
+        goes = item.id in plan.going
+        reasons = plan.reasons[item.id]
+        described.append(
+            {
+                "id": item.id,
+                "remove": goes,
+                "verdict": verdict,
+                "bytes": item.size.bytes,
+                "age": round(plan.ages[item.id]) if plan.ages else None,
+                "reasons": [reason._asdict() for reason in reasons],
+            }
+        )
+        why = "; ".join(f"{code}: {message}" for code, message in reasons)
+        rows.append(tables.Row(item.id, item.size.bytes, (verdict, "delete" if goes else "keep", why)))
     return {
-        "plan": items,
+        "plan": described,
         "table": tables.lines(("BACKUP", "BYTES", "VERDICT", "", "WHY"), tables.condensed(rows)),
-        "verified": sum(one.counts for one in plan.items),
-        "verified_after": sum(one.counts for one in plan.items if one.id not in plan.going),
+        "verified": sum(item.counts for item in plan.items),
+        "verified_after": sum(item.counts for item in plan.items if item.id not in plan.going),
         "frozen": plan.frozen,
         "missing": plan.missing.bytes,
         "missing_inodes": plan.missing.files,

@@ -24,11 +24,16 @@ Clusters = Mapping[str, StoreIdentity]
 
 
 def choose(mine: Clusters, theirs: Clusters, options: Mapping[str, Any]) -> StoreIdentity:
-    """The cluster of the other store that the options of ``backup_replicate`` mean."""
-    name, fingerprint = options["cluster_id"], options["fingerprint"]
-    meant = [one for one in theirs.values() if one.cluster_id in mine] or list(theirs.values())
+    """Return the cluster of the other store that the options of ``backup_replicate`` mean."""
+    name = options["cluster_id"]
+    fingerprint = options["fingerprint"]
+    meant = [identity for identity in theirs.values() if identity.cluster_id in mine] or list(theirs.values())
     if name or fingerprint:
-        meant = [one for one in theirs.values() if one.cluster_id == name or one.generation_of(fingerprint)]
+        meant = [
+            identity
+            for identity in theirs.values()
+            if identity.cluster_id == name or identity.generation_of(fingerprint)
+        ]
     if len(meant) != 1:
         raise Refused(f"The other store holds {', '.join(theirs)}; specify which to use.", "UNKNOWN_CLUSTER", _REMEDY)
     if meant[0].cluster_id not in mine:
@@ -40,7 +45,7 @@ def choose(mine: Clusters, theirs: Clusters, options: Mapping[str, Any]) -> Stor
 
 
 def merged(mine: StoreIdentity | None, theirs: StoreIdentity, *, site: str, now: str, run_id: str) -> StoreIdentity:
-    """This store's identity, plus the generations that only the other store has."""
+    """Return this store's identity, plus the generations that only the other store has."""
     identity = mine if mine is not None else StoreIdentity(theirs.cluster_id, ())
     for known, other in zip(identity.generations, theirs.generations):
         if known.fingerprint != other.fingerprint:
@@ -59,8 +64,9 @@ def merged(mine: StoreIdentity | None, theirs: StoreIdentity, *, site: str, now:
 
 
 def follow(seen: bytes, theirs: bytes) -> tuple[Chain, list[Problem]]:
-    """The other store's event log, and why it is not trusted: it is damaged, or lacks events that it had at the last
-    check (``seen``)."""
+    """Return the other store's event log, and why it is not trusted: it is damaged, or lacks events that it had at the
+    last check (``seen``).
+    """
     chain = read(theirs)
     if chain.problems:
         message = f"the event log of the other store is damaged after {len(chain.events)} events"
@@ -74,23 +80,26 @@ def follow(seen: bytes, theirs: bytes) -> tuple[Chain, list[Problem]]:
 
 
 def taken_over(mine: Iterable[Event], theirs: Iterable[Event]) -> list[tuple[str, str, dict[str, Any]]]:
-    """Kind, subject and data of the events to replicate: those about the cluster that are not recorded here yet.
+    """Return the kind, subject and data of the events to replicate: those about the cluster that are not recorded here
+    yet.
 
     Each gets its origin. An event that was first recorded here is replicated back only if this event log lost it.
     """
-    mine, theirs = list(mine), list(theirs)
+    mine = list(mine)
+    theirs = list(theirs)
     known = {name for event in mine for name in (event.hash, _origin(event)["hash"])}
     repaired = any(map(_says_repaired, (*mine, *theirs)))
     if repaired:
-        known.update(map(_told, filter(None, map(understood, mine))))
+        known.update(map(_content_hash, filter(None, map(understood, mine))))
     served = {event.data.get("fingerprint") for event in mine if repaired and is_recovery(event)}
     taken = []
     for event in filter(None, map(understood, theirs)):
         origin = _origin(event)
-        if event.kind in OF_COPIES or origin["hash"] in known or (repaired and _told(event) in known):
+        if event.kind in OF_COPIES or origin["hash"] in known or (repaired and _content_hash(event) in known):
             continue
         # A repair of the other event log replaced a lost event, of which this store may know more.
-        if event.data["fingerprint"] in served if is_recovery(event) else READ_FROM in event.data:
+        is_replacement = event.data["fingerprint"] in served if is_recovery(event) else READ_FROM in event.data
+        if is_replacement:
             continue
         known.add(origin["hash"])
         taken.append((event.kind, event.subject, {**event.data, ORIGIN: origin}))
@@ -101,23 +110,26 @@ def _says_repaired(event: Event) -> bool:
     return event.kind == "verified" and event.subject == REPAIRED
 
 
-def _told(event: Event) -> str:
-    """A hash of an event's content and first recording. A repair of the event log changes the event's own hash and
-    number, but not this one."""
+def _content_hash(event: Event) -> str:
+    """Return ahash of an event's content and first recording.
+
+    A repair of the event log changes the event's own hash and number, but not this one.
+    """
     data = {name: value for name, value in event.data.items() if name not in (ORIGIN, COPIED_FROM)}
     origin = _origin(event)
     return digest([event.kind, event.subject, data, origin.get("time"), origin.get("run_id")])
 
 
 def _repaired(seen: Sequence[Event], now: Sequence[Event]) -> bool:
-    """Whether the repairs that an event log records since the last check explain all events that it lost."""
-    before, after = set(map(_told, seen)), set(map(_told, now))
-    lost = [event.data.get("lost") for event in now if _says_repaired(event) and _told(event) not in before]
-    return bool(lost) and len(before - after) <= sum(one for one in lost if isinstance(one, int))
+    """Return whether the repairs that an event log records since the last check explain all events that it lost."""
+    before = set(map(_content_hash, seen))
+    after = set(map(_content_hash, now))
+    lost = [event.data.get("lost") for event in now if _says_repaired(event) and _content_hash(event) not in before]
+    return bool(lost) and len(before - after) <= sum(count for count in lost if isinstance(count, int))
 
 
 def _origin(event: Event) -> dict[str, Any]:
-    """Where an event was first recorded. Its hash there identifies it in every store."""
+    """Return where an event was first recorded. Its hash there identifies it in every store."""
     carried = event.data.get(ORIGIN)
     if isinstance(carried, dict) and isinstance(carried.get("hash"), str):
         return carried
@@ -125,15 +137,15 @@ def _origin(event: Event) -> dict[str, Any]:
 
 
 def report(result: Mapping[str, Any]) -> list[str]:
-    """The result of a run as text: each backup and bundle, then how new each site is, then the notes.
+    """Return the result of a run as text: each backup and bundle, then how new each site is, then the notes.
 
     :param result: result of module ``backup_replicate``
     """
     lines = []
-    for one in result["backups"]:
-        reasons = "".join(f"; {reason['message']}" for reason in one["reasons"])
-        state = "verified and published" if one["published"] else "not published"
-        lines.append(f"{one['action']} {one['id']}, {one['bytes']} bytes, {state}{reasons}")
+    for backup in result["backups"]:
+        reasons = "".join(f"; {reason['message']}" for reason in backup["reasons"])
+        state = "verified and published" if backup["published"] else "not published"
+        lines.append(f"{backup['action']} {backup['id']}, {backup['bytes']} bytes, {state}{reasons}")
     lines += [f"bundle {part}" for part in result["parts"]]
     lines.append(f"{result['kept']} backups were already intact here")
     for site in result["sites"]:

@@ -54,7 +54,7 @@ class Policy(NamedTuple):
     rotated_at: str = ""
 
     def problems(self) -> Iterator[Problem]:
-        """All reasons why it is dangerous or contradictory."""
+        """Yield all reasons why it is dangerous or contradictory."""
         if self.keep < 1:
             yield Problem("KEEP_NOTHING", f"keep is {self.keep}: at least 1 verified copy must be kept")
         if self.max_copies is not None and self.max_copies < self.keep:
@@ -164,35 +164,36 @@ def _floor(newest_first: Sequence[Item], keep: int) -> dict[str, list[Problem]]:
     Besides verified copies, these are incomplete ones (a missing part can be created again), unverified ones (they may
     be the best), and failed ones (a faulty verification must not empty the store).
     """
-    own = [one for one in newest_first if not one.copy_of and not one.suspect]
+    own = [item for item in newest_first if not item.copy_of and not item.suspect]
     found: dict[str, list[Problem]] = {}
     if newest_first and newest_first[0].suspect:
         found[newest_first[0].id] = [Problem("SUSPECT", "the newest backup, although it is suspect")]
     for code, words, members in (
-        ("FLOOR", "verified copies", [one for one in own if one.counts]),
-        ("FLOOR", "with intact data, although a part is missing", [one for one in own if one.verdict == "ok"]),
-        ("UNVERIFIED", "copies, and not verified yet", [one for one in own if one.verdict != "failed"]),
+        ("FLOOR", "verified copies", [item for item in own if item.counts]),
+        ("FLOOR", "with intact data, although a part is missing", [item for item in own if item.verdict == "ok"]),
+        ("UNVERIFIED", "copies, and not verified yet", [item for item in own if item.verdict != "failed"]),
         ("NEWEST", "copies, although it failed", own),
     ):
         contents = set()
-        for one in members:
-            contents.add(one.content or one.id)
+        for item in members:
+            contents.add(item.content or item.id)
             if len(contents) > keep:
                 break
-            found.setdefault(one.id, [Problem(code, f"one of the {keep} newest {words}")])
+            found.setdefault(item.id, [Problem(code, f"one of the {keep} newest {words}")])
     return found
 
 
 def _ages(newest_first: Sequence[Item], policy: Policy, now: float) -> tuple[dict[str, float], str]:
-    """Age of each item relative to the newest verified one, and why deletion by age is suspended.
+    """Return the age of each item relative to the newest verified one, and why deletion by age is suspended.
 
     The age counts from when a newer backup replaced the item: from the second smallest time of the item and all newer
     ones, so that one publication with a slow clock has no effect, or from the item's own time if that is later.
     """
-    reference = next((min(now, *one.times) for one in newest_first if one.counts), None)
+    reference = next((min(now, *item.times) for item in newest_first if item.counts), None)
     if reference is None:
         return {}, "nothing in the store is verified"
-    ages, before = {}, ""
+    ages = {}
+    before = ""
     smallest: list[float] = []
     for item in newest_first:
         if item.suspect:
@@ -201,13 +202,14 @@ def _ages(newest_first: Sequence[Item], policy: Policy, now: float) -> tuple[dic
             continue
         if not item.content or item.content != before:
             smallest = sorted([*smallest, max(item.times)])[:2]
-        ages[item.id], before = reference - max(smallest[-1], *item.times), item.content
+        ages[item.id] = reference - max(smallest[-1], *item.times)
+        before = item.content
     stale = f"nothing new was verified since {utc_text(reference)} (by the slowest clock involved)"
     return ages, stale if now - reference > policy.fresh_within else ""
 
 
 def _expired(item: Item, policy: Policy, newer: int, age: float, frozen: str) -> Iterator[Problem]:
-    """Why an item has expired, if ``newer`` verified copies exist."""
+    """Yield why an item has expired, if ``newer`` verified copies exist."""
     if policy.max_copies and newer >= policy.max_copies and (not policy.keep_within or age >= policy.keep_within):
         yield Problem("COUNT", f"the {policy.max_copies} verified copies to keep are newer")
     if frozen or newer < policy.keep:
@@ -219,7 +221,7 @@ def _expired(item: Item, policy: Policy, newer: int, age: float, frozen: str) ->
 
 
 def _staying(item: Item, policy: Policy, newer: int, frozen: str) -> list[Problem]:
-    """Why an item has not expired."""
+    """Return why an item has not expired."""
     if item.copy_of:
         return [Problem("COPY", f"identical to {item.copy_of}: they count as one")]
     if item.suspect:
@@ -233,7 +235,7 @@ def _staying(item: Item, policy: Policy, newer: int, frozen: str) -> list[Proble
 def _for_room(spare: Sequence[Item], wanted: Room) -> list[Item]:
     """Choose items that free the wanted space: failed copies, then duplicates, then suspect ones, then the oldest."""
     chosen = []
-    for item in sorted(spare, key=lambda one: (one.verdict != "failed", not one.copy_of, not one.suspect)):
+    for item in sorted(spare, key=lambda item: (item.verdict != "failed", not item.copy_of, not item.suspect)):
         if (wanted.bytes > 0 and item.size.bytes) or (wanted.files > 0 and item.size.files):
             chosen.append(item)
             wanted = Room(wanted.bytes - item.size.bytes, wanted.files - item.size.files)
@@ -247,6 +249,6 @@ def _for_room(spare: Sequence[Item], wanted: Room) -> list[Item]:
 
 
 def _still_needed(wanted: Room, items: Iterable[Item]) -> Room:
-    """The space that is still needed after ``items`` are deleted."""
-    freed = total(one.size for one in items)
+    """Return the space that is still needed after ``items`` are deleted."""
+    freed = total(item.size for item in items)
     return Room(max(0, wanted.bytes - freed.bytes), max(0, wanted.files - freed.files))

@@ -78,38 +78,39 @@ class Sum(NamedTuple):
 
 
 def excluded(name: str, patterns: tuple[str, ...]) -> str:
-    """The pattern that matches a name, ignoring case; '' if none does."""
+    """Return the pattern that matches a name, ignoring case; '' if none does."""
     if not patterns or not _any_of(patterns).match(name.lower()):
         return ""
-    return next(one for one in patterns if fnmatch.fnmatchcase(name.lower(), one.lower()))
+    return next(pattern for pattern in patterns if fnmatch.fnmatchcase(name.lower(), pattern.lower()))
 
 
 @functools.lru_cache(maxsize=64)
 def _any_of(patterns: tuple[str, ...]) -> Pattern[str]:
-    return re.compile("|".join(f"(?:{fnmatch.translate(one.lower())})" for one in patterns))
+    return re.compile("|".join(f"(?:{fnmatch.translate(pattern.lower())})" for pattern in patterns))
 
 
 def is_sums(name: str, size: int) -> bool:
-    """Whether a file is a checksum file, by its name and size (bytes)."""
+    """Return whether a file is a checksum file, by its name and size (bytes)."""
     return size <= LARGEST_SUMS and _SUMS.search(name) is not None
 
 
 def is_sidecar(name: str, size: int) -> bool:
-    """Whether a file is a checksum file, a signature, or an empty marker that other files are complete."""
+    """Return whether a file is a checksum file, a signature, or an empty marker that other files are complete."""
     if size > LARGEST_SIGNATURE:
         return is_sums(name, size)
     return is_sums(name, size) or bool(_SIGNATURE.search(name)) or (not size and bool(_MARKER.search(name)))
 
 
 def named_after(name: str) -> str:
-    """The file that a checksum file or signature is named after; '' for a list such as ``SHA256SUMS``, signed or
-    not."""
+    """Return the file that a checksum file or signature is named after; '' for a list such as ``SHA256SUMS``, signed or
+    not.
+    """
     subject = _ENDING.sub("", signed(name) or name)
     return "" if _SUMS.search(subject) else subject
 
 
 def signed(name: str) -> str:
-    """The file that a signature belongs to; '' if ``name`` is not a signature."""
+    """Return the file that a signature belongs to; '' if ``name`` is not a signature."""
     bare = _SIGNATURE.sub("", name)
     return "" if bare == name else bare
 
@@ -122,20 +123,21 @@ def beside(sidecars: Iterable[str], deliveries: Collection[str]) -> dict[str, li
     found: dict[str, list[str]] = {name: [] for name in deliveries}
     lists = []
     for name in sidecars:
-        subject, sums = named_after(name), _SUMS.search(name) is not None
+        subject = named_after(name)
+        sums = _SUMS.search(name) is not None
         if subject in found:
             found[subject].insert(0, name)
         elif not subject or (sums and "." not in subject):
             lists.append(name)
         elif sums:
-            for one in found:
-                if one.startswith(f"{subject}."):
-                    found[one].append(name)
+            for delivery in found:
+                if delivery.startswith(f"{subject}."):
+                    found[delivery].append(name)
     return {name: [*own, *lists][:MOST_SIDECARS] for name, own in found.items()}
 
 
 def read_sums(data: bytes) -> list[Sum]:
-    """The checksums in a checksum file. Other lines are ignored."""
+    """Return the checksums in a checksum file. Other lines are ignored."""
     found = []
     for line in _text(data).splitlines():
         match = _TAGGED.match(line.strip()) or _PLAIN.match(line.strip())
@@ -166,28 +168,29 @@ def _text(data: bytes) -> str:
 
 
 def claims(path: str, sums: Iterable[Sum], files: Collection[str]) -> dict[str, set[tuple[str, str]]]:
-    """File -> (algorithm, value) that the checksum file at ``path`` has for it. ``files`` are absolute paths.
+    """Return the pairs (algorithm, value) that the checksum file at ``path`` has for each of ``files``.
 
-    Names are relative to the directory of the checksum file. If there is no such file, the checksum file may come from
-    another host or root directory: then the parent directory must have the same name, too, unless the checksum file is
-    named after the file.
+    ``files`` are absolute paths. Names are relative to the directory of the checksum file. If there is no such file,
+    the checksum file may come from another host or root directory: then the parent directory must have the same name,
+    too, unless the checksum file is named after the file.
     """
-    directory, subject = posixpath.dirname(path), named_after(posixpath.basename(path))
+    directory = posixpath.dirname(path)
+    subject = named_after(posixpath.basename(path))
     own = posixpath.join(directory, subject)
     ends: dict[tuple[str, ...], list[str]] = {}
     for file in files:
         ends.setdefault(_end(file), []).append(file)
     found: dict[str, set[tuple[str, str]]] = {}
-    for one in sums:
-        meant = posixpath.normpath(posixpath.join(directory, one.name)) if one.name else own
+    for checksum in sums:
+        meant = posixpath.normpath(posixpath.join(directory, checksum.name)) if checksum.name else own
         if meant not in files:
-            if posixpath.basename(one.name) == subject:
+            if posixpath.basename(checksum.name) == subject:
                 meant = own
             else:
-                same = ends.get(_end(one.name), [])
+                same = ends.get(_end(checksum.name), [])
                 meant = same[0] if len(same) == 1 else ""
         if meant in files:
-            found.setdefault(meant, set()).add((one.algorithm, one.value))
+            found.setdefault(meant, set()).add((checksum.algorithm, checksum.value))
     return found
 
 
@@ -196,7 +199,8 @@ def _end(path: str) -> tuple[str, ...]:
 
 
 def implausible(sizes: Mapping[str, int], largest: int = 0) -> list[str]:
-    """Names of files that are not empty, but far too small for a backup; ``largest`` (bytes): size of the largest other
-    file."""
+    """Return the names of files that are not empty, but far too small for a backup; ``largest`` (bytes): size of the
+    largest other file.
+    """
     limit = min(max([largest, *sizes.values()]) / IMPLAUSIBLE, LARGEST_NOTE)
     return [name for name, size in sizes.items() if 0 < size < limit]

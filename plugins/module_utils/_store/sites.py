@@ -42,9 +42,13 @@ class Site(NamedTuple):
 
 
 def site(name: str, looked_at: str, copies: Sequence[Copy], missing: Sequence[Copy] = ()) -> Site:
-    """The status of a site. ``copies``: oldest first. ``missing``: its good copies that this store should have."""
+    """Return the status of a site.
+
+    ``copies``: oldest first. ``missing``: its good copies that this store should have.
+    """
     good = [copy for copy in copies if copy.verdict == "ok"]
-    last, verified = copies[-1] if copies else None, good[-1] if good else None
+    last = copies[-1] if copies else None
+    verified = good[-1] if good else None
     return Site(
         site=name,
         looked_at=looked_at,
@@ -65,7 +69,7 @@ def remember(store: ClusterStore, found: Site) -> None:
 
 
 def other_site(store: ClusterStore) -> Site | None:
-    """The stored status of the other site; None if there is none or it cannot be read."""
+    """Return the stored status of the other site; None if there is none or it cannot be read."""
     try:
         value = load(read_bytes(os.path.join(store.path, "other.json")), "other.json")
         return Site(**value) if value.pop("checksum") == digest(value) and value.pop("schema") == 1 else None
@@ -74,18 +78,19 @@ def other_site(store: ClusterStore) -> Site | None:
 
 
 def sites(store: ClusterStore, entries: Iterable[Entry] = ()) -> list[dict[str, Any]]:
-    """The status of this site, where equal backups count once, and the stored status of the other site."""
+    """Return the status of this site, where equal backups count once, and the stored status of the other site."""
     copies = []
     for equal in published(entries or store.entries()):
-        best = min(equal, key=lambda one: one.verdict != "ok")
+        best = min(equal, key=lambda entry: entry.verdict != "ok")
         copies.append(Copy(best.id, equal[0].first[1], best.verdict))
     own = site(socket.gethostname(), utc_text(time.time()), copies)
     both = filter(None, (own, other_site(store)))
-    return [{"cluster_id": store.identity.cluster_id, "here": one is own, **one._asdict()} for one in both]
+    return [{"cluster_id": store.identity.cluster_id, "here": status is own, **status._asdict()} for status in both]
 
 
 def lag_problems(other: Site | None, now: float, max_lag: float) -> list[Problem]:
-    """Why this store may be behind the other site by more than ``max_lag`` (s): NOT_REPLICATED, UNSEEN, BEHIND."""
+    """Return why this store may be behind the other site by more than ``max_lag`` (s): NOT_REPLICATED, UNSEEN,
+    BEHIND."""
     if other is None:
         return [Problem("NOT_REPLICATED", "this store has never replicated from the other one")]
     found = []

@@ -25,18 +25,19 @@ def total(rooms: Iterable[Room]) -> Room:
 
 
 def with_headroom(size: int, headroom: float) -> int:
-    """Bytes that must be free for ``size`` bytes; ``headroom`` is a fraction of them."""
+    """Return the bytes that must be free for ``size`` bytes; ``headroom`` is a fraction of them."""
     return size + math.ceil(size * headroom)
 
 
 def fitting(newest_first: Sequence[tuple[int, int]], room: int, inodes: int, headroom: float) -> int:
-    """How many of these backups (bytes, files) fit into the store with headroom, counted from the newest.
+    """Return how many of these backups (bytes, files) fit into the store with headroom, counted from the newest.
 
     Counting ends at the first one that does not fit, so that an older backup never takes the space of a newer one.
     """
     size = files = 0
     for number, (its_size, its_files) in enumerate(newest_first):
-        size, files = size + its_size, files + its_files
+        size = size + its_size
+        files = files + its_files
         if with_headroom(size, headroom) > room or files > inodes:
             return number
     return len(newest_first)

@@ -39,7 +39,7 @@ BAD = "bad"
 
 
 def names_in(*path: str) -> list[str]:
-    """The sorted names in a directory, which may be missing."""
+    """Return the sorted names in a directory, which may be missing."""
     try:
         return sorted(os.listdir(os.path.join(*path)))
     except (FileNotFoundError, NotADirectoryError):
@@ -47,7 +47,7 @@ def names_in(*path: str) -> list[str]:
 
 
 def identities(root: str) -> dict[str, catalogue.StoreIdentity]:
-    """The clusters in a store, by cluster id. Raises :class:`Refused` (STORE_MISSING) or :class:`Unreadable`."""
+    """Return the clusters in a store, by cluster id. Raises :class:`Refused` (STORE_MISSING) or :class:`Unreadable`."""
     try:
         names = sorted(os.listdir(root))
     except OSError as error:
@@ -82,7 +82,10 @@ class ClusterStore:
     # -- the cluster ------------------------------------------------------------------------------------------------
     @classmethod
     def find(cls, root: str, *, cluster_id: str = "", fingerprint: str = "") -> ClusterStore | None:
-        """Find a cluster by id or by the fingerprint of any generation. By default, find the only one."""
+        """Return the cluster with this id, or with this fingerprint in any generation; by default the only one.
+
+        Returns None if there is no such cluster.
+        """
         known = identities(root)
         for name, identity in known.items():
             found = cls(root, identity)
@@ -97,7 +100,8 @@ class ClusterStore:
         """Like :meth:`find`, but raises :class:`Refused` (UNKNOWN_CLUSTER) if there is no such cluster."""
         found = cls.find(root, cluster_id=cluster_id, fingerprint=fingerprint)
         if found is None:
-            known, wanted = ", ".join(identities(root)) or "no cluster", cluster_id or fingerprint[:16]
+            known = ", ".join(identities(root)) or "no cluster"
+            wanted = cluster_id or fingerprint[:16]
             message = f"The store {root} has no backups of cluster {wanted}; it has {known}."
             if not wanted:
                 message = f"The store {root} holds {known}; specify which cluster to use."
@@ -128,8 +132,8 @@ class ClusterStore:
             return store
         origin = {"run_id": run_id, "added_at": utc_text(time.time()), "because": "first"}
         if event := store._adding(fingerprint):
-            told = event.data
-            because = f"restored {told['backup']}" if "backup" in told else f"declared by {told.get('by')}"
+            data = event.data
+            because = f"restored {data['backup']}" if "backup" in data else f"declared by {data.get('by')}"
             origin = {"run_id": event.run_id, "added_at": event.time, "because": because}
         elif problems := catalogue.store_problems(identities(root), fingerprint, may_create=new_cluster):
             remedy = (
@@ -143,7 +147,7 @@ class ClusterStore:
         return store
 
     def _adding(self, fingerprint: str) -> events.Event | None:
-        """The event that made a cluster a generation of this one."""
+        """Return the event that made a cluster a generation of this one."""
         added = filter(events.adds_generation, self.ledger.chain().events)
         return next((event for event in added if event.data.get("fingerprint") == fingerprint), None)
 
@@ -160,12 +164,12 @@ class ClusterStore:
         return True
 
     def free(self) -> tuple[int, int]:
-        """Free bytes and inodes of the file system for this user."""
+        """Return the free bytes and inodes of the file system for this user."""
         found = os.statvfs(self.path if os.path.isdir(self.path) else self.root)
         return found.f_bavail * found.f_frsize, found.f_favail if found.f_files else 1 << 62
 
     def capacity(self) -> int:
-        """Bytes that the file system could hold if it were empty."""
+        """Return the bytes that the file system could hold if it were empty."""
         found = os.statvfs(self.path if os.path.isdir(self.path) else self.root)
         return found.f_blocks * found.f_frsize
 
@@ -177,7 +181,7 @@ class ClusterStore:
         return self.path_of(backup_id, "data")
 
     def has_manifest(self, backup_id: str) -> bool:
-        """Whether there is a manifest, good or bad."""
+        """Return whether there is a manifest, good or bad."""
         return os.path.lexists(self.path_of(backup_id, MANIFEST))
 
     def backup_names(self) -> list[str]:
@@ -190,22 +194,24 @@ class ClusterStore:
         return list(filter(BACKUP_ID.match, names_in(self.repairs_path)))
 
     def seen_ids(self) -> list[str]:
-        """All backup ids that were ever used here, according to the directories and the event log."""
+        """Return all backup ids that were ever used here, according to the directories and the event log."""
         state = self.ledger.state()
         return [*self.backup_names(), *self.incoming(), *state.backups, *state.pruned]
 
     def entries(self, names: t.Sequence[str] = (), document: str = MANIFEST) -> list[Entry]:
-        """Directories of ``backups/``, by default all in the order of their ids."""
+        """Return directories of ``backups/``, by default all in the order of their ids."""
         found = [self._read(name, document) for name in names or self.backup_names()]
-        state, damaged = self.ledger.state(), bool(self.ledger.chain().problems)
-        return [judged(one, state, damaged) if BACKUP_ID.match(one.id) else one for one in found]
+        state = self.ledger.state()
+        damaged = bool(self.ledger.chain().problems)
+        return [judged(entry, state, damaged) if BACKUP_ID.match(entry.id) else entry for entry in found]
 
     def entry(self, name: str, document: str = MANIFEST) -> Entry:
-        """One directory. With :data:`REMOVED`, what it would be if its deletion was undone."""
+        """Return one directory of ``backups/``. With :data:`REMOVED`, as it would be if its deletion was undone."""
         return self.entries([name], document)[0]
 
     def _read(self, name: str, document: str) -> Entry:
-        entry, cluster_id = Entry(name, "failed", None, []), self.identity.cluster_id
+        entry = Entry(name, "failed", None, [])
+        cluster_id = self.identity.cluster_id
         try:
             if not BACKUP_ID.match(name):
                 raise Invalid([Problem("UNKNOWN", f"{self.path_of(name)} was not created by this collection")])
@@ -213,11 +219,14 @@ class ClusterStore:
             generation = self.identity.generation_of(manifest.fingerprint)
             if generation is None or generation.generation != manifest.generation:
                 raise Invalid([Problem("FOREIGN", f"{name} has a generation that is not in store.json")])
-            entry.state, entry.manifest = "published", manifest
+            entry.state = "published"
+            entry.manifest = manifest
         except FileNotFoundError:
-            entry.state, entry.problems = "incomplete", [Problem("NO_MANIFEST", f"{name} has no manifest")]
+            entry.state = "incomplete"
+            entry.problems = [Problem("NO_MANIFEST", f"{name} has no manifest")]
             if os.path.lexists(self.path_of(name, REMOVED)) or name in self.ledger.state().pruned:
-                entry.state, entry.problems = "removing", [Problem("REMOVING", f"{name} is not completely deleted")]
+                entry.state = "removing"
+                entry.problems = [Problem("REMOVING", f"{name} is not completely deleted")]
         except (Unreadable, Invalid) as error:
             entry.problems = error.problems if isinstance(error, Invalid) else [Problem(error.code, error.message)]
         notes = self.path_of(name, "notes.json")
@@ -231,9 +240,9 @@ class ClusterStore:
         return entry
 
     def published(self, backup_id: str) -> Manifest:
-        """The manifest of a published backup. Raises :class:`Refused` (NOT_PUBLISHED) or :class:`Unreadable`."""
+        """Return the manifest of a published backup. Raises :class:`Refused` (NOT_PUBLISHED) or :class:`Unreadable`."""
         if not self._has(backup_id):
-            known = ", ".join([one.id for one in self.entries() if one.manifest][-10:]) or "none"
+            known = ", ".join([entry.id for entry in self.entries() if entry.manifest][-10:]) or "none"
             message = f"There is no backup {backup_id!r} in {self.path}."
             raise Refused(message, "NOT_PUBLISHED", f"Published backups: {known}.")
         entry = self._read(backup_id, MANIFEST)
@@ -247,7 +256,10 @@ class ClusterStore:
         return bool(BACKUP_ID.match(backup_id)) and os.path.isdir(self.path_of(backup_id))
 
     def lacking(self, entry: Entry) -> Problem | None:
-        """The first file of a backup that is missing or has another size. With UNREADABLE, it may be complete."""
+        """Return the first file of a backup that is missing or has another size.
+
+        With UNREADABLE, it may be complete.
+        """
         for item in entry.manifest.files if entry.manifest else ():
             try:
                 status = os.lstat(self.path_of(entry.id, "data", item.path))
@@ -259,24 +271,26 @@ class ClusterStore:
         return None
 
     def other_ledger(self) -> bytes:
-        """The event log of the other site at the last check; empty if there is none."""
+        """Return the event log of the other site at the last check; empty if there is none."""
         with contextlib.suppress(FileNotFoundError):
             return read_bytes(os.path.join(self.path, "other.jsonl"))
         return b""
 
     def lost_history(self, entries: t.Iterable[Entry]) -> list[Reason]:
-        """A soft reason if the event that a manifest follows is neither in this event log nor in the other site's.
+        """Return asoft reason if the event that a manifest follows is neither in this event log nor in the other
+        site's.
 
         Backups that were copied here are ignored: their manifests refer to another event log, which may be lost.
         """
-        own = [one.manifest for one in entries if one.manifest and events.COPIED_FROM not in one.record]
-        lost = {one.ledger["hash"] for one in own if one.ledger["sequence"]}
+        own = [entry.manifest for entry in entries if entry.manifest and events.COPIED_FROM not in entry.record]
+        lost = {manifest.ledger["hash"] for manifest in own if manifest.ledger["sequence"]}
         lost -= {event.hash for event in self.ledger.chain().events}
         if lost:
             lost -= {event.hash for event in events.read(self.other_ledger()).events}
-        for one in own:
-            if one.ledger["hash"] in lost:
-                message = f"{one.id} was published after event {one.ledger['sequence']}, which the event log has lost."
+        for manifest in own:
+            if manifest.ledger["hash"] in lost:
+                number = manifest.ledger["sequence"]
+                message = f"{manifest.id} was published after event {number}, which the event log has lost."
                 return [Reason("LEDGER_ROLLED_BACK", message, "Restore the newest copy of ledger.jsonl.", hard=False)]
         return []
 
@@ -292,7 +306,8 @@ class ClusterStore:
             self._install(os.path.join(self.repairs_path, manifest.id), manifest)
 
     def _install(self, source: str, manifest: Manifest) -> None:
-        name, document = manifest.id, manifests.dump(manifest)
+        name = manifest.id
+        document = manifests.dump(manifest)
         try:
             manifests.parse(document, cluster_id=self.identity.cluster_id, backup_id=name)
         except Invalid as error:
@@ -333,7 +348,9 @@ class ClusterStore:
         if errors:
             raise errors[0]
 
-    def note(self, backup_id: str, state: str, saying: pins.Saying, write: bool) -> tuple[pins.Notes, pins.Notes]:
+    def note(
+        self, backup_id: str, state: str, annotation: pins.Annotation, write: bool
+    ) -> tuple[pins.Notes, pins.Notes]:
         """Pin, unpin, release or annotate a backup, also during a transfer. Returns the notes before and after."""
         with self.reading(backup_id):
             if not self._has(backup_id) or self._read(backup_id, MANIFEST).state == "removing":
@@ -342,7 +359,7 @@ class ClusterStore:
                 entry = self._read(backup_id, MANIFEST)
                 for code, message in entry.having("NOTES_UNREADABLE"):
                     raise Unreadable(message, code, "Read the file, delete it, and set its pins and notes again.")
-                after = entry.notes.said(state, saying)
+                after = entry.notes.changed(state, annotation)
                 if write and after is not entry.notes:
                     document = pins.dump(after, self.identity.cluster_id, backup_id)
                     write_to_store(self.path_of(backup_id, "notes.json"), document)

@@ -42,7 +42,7 @@ _INCLUDE = re.compile(r"(?mi)^\s*Include\s+(\S+\s+)*/etc/ssh/sshd_config\.d/\*\.
 
 
 def units(timers: t.Iterable[Result]) -> list[dict[str, t.Any]]:
-    """The unit files for systemd, each with its ``path``, its ``template`` and the variables of the template.
+    """Return the unit files for systemd, each with its ``path``, its ``template`` and the variables of the template.
 
     :param timers: each with a ``job`` and its ``calendar``
     """
@@ -108,7 +108,7 @@ def _failed(result: Result) -> bool:
 
 
 def _text(result: Result) -> str:
-    """What ``slurp`` read; empty when there is no such file."""
+    """Return what ``slurp`` read; empty when there is no such file."""
     return base64.b64decode(result.get("content") or "").decode("utf-8", "replace")
 
 
@@ -126,13 +126,13 @@ def _is_badly_kept(directory: Result) -> bool:
 
 
 def _uses_buckets(wish: Result) -> bool:
-    """Whether production delivers to a bucket, or a recovery will: a disaster is no time to install anything."""
+    """Return whether production delivers to a bucket, or a recovery will: a disaster is no time to install anything."""
     sources = [*wish["sources"], *wish.get("recovery_sources", ())]
     return any(isinstance(source, t.Mapping) and source.get("bucket") for source in sources)
 
 
 def _file_system_reasons(seen: Result) -> list[Reason]:
-    """A reason if an operation that the store needs has failed when it was tried."""
+    """Return areason if an operation that the store needs has failed when it was tried."""
     failed = seen.get("file_system")
     if not failed:
         return []
@@ -147,8 +147,11 @@ def _file_system_reasons(seen: Result) -> list[Reason]:
 
 
 def _known_hosts(seen: Result) -> list[str]:
-    """The lines of ``known_hosts``. Pinned keys stay if their host does not respond or is no source any more: a
-    failback pulls the last backup from the delivery host of the former production."""
+    """Return the lines of ``known_hosts``.
+
+    Pinned keys stay if their host does not respond or is no source any more: a failback pulls the last backup from the
+    delivery host of the former production.
+    """
     lines = ["# Hosts that backups are pulled from. Written by role backup_store."]
     for answer in seen["host_keys"]:
         source = answer["__backup_store_source"]
@@ -159,13 +162,16 @@ def _known_hosts(seen: Result) -> list[str]:
 
 
 def _keys(answer: Result) -> list[str]:
-    """Type and content of the host keys of a source, each once."""
+    """Return the type and content of the host keys of a source, each once."""
     words = [line.split() for line in (answer.get("stdout") or "").splitlines()]
-    return list(dict.fromkeys(" ".join(one[:2]) for one in words if len(one) > 1))
+    return list(dict.fromkeys(" ".join(fields[:2]) for fields in words if len(fields) > 1))
 
 
 def _own_key_reasons(seen: Result) -> list[Reason]:
-    """A reason if ssh-keygen cannot read the private key of the store. The role creates a key only if there is none."""
+    """Return areason if ssh-keygen cannot read the private key of the store.
+
+    The role creates a key only if there is none.
+    """
     _before, loading, why = (seen["key"].get("stderr") or "").partition("Load key ")
     if not (_failed(seen["key"]) and loading):
         return []
@@ -178,7 +184,7 @@ def _own_key_reasons(seen: Result) -> list[Reason]:
 
 
 def _key_reasons(seen: Result) -> list[Reason]:
-    """A reason for each source that responds, but has no host key to pin."""
+    """Return areason for each source that responds, but has no host key to pin."""
     return [
         Reason(
             "HOST_KEY_MISSING",
@@ -193,7 +199,7 @@ def _key_reasons(seen: Result) -> list[Reason]:
 
 
 def _is_stranger(wish: Result, seen: Result, known_hosts: list[str]) -> bool:
-    """Whether the store and its sources still have to exchange keys."""
+    """Return whether the store and its sources still have to exchange keys."""
     if not seen["host_keys"]:
         return False
     lets_in = [seen["key_line"] in _text(answer).splitlines() for answer in seen["authorized_keys"]]
@@ -212,7 +218,10 @@ def _wants_box(wish: Result) -> bool:
 
 
 def _home(seen: Result) -> str:
-    """Home directory of the drop box account, '' if there is none. An account with another home is not a drop box."""
+    """Return the home directory of the drop box account, '' if there is none.
+
+    An account with another home is not a drop box.
+    """
     return "".join((seen["drop_account"].get("stdout") or "").split(":")[5:6])
 
 
@@ -227,7 +236,9 @@ def _has_box(wish: Result, seen: Result) -> bool:
 
 
 def _drop_reasons(wish: Result, seen: Result) -> list[Reason]:
-    user, path, store = wish["drop_user"], wish["drop_path"], wish["path"]
+    user = wish["drop_user"]
+    path = wish["drop_path"]
+    store = wish["path"]
     if not user:
         return []
     found = Reasons()
@@ -285,7 +296,7 @@ def _leftovers(wish: Result, seen: Result) -> list[str]:
 
 
 def _has_timers(seen: Result) -> bool:
-    """Whether systemd has the wanted unit files and runs the timers."""
+    """Return whether systemd has the wanted unit files and runs the timers."""
     awake = {"ActiveState=active", "UnitFileState=enabled"}
     return (
         bool(_stat(seen["collection"]).get("exists"))
@@ -296,8 +307,9 @@ def _has_timers(seen: Result) -> bool:
 
 def _timer_reasons(wish: Result, seen: Result, leftovers: t.Container[str]) -> list[Reason]:
     found = Reasons()
-    jobs, second = [timer["job"] for timer in wish["timers"]], wish["second"]
-    bad_times = [timer["calendar"] for timer, told in zip(wish["timers"], seen["calendars"]) if _failed(told)]
+    jobs = [timer["job"] for timer in wish["timers"]]
+    second = wish["second"]
+    bad_times = [timer["calendar"] for timer, analysis in zip(wish["timers"], seen["calendars"]) if _failed(analysis)]
     if bad_times:
         found.add(
             "TIMER_BAD_TIME",
@@ -305,7 +317,7 @@ def _timer_reasons(wish: Result, seen: Result, leftovers: t.Container[str]) -> l
             "write times as in man systemd.time, in UTC and without a time zone, for example '*-*-* 02:30:00' "
             "(check them with systemd-analyze calendar)",
         )
-    ends = [re.search(r"Next elapse: never", told.get("stdout") or "") for told in seen["calendars"]]
+    ends = [re.search(r"Next elapse: never", analysis.get("stdout") or "") for analysis in seen["calendars"]]
     if past := [timer["calendar"] for timer, never in zip(wish["timers"], ends) if never]:
         found.add(
             "TIMER_BAD_TIME",
@@ -350,7 +362,8 @@ def _timer_reasons(wish: Result, seen: Result, leftovers: t.Container[str]) -> l
 
 
 def _wheel_reasons(wish: Result, seen: Result) -> list[Reason]:
-    wheels, directory = [posixpath.basename(path) for path in seen["wheels"]], wish["wheelhouse"]
+    wheels = [posixpath.basename(path) for path in seen["wheels"]]
+    directory = wish["wheelhouse"]
     needed = ["paramiko", *(["ansible_core"] if wish["timers"] else [])]
     lacking = [name for name in needed if not any(wheel.startswith(f"{name}-") for wheel in wheels)]
     if not (directory and lacking and _failed(seen["python"])):

@@ -27,8 +27,8 @@ COMPARED = 5
 HABIT = 3
 #: Sizes that differ by less than this factor are alike. Compaction alone can halve a database.
 ALIKE = 3
-#: Sizes below this (bytes) tell nothing.
-SMALLEST_TELLING = 16 << 10
+#: Sizes below this (bytes) are not compared.
+SMALLEST_COMPARED = 16 << 10
 #: No backups are deleted for a delivery that is this many times larger than all before it.
 BLOATED = 10
 #: Backups beyond twice the scheduled ones that people may have made by hand: between two shipments, and in a day.
@@ -65,15 +65,15 @@ def differences(new: Shape, before: t.Sequence[Shape], names: t.Container[str]) 
     :param before: the last ones
     :param names: the names of all of them at the source
     """
-    read = [one for one in before if one.forms]
+    read = [shape for shape in before if shape.forms]
     if change := _change_of_form(new, read) or _change_of_beginning(new, read):
         yield Problem("OTHER_FORMAT", change)
-    smallest = min((one.size for one in before), default=0)
-    if smallest >= SMALLEST_TELLING and new.size * ALIKE < smallest:
+    smallest = min((shape.size for shape in before), default=0)
+    if smallest >= SMALLEST_COMPARED and new.size * ALIKE < smallest:
         yield Problem("SHRUNK", f"it has {new.size} bytes, and the backups before it have at least {smallest}")
     stem, ending = posixpath.splitext(new.name)
     is_strange = ending[1:].isalpha() and ending not in _ARCHIVE_ENDINGS
-    endings = {posixpath.splitext(one.name)[1] for one in before}
+    endings = {posixpath.splitext(shape.name)[1] for shape in before}
     if is_strange and stem in names:
         yield Problem("RENAMED", f"it has the name of an earlier backup with {ending} added, and other content")
     elif is_strange and ending not in endings and posixpath.splitext(stem)[1] in endings:
@@ -81,8 +81,8 @@ def differences(new: Shape, before: t.Sequence[Shape], names: t.Container[str]) 
 
 
 def _change_of_form(new: Shape, before: t.Sequence[Shape]) -> str:
-    """Say which format a delivery has that no backup before it had; empty if there is none."""
-    usual = frozenset[str]().union(*(one.forms for one in before))
+    """Return a sentence about the format that a delivery has and no backup before it had; "" if there is none."""
+    usual = frozenset[str]().union(*(shape.forms for shape in before))
     unusual = new.forms - usual
     is_other_archive = bool(unusual) and "" not in usual and len(before) >= HABIT
     if not before or not ("" in unusual or is_other_archive):
@@ -93,11 +93,11 @@ def _change_of_form(new: Shape, before: t.Sequence[Shape]) -> str:
 
 
 def _change_of_beginning(new: Shape, before: t.Sequence[Shape]) -> str:
-    """Say that a file of no known format lacks the header of those before it. A format may have none."""
-    unknown = [one for one in before if one.head and not any(one.forms)]
-    if any(new.forms) or not new.head or not unknown or new.size < SMALLEST_TELLING:
+    """Return a sentence if a file of no known format lacks the header that those before it share, else ""."""
+    unknown = [shape for shape in before if shape.head and not any(shape.forms)]
+    if any(new.forms) or not new.head or not unknown or new.size < SMALLEST_COMPARED:
         return ""
-    counted = Counter(one.begins for one in unknown)
+    counted = Counter(shape.begins for shape in unknown)
     have_no_header = sum(count == 1 for count in counted.values()) > 1
     # A single backup only shows a header if that is text.
     may_have_no_header = len(before) == 1 and not unknown[0].head.isascii()
@@ -107,8 +107,8 @@ def _change_of_beginning(new: Shape, before: t.Sequence[Shape]) -> str:
 
 
 def is_bloated(size: int, before: t.Sequence[Shape]) -> bool:
-    """Whether a delivery is far larger than the backups before it."""
-    return bool(before) and size > BLOATED * max(one.size for one in before)
+    """Return whether a delivery is far larger than the backups before it."""
+    return bool(before) and size > BLOATED * max(shape.size for shape in before)
 
 
 def flood(arrived: int, scheduled: int, by_hand: int, since: str) -> list[Problem]:
@@ -119,24 +119,24 @@ def flood(arrived: int, scheduled: int, by_hand: int, since: str) -> list[Proble
 
 
 def is_audit_log(path: str) -> bool:
-    """Whether the name of a delivery says that it is a backup of the audit log alone."""
+    """Return whether the name of a delivery says that it is a backup of the audit log alone."""
     name = posixpath.basename(path)
     return bool(_AUDIT.search(name)) and not _ABOUT_AUDIT.search(name)
 
 
-def is_cleared_with(one: Record, cleared: Record, is_older: bool) -> bool:
-    """Whether a suspect backup is like one that was cleared, by their records in the event log.
+def is_cleared_with(suspect: Record, cleared: Record, is_older: bool) -> bool:
+    """Return whether a suspect backup is like one that was cleared, by their records in the event log.
 
     A later one has to begin with the same bytes, because it may have been encrypted after a good one had arrived.
     """
-    small, large = sorted(int(record.get("bytes") or 0) for record in (one, cleared))
+    small, large = sorted(int(record.get("bytes") or 0) for record in (suspect, cleared))
     facts = ("fingerprint", "suspect") if is_older else ("fingerprint", "suspect", "begins")
-    return all(one.get(name) == cleared.get(name) for name in facts) and large <= ALIKE * small
+    return all(suspect.get(name) == cleared.get(name) for name in facts) and large <= ALIKE * small
 
 
-def told(problems: t.Iterable[Problem]) -> str:
+def explained(problems: t.Iterable[Problem]) -> str:
     """Return the reasons for a suspicion as a part of a sentence."""
-    return ", and ".join(one.message for one in problems)
+    return ", and ".join(problem.message for problem in problems)
 
 
 def remedy(root: str, cluster_id: str, backup_id: str) -> str:

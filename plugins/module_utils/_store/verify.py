@@ -86,20 +86,24 @@ class Verdict:
         return "failed" if self.reasons else "ok"
 
     def as_dict(self) -> dict[str, t.Any]:
-        return dict(vars(self), verdict=self.verdict, reasons=[one._asdict() for one in self.reasons])
+        return dict(vars(self), verdict=self.verdict, reasons=[reason._asdict() for reason in self.reasons])
 
     def row(self) -> tables.Row:
-        said = ("whole" if self.files else "nothing", self.verdict, "; ".join(one.message for one in self.reasons))
-        return tables.Row(self.id, self.bytes, said, alone=bool(self.reasons))
+        cells = (
+            "whole" if self.files else "nothing",
+            self.verdict,
+            "; ".join(reason.message for reason in self.reasons),
+        )
+        return tables.Row(self.id, self.bytes, cells, alone=bool(self.reasons))
 
 
 def read_back(data: str, manifest: Manifest) -> list[Problem]:
-    """Check presence, size and SHA-256 of all files of a new copy."""
+    """Return how the files of a new copy differ from its manifest in presence, size and SHA-256."""
     return list(_differences(data, manifest, Verdict(manifest.id)))
 
 
 def _differences(data: str, manifest: Manifest, verdict: Verdict) -> t.Iterator[Problem]:
-    """Compare a directory with a manifest; for a partial verdict without reading the files."""
+    """Yield how a directory differs from a manifest. For a partial verdict, the files are not read."""
     wanted = {item.path: item for item in manifest.files}
     try:
         for name, status in _files(data):
@@ -119,29 +123,31 @@ def _differences(data: str, manifest: Manifest, verdict: Verdict) -> t.Iterator[
 
 
 def _files(root: str, below: str = "") -> t.Iterator[tuple[str, os.stat_result]]:
-    """Everything in a tree except its directories. Links are not followed."""
+    """Yield everything in a tree except its directories. Links are not followed."""
     for name in sorted(os.listdir(os.path.join(root, below))):
         status = os.lstat(os.path.join(root, below, name))
         yield from _files(root, f"{below}{name}/") if stat.S_ISDIR(status.st_mode) else [(below + name, status)]
 
 
 def _sha256(path: str, verdict: Verdict) -> str:
-    """Hash a file as it is on the disk, and not in the page cache."""
+    """Return the hash of a file as it is on the disk, and not in the page cache. Counts it in ``verdict``."""
     with open(path, "rb") as file:
         os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
-    whole = hashlib.sha256()
+    hasher = hashlib.sha256()
     for piece in pieces(path):
-        whole.update(piece)
+        hasher.update(piece)
         verdict.bytes += len(piece)
     verdict.files += 1
-    return whole.hexdigest()
+    return hasher.hexdigest()
 
 
 class Verification:
     """One run. It can take hours while others prune and repair, so each backup is looked up when its turn comes."""
 
     def __init__(self, store: ClusterStore, request: Request, write: bool) -> None:
-        self.store, self.request, self.write = store, request, write
+        self.store = store
+        self.request = request
+        self.write = write
         self.turn = request.turn
         self.verdicts: list[Verdict] = []
         self.reasons = Reasons()  # about the store as a whole
@@ -216,19 +222,21 @@ class Verification:
         """The newest backups are suspect, so a failover would take an older one."""
         newest = suspect[-1]
         others = f" (so are {len(suspect) - 1} before it)" if len(suspect) > 1 else ""
-        message = f"the newest backup {newest.id} is suspect{others}: {suspects.told(newest.suspect)}"
+        message = f"the newest backup {newest.id} is suspect{others}: {suspects.explained(newest.suspect)}"
         self._doubt("SUSPECT", message, suspects.remedy(self.store.root, self.store.identity.cluster_id, newest.id))
 
     def _problems(self, entries: t.Sequence[Entry]) -> t.Iterator[Problem]:
-        """Check age, size and provenance of the newest backup, the required parts, and the other site."""
-        request, latest, now = self.request, freshness.latest(entries), time.time()
+        """Yield the problems with age, size and provenance of the newest backup, its parts, and the other site."""
+        request = self.request
+        latest = freshness.latest(entries)
+        now = time.time()
         limits = {name: getattr(request, name) for name in ("max_age", "schedule", "grace", "min_ratio")}
         yield from freshness.problems(latest, now=now, **limits)
         if request.provenance and latest and self._provenance(latest[-1]) == "by_source":
             message = f"only its delivery host shows that the newest backup {latest[-1].id} belongs to this cluster"
             yield Problem("PROVENANCE", message)
         for cluster, parts in bundles.states(self.store).items() if request.require else ():
-            if any(one.manifest and one.manifest.fingerprint == cluster for one in entries):
+            if any(entry.manifest and entry.manifest.fingerprint == cluster for entry in entries):
                 for code, message in bundles.missing(parts, request.require):
                     yield Problem(code, f"the backups of generation {cluster[:16]} are incomplete: {message}")
         if request.max_lag is not None:
@@ -242,14 +250,16 @@ class Verification:
         """Check that the store and the event log list the same backups."""
         store = self.store
         absent = [store.entry(name) for name in list(store.ledger.state().backups) if not store.has_manifest(name)]
-        if begun := [one.id for one in absent if one.state == "removing" and one.record]:
+        if begun := [entry.id for entry in absent if entry.state == "removing" and entry.record]:
             # A run that holds the lock is still deleting them.
             with contextlib.suppress(Refused), store.locked(write=False):
                 remedy = "Run playbook prune_backups, which publishes intact backups again."
                 self._doubt("LOST", f"{_some(begun)} was unpublished by an interrupted run, and may be intact", remedy)
-        if lost := [one.id for one in absent if one.state == "incomplete"]:
+        if lost := [entry.id for entry in absent if entry.state == "incomplete"]:
             self._doubt("LOST", f"{_some(lost)} was published and never pruned, but no longer exists")
-        if unknown := [one.id for one in entries if one.manifest and not one.record and store.has_manifest(one.id)]:
+        if unknown := [
+            entry.id for entry in entries if entry.manifest and not entry.record and store.has_manifest(entry.id)
+        ]:
             self._doubt("UNRECORDED", f"the event log has no record of {_some(unknown)}")
 
     def _due(self, entries: t.Sequence[Entry]) -> set[str]:
@@ -271,7 +281,9 @@ class Verification:
 
     def _verify(self, name: str, due: bool) -> bool:
         """Verify one backup. Returns false if it was pruned in the meantime."""
-        verdict, known, started = Verdict(name), len(self.store.ledger.chain().events), time.monotonic()
+        verdict = Verdict(name)
+        known = len(self.store.ledger.chain().events)
+        started = time.monotonic()
         with contextlib.ExitStack() as held:
             try:
                 held.enter_context(self.store.reading(name))
@@ -288,27 +300,37 @@ class Verification:
                     self.store.ledger.append_all(self.request.run_id, self._record(verdict, known))
             except (OSError, DsmError) as error:
                 failure = error if isinstance(error, DsmError) else Unreadable(str(error), remedy="Check the disk.")
-                if all(one.code != failure.code for one in self.reasons):
+                if all(reason.code != failure.code for reason in self.reasons):
                     self.reasons.add(failure.code, failure.message, failure.remedy)
         return True
 
     def _read(self, entry: Entry, verdict: Verdict, due: bool) -> None:
-        manifest, data = entry.manifest, self.store.data_path(entry.id)
-        verdict.reasons += [one for one in entry.problems if one.code not in ("NOTES_UNREADABLE", "LEDGER_BROKEN")]
+        manifest = entry.manifest
+        data = self.store.data_path(entry.id)
+        verdict.reasons += [
+            problem for problem in entry.problems if problem.code not in ("NOTES_UNREADABLE", "LEDGER_BROKEN")
+        ]
         if manifest is None:
             return
-        verdict.digest, verdict.published_at = manifest.digest, manifest.published_at
-        verdict.provenance, verdict.partial = self._provenance(manifest), not due and self.request.turns > 1
+        verdict.digest = manifest.digest
+        verdict.published_at = manifest.published_at
+        verdict.provenance = self._provenance(manifest)
+        verdict.partial = not due and self.request.turns > 1
         verdict.reasons += _differences(data, manifest, verdict)
         if not verdict.reasons and not verdict.partial:
             verdict.structure, verdict.reasons = archive_check.check_published(
-                data, [one.path for one in manifest.files], lambda text: self.notes.append(f"{entry.id}: {text}")
+                data, [file.path for file in manifest.files], lambda text: self.notes.append(f"{entry.id}: {text}")
             )
 
     def _record(self, verdict: Verdict, known: int) -> t.Iterator[events.Record]:
-        """The event of a verdict. An ``ok`` does not overrule what others recorded after the first ``known`` events."""
-        name, request, recorded = verdict.id, self.request, self.store.ledger.chain().events
-        for event in (one for one in recorded[known:] if one.subject == name and not verdict.reasons):
+        """Yield the event of a verdict.
+
+        An ``ok`` does not overrule what others recorded after the first ``known`` events.
+        """
+        name = verdict.id
+        request = self.request
+        recorded = self.store.ledger.chain().events
+        for event in (later for later in recorded[known:] if later.subject == name and not verdict.reasons):
             if event.kind == "shipped":
                 self.notes.append(f"{name} was recorded as transferred while it was read: it remains unverified.")
                 return
@@ -316,7 +338,7 @@ class Verification:
                 found = ", ".join(event.data.get("codes") or ["failed"])
                 verdict.reasons.append(Problem("CONTRADICTED", f"another run found it damaged meanwhile: {found}"))
                 return
-        codes = sorted({one.code for one in verdict.reasons})
+        codes = sorted({reason.code for reason in verdict.reasons})
         data = {"verdict": verdict.verdict, "digest": verdict.digest, "bytes": verdict.bytes, "codes": codes}
         if request.turns > 1:
             # Each read of a rotation is recorded, because that moves the backup to the end of the queue.
@@ -326,44 +348,51 @@ class Verification:
 
     def results(self, accept: t.Sequence[str], report_only: bool) -> dict[str, t.Any]:
         """Return the module's results. Raises with all reasons if anything failed, unless ``report_only``."""
-        (standing, accepted), entries = split(self.reasons, accept), self.store.entries()
-        verdicts, summary = [one.as_dict() for one in self.verdicts], self._summary(standing, entries)
+        (standing, accepted) = split(self.reasons, accept)
+        entries = self.store.entries()
+        verdicts = [verdict.as_dict() for verdict in self.verdicts]
+        summary = self._summary(standing, entries)
         remedy = "Transfer it again while the delivery host still has it."
-        damage = [Reason(code, f"{one.id}: {why}", remedy) for one in self.verdicts for code, why in one.reasons]
-        codes = {one.code for one in standing + damage}
+        damage = [
+            Reason(code, f"{verdict.id}: {why}", remedy) for verdict in self.verdicts for code, why in verdict.reasons
+        ]
+        codes = {reason.code for reason in standing + damage}
         if codes and not report_only:
             code = codes.pop() if len(codes) == 1 else "VERIFY_FAILED"
             raise DsmError(summary, code, reasons=standing + damage, verdicts=verdicts)
-        rows = tables.condensed(one.row() for one in self.verdicts)
+        rows = tables.condensed(verdict.row() for verdict in self.verdicts)
         return {
             "summary": summary,
             "verdicts": verdicts,
             "table": tables.lines(("BACKUP", "BYTES READ", "READ", "VERDICT", "WHY"), rows) if rows else [summary],
             "turn": self.turn,
             "sites": sites(self.store, entries),
-            "reasons": [one.as_dict() for one in standing],
-            "accepted": [one.as_dict() for one in accepted],
+            "reasons": [reason.as_dict() for reason in standing],
+            "accepted": [reason.as_dict() for reason in accepted],
             "notes": self.notes,
         }
 
     def _summary(self, standing: t.Sequence[Reason], entries: t.Sequence[Entry]) -> str:
-        """The answer in one sentence."""
+        """Return the answer in one sentence."""
         if not self.verdicts:
             return "Verification failed: no backup was read."
-        if failed := sum(bool(one.reasons) for one in self.verdicts):
+        if failed := sum(bool(verdict.reasons) for verdict in self.verdicts):
             return f"Verification failed ({failed} of {len(self.verdicts)} backups)."
-        read, stored = sum(not one.partial for one in self.verdicts), sum(bool(one.content) for one in entries)
-        intact, newest = f"All {read} backups are intact", "the newest"
+        read = sum(not verdict.partial for verdict in self.verdicts)
+        stored = sum(bool(entry.content) for entry in entries)
+        intact = f"All {read} backups are intact"
+        newest = "the newest"
         if read < stored:
             intact = f"Read {read} of {stored} backups and found no damage"
         elif read == 1:
-            intact, newest = "The backup is intact", "it"
-        if any(one.code == "SUSPECT" for one in standing):
+            intact = "The backup is intact"
+            newest = "it"
+        if any(reason.code == "SUSPECT" for reason in standing):
             return f"No backup has changed in the store ({read} read), but the newest one is suspect."
         if standing:
-            old = all(one.code in ("STALE", "LATE") for one in standing)
+            old = all(reason.code in ("STALE", "LATE") for reason in standing)
             return f"{intact}, but {newest} is too old." if old else f"{intact}, but other checks failed."
-        ages = [freshness.spoken(time.time() - freshness.taken(one)) for one in freshness.latest(entries)]
+        ages = [freshness.spoken(time.time() - freshness.taken(manifest)) for manifest in freshness.latest(entries)]
         return f"{intact}, {newest} is {ages[-1]} old." if ages else f"{intact}."
 
 

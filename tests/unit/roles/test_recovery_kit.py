@@ -207,7 +207,7 @@ def test_the_pinned_packages_are_listed_once() -> None:
     ],
 )
 def test_a_wrong_value_is_refused_with_what_to_do(wish: dict[str, Any], code: str) -> None:
-    usual = {"site": "eyJub2RlIjogIiIsICJ0b2xkIjogW119", "pythons": ["3.11"], "machines": [], "password_file": ""}
+    usual = {"site": "eyJub2RlIjogIiIsICJub3RlcyI6IFtdfQ==", "pythons": ["3.11"], "machines": [], "password_file": ""}
     done = subprocess.run(
         [sys.executable, str(FILES / "build_kit.py")],
         input=json.dumps({**usual, **wish}),

@@ -12,12 +12,12 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import cron
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import Invalid, utc_seconds
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import freshness, ledger, manifest, pins
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.pins import Notes, Saying
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.pins import Annotation, Notes
 from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import chain, changed
 
 CLUSTER, BACKUP = "aa" * 8, "00000001-20261122T000000Z"
-SAID = Saying("j.doe", "2026-11-22T00:00:00Z", "audit")
-LATER = Saying("a.roe", "2026-11-23T00:00:00Z", "audit")
+SAID = Annotation("j.doe", "2026-11-22T00:00:00Z", "audit")
+LATER = Annotation("a.roe", "2026-11-23T00:00:00Z", "audit")
 NOW = utc_seconds("2026-11-22T12:00:00Z")
 
 
@@ -25,42 +25,42 @@ NOW = utc_seconds("2026-11-22T12:00:00Z")
 
 
 def test_nobody_shortens_the_pin_of_somebody_else_without_a_word() -> None:
-    def pin(who: str, until: str | None) -> Saying:
-        return Saying(who, SAID.at, f"asked by {who}", until)
+    def pin(who: str, until: str | None) -> Annotation:
+        return Annotation(who, SAID.at, f"asked by {who}", until)
 
     endless, short, longer = pin("a", None), pin("b", "2026-11-25T00:00:00Z"), pin("c", "2026-11-26T00:00:00Z")
-    held = Notes().said("pinned", endless).said("pinned", short)
-    assert (held.pin, held.notes) == (endless, (short,)) and held.said("pinned", short) is held
+    held = Notes().changed("pinned", endless).changed("pinned", short)
+    assert (held.pin, held.notes) == (endless, (short,)) and held.changed("pinned", short) is held
     late = utc_seconds("2027-11-25T00:00:00Z")
     assert held.holds(late)
-    assert Notes().said("pinned", short).said("pinned", longer) == Notes(pin=longer, notes=(short,))
-    assert Notes().said("pinned", short).said("pinned", endless).pin == endless
-    assert held.said("unpinned", short).pin is None
+    assert Notes().changed("pinned", short).changed("pinned", longer) == Notes(pin=longer, notes=(short,))
+    assert Notes().changed("pinned", short).changed("pinned", endless).pin == endless
+    assert held.changed("unpinned", short).pin is None
     daily = held
     for day in range(10, 20):
-        daily = daily.said("pinned", Saying("job", SAID.at, "prolonged", f"2026-12-{day}T00:00:00Z"))
+        daily = daily.changed("pinned", Annotation("job", SAID.at, "prolonged", f"2026-12-{day}T00:00:00Z"))
     assert (daily.pin, [note.until for note in daily.notes]) == (endless, [short.until, "2026-12-19T00:00:00Z"])
-    mine = held.said("pinned", pin("a", "2026-11-23T00:00:00Z"))
+    mine = held.changed("pinned", pin("a", "2026-11-23T00:00:00Z"))
     assert mine.pin == pin("a", "2026-11-23T00:00:00Z") and not mine.holds(late)
 
 
 def test_saying_the_same_again_is_no_news() -> None:
-    pinned = Notes().said("pinned", SAID)
-    assert pinned.pin == SAID and pinned.said("pinned", LATER) is pinned
-    assert pinned.said("pinned", Saying("j.doe", SAID.at, "other")).pin != SAID
-    assert pinned.said("pinned", Saying("j.doe", SAID.at, "audit", "2027-01-01T00:00:00Z")).pin != SAID
-    assert Notes().said("unpinned", SAID) == Notes() and Notes().said("unpinned", SAID) is not pinned
+    pinned = Notes().changed("pinned", SAID)
+    assert pinned.pin == SAID and pinned.changed("pinned", LATER) is pinned
+    assert pinned.changed("pinned", Annotation("j.doe", SAID.at, "other")).pin != SAID
+    assert pinned.changed("pinned", Annotation("j.doe", SAID.at, "audit", "2027-01-01T00:00:00Z")).pin != SAID
+    assert Notes().changed("unpinned", SAID) == Notes() and Notes().changed("unpinned", SAID) is not pinned
     quiet = Notes()
-    assert quiet.said("unpinned", SAID) is quiet
-    released = pinned.said("released", SAID)
-    assert (released.pin, released.released) == (None, SAID) and released.said("released", LATER) is released
-    both = released.said("pinned", SAID)
-    assert both.released == SAID and both.said("released", LATER).pin is None
-    assert released.said("unpinned", SAID) == Notes() and pinned.said("unpinned", SAID) == Notes()
-    noted = Notes().said("noted", SAID)
-    assert noted.notes == (SAID,) and noted.said("noted", Saying("j.doe", LATER.at, "audit")) is noted
-    assert noted.said("noted", LATER).notes == (SAID, LATER)
-    assert noted.said("noted", Saying("j.doe", SAID.at, "more")).notes[1].why == "more"
+    assert quiet.changed("unpinned", SAID) is quiet
+    released = pinned.changed("released", SAID)
+    assert (released.pin, released.released) == (None, SAID) and released.changed("released", LATER) is released
+    both = released.changed("pinned", SAID)
+    assert both.released == SAID and both.changed("released", LATER).pin is None
+    assert released.changed("unpinned", SAID) == Notes() and pinned.changed("unpinned", SAID) == Notes()
+    noted = Notes().changed("noted", SAID)
+    assert noted.notes == (SAID,) and noted.changed("noted", Annotation("j.doe", LATER.at, "audit")) is noted
+    assert noted.changed("noted", LATER).notes == (SAID, LATER)
+    assert noted.changed("noted", Annotation("j.doe", SAID.at, "more")).notes[1].why == "more"
 
 
 def notes_with(**facts: Any) -> bytes:
