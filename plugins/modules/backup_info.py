@@ -202,7 +202,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options
 
 
 def argument_spec() -> dict[str, t.Any]:
-    """Options of the module."""
+    """Return the options of the module."""
     return {
         **store_spec("cluster", "parts"),
         "details": {"type": "bool", "default": True},

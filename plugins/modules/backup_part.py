@@ -64,7 +64,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options
 
 
 def argument_spec() -> dict[str, t.Any]:
-    """Options of the module."""
+    """Return the options of the module."""
     return {
         **store_spec("cluster", "run"),
         "part": {"type": "str", "choices": ["config", "secrets"], "required": True},

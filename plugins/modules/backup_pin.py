@@ -96,7 +96,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.pins im
 
 
 def argument_spec() -> dict[str, t.Any]:
-    """Options of the module."""
+    """Return the options of the module."""
     return {
         **store_spec("cluster"),
         "id": {"type": "str", "required": True},
@@ -127,8 +127,8 @@ def body(shell: Shell) -> Outcome:
     if params["state"] == "cleared":
         cleared = clear(store, params["id"], params["who"], params["why"], not shell.check_mode)
         pinned = store.entry(params["id"]).notes.pin is not None
-        told = {"cluster_id": store.identity.cluster_id, "pinned": pinned, "cleared": cleared}
-        return Outcome(bool(cleared), before={"suspect": cleared}, after={"suspect": []}, **told)
+        returns = {"cluster_id": store.identity.cluster_id, "pinned": pinned, "cleared": cleared}
+        return Outcome(bool(cleared), before={"suspect": cleared}, after={"suspect": []}, **returns)
     annotation = Annotation(params["who"], utc_text(time.time()), params["why"], params["until"])
     before, after = store.note(params["id"], params["state"], annotation, not shell.check_mode)
     return Outcome(

@@ -235,7 +235,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retenti
 
 
 def argument_spec() -> dict[str, t.Any]:
-    """Options of the module."""
+    """Return the options of the module."""
     return {
         **store_spec("cluster", "parts", "metrics", "run"),
         "keep": {"type": "int", "required": True},
@@ -269,7 +269,8 @@ def body(shell: Shell) -> Outcome:
             metrics.remember_policy(store, run.policy)
             if params["metrics"]:
                 metrics.write(store, params["metrics"], needed)
-    deleted, codes = len(results["removed"]), {one.code for one in run.failures}
+    deleted = len(results["removed"])
+    codes = {failure.code for failure in run.failures}
     if codes:
         message = f"Pruning is not complete ({deleted} deleted, {len(run.failures)} failed)."
         raise Refused(message, codes.pop() if len(codes) == 1 else "PRUNE_INCOMPLETE", reasons=run.failures, **results)

@@ -212,7 +212,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options
 
 
 def argument_spec() -> dict[str, t.Any]:
-    """Options of the module."""
+    """Return the options of the module."""
     other = {
         "name": {"type": "str"},
         "host": {"type": "str"},

@@ -622,7 +622,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.sidecar
 
 
 def argument_spec() -> dict[str, t.Any]:
-    """Options of the module."""
+    """Return the options of the module."""
     cluster = {
         "fingerprint": {"type": "str", "required": True},
         "uid": {"type": "str", "default": ""},

@@ -213,7 +213,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.verify 
 
 
 def argument_spec() -> dict[str, t.Any]:
-    """Options of the module."""
+    """Return the options of the module."""
     return {
         **store_spec("cluster", "parts", "metrics", "run"),
         "ids": {"type": "list", "elements": "str", "default": []},

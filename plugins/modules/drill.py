@@ -158,8 +158,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options
 
 
 def argument_spec() -> dict[str, t.Any]:
-    """Options of the module."""
-    text, texts = {"type": "str", "default": ""}, {"type": "list", "elements": "str", "default": []}
+    """Return the options of the module."""
+    text = {"type": "str", "default": ""}
+    texts = {"type": "list", "elements": "str", "default": []}
     return {
         **store_spec("cluster"),
         "id": {"type": "str", "required": True},
@@ -185,7 +186,8 @@ def argument_spec() -> dict[str, t.Any]:
 
 def body(shell: Shell) -> Outcome:
     """Update the record of the drill."""
-    params, now = shell.params, time.time()
+    params = shell.params
+    now = time.time()
     store = chosen_store(params)
     name = drills.name_of(params["id"])
     earlier = drills.read(store, name)

@@ -125,7 +125,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options
 
 
 def argument_spec() -> dict[str, t.Any]:
-    """Options of the module."""
+    """Return the options of the module."""
     return {
         "state": {"type": "str", "choices": ["read", "signed", "kept"], "default": "read"},
         "store": {"type": "path"},
@@ -143,8 +143,8 @@ def body(shell: Shell) -> Outcome:
     """Read, sign or keep the evidence."""
     params = shell.params
     if params["state"] == "signed":
-        said, signature = evidence.sign(shell.runner, params["key"], params["statement"])
-        return Outcome(False, statement=said, signature=signature)
+        signed, signature = evidence.sign(shell.runner, params["key"], params["statement"])
+        return Outcome(False, statement=signed, signature=signature)
     store = chosen_store(params)
     if params["state"] == "kept":
         path, new = evidence.keep(store, params["statement"], params["signature"], not shell.check_mode)

@@ -299,7 +299,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store i
 
 
 def argument_spec() -> dict[str, t.Any]:
-    """Options of the module."""
+    """Return the options of the module."""
     return {
         **store_spec("cluster", "new", "run"),
         "state": {"type": "str", "choices": ["read", "appended", "verified", "repaired"], "default": "read"},
@@ -370,7 +370,7 @@ def _repair(shell: Shell) -> Outcome:
         after={"problems": []},
         events=[event.as_dict() for event in chain.events],
         kept=repaired.kept,
-        lost=[one._asdict() for one in repaired.lost],
+        lost=[lost._asdict() for lost in repaired.lost],
         unverified=list(repaired.unverified),
         gone=list(repaired.gone),
         damaged_file=damaged_file,

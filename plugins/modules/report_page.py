@@ -71,7 +71,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.evidenc
 
 
 def argument_spec() -> dict[str, t.Any]:
-    """Options of the module."""
+    """Return the options of the module."""
     return {
         "document": {"type": "dict"},
         "src": {"type": "path"},
@@ -90,7 +90,7 @@ def body(shell: Shell) -> Outcome:
             "NOT_A_REPORT",
             f"Pass a document of kind {' or '.join(KINDS)}, as the modules drill and report_readiness make it.",
         )
-    log = document.get("log") if isinstance(document.get("log"), dict) else {}
+    log = document["log"] if isinstance(document.get("log"), dict) else {}
     data = page({**document, "log": {**log, **shell.params["log"]}}).encode("utf-8")
     after = hashlib.sha256(data).hexdigest()
     try:
@@ -116,10 +116,10 @@ def _read(path: str) -> dict[str, t.Any]:
     try:
         return documents.load(disk.read_bytes(path), path)
     except FileNotFoundError:
-        told = f"there is no file {path}"
+        why = f"there is no file {path}"
     except documents.Invalid as error:
-        told = str(error)
-    raise Refused(f"The report cannot be read: {told}.", "NOT_A_REPORT", "Correct the option src.")
+        why = str(error)
+    raise Refused(f"The report cannot be read: {why}.", "NOT_A_REPORT", "Correct the option src.")
 
 
 def main() -> None:

@@ -246,8 +246,9 @@ def _texts(*names: str, **more: t.Any) -> dict[str, t.Any]:
 
 
 def argument_spec() -> dict[str, t.Any]:
-    """Options of the module."""
-    text, facts = {"type": "str", "default": ""}, {"type": "dict", "default": {}}
+    """Return the options of the module."""
+    text = {"type": "str", "default": ""}
+    facts = {"type": "dict", "default": {}}
     host = _texts("name", datacenter=text, state=facts, silence=text)
     host["role"] = {"type": "str", "choices": ["dr", "spare", "former"], "required": True}
     answer = _texts("code", "subject", "by", "at")
@@ -281,18 +282,19 @@ def body(shell: Shell) -> Outcome:
         **{name: params[name] for name in same},
         surroundings=params["surroundings"],
         now=params["controller_time"] or 0.0,
-        standby=[situation.StandBy(**one) for one in params["standby"]],
+        standby=[situation.StandBy(**host) for host in params["standby"]],
         schedule=params["cron_schedule"] if _schedule(params["cron_schedule"]) else "",
         data_loss_target=params["target_data_loss"],
         recovery_time_target=params["target_recovery_time"],
     )
     reports = gather.reports(params["store"], **chosen(params), require=params["require"], seen=seen)
-    if not shell.check_mode:
-        for path, text in ((params["metrics"], readiness_metrics.render(reports)), (params["output"], None)):
-            if path:
-                disk.write_to_store(path, text.encode() if text else canonical(reports[0]) + b"\n", mode=0o644)
+    if params["metrics"] and not shell.check_mode:
+        disk.write_to_store(params["metrics"], readiness_metrics.render(reports).encode(), mode=0o644)
+    if params["output"] and not shell.check_mode:
+        disk.write_to_store(params["output"], canonical(reports[0]) + b"\n", mode=0o644)
     order = list(situation.VERDICTS.values())
-    worst, limit = reports[0], params["fail_when"]
+    worst = reports[0]
+    limit = params["fail_when"]
     return Outcome(
         False,
         report=worst,

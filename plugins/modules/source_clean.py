@@ -106,7 +106,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_f
 
 
 def argument_spec() -> dict[str, t.Any]:
-    """Options of the module."""
+    """Return the options of the module."""
     return {
         "backups": {"type": "list", "elements": "dict", "required": True},
         "host": {"type": "str", "required": True},
@@ -118,9 +118,9 @@ def argument_spec() -> dict[str, t.Any]:
 
 
 def root_of(params: dict[str, t.Any]) -> str:
-    """The directory below which files may be removed. Raises :class:`Refused` with all invalid options."""
+    """Return the directory below which files may be removed. Raises :class:`Refused` with all invalid options."""
     reasons = Reasons()
-    root = os.path.realpath(params["root"])
+    root: str = os.path.realpath(params["root"])
     if root.count("/") < 2 or not os.path.isdir(root):
         message = f"root is {params['root']!r}: it is not a directory, or too close to the root of the file system."
         reasons.add("BAD_ROOT", message, "Use the directory that DSM delivers to.")

@@ -88,7 +88,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.source_f
 
 
 def argument_spec() -> dict[str, t.Any]:
-    """Options of the module."""
+    """Return the options of the module."""
     file = {
         "path": {"type": "str", "required": True},
         "size": {"type": "int", "required": True},
@@ -107,7 +107,9 @@ def body(shell: Shell) -> Outcome:
     ]
     if reasons:
         raise Refused("Nothing was read.", reasons[0].code, reasons=reasons)
-    hashes, unhashed, done = {}, [], 0
+    hashes = {}
+    unhashed = []
+    done = 0
     for file in files:
         found = sha256_of(file["path"], file["size"], file["mtime"])
         if isinstance(found, str):

@@ -34,7 +34,7 @@ FILES = (
 COMMANDS = (
     "ansible_ssh_common_args",
     "ansible_ssh_extra_args",
-    *(one.name for one in variables.VARIABLES if one.runs_on == "controller"),
+    *(variable.name for variable in variables.VARIABLES if variable.runs_on == "controller"),
 )
 #: Variables with the host that a command runs on, if that is not ``dsm_isolate_host``
 _ELSEWHERE = {"dsm_open_service_steps": "dsm_open_service_host"}
@@ -164,8 +164,8 @@ def _address(name: str, is_local: bool) -> str:
 
 def _login(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> dict[str, t.Any]:
     """Return how the kit logs in to the hosts, and notes for the person who builds it."""
-    without = [str(one["name"]) for one in hosts if not one["logs_in"]]
-    unresolved = [str(one["asked"]) for one in hosts if not one["address"]]
+    without = [str(host["name"]) for host in hosts if not host["logs_in"]]
+    unresolved = [str(host["asked"]) for host in hosts if not host["address"]]
     notes = []
     if unresolved:
         notes.append(f"no address is known of {', '.join(unresolved)}; set ansible_host to it, as the kit has no DNS")
@@ -182,15 +182,17 @@ def _login(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> dict[str, t.Any]:
 
 def _there(given: t.Any, inventories: t.Sequence[str]) -> dict[str, str]:
     """Return the absolute paths of existing files in a variable, by the paths as written there."""
-    texts = given if isinstance(given, (list, tuple)) else [given] if given else []
-    paths = {str(one): _controller_files.path(one, inventories) for one in texts}
+    if not given:
+        return {}
+    texts = given if isinstance(given, (list, tuple)) else [given]
+    paths = {str(text): _controller_files.path(text, inventories) for text in texts}
     return {text: os.path.abspath(path) for text, path in paths.items() if os.path.exists(path)}
 
 
 def _leaves(value: t.Any) -> list[t.Any]:
     """Return the single values in nested dictionaries and lists."""
     inner = list(value.values()) if isinstance(value, t.Mapping) else value
-    return [leaf for one in inner for leaf in _leaves(one)] if isinstance(inner, (list, tuple)) else [value]
+    return [leaf for item in inner for leaf in _leaves(item)] if isinstance(inner, (list, tuple)) else [value]
 
 
 def _named(value: t.Any) -> dict[str, str]:
@@ -209,9 +211,9 @@ def _as_written(hostvars: t.Any, host: str, variable: str) -> t.Any:
 
 def _plain(value: t.Any) -> t.Any:
     if isinstance(value, t.Mapping):
-        return {str(key): _plain(one) for key, one in value.items()}
+        return {str(key): _plain(item) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
-        return [_plain(one) for one in value]
+        return [_plain(item) for item in value]
     return str(value) if isinstance(value, str) else value
 
 

@@ -48,14 +48,14 @@ def begin(drill_id: str, scenario: str, now: float, earlier: Drill | None, **fac
         the data loss and of the recovery time, in s)
     """
     if earlier is not None:
-        drill = {**earlier, "result": ABORTED, "ended": None, "steps": [dict(one) for one in earlier["steps"]]}
+        drill = {**earlier, "result": ABORTED, "ended": None, "steps": [dict(entry) for entry in earlier["steps"]]}
         if drill["steps"]:
             last = drill["steps"][-1]
             pause = now - utc_seconds(last["began"]) - last["seconds"]
             drill["steps"].append(_step(PAUSE, now - max(0.0, pause), "people", max(0.0, pause), "ok"))
-        return _told(drill)
+        return _summarised(drill)
     loss, time = facts["targets"]
-    return _told(
+    return _summarised(
         {
             "format": 1,
             "kind": "drill",
@@ -99,12 +99,12 @@ def step(drill: Drill, name: str, now: float, backup: Drill | None = None, messa
             lost = age(utc_seconds(backup["taken_at"]), utc_seconds(found["began"]))
             found["data_loss"] = against_target(lost, found["data_loss"]["target"])
     found["steps"].append(_step(name, now, STEPS[name][0], 0.0, "failed", _RUNNING))
-    return _told(found)
+    return _summarised(found)
 
 
 def fail(drill: Drill, now: float, message: str) -> dict[str, t.Any]:
-    """Record that the current step failed."""
-    return _told(_closed(drill, now, "failed", message or "no reason was given"))
+    """Return the record with its current step failed."""
+    return _summarised(_closed(drill, now, "failed", message or "no reason was given"))
 
 
 def end(
@@ -153,7 +153,7 @@ def end(
     seconds = _recovery_seconds(record["steps"])
     if seconds is not None:
         record["recovery_time"] = against_target(seconds, record["recovery_time"]["target"])
-    return _told(record)
+    return _summarised(record)
 
 
 def _not_measured(drill: Drill, production_was_compared: bool) -> list[str]:
@@ -184,41 +184,45 @@ def _recovery_seconds(steps: t.Sequence[Drill]) -> int | None:
 
 
 def nodes_of(cluster: Drill, configs: t.Iterable[Drill] = ()) -> list[dict[str, t.Any]]:
-    """The data of production that is compared: nodes with their data centre, release and ``config.yaml``.
+    """Return the data of production that is compared: nodes with their data centre, release and ``config.yaml``.
 
     :param configs: results of module ``stat`` for that file, in a loop over inventory hosts
     """
-    hashes = {str(stat["checksum"]) for stat in (one.get("stat") or {} for one in configs) if stat.get("checksum")}
+    hashes = {
+        str(stat["checksum"]) for stat in (result.get("stat") or {} for result in configs) if stat.get("checksum")
+    }
     return [
         {
-            "name": str(one.get("name")),
-            "datacenter": str(one.get("datacenter") or ""),
+            "name": str(member.get("name")),
+            "datacenter": str(member.get("datacenter") or ""),
             "version": str(cluster.get("version") or ""),
             "config": ",".join(sorted(hashes)),
         }
-        for one in sorted(cluster.get("nodes") or (), key=lambda node: str(node.get("name")))
+        for member in sorted(cluster.get("nodes") or (), key=lambda node: str(node.get("name")))
     ]
 
 
 def differences(before: t.Iterable[Drill], after: t.Iterable[Drill]) -> list[str]:
-    """How production changed, in sentences."""
-    old, new = {one["name"]: one for one in before}, {one["name"]: one for one in after}
+    """Return how production changed, in sentences."""
+    old = {node["name"]: node for node in before}
+    new = {node["name"]: node for node in after}
     found = [f"{name} is no member any more" for name in old if name not in new]
     found += [f"{name} is a new member" for name in new if name not in old]
     for name in old:
         for key, what in _CHANGES.items():
-            was, now = old[name].get(key), new.get(name, old[name]).get(key)
+            was = old[name].get(key)
+            now = new.get(name, old[name]).get(key)
             if was != now:
                 found.append(f"{name}: its {what} changed from {was} to {now}")
-    if {one.get("config") for one in old.values()} != {one.get("config") for one in new.values()} and new:
+    if {node.get("config") for node in old.values()} != {node.get("config") for node in new.values()} and new:
         found.append("config.yaml changed")
     return found
 
 
 def _counted(objects: int, before: int | None) -> str:
-    """Say how many security objects were restored, and how many production had when the drill began."""
-    told = f"the canary app sees {objects} security objects"
-    return told if before is None else f"{told}; production had {before}"
+    """Return a sentence about how many security objects were restored, and how many production had before."""
+    sentence = f"the canary app sees {objects} security objects"
+    return sentence if before is None else f"{sentence}; production had {before}"
 
 
 def _step(name: str, now: float, spent_on: str, seconds: float, result: str, message: str = "") -> dict[str, t.Any]:
@@ -233,8 +237,8 @@ def _step(name: str, now: float, spent_on: str, seconds: float, result: str, mes
 
 
 def _closed(drill: Drill, now: float, result: str, message: str) -> dict[str, t.Any]:
-    """Copy the record and end its open step; a step that already failed stays failed."""
-    found = {**drill, "steps": [dict(one) for one in drill["steps"]]}
+    """Return a copy of the record with its open step ended. A step that already failed stays failed."""
+    found = {**drill, "steps": [dict(entry) for entry in drill["steps"]]}
     last = found["steps"][-1] if found["steps"] else None
     if last is not None and last["message"] == _RUNNING:
         began = utc_seconds(last["began"])
@@ -244,32 +248,35 @@ def _closed(drill: Drill, now: float, result: str, message: str) -> dict[str, t.
 
 
 def _failed(drill: Drill) -> Drill | None:
-    """The first step that failed and did not succeed in a later attempt."""
+    """Return the first step that failed and did not succeed in a later attempt."""
     steps = drill["steps"]
-    for number, one in enumerate(steps):
-        # A run goes on only after what the interrupted step had to reach.
-        same = one["name"] if one["message"] != _RUNNING else None
-        later = [other["result"] for other in steps[number + 1 :] if same in (None, other["name"])]
-        if one["result"] == "failed" and "ok" not in later:
-            return t.cast(Drill, one)
+    for number, attempt in enumerate(steps):
+        # After an interruption, any later step counts: a run goes on only once that step has reached its aim.
+        was_interrupted = attempt["message"] == _RUNNING
+        later = [
+            other["result"] for other in steps[number + 1 :] if was_interrupted or other["name"] == attempt["name"]
+        ]
+        if attempt["result"] == "failed" and "ok" not in later:
+            return t.cast(Drill, attempt)
     return None
 
 
-def _told(drill: dict[str, t.Any]) -> dict[str, t.Any]:
-    """Copy the record, and add the totals of the time spent and a sentence about the result."""
+def _summarised(drill: dict[str, t.Any]) -> dict[str, t.Any]:
+    """Return a copy of the record with the totals of the time spent, and a sentence about the result."""
     spent = dict.fromkeys(SPENT, 0.0)
-    for one in drill["steps"]:
-        spent[one["spent_on"]] = round(spent[one["spent_on"]] + one["seconds"], 1)
+    for entry in drill["steps"]:
+        spent[entry["spent_on"]] = round(spent[entry["spent_on"]] + entry["seconds"], 1)
     failed = _failed(drill)
-    where, taken = drill["node"], when(drill["backup"]["taken_at"])
+    where = drill["node"]
+    taken = when(drill["backup"]["taken_at"])
     if drill["result"] == PASSED:
         seconds = drill["recovery_time"]["seconds"]
         took = "an unknown time" if seconds is None else duration(seconds)
-        told = f"Passed on {where}: the backup of {taken} was restored in {took}, and its keys work."
+        sentence = f"Passed on {where}: the backup of {taken} was restored in {took}, and its keys work."
     elif drill["result"] == FAILED:
         why = "; ".join(drill["differences"]) or ("nothing was proved" if drill["steps"] else "it could not begin")
-        told = f"Failed on {where}: {STEPS[failed['name']][1] if failed else why}."
+        sentence = f"Failed on {where}: {STEPS[failed['name']][1] if failed else why}."
     else:
         stopped = f"at '{failed['name']}'" if failed else "before its first step"
-        told = f"Aborted on {where} {stopped}."
-    return {**drill, "spent": spent, "sentence": told}
+        sentence = f"Aborted on {where} {stopped}."
+    return {**drill, "spent": spent, "sentence": sentence}

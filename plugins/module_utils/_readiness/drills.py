@@ -56,7 +56,7 @@ def read_all(store: ClusterStore) -> list[dict[str, t.Any]]:
     except FileNotFoundError:
         return []
     found = [read(store, name[: -len(".json")]) for name in names if name.endswith(".json")]
-    return sorted(filter(None, found), key=lambda one: (str(one["began"]), str(one["id"])))
+    return sorted(filter(None, found), key=lambda drill: (str(drill["began"]), str(drill["id"])))
 
 
 def write(store: ClusterStore, drill: t.Mapping[str, t.Any]) -> None:

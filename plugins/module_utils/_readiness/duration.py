@@ -23,24 +23,26 @@ def estimate(drills: t.Iterable[Drill], size: int) -> tuple[int | None, int | No
 
     The time that is spent waiting for people does not count.
     """
-    measured = [one for one in drills if one.get("result") == "passed" and one["recovery_time"]["seconds"] is not None]
-    measured = sorted(measured, key=lambda one: str(one["began"]))[-COUNTED:]
+    measured = [
+        drill for drill in drills if drill.get("result") == "passed" and drill["recovery_time"]["seconds"] is not None
+    ]
+    measured = sorted(measured, key=lambda drill: str(drill["began"]))[-COUNTED:]
     if not measured:
         return None, None, "no drill has passed yet"
-    times = [_scaled(one, size) for one in measured]
+    times = [_scaled(drill, size) for drill in measured]
     number = f"{len(measured)} drills, the last one" if len(measured) > 1 else "one drill"
     scaled = f", scaled to a backup of {max(1, round(size / 1e6))} MB" if size else ""
     return int(min(times)), int(max(times) * MARGIN), f"{number} of {str(measured[-1]['began'])[:10]}{scaled}"
 
 
 def against_target(seconds: int | None, target: int | None) -> dict[str, t.Any]:
-    """A time with its target, and whether the target is met (None: unknown)."""
+    """Return atime with its target, and whether the target is met (None: unknown)."""
     met = None if seconds is None or target is None else seconds <= target
     return {"seconds": seconds, "target": target, "met": met}
 
 
 def _scaled(drill: Drill, size: int) -> float:
-    """What the recovery of a drill would take with a backup of another size."""
+    """Return what the recovery of a drill would take with a backup of another size."""
     then = int((drill.get("backup") or {}).get("bytes") or 0)
     by_size = sum(float(step["seconds"]) for step in drill.get("steps") or () if step["name"] in BY_SIZE)
     growth = size / then - 1 if size and then else 0.0

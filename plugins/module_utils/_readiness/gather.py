@@ -24,7 +24,7 @@ from .situation import VERDICTS, Result, Situation, StandBy
 def reports(
     root: str, cluster_id: str, fingerprint: str, require: t.Sequence[str], seen: Situation
 ) -> list[dict[str, t.Any]]:
-    """A report for each requested cluster, worst verdict first. Raises ``Refused`` or ``Unreadable``.
+    """Return areport for each requested cluster, worst verdict first. Raises ``Refused`` or ``Unreadable``.
 
     :param seen: what this run and the operator know, with the time of the controller; the rest comes from the store
     """
@@ -34,7 +34,8 @@ def reports(
         stores = [ClusterStore(root, identity) for identity in identities(root).values()]
     if not stores:
         raise Refused(f"The store {root} is still empty.", "STORE_EMPTY", f"Ship the first backup with {prepare()}")
-    found, now = [], time.time()
+    found = []
+    now = time.time()
     # Of two clocks the later one counts, so that no backup looks younger than it is.
     behind = seen.now - now if freshness.is_in_the_future(seen.now, now) else 0.0
     for store in stores:
@@ -51,7 +52,7 @@ def reports(
             log={
                 "events": len(chain.events),
                 "head": chain.head.hash if chain.head else "",
-                "problems": [{"code": one.code, "message": one.message} for one in chain.problems],
+                "problems": [{"code": problem.code, "message": problem.message} for problem in chain.problems],
             },
             backups=info(root, store.identity.cluster_id, "", require=require)["backups"],
             drills=drills.read_all(store),
@@ -60,24 +61,27 @@ def reports(
         if known.schedule and (published := freshness.latest(store.entries())):
             late = freshness.problems(published, now=known.now, schedule=cron.parse(known.schedule), grace=known.grace)
             # The clock is judged with and without a schedule.
-            known = replace(known, late=[one for one in late if one.code != "CLOCK_SKEW"])
+            known = replace(known, late=[problem for problem in late if problem.code != "CLOCK_SKEW"])
         found.append(judge(known))
-    return sorted(found, key=lambda one: (-list(VERDICTS.values()).index(one["verdict"]), one["cluster"]["id"]))
+    return sorted(
+        found, key=lambda report: (-list(VERDICTS.values()).index(report["verdict"]), report["cluster"]["id"])
+    )
 
 
 def _is_about(store: ClusterStore, folded: Result, seen: Situation) -> bool:
-    """Whether this run queried this cluster, if the store has several."""
+    """Return whether this run queried this cluster, if the store has several."""
     fingerprint = seen.production.get("fingerprint")
     if fingerprint:
         return store.identity.generation_of(fingerprint) is not None
-    return any(one.name in folded["joins"] for one in seen.standby)
+    return any(host.name in folded["joins"] for host in seen.standby)
 
 
 def _not_queried(folded: Result, seen: Situation) -> Situation:
-    """What is known about a cluster that this run did not query: the targets, and the DR nodes in the event log."""
+    """Return what is known about a cluster that this run did not query: the targets, and the DR nodes in the event
+    log."""
     silence = "this inventory does not have it"
-    members = {str(one.get("name")) for one in folded.get("accepted_members") or ()}
-    prepared = [name for name, one in folded["removed"].items() if one.get("kind") == "set_aside"]
+    members = {str(member.get("name")) for member in folded.get("accepted_members") or ()}
+    prepared = [name for name, removal in folded["removed"].items() if removal.get("kind") == "set_aside"]
     nodes = [StandBy(name, "dr", silence=silence) for name in prepared if name not in members]
     targets = Situation(data_loss_target=seen.data_loss_target, recovery_time_target=seen.recovery_time_target)
     return replace(targets, standby=nodes, silence=silence, inventory=False)

@@ -27,8 +27,9 @@ def newest(store: ClusterStore) -> float | None:
 
 
 def _built(directory: str, name: str) -> float:
-    """The name of a kit has the day. Its file has the time, unless it was copied on another day."""
-    day, written = _day(name), os.lstat(os.path.join(directory, name)).st_mtime
+    """Return the name of a kit has the day. Its file has the time, unless it was copied on another day."""
+    day = _day(name)
+    written = os.lstat(os.path.join(directory, name)).st_mtime
     return written if day <= written < day + 86400 else day
 
 

@@ -25,7 +25,8 @@ class Protection:
     """The facts about what has to follow production. Each is good, or has the command that ends it."""
 
     def __init__(self, known: Situation) -> None:
-        self._known, self._around = known, known.surroundings
+        self._known = known
+        self._around = known.surroundings
         self._log = EventLog(known.folded)
         self._since = changed_at(self._log)
 
@@ -39,7 +40,7 @@ class Protection:
         if not self._around.get("members"):
             return []
         if not self._since:
-            return [one for one in self._store() if one.state != GOOD]
+            return [fact for fact in self._store() if fact.state != GOOD]
         can_take_over = [self._done("DR_NODE", f"{dr_node} can take over")] if dr_node else []
         no_kit = self._done("RECOVERY_KIT", "there is no recovery kit that would have to be built again")
         return [
@@ -81,9 +82,9 @@ class Protection:
         return self._left("BACKUP_DESTINATION", message, remedy)
 
     def _shipping(self) -> Fact:
-        shipped = (one for one in self._known.folded["backups"].values() if one["verdict"] == "ok")
-        own = (one for one in shipped if one.get("fingerprint") == self._log.production)
-        if any(one["recorded_at"] >= self._since for one in own):
+        shipped = (backup for backup in self._known.folded["backups"].values() if backup["verdict"] == "ok")
+        own = (backup for backup in shipped if backup.get("fingerprint") == self._log.production)
+        if any(backup["recorded_at"] >= self._since for backup in own):
             return self._done("SHIPPING", "backups of production reach the store")
         message = "no backup has reached the store since production changed"
         return self._left("SHIPPING", message, command("ship_backups", dsm_backup_now="true"))
@@ -97,8 +98,9 @@ class Protection:
                 yield self._left("WATCHER", message, command("quorum_watch"))
 
     def _labels(self) -> t.Iterator[Fact]:
-        """A site whose inventory names no data centres has not asked for read-only mode."""
-        labels, wanted = self._around["labels"], self._around["datacenters"]
+        """Yield asite whose inventory names no data centres has not asked for read-only mode."""
+        labels = self._around["labels"]
+        wanted = self._around["datacenters"]
         if all(labels.values()):
             yield self._done("LABELS", "the nodes have the data centre labels that read-only mode needs")
         elif all(wanted.values()):
@@ -119,8 +121,8 @@ class Protection:
 
     def _rehearsal(self, dr_node: str) -> Fact:
         # The record of a real recovery has another ID.
-        rehearsals = (one for one in self._known.drills if str(one["id"]).startswith("drill"))
-        if any(one.get("result") == "passed" and str(one["began"]) >= self._since for one in rehearsals):
+        rehearsals = (drill for drill in self._known.drills if str(drill["id"]).startswith("drill"))
+        if any(drill.get("result") == "passed" and str(drill["began"]) >= self._since for drill in rehearsals):
             return self._done("REHEARSAL", "a rehearsal has passed since production changed")
         remedy = rehearse(dr_node) if dr_node else f"Once a DR node is prepared: {command('rehearse')}"
         return self._left("REHEARSAL", "no rehearsal has passed since production changed", remedy)

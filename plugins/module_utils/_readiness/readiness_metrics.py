@@ -32,13 +32,13 @@ _LEVELS = {"ready": 0, "at_risk": 1, "not_ready": 2}
 
 
 def render(reports: t.Iterable[Report]) -> str:
-    """The text for all clusters."""
-    return metrics_text.gauges(PREFIX, HELP, {one["cluster"]["id"]: _values(one) for one in reports})
+    """Return the text for all clusters."""
+    return metrics_text.gauges(PREFIX, HELP, {report["cluster"]["id"]: _values(report) for report in reports})
 
 
 def _values(report: Report) -> dict[str, float]:
-    """The values of a report; unknown ones are left out, never zero."""
-    passed = [one["began"] for one in report["drills"] if one["result"] == "passed"]
+    """Return the values of a report; unknown ones are left out, never zero."""
+    passed = [drill["began"] for drill in report["drills"] if drill["result"] == "passed"]
     moments = {
         "backup_taken_timestamp_seconds": report["recovery"]["taken_at"],
         "last_passed_drill_timestamp_seconds": max(passed, default=None),

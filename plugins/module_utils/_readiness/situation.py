@@ -81,8 +81,10 @@ class Situation:
         return self.data_loss_target or USUAL_AGE
 
     def state_of_loss(self, seconds: float) -> str:
-        """Rate a data loss: up to twice the allowed time is only a risk, because the next backup ends it."""
-        return GOOD if seconds <= self.allowed_loss else AT_RISK if seconds <= 2 * self.allowed_loss else BAD
+        """Return the state for a data loss. Up to twice the allowed time is only a risk: the next backup ends it."""
+        if seconds <= self.allowed_loss:
+            return GOOD
+        return AT_RISK if seconds <= 2 * self.allowed_loss else BAD
 
 
 class Fact(t.NamedTuple):

@@ -44,11 +44,11 @@ def bars(parts: t.Iterable[tuple[float, float, str]], class_: str = "bar") -> Ht
 
 def against_target(low: float, high: float, target: float, met: str) -> Html:
     """Draw a measured range, with a line at its target."""
-    whole = max(high, target) * 1.12 or 1
-    drawn = [(0.0, low / whole, f"value {met}")]
+    scale = max(high, target) * 1.12 or 1
+    drawn = [(0.0, low / scale, f"value {met}")]
     if high > low:
-        drawn.append((low / whole, (high - low) / whole, f"value range {met}"))
-    drawn.append((target / whole, 0.006, "target"))
+        drawn.append((low / scale, (high - low) / scale, f"value range {met}"))
+    drawn.append((target / scale, 0.006, "target"))
     return bars(drawn, "bar against")
 
 

@@ -26,21 +26,22 @@ def time_spent(document: Record) -> Html | None:
     """Show the duration of the drill and of each step."""
     spent = {kind: number(record(document.get("spent")).get(kind)) or 0.0 for kind in SPENT}
     steps = records(document.get("steps"))
-    whole = sum(spent.values())
-    if not whole and not steps:
+    total = sum(spent.values())
+    if not total and not steps:
         return None
     intro = None
-    if whole:
-        intro = f"{duration(whole)} in all, {duration(spent['waiting'])} of it waiting."
-    return section("Timeline", _shares(spent, whole) if whole else None, _steps(steps, document), intro=intro)
+    if total:
+        intro = f"{duration(total)} in all, {duration(spent['waiting'])} of it waiting."
+    return section("Timeline", _shares(spent, total) if total else None, _steps(steps, document), intro=intro)
 
 
-def _shares(spent: dict[str, float], whole: float) -> Html:
-    parts, at = [], 0.0
+def _shares(spent: dict[str, float], total: float) -> Html:
+    parts = []
+    at = 0.0
     for kind, seconds in spent.items():
         if seconds > 0:
-            parts.append((at, seconds / whole, kind))
-            at += seconds / whole
+            parts.append((at, seconds / total, kind))
+            at += seconds / total
     key = [
         tag("li", tag("span", class_=f"swatch {kind}"), tag("span", SPENT[kind], " ", tag("strong", duration(seconds))))
         for kind, seconds in spent.items()
@@ -53,7 +54,8 @@ def _steps(steps: list[Record], document: Record) -> Html | None:
     if not steps:
         return None
     begins = seconds_of(document.get("began"))
-    placed, at = [], begins or 0.0
+    placed = []
+    at = begins or 0.0
     for step in steps:
         began = seconds_of(step.get("began"))
         start = at if began is None else began
@@ -61,35 +63,41 @@ def _steps(steps: list[Record], document: Record) -> Html | None:
         placed.append((start, length, step))
         at = start + length
     first = min(start for start, _length, _step in placed)
-    whole = max(max(start + length for start, length, _step in placed) - first, 1.0)
-    weighed = sorted(range(len(placed)), key=lambda one: (placed[one][2].get("result") != "failed", -placed[one][1]))
-    shown = [placed[one] for one in sorted(weighed[:MOST_STEPS])]
-    lines = [_step((start - first) / whole, length / whole, step) for start, length, step in shown]
-    ends = [moment(utc_text(one)) for one in (first, first + whole)] if begins is not None else []
+    total = max(max(start + length for start, length, _step in placed) - first, 1.0)
+    weighed = sorted(
+        range(len(placed)), key=lambda index: (placed[index][2].get("result") != "failed", -placed[index][1])
+    )
+    shown = [placed[index] for index in sorted(weighed[:MOST_STEPS])]
+    lines = [_step((start - first) / total, length / total, step) for start, length, step in shown]
+    ends = [moment(utc_text(seconds)) for seconds in (first, first + total)] if begins is not None else []
     axis = tag("p", *ends, class_="axis soft small") if ends else None
     return join(axis, tag("ol", lines, class_="steps"), rest(len(shown), len(placed), "short steps"))
 
 
 def _step(start: float, length: float, step: Record) -> Html:
-    result, kind = text(step.get("result")), text(step.get("spent_on"))
+    result = text(step.get("result"))
+    kind = text(step.get("spent_on"))
     state = {"ok": "good", "failed": "bad", "skipped": "skipped"}.get(result, "unknown")
     took = "skipped" if result == "skipped" else duration(step.get("seconds"))
-    name, told = text(step.get("name"), "unnamed step"), text(step.get("message"))
+    name = text(step.get("name"), "unnamed step")
+    message = text(step.get("message"))
     return tag(
         "li",
         tag("span", tag("span", icon(state), class_=state), " ", "check keys" if name == "prove" else name),
         bars([] if result == "skipped" else [(start, length, kind if kind in SPENT else "own")]),
         tag("span", took, class_="took"),
-        tag("p", told, class_=f"told small {'bad' if state == 'bad' else 'soft'}") if told else None,
+        tag("p", message, class_=f"told small {'bad' if state == 'bad' else 'soft'}") if message else None,
     )
 
 
 def coming(document: Record) -> Html | None:
     """Show the next events that happen if nothing is done."""
-    events = sorted(records(document.get("next")), key=lambda one: seconds_of(one.get("at")) or 0.0)
+    events = sorted(records(document.get("next")), key=lambda event: seconds_of(event.get("at")) or 0.0)
     if not events:
         return None
-    lines = [tag("li", moment(one.get("at")), tag("span", text(one.get("message")))) for one in events[:MOST_STEPS]]
+    lines = [
+        tag("li", moment(event.get("at")), tag("span", text(event.get("message")))) for event in events[:MOST_STEPS]
+    ]
     return section(
         "What comes next",
         tag("ol", lines, class_="dates"),

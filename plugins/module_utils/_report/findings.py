@@ -24,37 +24,39 @@ def to_do(document: Record) -> Html | None:
     """Show every check that is not good with its remedy, the worst first, or why a drill did not pass."""
     if is_drill(document):
         return None if document.get("result") == "passed" else listing("What to do", _repairs(document))
-    found = [one for state in ("bad", "at_risk") for one in records(document.get("facts")) if one.get("state") == state]
-    return listing("What to do", [_fact(one) for one in found])
+    found = [
+        fact for state in ("bad", "at_risk") for fact in records(document.get("facts")) if fact.get("state") == state
+    ]
+    return listing("What to do", [_fact(fact) for fact in found])
 
 
 def _repairs(drill: Record) -> list[Html]:
     """List each reason why a drill failed, and the command that repeats it."""
-    causes = [text(one.get("message")) for one in records(drill.get("steps")) if one.get("result") == "failed"]
+    causes = [text(step.get("message")) for step in records(drill.get("steps")) if step.get("result") == "failed"]
     causes = [*causes, *texts(drill.get("differences"))] or texts(drill.get("not_proved"))[:1]
-    reasons = [one for cause in causes for one in re.split(r"(?<=\.) (?=[A-Z_]+: )", cause)]
+    reasons = [sentence for cause in causes for sentence in re.split(r"(?<=\.) (?=[A-Z_]+: )", cause)]
     node = text(drill.get("node"), playbooks.HOST)
     rehearsed = text(drill.get("id")).startswith("drill")
     again = playbooks.rehearse(node) if rehearsed else playbooks.command("fail_over", dsm_confirm=node)
     return [
-        *(marked("bad", _remedy(one)) for one in reasons),
+        *(marked("bad", _remedy(reason)) for reason in reasons),
         marked("at_risk", _remedy(f"Then run it again, with the same options: {again}")),
     ]
 
 
-def _remedy(told: str) -> Html:
+def _remedy(remedy: str) -> Html:
     """Show a text with each of its commands in a box."""
-    found = playbooks.COMMAND.search(told)
+    found = playbooks.COMMAND.search(remedy)
     if not found:
-        return tag("p", told)
+        return tag("p", remedy)
     command = tag("code", found[0].rstrip(".,;"), class_="remedy")
-    return join(tag("p", told[: found.start()]), command, _remedy(told[found.end() :]))
+    return join(tag("p", remedy[: found.start()]), command, _remedy(remedy[found.end() :]))
 
 
 def checks(document: Record) -> Html | None:
     """Show all other checks."""
-    found = [one for one in records(document.get("facts")) if one.get("state") not in ("bad", "at_risk")]
-    return listing("What is in order", [_fact(one) for one in found])
+    found = [fact for fact in records(document.get("facts")) if fact.get("state") not in ("bad", "at_risk")]
+    return listing("What is in order", [_fact(fact) for fact in found])
 
 
 def _fact(fact: Record) -> Html:
@@ -74,19 +76,19 @@ def history(document: Record) -> Html | None:
     """Show earlier drills, and since when a recovery is known to work."""
     if "drills" not in document:
         return None
-    drills = sorted(records(document.get("drills")), key=lambda one: text(one.get("began")), reverse=True)
+    drills = sorted(records(document.get("drills")), key=lambda drill: text(drill.get("began")), reverse=True)
     if not drills:
         return section("Drills", tag("p", "No drill is recorded. Until one has passed, a recovery is not proved."))
     rows = []
-    for one in drills[:MOST]:
-        state, words = STATES.get(text(one.get("result")), ("unknown", "unknown"))
-        figures = [duration(record(one.get(name)).get("seconds")) for name in ("recovery_time", "data_loss")]
+    for drill in drills[:MOST]:
+        state, words = STATES.get(text(drill.get("result")), ("unknown", "unknown"))
+        figures = [duration(record(drill.get(name)).get("seconds")) for name in ("recovery_time", "data_loss")]
         rows.append(
             (
-                moment(one.get("began"), clock=False),
+                moment(drill.get("began"), clock=False),
                 tag("span", icon(state), " ", words, class_=f"{state} whole"),
-                SCENARIOS.get(text(one.get("scenario")), "Drill"),
-                tag("span", breakable(text(one.get("node"), "unknown")), class_="name"),
+                SCENARIOS.get(text(drill.get("scenario")), "Drill"),
+                tag("span", breakable(text(drill.get("node"), "unknown")), class_="name"),
                 *(figures if state == "good" else ["no result"] * 2),
             )
         )
@@ -99,14 +101,14 @@ def history(document: Record) -> Html | None:
 def _since(drills: t.Sequence[Record], document: Record) -> Html:
     """Say since when all drills have passed, and when the next one is due."""
     passed: list[Record] = []
-    for one in drills:
-        if one.get("result") == "failed":
+    for drill in drills:
+        if drill.get("result") == "failed":
             break
-        if one.get("result") == "passed":
-            passed.append(one)
-    proofs = [one for one in records(document.get("facts")) if one.get("source") == "proved"]
-    due = [one.get("until") for one in proofs if seconds_of(one.get("until")) is not None]
-    newest = next((one for one in drills if one.get("result") == "passed"), {})
+        if drill.get("result") == "passed":
+            passed.append(drill)
+    proofs = [fact for fact in records(document.get("facts")) if fact.get("source") == "proved"]
+    due = [fact.get("until") for fact in proofs if seconds_of(fact.get("until")) is not None]
+    newest = next((drill for drill in drills if drill.get("result") == "passed"), {})
     since: Child = "The last drill failed"
     if document.get("verdict") == "not_ready":
         since = "Not recoverable now"
@@ -117,20 +119,21 @@ def _since(drills: t.Sequence[Record], document: Record) -> Html:
         ", last proved ",
         moment(newest.get("began"), clock=False) if newest else "never",
         ", next due ",
-        moment(min(due, key=lambda one: seconds_of(one) or 0.0), clock=False) if due else "unknown",
+        moment(min(due, key=lambda until: seconds_of(until) or 0.0), clock=False) if due else "unknown",
         ".",
     )
 
 
 def proofs(document: Record) -> Html | None:
     """Show what was proved, and what was not."""
-    proved, not_proved = texts(document.get("proved")), texts(document.get("not_proved"))
+    proved = texts(document.get("proved"))
+    not_proved = texts(document.get("not_proved"))
     if not is_drill(document):
-        unsure = [one for one in records(document.get("facts")) if text(one.get("source")) not in SOURCES]
-        not_proved = [text(one.get("message")) for one in unsure]
-        last = max(records(document.get("drills")), key=lambda one: text(one.get("began")), default={})
+        unsure = [fact for fact in records(document.get("facts")) if text(fact.get("source")) not in SOURCES]
+        not_proved = [text(fact.get("message")) for fact in unsure]
+        last = max(records(document.get("drills")), key=lambda drill: text(drill.get("began")), default={})
         not_proved += texts(last.get("not_proved"))
     return join(
-        listing("What was proved", [marked("good", one) for one in proved]),
-        listing("What was not proved", [marked("unknown", one) for one in not_proved]),
+        listing("What was proved", [marked("good", claim) for claim in proved]),
+        listing("What was not proved", [marked("unknown", claim) for claim in not_proved]),
     )

@@ -24,7 +24,7 @@ def record(value: t.Any) -> Record:
 
 def records(value: t.Any) -> list[Record]:
     """Return the objects in a list."""
-    return [one for one in value if isinstance(one, dict)] if isinstance(value, list) else []
+    return [item for item in value if isinstance(item, dict)] if isinstance(value, list) else []
 
 
 def text(value: t.Any, otherwise: str = "") -> str:
@@ -36,7 +36,7 @@ def text(value: t.Any, otherwise: str = "") -> str:
 
 def texts(value: t.Any) -> list[str]:
     """Return the texts in a list."""
-    return [one for one in map(text, value) if one] if isinstance(value, list) else []
+    return [item for item in map(text, value) if item] if isinstance(value, list) else []
 
 
 def number(value: t.Any) -> float | None:
@@ -104,6 +104,6 @@ def size(value: t.Any) -> str:
     return f"{amount:.{int(amount < 10 and units[0] != 'B')}f} {units[0]}"
 
 
-def count(amount: int, one: str, many: str = "") -> str:
+def count(amount: int, singular: str, many: str = "") -> str:
     """Format a number with its noun: ``1 node``, ``3 nodes``."""
-    return f"{amount:,} {one if amount == 1 else many or one + 's'}"
+    return f"{amount:,} {singular if amount == 1 else many or singular + 's'}"

@@ -32,7 +32,7 @@ RECOVERY_TIME = "From the first step of the restore until the keys work on one n
 
 
 def is_drill(document: Record) -> bool:
-    """Whether the report is about a drill and not about readiness."""
+    """Return whether the report is about a drill and not about readiness."""
     return document.get("kind") == "drill"
 
 
@@ -65,9 +65,9 @@ def heading(document: Record) -> Html:
         about = join("Disaster recovery readiness, ", moment(document.get("made_at")))
     releases = [
         *record(document.get("versions")).values(),
-        *(one.get("version") for one in records(document.get("nodes"))),
+        *(node.get("version") for node in records(document.get("nodes"))),
     ]
-    stand_in = any(text(one).endswith("-standin") for one in releases)
+    stand_in = any(text(release).endswith("-standin") for release in releases)
     return tag(
         "header",
         tag("h1", icon(state), tag("span", tag("strong", word), tag("span", sentence))),
@@ -79,17 +79,20 @@ def heading(document: Record) -> Html:
 
 def targets(document: Record) -> Html:
     """Show data loss and recovery time with their targets."""
-    loss, time = record(document.get("data_loss")), record(document.get("recovery_time"))
+    loss = record(document.get("data_loss"))
+    time = record(document.get("recovery_time"))
     if is_drill(document) and document.get("result") != "passed":
-        loss, time = {"target": loss.get("target")}, {"target": time.get("target")}
+        loss = {"target": loss.get("target")}
+        time = {"target": time.get("target")}
     estimate = f" Estimated from {text(time['based_on'])}." if text(time.get("based_on")) else ""
     cards = (_card("Data loss", loss, DATA_LOSS), _card("Recovery time", time, RECOVERY_TIME + estimate))
     return section("Targets", tag("div", cards, class_="cards"), intro=_plan(record(document.get("recovery"))))
 
 
 def _plan(recovery: Record) -> Html | None:
-    """Name the backup and the node that a recovery would use now."""
-    backup, node = text(recovery.get("backup")), text(recovery.get("node"))
+    """Return the name the backup and the node that a recovery would use now."""
+    backup = text(recovery.get("backup"))
+    node = text(recovery.get("node"))
     if not backup or not node:
         return None
     return join("A recovery would restore the backup of ", moment(recovery.get("taken_at")), " on ", node, ".")
@@ -97,9 +100,13 @@ def _plan(recovery: Record) -> Html | None:
 
 def _card(name: str, goal: Record, note: str) -> Html:
     low, high = (number(goal.get(end, goal.get("seconds"))) for end in ("low", "high"))
-    target, met = number(goal.get("target")), goal.get("met")
+    target = number(goal.get("target"))
+    met = goal.get("met")
     if low is None or high is None:
-        figure, state, words, drawn = "No result", "unknown", "Target {}", None
+        figure = "No result"
+        state = "unknown"
+        words = "Target {}"
+        drawn = None
     else:
         figure = between(low, high)
         state = ("good" if met else "bad") if isinstance(met, bool) else "unknown"

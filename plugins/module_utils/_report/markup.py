@@ -33,9 +33,15 @@ def escape(value: str) -> Html:
     if len(value) > LONGEST:
         value = f"{value[:LONGEST]} [{len(value) - LONGEST} more characters]"
     if not value.isprintable():
-        seen = (" " if one in "\n\r\t" else "\ufffd" if unicodedata.category(one) in _HARMFUL else one for one in value)
-        value = "".join(seen)
+        value = "".join(map(_harmless, value))
     return Html(html.escape(value))
+
+
+def _harmless(character: str) -> str:
+    """Return a blank for a line break or a tab, the replacement character for a harmful one, else the character."""
+    if character in "\n\r\t":
+        return " "
+    return "\ufffd" if unicodedata.category(character) in _HARMFUL else character
 
 
 def breakable(name: str) -> Html:
@@ -57,9 +63,9 @@ def join(*children: Child) -> Html:
 def tag(name: str, /, *children: Child, **attributes: str | None) -> Html:
     """Create an element. A final underscore in attribute names is removed, others become hyphens. ``None`` values are
     omitted."""
-    told = "".join(
+    written = "".join(
         f' {key.rstrip("_").replace("_", "-")}="{escape(value)}"'
         for key, value in attributes.items()
         if value is not None
     )
-    return Html(f"<{name}{told}>" if name in _EMPTY else f"<{name}{told}>{join(*children)}</{name}>")
+    return Html(f"<{name}{written}>" if name in _EMPTY else f"<{name}{written}>{join(*children)}</{name}>")

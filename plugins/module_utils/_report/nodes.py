@@ -23,41 +23,41 @@ MOST_BACKUPS, MOST_NODES = 60, 60
 
 def openers(document: Record) -> Html | None:
     """Say for each DR node whether it opens the newest backup, and how many of all backups."""
-    backups = sorted(records(document.get("backups")), key=lambda one: text(one.get("taken_at")))
+    backups = sorted(records(document.get("backups")), key=lambda backup: text(backup.get("taken_at")))
     lines = []
-    for name in dict.fromkeys(text(name) for one in backups for name in record(one.get("pairs"))):
-        kinds = [text(record(one.get("pairs")).get(name), "impossible") for one in backups]
+    for name in dict.fromkeys(text(name) for backup in backups for name in record(backup.get("pairs"))):
+        kinds = [text(record(backup.get("pairs")).get(name), "impossible") for backup in backups]
         state, words = PAIRS.get(kinds[-1], PAIRS["impossible"])
         why = text(record(backups[-1].get("why")).get(name)) if state == "bad" else ""
         sums = f"It should open {len(kinds) - kinds.count('impossible')} of {count(len(kinds), 'backup')}."
-        told = tag("p", tag("strong", breakable(name)), f" {words}{why and ': '}{why}.")
-        lines.append(marked(state, told, tag("p", sums, class_="small soft")))
+        sentence = tag("p", tag("strong", breakable(name)), f" {words}{why and ': '}{why}.")
+        lines.append(marked(state, sentence, tag("p", sums, class_="small soft")))
     return listing("Which node can open which backup", lines)
 
 
 def all_backups(document: Record) -> Html | None:
     """Show a table of all backups."""
-    backups = sorted(records(document.get("backups")), key=lambda one: text(one.get("taken_at")), reverse=True)
+    backups = sorted(records(document.get("backups")), key=lambda backup: text(backup.get("taken_at")), reverse=True)
     if not backups:
         return None
     verified = {True: "verified", False: "damaged"}
     rows = []
-    for one in backups[:MOST_BACKUPS]:
-        pairs = record(one.get("pairs"))
+    for backup in backups[:MOST_BACKUPS]:
+        pairs = record(backup.get("pairs"))
         able = [
             f"{name} (not tried yet)" if kind == "presumed" else name
             for name, kind in pairs.items()
             if kind != "impossible"
         ]
-        told = ", ".join(able) if len(able) < 4 else f"{len(able)} of {len(pairs)} nodes"
-        found = one.get("verified")
+        opens_on = ", ".join(able) if len(able) < 4 else f"{len(able)} of {len(pairs)} nodes"
+        found = backup.get("verified")
         rows.append(
             (
-                tag("code", text(one.get("id"), "unnamed")),
-                moment(one.get("taken_at")),
-                size(one.get("bytes")),
+                tag("code", text(backup.get("id"), "unnamed")),
+                moment(backup.get("taken_at")),
+                size(backup.get("bytes")),
                 verified.get(found, "not verified") if isinstance(found, bool) else "not verified",
-                tag("span", breakable(told or "no node"), class_="name"),
+                tag("span", breakable(opens_on or "no node"), class_="name"),
             )
         )
     return section(
@@ -74,13 +74,15 @@ def places(document: Record) -> Html | None:
         return section("Nodes", _map([(node, *_life(node)) for node in now]))
     if not after:
         return None
-    names = [{text(one.get("name")) for one in side} for side in (before, after)]
-    stay = [(one, "good", "before and after") for one in after if text(one.get("name")) in names[0]]
-    gone = [(one, "gone", "only before") for one in before if text(one.get("name")) not in names[1]]
-    new = [(one, "new", "only after") for one in after if text(one.get("name")) not in names[0]]
+    names = [{text(node.get("name")) for node in side} for side in (before, after)]
+    stay = [(node, "good", "before and after") for node in after if text(node.get("name")) in names[0]]
+    gone = [(node, "gone", "only before") for node in before if text(node.get("name")) not in names[1]]
+    new = [(node, "new", "only after") for node in after if text(node.get("name")) not in names[0]]
     intro = f"{count(len(before), 'node')} before, {count(len(after), 'node')} after."
-    told = [tag("li", one) for one in texts(document.get("differences"))[:MOST_NODES]]
-    return section("Nodes before and after", tag("ul", told) if told else None, _map(stay + gone + new), intro=intro)
+    differences = [tag("li", difference) for difference in texts(document.get("differences"))[:MOST_NODES]]
+    return section(
+        "Nodes before and after", tag("ul", differences) if differences else None, _map(stay + gone + new), intro=intro
+    )
 
 
 def _life(node: Record) -> tuple[str, str]:
@@ -94,10 +96,11 @@ def _map(nodes: list[tuple[Record, str, str]]) -> Html:
     """Draw nodes by data centre. Each comes with its state and its description."""
     found: dict[str, list[Html]] = {}
     for node, state, words in nodes[:MOST_NODES]:
-        role, version = text(node.get("role")), text(node.get("version"))
+        role = text(node.get("role"))
+        version = text(node.get("version"))
         about = ", ".join(filter(None, (ROLES.get(role, role), words, version and f"DSM\u00a0{version}")))
-        told = tag("span", tag("strong", breakable(text(node.get("name"), "unnamed"))), " ", tag("small", about))
-        line = tag("li", tag("span", icon(state), class_=state), told)
+        label = tag("span", tag("strong", breakable(text(node.get("name"), "unnamed"))), " ", tag("small", about))
+        line = tag("li", tag("span", icon(state), class_=state), label)
         found.setdefault(text(node.get("datacenter"), "Unknown data centre"), []).append(line)
     drawn = [tag("div", tag("h3", place), tag("ul", lines), class_="place") for place, lines in sorted(found.items())]
     return join(tag("div", drawn, class_="places"), rest(min(len(nodes), MOST_NODES), len(nodes), "nodes"))

@@ -51,13 +51,14 @@ def page(document: t.Mapping[str, t.Any]) -> str:
         _origin(document),
         _sign_off(),
     )
-    whole = tag("html", tag("head", *map(Html, head)), tag("body", tag("main", body)), lang="en")
-    return f"<!DOCTYPE html>\n{whole}\n"
+    root = tag("html", tag("head", *map(Html, head)), tag("body", tag("main", body)), lang="en")
+    return f"<!DOCTYPE html>\n{root}\n"
 
 
 def _name(document: Record) -> str:
-    """The name by which signatures refer to the page. Another page about the same drill has another time."""
-    cluster, about = record(document.get("cluster")), document.get("id") or document.get("kind")
+    """Return the name by which signatures refer to the page. Another page about the same drill has another time."""
+    cluster = record(document.get("cluster"))
+    about = document.get("id") or document.get("kind")
     written = document.get("made_at") or document.get("ended") or document.get("began")
     return " ".join(filter(None, map(text, (cluster.get("id"), about, written))))
 
@@ -107,11 +108,12 @@ def _origin(document: Record) -> Html:
 
 
 def _events(log: Record) -> str:
-    events, signed = number(log.get("events")), number(log.get("signed"))
+    events = number(log.get("events"))
+    signed = number(log.get("signed"))
     if events is None:
         return "unknown"
-    told = count(int(events), "event")
-    return told if signed is None else f"{told}, {int(signed):,} of them signed by the run that recorded them"
+    counted = count(int(events), "event")
+    return counted if signed is None else f"{counted}, {int(signed):,} of them signed by the run that recorded them"
 
 
 def _signature(key: str) -> str:

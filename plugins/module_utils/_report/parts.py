@@ -15,8 +15,8 @@ from .markup import Child, Html, join, tag
 def section(title: str, *content: Child, intro: Child = None, class_: str | None = None) -> Html:
     """Create a section with a heading that labels it for screen readers."""
     name = "-".join(title.lower().split())
-    told = tag("p", intro, class_="intro") if intro else None
-    return tag("section", tag("h2", title, id=name), told, *content, aria_labelledby=name, class_=class_)
+    paragraph = tag("p", intro, class_="intro") if intro else None
+    return tag("section", tag("h2", title, id=name), paragraph, *content, aria_labelledby=name, class_=class_)
 
 
 def table(columns: t.Sequence[str], rows: t.Iterable[t.Sequence[Child]]) -> Html:

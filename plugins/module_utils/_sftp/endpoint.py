@@ -35,10 +35,10 @@ class Session(t.Protocol):
         """Attributes without following a symbolic link."""
 
     def listdir(self, path: str) -> list[tuple[str, Attributes]]:
-        """Names and attributes of the entries of a directory, sorted by name."""
+        """Return the names and attributes of the entries of a directory, sorted by name."""
 
     def realpath(self, path: str) -> str:
-        """The canonical path."""
+        """Return the canonical path."""
 
     def read(self, path: str, limit: int) -> bytes:
         """Read a file of at most so many bytes."""
@@ -118,7 +118,9 @@ def _open(path: str) -> int:
 class LocalEndpoint:
     """This host."""
 
-    host, place, label = "", "", "this host"
+    host = ""
+    place = ""
+    label = "this host"
 
     def connect(self) -> LocalSession:
         return LocalSession()
@@ -128,7 +130,10 @@ class SftpEndpoint:
     """Another host."""
 
     def __init__(self, target: ssh.SshTarget) -> None:
-        self.target, self.host, self.place, self.label = target, target.host, target.place, target.label
+        self.target = target
+        self.host = target.host
+        self.place = target.place
+        self.label = target.label
 
     def connect(self) -> Sftp:
         return ssh.connect(self.target).open_sftp()
@@ -138,24 +143,28 @@ class Link:
     """A connection that is opened when it is needed, and again after it broke."""
 
     def __init__(self, endpoint: Endpoint, responded: bool = False) -> None:
-        self.endpoint, self.responded = endpoint, responded
+        self.endpoint = endpoint
+        self.responded = responded
         self._session: Session | None = None
 
     @property
     def session(self) -> Session:
         if self._session is None:
-            self._session, self.responded = self.endpoint.connect(), True
+            self._session = self.endpoint.connect()
+            self.responded = True
         return self._session
 
     def retry(self, act: t.Callable[[], _Answer], attempts: int = 3, progress: t.Callable[[], int] = int) -> _Answer:
         """Call ``act``, and again if the connection fails: ``attempts`` times while ``progress`` stays the same."""
-        failures, before = 0, progress()
+        failures = 0
+        before = progress()
         while True:
             try:
                 return act()
             except DsmError as error:
                 self.close()
-                failures, before = failures + 1 if progress() == before else 1, progress()
+                failures = failures + 1 if progress() == before else 1
+                before = progress()
                 # A host that responded before may need a moment until it accepts another connection.
                 again = isinstance(error, ConnectionLost) or (self.responded and error.code in ssh.TRANSIENT)
                 if not again or failures == attempts:
@@ -169,7 +178,7 @@ class Link:
 
 
 def changed(path: str, why: str) -> Refused:
-    """The error for a file that changed after it was listed."""
+    """Return the error for a file that changed after it was listed."""
     return Refused(
         f"{path} changed while it was read ({why}).",
         "SOURCE_CHANGED",
@@ -179,7 +188,7 @@ def changed(path: str, why: str) -> Refused:
 
 
 def at_source(error: OSError) -> DsmError:
-    """The error for a file at the source that cannot be read."""
+    """Return the error for a file at the source that cannot be read."""
     path = str(error.filename or "a file")
     if isinstance(error, EndOfFile):
         return changed(path, "it ended early")

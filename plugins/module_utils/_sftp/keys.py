@@ -47,7 +47,8 @@ def load_key(library: t.Any, path: str, passphrase: str) -> t.Any:
 
     try:
         with open(path, "rb") as file:
-            mode, text = os.fstat(file.fileno()).st_mode & 0o7777, texts.decode(file.read())
+            mode = os.fstat(file.fileno()).st_mode & 0o7777
+            text = texts.decode(file.read())
         if mode & 0o077:
             remedy = f"chmod 0600 {quoted}, and consider creating a new key."
             raise refusal(f"has mode {mode:04o}: others may read it", remedy, "KEY_PERMISSIONS")
@@ -55,7 +56,7 @@ def load_key(library: t.Any, path: str, passphrase: str) -> t.Any:
     except OSError as error:
         raise refusal(f"cannot be read: {error.strerror}", "Check key_file on the store.") from None
     except pem.Damaged as error:
-        mistaken = (told for begin, told in _MISTAKEN.items() if text.lstrip().startswith(begin))
+        mistaken = (explanation for begin, explanation in _MISTAKEN.items() if text.lstrip().startswith(begin))
         raise refusal(*next(mistaken, (f"cannot be used: {error}", _AGAIN))) from None
     if not _is_complete(found):
         raise refusal(f"is damaged: a part is missing from the block that begins in line {found.line}", _AGAIN)
@@ -92,7 +93,8 @@ def load_key(library: t.Any, path: str, passphrase: str) -> t.Any:
 
 
 def with_certificate(key: t.Any, path: str) -> list[t.Any]:
-    """What to offer at a login: the key with the certificate beside it, if that can be read, then the key alone."""
+    """Return what to offer at a login: the key with the certificate beside it, if that can be read, then the key
+    alone."""
     certified = copy.copy(key)
     try:
         certified.load_certificate(f"{path}-cert.pub")
@@ -102,7 +104,10 @@ def with_certificate(key: t.Any, path: str) -> list[t.Any]:
 
 
 def _is_complete(key: pem.Block) -> bool:
-    """Whether a key has the length that it declares. Traditional encrypted PEM only has to consist of whole blocks."""
+    """Return whether a key has the length that it declares.
+
+    Traditional encrypted PEM only has to consist of whole blocks.
+    """
     if key.cipher:
         return len(key.content) % (8 if "DES" in key.cipher else 16) == 0
     if key.content.startswith(_OWN):

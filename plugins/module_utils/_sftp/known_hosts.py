@@ -29,7 +29,8 @@ class Pinned:
     """
 
     def __init__(self, library: t.Any, where: str, text: str, host: str = "", port: int = 22) -> None:
-        self._library, self.where = library, where
+        self._library = library
+        self.where = where
         self.revoked: list[t.Any] = []
         self.unread: list[str] = []
         # A web form may have changed each line end to a backslash and the letter n.
@@ -67,21 +68,24 @@ class Pinned:
         """Refuse the key that a host shows unless it is pinned."""
         has = "; ".join([*map(named, self.keys), *self.unread[:3]])
         if shown in self.revoked:
-            code, what = "HOST_KEY_REVOKED", f"{self.where} marks the key of {place} as revoked"
+            code = "HOST_KEY_REVOKED"
+            what = f"{self.where} marks the key of {place} as revoked"
             remedy = f"This may be a man-in-the-middle attack. {_COMPARE}"
         elif shown in self.accepted:
             return
         elif self.keys:
-            code, what = "HOST_KEY_CHANGED", f"The host key of {place} has changed: {self.where} has {has}"
+            code = "HOST_KEY_CHANGED"
+            what = f"The host key of {place} has changed: {self.where} has {has}"
             remedy = f"It was reinstalled, or this is a man-in-the-middle attack. {_COMPARE} Only then replace the key."
         else:
             has = "only another one for its name without a port" if self.portless else has or "no line"
-            code, what = "UNKNOWN_HOST", f"{place} is unknown: {self.where} has no key for it ({has})"
+            code = "UNKNOWN_HOST"
+            what = f"{place} is unknown: {self.where} has no key for it ({has})"
             remedy = f"{_COMPARE} If they are equal, add its line to {self.where}."
         expected = [key.fingerprint for key in self.keys]
         raise Refused(f"{what}. Its key is {named(shown)}.", code, remedy, shown=shown.fingerprint, expected=expected)
 
 
 def named(key: t.Any) -> str:
-    """Type and fingerprint of a key."""
+    """Return the type and fingerprint of a key."""
     return f"{key.get_name()} {key.fingerprint}"

@@ -18,14 +18,15 @@ class Meter:
     """The figures of all transfers of a run. ``rate_limit`` is in bytes per second."""
 
     def __init__(self, say: t.Callable[[str], None], rate_limit: int | None = None) -> None:
-        self.say, self.rate_limit = say, rate_limit
+        self.say = say
+        self.rate_limit = rate_limit
         #: bytes of one request. 512 of them may be under way, which should not be a burst of many seconds.
         self.longest = max(4096, rate_limit // 512) if rate_limit else 1 << 30
         self.bytes = self.resent = self.workers = 0
         self.seconds = self._due = 0.0
 
     def delay(self, count: int) -> float:
-        """Seconds to wait before so many more bytes are transferred."""
+        """Return the seconds to wait before so many more bytes are transferred."""
         now = time.monotonic()
         wait = max(0.0, self._due - now)
         if self.rate_limit:
@@ -35,8 +36,10 @@ class Meter:
     @contextlib.contextmanager
     def timing(self, name: str, total: int) -> t.Iterator[None]:
         """Measure one transfer of ``total`` bytes."""
-        self._name, self._total, self._done = name, total, 0
-        self._began = self._said = time.monotonic()
+        self._name = name
+        self._total = total
+        self._done = 0
+        self._began = self._reported_at = time.monotonic()
         self.say(f"{name}: {bytes_to_human(total)} to transfer")
         try:
             yield
@@ -48,14 +51,16 @@ class Meter:
         self.bytes += count
         self._done += count
         self.workers = max(self.workers, connections)
-        now, left = time.monotonic(), self._total - self._done
-        if not left or now - self._said >= 10:
-            self._said, rate = now, self._done / max(now - self._began, 0.001)
+        now = time.monotonic()
+        left = self._total - self._done
+        if not left or now - self._reported_at >= 10:
+            self._reported_at = now
+            rate = self._done / max(now - self._began, 0.001)
             done = f"{bytes_to_human(self._done)} of {bytes_to_human(self._total)}"
             self.say(f"{self._name}: {done}, {bytes_to_human(rate)}/s, about {left / rate / 60:.0f} min left")
 
     def returns(self) -> dict[str, t.Any]:
-        """The figures as return values of a module."""
+        """Return the figures as return values of a module."""
         peak = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * 1024
         counted = {"bytes": self.bytes, "resent": self.resent, "workers": self.workers}
         return {**counted, "seconds": round(self.seconds, 3), "peak_rss": peak}

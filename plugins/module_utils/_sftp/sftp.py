@@ -91,7 +91,8 @@ class _Body:
     def take(self, count: int) -> bytes:
         if count > len(self.rest):
             raise ProtocolError("a packet is shorter than its fields")
-        taken, self.rest = self.rest[:count], self.rest[count:]
+        taken = self.rest[:count]
+        self.rest = self.rest[count:]
         return bytes(taken)
 
     def number(self, size: int = 4) -> int:
@@ -138,7 +139,8 @@ class Sftp:
     which ``lost`` makes of any exception."""
 
     def __init__(self, channel: t.Any, lost: t.Callable[[BaseException], ConnectionLost]) -> None:
-        self._channel, self._lost = channel, lost
+        self._channel = channel
+        self._lost = lost
         self._data = memoryview(b"")
         self._number = 0
         #: bytes that the server returns for one request: ``sftp-server`` before OpenSSH 8.6 has a limit of 64 KiB
@@ -160,7 +162,8 @@ class Sftp:
 
     # -- packets ----------------------------------------------------------------------------------------------------
     def _fill(self, count: int) -> None:
-        parts, have = [self._data], len(self._data)
+        parts = [self._data]
+        have = len(self._data)
         while have < count:
             parts.append(self._channel.recv(1 << 20))
             if not parts[-1]:
@@ -175,7 +178,8 @@ class Sftp:
         if not 1 <= length <= 1 << 28:
             raise ProtocolError(f"the response is not from an SFTP server: {printed(bytes(self._data))}")
         self._fill(4 + length)
-        body, self._data = self._data[5 : 4 + length], self._data[4 + length :]
+        body = self._data[5 : 4 + length]
+        self._data = self._data[4 + length :]
         return kind, _Body(body)
 
     def _send(self, kind: int, payload: bytes) -> int:
@@ -188,7 +192,10 @@ class Sftp:
         return self._number
 
     def _receive(self, waiting: t.Container[int]) -> tuple[int, int, _Body]:
-        """The next response to one of these requests: its number, its type and its fields. Others are ignored."""
+        """Return the next response to one of these requests: its number, its type and its fields.
+
+        Others are ignored.
+        """
         try:
             while True:
                 kind, body = self._packet()
@@ -228,20 +235,21 @@ class Sftp:
         if stat.S_IFMT(found.mode) or not name:
             return found
         # Such a server tells the type of a file only when it lists the directory.
-        return next((one for entry, one in self.listdir(above or ".") if entry == name), found)
+        return next((attributes for entry, attributes in self.listdir(above or ".") if entry == name), found)
 
     def realpath(self, path: str) -> str:
-        """The canonical path."""
+        """Return the canonical path."""
         body = self._call(_REALPATH, text(path), _NAME, path)
         body.number()
         return body.text().decode("utf-8", "surrogateescape")
 
     def listdir(self, path: str) -> list[tuple[str, Attributes]]:
-        """Names and attributes of the entries of a directory, sorted by name. Links are not followed."""
+        """Return the names and attributes of the entries of a directory, sorted by name. Links are not followed."""
         handle = self._call(_OPENDIR, text(path), _HANDLE, path).text()
         found: list[tuple[str, Attributes]] = []
         waiting: set[int] = set()
-        size, more = 0, True
+        size = 0
+        more = True
         while more or waiting:
             while more and len(waiting) < 4:
                 waiting.add(self._send(_READDIR, text(handle)))
@@ -256,7 +264,8 @@ class Sftp:
             if not count:
                 raise ProtocolError("a part of a directory without names")
             for _index in range(count):
-                name, line = body.text(), body.text()
+                name = body.text()
+                line = body.text()
                 size += 64 + len(name)
                 attributes = body.attributes()
                 if not stat.S_IFMT(attributes.mode):
@@ -269,7 +278,9 @@ class Sftp:
         self._send(_CLOSE, text(handle))
         # Some servers list names without any attributes.
         return sorted(
-            (name, its if its.mode else self._lstat(f"{path}/{name}")) for name, its in found if name not in (".", "..")
+            (name, attributes if attributes.mode else self._lstat(f"{path}/{name}"))
+            for name, attributes in found
+            if name not in (".", "..")
         )
 
     def mkdir(self, path: str) -> None:
@@ -289,7 +300,7 @@ class Sftp:
         self._call(_RENAME, text(old) + text(new), _STATUS, new)
 
     def space(self, path: str) -> tuple[int, int] | None:
-        """Free bytes and inodes of a file system for this user; None if the server cannot tell."""
+        """Return the free bytes and inodes of a file system for this user; None if the server cannot tell."""
         if b"statvfs@openssh.com" not in self._extensions:
             return None
         body = self._call(_EXTENDED, text("statvfs@openssh.com") + text(path), _EXTENDED_REPLY, path)
@@ -305,9 +316,10 @@ class Sftp:
         return b"".join(self.stream(path, size))
 
     def stream(self, path: str, size: int) -> t.Iterator[bytes]:
-        """The first ``size`` bytes of a file, in order."""
+        """Yield the first ``size`` bytes of a file, in order."""
         pieces = (Piece(path, start, min(start + LONGEST, size)) for start in range(0, size, LONGEST))
-        at, early = 0, {}
+        at = 0
+        early = {}
         for piece, data in self.fetch(lambda _longest: next(pieces, None)):
             early[piece.start] = data
             while at in early:
@@ -401,9 +413,9 @@ class Sftp:
         waiting: set[int] = set()
         at = 0
         try:
-            for whole in pieces:
-                for start in range(0, len(whole), LONGEST):
-                    part = whole[start : start + LONGEST]
+            for piece in pieces:
+                for start in range(0, len(piece), LONGEST):
+                    part = piece[start : start + LONGEST]
                     waiting.add(self._send(_WRITE, handle + struct.pack(">Q", at) + text(part)))
                     at += len(part)
                     while len(waiting) >= AHEAD // LONGEST:
@@ -422,6 +434,6 @@ class Sftp:
 
 
 def printed(data: bytes) -> str:
-    """What a host printed, as part of a sentence."""
-    told = " ".join(data.decode("utf-8", "replace").split())[:300]
-    return "".join(one for one in told if one.isprintable()).rstrip(".")
+    """Return what a host printed, as part of a sentence."""
+    line = " ".join(data.decode("utf-8", "replace").split())[:300]
+    return "".join(character for character in line if character.isprintable()).rstrip(".")

@@ -109,8 +109,10 @@ class _Buffered:
     """A socket with a read buffer. paramiko reads each packet with two calls, and each lets other threads take over."""
 
     def __init__(self, sock: socket.socket) -> None:
-        self._sock, self._buffer = sock, memoryview(bytearray(512 << 10))
-        self._unread, self.greeting = self._buffer[:0], b""
+        self._sock = sock
+        self._buffer = memoryview(bytearray(512 << 10))
+        self._unread = self._buffer[:0]
+        self.greeting = b""
         sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
 
     def recv(self, count: int) -> bytes:
@@ -120,7 +122,8 @@ class _Buffered:
             if len(self._unread) < 1000:
                 # During a login, sshd waits until a small packet is acknowledged, which the kernel delays by 40 ms.
                 self._sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_QUICKACK, 1)
-        piece, self._unread = self._unread[:count], self._unread[count:]
+        piece = self._unread[:count]
+        self._unread = self._unread[count:]
         return bytes(piece)
 
     def __getattr__(self, name: str) -> t.Any:
@@ -131,7 +134,9 @@ class Connection:
     """The steps from a TCP connection to an SFTP session, each with its own errors."""
 
     def __init__(self, library: t.Any, target: SshTarget) -> None:
-        self.library, self.target, self.failures = library, target, (library.SSHException, EOFError, OSError)
+        self.library = library
+        self.target = target
+        self.failures = (library.SSHException, EOFError, OSError)
         try:
             self.socket = _Buffered(socket.create_connection((target.host, target.port), target.connect_timeout))
         except ConnectionRefusedError:
@@ -161,9 +166,10 @@ class Connection:
                     "Allow one more there, in KexAlgorithms, HostKeyAlgorithms, Ciphers or MACs of sshd. The store "
                     "has ecdh-sha2-nistp256, ssh-ed25519, rsa-sha2-256, aes256-gcm@openssh.com and hmac-sha2-256.",
                 ) from None
-            said = "" if self.socket.greeting.startswith(b"SSH-") else printed(self.socket.greeting)
+            greeting = "" if self.socket.greeting.startswith(b"SSH-") else printed(self.socket.greeting)
+            why = greeting or str(error) or "it hung up"
             raise Refused(
-                f"{self.target.place} responds, but the SSH handshake failed: {said or str(error) or 'it hung up'}.",
+                f"{self.target.place} responds, but the SSH handshake failed: {why}.",
                 "SSH_REFUSED",
                 "Check that it is an SSH server, and read its log. 'Maxstartups' means too many logins at the same "
                 "time. 'penalty' means that it blocks this host for up to 10 minutes after failed logins: correct user "
@@ -172,7 +178,9 @@ class Connection:
 
     def log_in(self, keys: t.Sequence[t.Any]) -> None:
         """Offer the keys until one is accepted."""
-        target, why, offered = self.target, "it refused every key", []
+        target = self.target
+        why = "it refused every key"
+        offered = []
         remedy = f"Put the public key into ~{target.user}/.ssh/authorized_keys there, and read sshd's log of that host."
         for key in keys:
             is_certified = bool(target.key_file and key.public_blob)
@@ -187,7 +195,8 @@ class Connection:
                 if "publickey" not in further:
                     break
             except self.library.BadAuthenticationType as error:
-                why, remedy = f"it allows only {', '.join(error.allowed_types)}", _KEY_ALONE.format(user=target.user)
+                why = f"it allows only {', '.join(error.allowed_types)}"
+                remedy = _KEY_ALONE.format(user=target.user)
                 break
             except self.failures as error:
                 late = time.monotonic() >= deadline
@@ -206,8 +215,10 @@ class Connection:
         )
 
     def open_sftp(self) -> Sftp:
-        """Start the SFTP subsystem. The connection ends with this session."""
-        target, channel, deadline = self.target, None, time.monotonic() + self.target.connect_timeout
+        """Return the start the SFTP subsystem. The connection ends with this session."""
+        target = self.target
+        channel = None
+        deadline = time.monotonic() + self.target.connect_timeout
         # paramiko would wait forever for a subsystem to start.
         timer = threading.Timer(target.connect_timeout, self.transport.close)
         timer.daemon = True
@@ -220,13 +231,13 @@ class Connection:
             return Sftp(channel, self._lost)
         except (self.library.SSHException, EOFError, OSError, ProtocolError) as error:
             with contextlib.closing(self.transport):
-                said = ""
+                stderr = ""
                 if channel is not None and not isinstance(error, ProtocolError):
                     channel.settimeout(2.0)
                     with contextlib.suppress(socket.timeout):
-                        said = printed(channel.recv_stderr(1000))
-                if said:
-                    what = f"{target.label} accepts the key, but ends the session: {said}."
+                        stderr = printed(channel.recv_stderr(1000))
+                if stderr:
+                    what = f"{target.label} accepts the key, but ends the session: {stderr}."
                     raise Refused(what, "SESSION_ENDED", "Correct that on that host, then run this again.") from None
                 if isinstance(error, socket.timeout) or not self.transport.is_active():
                     raise self._lost(socket.timeout() if time.monotonic() >= deadline else error) from None
@@ -253,7 +264,7 @@ class Connection:
 
 
 def _pinned(library: t.Any, target: SshTarget) -> Pinned:
-    """The host keys that are accepted."""
+    """Return the host keys that are accepted."""
     if not target.host_key and not target.known_hosts:
         raise Refused(
             f"No host key is configured for {target.label}.",
@@ -277,7 +288,7 @@ def _pinned(library: t.Any, target: SshTarget) -> Pinned:
 
 
 def _agent_keys(target: SshTarget) -> list[t.Any]:
-    """The keys of the agent. A thread requests them, because the agent may never respond."""
+    """Return the keys of the agent. A thread requests them, because the agent may never respond."""
     found: list[t.Any] = []
 
     def ask() -> None:

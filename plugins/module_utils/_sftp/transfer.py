@@ -36,7 +36,8 @@ class _Copy:
     """A file on this disk. Its first ``at`` bytes have landed without a gap, and are hashed."""
 
     def __init__(self, path: Path, size: int) -> None:
-        self.path, self.size = path, size
+        self.path = path
+        self.size = size
         self.at = self.noted = 0
         self.sha256 = hashlib.sha256()
         #: start and end of the pieces behind the first gap
@@ -99,16 +100,17 @@ def _strike(arrived: Piece, taken: set[Piece]) -> None:
     if arrived in taken:
         taken.remove(arrived)
         return
-    whole = next(one for one in taken if (one.copy, one.start) == (arrived.copy, arrived.start))
-    taken.remove(whole)
-    taken.add(whole._replace(start=arrived.end))
+    longer = next(piece for piece in taken if (piece.copy, piece.start) == (arrived.copy, arrived.start))
+    taken.remove(longer)
+    taken.add(longer._replace(start=arrived.end))
 
 
 class Transfer:
     """The transfer of files into ``place``/data. It continues the one that an earlier run has left there."""
 
     def __init__(self, items: t.Sequence[Item], place: Path, meter: Meter) -> None:
-        self.meter, self.journal = meter, place / "journal.jsonl"
+        self.meter = meter
+        self.journal = place / "journal.jsonl"
         self.copies = {item.path: _Copy(place / "data" / item.path, item.attributes.size) for item in items}
         for line in self.journal.read_bytes().splitlines() if self.journal.exists() else ():
             with contextlib.suppress(ValueError, TypeError, KeyError):
@@ -164,7 +166,8 @@ class Transfer:
         except Exception as error:
             if getattr(error, "code", "") not in TRANSIENT and link in self.connected:
                 with self.lock:
-                    self.error, self.ended = error, True
+                    self.error = error
+                    self.ended = True
                     self.lock.notify()
 
     def _fetch(self, link: Link, hashes: bool = False) -> None:
@@ -200,14 +203,15 @@ class Transfer:
                 self.lock.notify()
 
     def _take(self, longest: int, taken: set[Piece], link: Link) -> Piece | None:
-        """The next piece, when the rate limit allows it."""
+        """Return the next piece, when the rate limit allows it."""
         with self.lock:
             if not self.todo or self.ended:
                 return None
             piece = self.todo.popleft()
             if longest > LONGEST:
                 self.streaming.add(link)
-                length, wait = min(longest, piece.end - piece.start), 0.0
+                length = min(longest, piece.end - piece.start)
+                wait = 0.0
             else:
                 length = min(longest, self.meter.longest, piece.end - piece.start)
                 wait = self.meter.delay(length)

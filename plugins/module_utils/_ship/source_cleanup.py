@@ -16,6 +16,7 @@ from . import bucket_settings
 
 #: The part of a source path behind the directory that deliveries arrive in.
 _BELOW = re.compile(r"/[^/]*([*?\[].*)?$")
+_BUCKETS_STAY = "the store can only read a bucket, so let a lifecycle rule there delete old backups"
 Data = Mapping[str, Any]
 
 
@@ -75,26 +76,25 @@ def _is_described(item: Any) -> bool:
 
 
 def summary(sources: Iterable[Data], store: str, results: Sequence[Data] | None = None) -> dict[str, Any]:
-    """Return the ``places`` to clean, and from the results there the ids that are ``removed`` and a line for what
-    ``stays``.
+    """Return the ``places`` to clean, and from the results there the ``removed`` ids and a line for what ``stays``.
 
     A place has an inventory ``name`` (by default ``store``), an address ``host`` and the directory ``root``.
     """
-    sources = list(sources)
-    hosts = [source for source in sources if not source.get("bucket")]
-    places = [
-        (source.get("name", store), source.get("address", ""), _BELOW.sub("", str(source["path"]))) for source in hosts
-    ]
-    why = [{"message": "the store can only read a bucket, so let a lifecycle rule there delete old backups"}]
-    buckets = [
-        {"name": bucket_settings.place(source["bucket"]), "reasons": why} for source in sources if source.get("bucket")
-    ]
-    stays = buckets + [delivery for result in results or () for delivery in result.get("stays") or ()]
+    places = []
+    stays = []
+    for source in sources:
+        if source.get("bucket"):
+            stays.append(f"kept: {bucket_settings.place(source['bucket'])} ({_BUCKETS_STAY})")
+        else:
+            places.append((source.get("name", store), source.get("address", ""), _BELOW.sub("", str(source["path"]))))
+    removed: set[str] = set()
+    for result in results or ():
+        removed.update(result.get("removed") or ())
+        for delivery in result.get("stays") or ():
+            why = "; ".join(reason["message"] for reason in delivery["reasons"])
+            stays.append(f"kept: {delivery['name']} ({why})")
     return {
         "places": [{"name": str(name), "host": str(host), "root": root} for name, host, root in dict.fromkeys(places)],
-        "removed": sorted({name for result in results or () for name in result.get("removed") or ()}),
-        "stays": [
-            f"kept: {delivery['name']} ({'; '.join(why['message'] for why in delivery['reasons'])})"
-            for delivery in stays
-        ],
+        "removed": sorted(removed),
+        "stays": stays,
     }

@@ -117,26 +117,39 @@ def discover(session: Session, source: Source, only: t.Collection[str] = (), wit
     if not within:
         source.audit_logs = sorted(audit_logs)
         source.excluded = {**glob.excluded, **dict.fromkeys(source.audit_logs, "*audit*")}
-    groups = collections.defaultdict(list)
-    names = collections.defaultdict(list)
-    for match in [match for match in glob.matches if match.path not in audit_logs]:
-        directory, name = posixpath.split(match.path)
-        if not _is_sidecar(match):
-            names[directory].append(name)
-        if source.layout == "together":
-            groups[source.path].append(match)
-        elif source.layout == "per_node" and not match.left:
-            groups[directory].append(match)
-        elif not _is_sidecar(match):
-            groups[match.path].append(match)
-    beside = {
-        posixpath.join(directory, name): [lying[sidecar] for sidecar in own_sidecars]
-        for directory, lying in glob.sidecars.items()
-        for name, own_sidecars in sidecar_files.beside(lying, names[directory]).items()
-    }
+    matches = [match for match in glob.matches if match.path not in audit_logs]
+    groups = _by_delivery(source, matches)
+    beside = _sidecars_by_path(matches, glob.sidecars)
     wanted = set(only or groups)
     found = [Delivery(session, source, name, groups[name], beside) for name in groups if name in wanted]
     return sorted(found, key=lambda delivery: (delivery.newest, delivery.name))
+
+
+def _by_delivery(source: Source, matches: t.Iterable[Match]) -> dict[str, list[Match]]:
+    """Return the matches that form each delivery in the layout of a source, by the name of the delivery."""
+    groups = collections.defaultdict(list)
+    for match in matches:
+        if source.layout == "together":
+            groups[source.path].append(match)
+        elif source.layout == "per_node" and not match.left:
+            groups[posixpath.dirname(match.path)].append(match)
+        elif not _is_sidecar(match):
+            groups[match.path].append(match)
+    return groups
+
+
+def _sidecars_by_path(matches: t.Iterable[Match], sidecars: t.Mapping[str, dict[str, Item]]) -> dict[str, list[Item]]:
+    """Return the sidecar files that may belong to each match, by its path. ``sidecars``: by directory and name."""
+    names = collections.defaultdict(list)
+    for match in matches:
+        if not _is_sidecar(match):
+            directory, name = posixpath.split(match.path)
+            names[directory].append(name)
+    by_path = {}
+    for directory, by_name in sidecars.items():
+        for name, own in sidecar_files.beside(by_name, names[directory]).items():
+            by_path[posixpath.join(directory, name)] = [by_name[sidecar] for sidecar in own]
+    return by_path
 
 
 def _is_audit_log(path: str, pattern: str) -> bool:

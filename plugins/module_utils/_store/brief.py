@@ -24,10 +24,12 @@ Result = t.Mapping[str, t.Any]
 def pack(cluster_id: str, entries: t.Iterable[Entry]) -> list[t.Any]:
     """Return the published backups of a cluster as runs: facts, and a row for each backup in a row that has them."""
     published = [(entry, entry.manifest) for entry in entries if entry.manifest]
-    return [
-        [{**_facts(*run[0]), "cluster_id": cluster_id}, [_row(*backup) for backup in run]]
-        for run in (list(same) for _key, same in itertools.groupby(published, lambda backup: _key_of(*backup)))
-    ]
+    runs = []
+    for _key, with_same_facts in itertools.groupby(published, lambda backup: _key_of(*backup)):
+        backups = list(with_same_facts)
+        facts = {**_facts(*backups[0]), "cluster_id": cluster_id}
+        runs.append([facts, [_row(entry, manifest) for entry, manifest in backups]])
+    return runs
 
 
 def _key_of(entry: Entry, manifest: Manifest) -> tuple[object, ...]:

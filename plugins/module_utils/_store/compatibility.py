@@ -92,6 +92,7 @@ def pairs_of(copy: Copy, proved: Container[tuple[str, str]] = ()) -> list[Pair]:
 
 
 def _findings(copy: Copy, node: str, platform_id: str, version: str) -> Iterator[Problem]:
+    """Yield all that rules out, or leaves in doubt, that a node opens a backup."""
     sealed = {sealed.node: sealed for sealed in copy.sealed_for}.get(node)
     if sealed is None:
         yield Problem("NOT_SEALED", f"{copy.id} records no copy of the master key sealed for {node}")
@@ -104,22 +105,28 @@ def _findings(copy: Copy, node: str, platform_id: str, version: str) -> Iterator
         yield Problem("VERSION", conflict)
     elif not sealed.version:
         yield Problem("VERSION_UNKNOWN", f"the DSM version of {node} was not recorded with {copy.id}")
-    started = copy.snapshot_started
-    written = copy.oldest_mtime
-    joined = sealed.joined_at
-    if joined is None:
-        yield Problem("JOIN_UNKNOWN", f"there is no record of when {node} joined")
-    elif started and utc_seconds(started) < utc_seconds(joined):
-        if copy.attested and written is not None and written >= int(utc_seconds(joined)):
-            yield Problem("SNAPSHOT_UNKNOWN", f"the snapshot of {copy.id} may be older than the join")
-        else:
-            yield Problem("OLDER_THAN_JOIN", f"the snapshot of {copy.id} started {started}, {node} joined {joined}")
-    elif not started and written is not None and written < int(utc_seconds(joined)):
-        yield Problem("OLDER_THAN_JOIN", f"{copy.id} was written before {node} joined {joined}")
-    if not started:
+    yield from _findings_about_join(copy, node, sealed.joined_at)
+    if not copy.snapshot_started:
         yield Problem("SNAPSHOT_UNKNOWN", f"it is unknown when the snapshot of {copy.id} started")
     if not sealed.member:
         yield Problem("NOT_MEMBER", f"{node} may not have been a member when the snapshot of {copy.id} started")
+
+
+def _findings_about_join(copy: Copy, node: str, joined: str | None) -> Iterator[Problem]:
+    """Yield a finding if a backup is, or may be, from before the node joined and got its copy of the master key."""
+    started = copy.snapshot_started
+    written = copy.oldest_mtime
+    if joined is None:
+        yield Problem("JOIN_UNKNOWN", f"there is no record of when {node} joined")
+    elif not started:
+        if written is not None and written < int(utc_seconds(joined)):
+            yield Problem("OLDER_THAN_JOIN", f"{copy.id} was written before {node} joined {joined}")
+    elif utc_seconds(started) < utc_seconds(joined):
+        may_have_started_later = copy.attested and written is not None and written >= int(utc_seconds(joined))
+        if may_have_started_later:
+            yield Problem("SNAPSHOT_UNKNOWN", f"the snapshot of {copy.id} may be older than the join")
+        else:
+            yield Problem("OLDER_THAN_JOIN", f"the snapshot of {copy.id} started {started}, {node} joined {joined}")
 
 
 def release_conflict(node: str, made_by: str, sealed_for: str, now: str) -> str:

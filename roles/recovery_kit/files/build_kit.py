@@ -92,7 +92,8 @@ def encrypted(data: bytes, password: bytes) -> bytes:
 
 def files_below(root: Path) -> Iterator[Path]:
     """Yield all files, also behind links to directories. Each directory is visited once."""
-    seen, waiting = set(), [root]
+    seen = set()
+    waiting = [root]
     while waiting:
         directory = waiting.pop()
         if directory.resolve() in seen:
@@ -122,7 +123,8 @@ def inventory(kit: Kit, sources: Sequence[str], places: dict[str, str], playbook
     """
     found = []
     for number, source in enumerate(sources, 1):
-        top, path = f"inventory/{number}", Path(source)
+        top = f"inventory/{number}"
+        path = Path(source)
         if not path.exists():
             kit.add(f"{top}/hosts.yml", exported(source), source)
             found.append(f"{top}/hosts.yml")
@@ -154,7 +156,7 @@ def inventory(kit: Kit, sources: Sequence[str], places: dict[str, str], playbook
 
 
 def is_dynamic(file: Path) -> bool:
-    """Whether an inventory source queries other systems for its hosts. The plugin ``constructed`` does not."""
+    """Return whether an inventory source queries other systems for its hosts. The plugin ``constructed`` does not."""
     if os.access(file, os.X_OK):
         return True
     plugin = re.search(rb"^plugin:\s*['\"]?([\w.]+)", file.read_bytes(), re.MULTILINE)
@@ -212,13 +214,8 @@ def own_variables(kit: Kit, site: Mapping[str, Any], places: dict[str, str]) -> 
         if name not in places:
             files = files_below(path) if path.is_dir() else [path]
             for file in files:
-                at = f"files{file}"
-                kit.add(at, file.read_bytes(), str(file), os.access(file, os.X_OK))
-        if (
-            inside in kit.files
-            and kit_secrets.is_encrypted(kit.files[inside])
-            and VAULT_ID.encode() in kit.files[inside][:60]
-        ):
+                kit.add(f"files{file}", file.read_bytes(), str(file), os.access(file, os.X_OK))
+        if is_encrypted_by_kit(kit.files.get(inside, b"")):
             opened.append(inside)
             places[name] = f"{OPENED}/{inside}"
         else:
@@ -230,19 +227,26 @@ def own_variables(kit: Kit, site: Mapping[str, Any], places: dict[str, str]) -> 
             variables.setdefault("dsm_store_wheelhouse", f"{KIT}/wheels")
         if variables:
             text = json.dumps(variables, indent=1, sort_keys=True, ensure_ascii=False).encode() + b"\n"
-            # A text that is in no plain file comes from a vault.
-            hidden = [
-                name for name in host["copied"] if not all(stands(one, plain) for one in texts(host["variables"][name]))
-            ]
+            hidden = [name for name in host["copied"] if comes_from_vault(host["variables"][name], plain)]
             kit.add(f"site/host_vars/{host['name']}.json", text, f"the variables of {host['name']}", secrets=hidden)
     kit.files["site/hosts.yml"] = NO_HOSTS
     return opened
 
 
+def is_encrypted_by_kit(data: bytes) -> bool:
+    """Return whether a file is a vault with the identity of the kit, and not one that the site has made."""
+    return kit_secrets.is_encrypted(data) and VAULT_ID.encode() in data[:60]
+
+
+def comes_from_vault(value: Any, plain_files: Sequence[bytes]) -> bool:
+    """Return whether a value has a text that occurs in no plain file of the kit."""
+    return not all(occurs_in(text, plain_files) for text in texts(value))
+
+
 def texts(value: Any) -> list[str]:
     """Return all strings in a value."""
     if isinstance(value, (dict, list)):
-        return [text for one in (value.values() if isinstance(value, dict) else value) for text in texts(one)]
+        return [text for item in (value.values() if isinstance(value, dict) else value) for text in texts(item)]
     return [value] if isinstance(value, str) else []
 
 
@@ -251,8 +255,8 @@ def unfolded(data: bytes) -> bytes:
     return b" ".join(re.sub(rb"\\\n\s*(\\(?= ))?", b"", data).split())
 
 
-def stands(text: str, files: Sequence[bytes]) -> bool:
-    """Whether one of these files contains a text, as YAML or JSON write it."""
+def occurs_in(text: str, files: Sequence[bytes]) -> bool:
+    """Return whether one of these files contains a text, as YAML or JSON write it."""
     forms = {unfolded(form.encode()) for form in (text, json.dumps(text)[1:-1], text.replace("'", "''"))}
     return any(form in data for data in files for form in forms)
 
@@ -260,9 +264,9 @@ def stands(text: str, files: Sequence[bytes]) -> bool:
 def moved(value: Any, written: Mapping[str, str], places: Mapping[str, str]) -> Any:
     """Replace the paths of files in a value by those of their copies. ``written``: text in variables -> file."""
     if isinstance(value, dict):
-        return {key: moved(one, written, places) for key, one in value.items()}
+        return {key: moved(item, written, places) for key, item in value.items()}
     if isinstance(value, list):
-        return [moved(one, written, places) for one in value]
+        return [moved(item, written, places) for item in value]
     if isinstance(value, str):
         known = "|".join(re.escape(text) for text in sorted(written, key=len, reverse=True))
         if known:
@@ -272,7 +276,8 @@ def moved(value: Any, written: Mapping[str, str], places: Mapping[str, str]) -> 
 
 def known_hosts(hosts: Sequence[Mapping[str, Any]]) -> tuple[bytes, list[str]]:
     """Return host keys by name and address in the format of known_hosts, and the hosts whose keys are unknown."""
-    lines, unknown = [], []
+    lines = []
+    unknown = []
     for host in hosts:
         port = str(host["port"] or 22)
         names = dict.fromkeys(str(host[key]) for key in ("name", "address", "asked") if host[key])
@@ -371,7 +376,8 @@ def packed(kit: Kit) -> bytes:
     with gzip.GzipFile("", "wb", 6, buffer, mtime=0) as zipped, tarfile.open(fileobj=zipped, mode="w") as tar:
         for path, data in [*sorted(kit.files.items()), ("SHA256SUMS", sums.encode())]:
             entry = tarfile.TarInfo(f"{TOP}/{path}")
-            entry.size, entry.mtime = len(data), 946684800  # any constant time, here 2000-01-01
+            entry.size = len(data)
+            entry.mtime = 946684800
             entry.mode = 0o700 if path in kit.programs else 0o600
             tar.addfile(entry, io.BytesIO(data))
     return buffer.getvalue()

@@ -46,7 +46,9 @@ def documentation(text: str, node: str, collection: str) -> str:
 
 def rendered(text: str, collection: str = "") -> str:
     """Convert Markdown to HTML. It supports only the syntax that the documentation uses."""
-    lines, out, at = text.strip().split("\n"), [], 0
+    lines = text.strip().split("\n")
+    out = []
+    at = 0
     while at < len(lines):
         line = lines[at]
         end = at + 1
@@ -149,11 +151,16 @@ def first_page(kit: Mapping[str, Any]) -> str:
     """Return the page to read first. ``kit`` is the content of ``kit.json``."""
     rows = [["host", "address", "user", "used as"], ["---"] * 4]
     rows += [
-        [one["name"], one["address"], one["user"], ", ".join(one["used_as"]).replace("_", " ").replace("dr ", "DR ")]
-        for one in kit["hosts"]
+        [
+            host["name"],
+            host["address"],
+            host["user"],
+            ", ".join(host["used_as"]).replace("_", " ").replace("dr ", "DR "),
+        ]
+        for host in kit["hosts"]
     ]
     table = "\n".join("| " + " | ".join(str(cell).replace("|", "\\|") for cell in row) + " |" for row in rows)
-    steps = "\n".join(f"| `{command}` | {told} |" for command, told in commands(kit["node"]))
+    steps = "\n".join(f"| `{command}` | {description} |" for command, description in commands(kit["node"]))
     text = f"""# Recovery kit of {kit["name"]}
 
 With this directory you carry out the [disaster runbook](runbook/disaster-runbook.html) without AWX, Git or DNS.
@@ -184,9 +191,10 @@ Read the [runbook](runbook/disaster-runbook.html) before `fail_over`. A person d
 
 def fits(kit: Mapping[str, Any]) -> str:
     """Describe the systems on which the wheels run."""
-    pythons, machines = kit["pythons"], " or ".join(kit["machines"])
-    told = f"{', '.join(pythons[:-1])} or {pythons[-1]}" if len(pythons) > 1 else pythons[0]
-    return f"Linux with glibc 2.34 or newer on {machines} and Python {told}"
+    pythons = kit["pythons"]
+    machines = " or ".join(kit["machines"])
+    versions = f"{', '.join(pythons[:-1])} or {pythons[-1]}" if len(pythons) > 1 else pythons[0]
+    return f"Linux with glibc 2.34 or newer on {machines} and Python {versions}"
 
 
 def opening(kit: Mapping[str, Any]) -> str:
@@ -194,5 +202,5 @@ def opening(kit: Mapping[str, Any]) -> str:
     if not kit["vaults"]:
         return "The kit has no secrets and asks for no password."
     names = " and ".join(f"`{name}`" for name in kit["vaults"])
-    holders = "\n".join(f"- {one}" for one in kit["holders"]) or "- not recorded (`dsm_recovery_kit_holders`)"
+    holders = "\n".join(f"- {holder}" for holder in kit["holders"]) or "- not recorded (`dsm_recovery_kit_holders`)"
     return f"`recover.sh` asks for the Ansible vault password of {names}. These people have it:\n\n{holders}"

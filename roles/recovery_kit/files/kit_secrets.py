@@ -30,7 +30,7 @@ _PATH = re.compile(r"""["']?~?/[\w./~-]{1,200}["']?\s*(?:[,}#]|$)""")
 
 
 def is_encrypted(data: bytes) -> bool:
-    """Whether the whole file is a vault."""
+    """Return whether the whole file is a vault."""
     return data.lstrip().startswith(VAULT)
 
 
