@@ -36,7 +36,7 @@ def estimate(drills: t.Iterable[Drill], size: int) -> tuple[int | None, int | No
 
 
 def against_target(seconds: int | None, target: int | None) -> dict[str, t.Any]:
-    """Return atime with its target, and whether the target is met (None: unknown)."""
+    """Return a time with its target, and whether the target is met (None: unknown)."""
     met = None if seconds is None or target is None else seconds <= target
     return {"seconds": seconds, "target": target, "met": met}
 

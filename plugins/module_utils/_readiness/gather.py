@@ -24,7 +24,7 @@ from .situation import VERDICTS, Result, Situation, StandBy
 def reports(
     root: str, cluster_id: str, fingerprint: str, require: t.Sequence[str], seen: Situation
 ) -> list[dict[str, t.Any]]:
-    """Return areport for each requested cluster, worst verdict first. Raises ``Refused`` or ``Unreadable``.
+    """Return a report for each requested cluster, worst verdict first. Raises ``Refused`` or ``Unreadable``.
 
     :param seen: what this run and the operator know, with the time of the controller; the rest comes from the store
     """

@@ -27,7 +27,7 @@ def newest(store: ClusterStore) -> float | None:
 
 
 def _built(directory: str, name: str) -> float:
-    """Return the name of a kit has the day. Its file has the time, unless it was copied on another day."""
+    """Return when a kit was built: the time of its file, or the day in its name if it was copied on another day."""
     day = _day(name)
     written = os.lstat(os.path.join(directory, name)).st_mtime
     return written if day <= written < day + 86400 else day

@@ -98,7 +98,7 @@ class Protection:
                 yield self._left("WATCHER", message, command("quorum_watch"))
 
     def _labels(self) -> t.Iterator[Fact]:
-        """Yield asite whose inventory names no data centres has not asked for read-only mode."""
+        """Yield whether the nodes have the labels for read-only mode. Their lack counts if the inventory has some."""
         labels = self._around["labels"]
         wanted = self._around["datacenters"]
         if all(labels.values()):

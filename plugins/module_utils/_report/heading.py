@@ -90,7 +90,7 @@ def targets(document: Record) -> Html:
 
 
 def _plan(recovery: Record) -> Html | None:
-    """Return the name the backup and the node that a recovery would use now."""
+    """Name the backup and the node that a recovery would use now."""
     backup = text(recovery.get("backup"))
     node = text(recovery.get("node"))
     if not backup or not node:
@@ -109,7 +109,9 @@ def _card(name: str, goal: Record, note: str) -> Html:
         drawn = None
     else:
         figure = between(low, high)
-        state = ("good" if met else "bad") if isinstance(met, bool) else "unknown"
+        state = "unknown"
+        if isinstance(met, bool):
+            state = "good" if met else "bad"
         words = {
             "good": "Within the target of {}",
             "bad": f"Misses the target of {{}} by {duration(high - (target or 0))}",

@@ -215,7 +215,7 @@ class Connection:
         )
 
     def open_sftp(self) -> Sftp:
-        """Return the start the SFTP subsystem. The connection ends with this session."""
+        """Start the SFTP subsystem, and return its session. The connection ends with that session."""
         target = self.target
         channel = None
         deadline = time.monotonic() + self.target.connect_timeout

@@ -112,7 +112,8 @@ class Transfer:
         self.meter = meter
         self.journal = place / "journal.jsonl"
         self.copies = {item.path: _Copy(place / "data" / item.path, item.attributes.size) for item in items}
-        for line in self.journal.read_bytes().splitlines() if self.journal.exists() else ():
+        journal = self.journal.read_bytes() if self.journal.exists() else b""
+        for line in journal.splitlines():
             with contextlib.suppress(ValueError, TypeError, KeyError):
                 mark = json.loads(line)
                 self.copies[mark["path"]].resume(mark["bytes"], mark["sha256"])
@@ -183,7 +184,10 @@ class Transfer:
                 raise at_source(error) from None
 
         try:
-            for piece, data in arriving() if self.todo and not self.ended else ():
+            has_work = self.todo and not self.ended
+            if not has_work:
+                return
+            for piece, data in arriving():
                 if self.ended:
                     return
                 self.copies[piece.copy].write(piece.start, data)

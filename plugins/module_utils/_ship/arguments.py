@@ -51,27 +51,44 @@ def check(options: Options, logins: t.Mapping[str, Options], more: t.Iterable[st
 
 
 def _shipping_mistakes(options: Options) -> t.Iterator[str]:
-    if not options["sources"]:
+    """Yield what is wrong with the options that only ``backup_ship`` has."""
+    yield from _source_mistakes(options["sources"])
+    yield from _hash_mistakes(options)
+    yield from _time_mistakes(options)
+    for index, member in enumerate((options["cluster"] or {}).get("members", ())):
+        if not isinstance(member.get("name"), str) or not member["name"]:
+            yield f"cluster.members[{index}] has no name"
+
+
+def _source_mistakes(given: t.Sequence[Options]) -> t.Iterator[str]:
+    if not given:
         yield "sources is empty, so it is unknown where backups are delivered to"
-    for index, source in enumerate(options["sources"]):
+    for index, source in enumerate(given):
         if source["bucket"]:
-            yield from (f"sources[{index}].bucket: {mistake}" for mistake in bucket_settings.mistakes(source["bucket"]))
+            for mistake in bucket_settings.mistakes(source["bucket"]):
+                yield f"sources[{index}].bucket: {mistake}"
             if source["host"]:
                 yield f"sources[{index}] has both a host and a bucket"
+
+
+def _hash_mistakes(options: Options) -> t.Iterator[str]:
     for option, table in (("sources", "hashes"), ("there_before", "backups")):
         for index, item in enumerate(options[option] or ()):
             for path, value in (item[table] or {}).items():
                 if not SHA256.match(str(value)):
                     yield f"{option}[{index}].{table}: {value!r} of {path} is not a SHA-256 in lower-case hex"
-    times = {f"sealed_for[{index}].joined_at": node["joined_at"] for index, node in enumerate(options["sealed_for"])}
-    for name, value in {"snapshot_started": options["snapshot_started"], **times}.items():
+
+
+def _time_mistakes(options: Options) -> t.Iterator[str]:
+    times = {"snapshot_started": options["snapshot_started"]}
+    for index, node in enumerate(options["sealed_for"]):
+        times[f"sealed_for[{index}].joined_at"] = node["joined_at"]
+    for name, value in times.items():
         try:
-            utc_seconds(value or "1970-01-01T00:00:00Z")
+            if value:
+                utc_seconds(value)
         except ValueError as error:
             yield f"{name}: {error}"
-    for index, member in enumerate((options["cluster"] or {}).get("members", ())):
-        if not isinstance(member.get("name"), str) or not member["name"]:
-            yield f"cluster.members[{index}] has no name"
 
 
 def path_mistake(path: str) -> str | None:

@@ -35,7 +35,7 @@ class Unfit(Refused):
 
 
 def read_note(path: Path) -> dict[str, t.Any]:
-    """Return adocument that only saves work; empty if it cannot be read."""
+    """Return a document that only saves work; empty if it cannot be read."""
     try:
         return load(disk.read_bytes(str(path)), path.name)
     except (OSError, Invalid, DsmError):
@@ -131,7 +131,8 @@ class Intake:
         if count and not skip:
             return count
         newer = [key for key, *_rest in wanted[:count]]
-        for key, name, host, size in left_out if count else left_out[:1]:
+        to_record = left_out if count else left_out[:1]
+        for key, name, host, size in to_record:
             need = Room(with_headroom(size.bytes, headroom), size.files)
             data = {"name": name, "host": host, **need._asdict(), "newer": newer}
             is_recorded = events.repeated(log, "", "no_room", key, data) if count else ledger.wanted_room(log) == need
@@ -163,10 +164,7 @@ class Intake:
             raise
 
     def finish(self, what: str, code: str, **returns: t.Any) -> dict[str, t.Any]:
-        """Return the return values of the module.
-
-        If anything was refused, they are the details of a :class:`Refused`.
-        """
+        """Return the results of the module. If anything was refused, raise them as the details of :class:`Refused`."""
         returns.update(self.meter.returns(), cluster_id=self.store.identity.cluster_id, backups=self.backups)
         returns.update(accepted=[reason.as_dict() for reason in self.accepted], notes=self.notes)
         reasons = list(dict.fromkeys(self.reasons))

@@ -80,7 +80,7 @@ class Place:
         return ""
 
     def called_off(self, written: float, times: t.Mapping[str, str]) -> str:
-        """Return arecovery that has delivered here, and was not called off yet at a time.
+        """Return a recovery that has delivered here, and was not called off yet at a time.
 
         ``times``: when each one was.
         """
@@ -89,7 +89,7 @@ class Place:
         )
 
     def doubt(self, name: str) -> list[Reason]:
-        """Return areason if the rival is known to run: it is an open recovery, or has delivered here after this
+        """Return a reason if the rival is known to run: it is an open recovery, or has delivered here after this
         cluster.
         """
         returned = self.is_used and self._users[-1] == self.rival

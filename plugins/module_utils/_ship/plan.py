@@ -197,7 +197,7 @@ def place_of(source: Result) -> tuple[str, str]:
 
 
 def _option(source: Result, login: Result) -> dict[str, t.Any]:
-    """Return asource of the inventory as an item of the option ``sources``."""
+    """Return a source of the inventory as an item of the option ``sources``."""
     option = {"path": source["path"], "layout": source.get("layout", "single")}
     if "address" in source:
         option.update(login, host=source["address"], port=_port(source), user=source.get("user"))
@@ -278,7 +278,7 @@ def _no_hash(source: Result, what: str, why: t.Any) -> Result:
 
 
 def _returns(result: Result) -> Result:
-    """Return the return values of ``backup_ship``. After a failure, they are its ``details``."""
+    """Return the results of ``backup_ship``. After a failure, they are its ``details``."""
     return result.get("details") or result
 
 

@@ -97,8 +97,9 @@ class _Copy:
         if self._is_complete(self.target) and all(map(self._is_right, self.files)):
             return False
         leftovers = dict(self._leftovers())
-        for path in leftovers if write else ():
-            self._remove(path)
+        if write:
+            for path in leftovers:
+                self._remove(path)
         down_to_top = [self.top]
         while down_to_top[0] != "/" and not self._exists(down_to_top[0]):
             down_to_top.insert(0, posixpath.dirname(down_to_top[0]))
@@ -162,7 +163,9 @@ class _Copy:
     def _leftovers(self) -> t.Iterator[tuple[str, int]]:
         """Yield unfinished copies of killed runs, with their bytes: of this backup, and of others after
         :data:`_GRACE`."""
-        for name, attributes in self.sftp.listdir(self.top) if self._exists(self.top) else ():
+        if not self._exists(self.top):
+            return
+        for name, attributes in self.sftp.listdir(self.top):
             path = f"{self.top}/{name}"
             backup_id = name[1 : -len(".incoming")]
             if name == f".{backup_id}.incoming" and BACKUP_ID.match(backup_id) and stat.S_ISDIR(attributes.mode):
@@ -196,5 +199,8 @@ class _Copy:
     def _remove(self, top: str) -> None:
         if self._exists(top):
             for path, attributes in list(self._tree(top)):
-                (self.sftp.rmdir if stat.S_ISDIR(attributes.mode) else self.sftp.remove)(f"{top}/{path}")
+                if stat.S_ISDIR(attributes.mode):
+                    self.sftp.rmdir(f"{top}/{path}")
+                else:
+                    self.sftp.remove(f"{top}/{path}")
             self.sftp.rmdir(top)

@@ -259,7 +259,10 @@ class Replication(Intake):
             return
         # Checksum files come first, because the manifest ends the work on a backup.
         sums.keep(Path(self.store.backups_path, name), dict(remote_store.sidecars_of(backup)))
-        (self.store.exchange if repair else self.store.publish)(manifest)
+        if repair:
+            self.store.exchange(manifest)
+        else:
+            self.store.publish(manifest)
         del self.lacking[name]
         came = {events.COPIED_FROM: self.site}
         if name not in self.store.ledger.state().backups:
@@ -303,9 +306,10 @@ class Replication(Intake):
 
     def _take_documents(self) -> t.Iterator[str]:
         """Copy the records of drills, and missing or damaged bundles. Yields the names of the bundles."""
-        with self.attempt():
-            for name in (self.other / "drills").names() if self.write and not self.only_repair else ():
-                drills.adopt(self.store, name, self.other.read(f"drills/{name}") or b"")
+        if self.write and not self.only_repair:
+            with self.attempt():
+                for name in (self.other / "drills").names():
+                    drills.adopt(self.store, name, self.other.read(f"drills/{name}") or b"")
         for part in sorted(bundles.PARTS):
             there = self.other / part
             for name in sorted(bundles.wanted(self.store, part, there.names(), only_repair=self.only_repair)):

@@ -60,7 +60,7 @@ def check(
 
 @functools.lru_cache(maxsize=2 * sidecar_files.MOST_SIDECARS)
 def _read(link: Link, item: Item) -> bytes:
-    """Return asmall file at the source, which may be about many backups; empty if it is a link or cannot be read."""
+    """Return a small file at the source, which may be about many backups; empty if it is a link or cannot be read."""
     with contextlib.suppress(OSError):
         if stat.S_ISREG(item.attributes.mode):
             return link.retry(lambda: link.session.read(item.source, sidecar_files.LARGEST_SUMS))

@@ -145,7 +145,7 @@ def release_conflict(node: str, made_by: str, sealed_for: str, now: str) -> str:
 
 
 def describe(manifest: Manifest, pairs: Sequence[Pair] = ()) -> dict[str, Any]:
-    """Return abackup as modules return it: the manifest, the hash of a single file, and which nodes can open it."""
+    """Return a backup as modules return it: the manifest, the hash of a single file, and which nodes can open it."""
     archive = manifest.archive
     return {
         **manifest.as_dict(),

@@ -148,7 +148,9 @@ class Folded:
             self._add_generation(event, None)
             self._serving = self.accepted_fingerprint = fingerprint
             self._home = dict(seen)
-        for name in seen if not event.replicated else ():
+        if event.replicated:
+            return
+        for name in seen:
             self._upgraded(name, event)
             # The node joined production again, or the members were queried before it was removed.
             self.removed.get(name, {}).update(seen_since=True)
@@ -194,8 +196,9 @@ class Folded:
             # The machine or its release may be another one than when it was prepared.
             self.joins[name] = _stamped(event)
         self._guests.discard(name)
-        for nodes in (self._members, self._home) if self._serving == self.accepted_fingerprint else (self._members,):
-            nodes.setdefault(name, _member(event))
+        self._members.setdefault(name, _member(event))
+        if self._serving == self.accepted_fingerprint:
+            self._home.setdefault(name, _member(event))
 
     # -- recoveries and drills --------------------------------------------------------------------------------------
     def _on_restored(self, event: Event) -> None:

@@ -163,9 +163,11 @@ def _items(store: ClusterStore, equal: list[Entry], state: Folded, incomplete: t
 
 
 def _pins(entry: Entry, state: Folded) -> list[Problem]:
-    """Return pins of people, and those that golden backups of DR nodes have until a person releases them."""
+    """Return the pins of people, and those that golden backups of DR nodes have until a person releases them."""
     found = entry.notes.holds(time.time()) + entry.having("NOTES_UNREADABLE")
-    for node, kind, _reasons in () if entry.notes.released else entry.pairs:
+    if entry.notes.released:
+        return found
+    for node, kind, _reasons in entry.pairs:
         if kind in ("proved", "golden") and not state.is_member(node):
             found.append(Problem("GOLDEN", f"{kind} for {node}, which is a DR node"))
     return found

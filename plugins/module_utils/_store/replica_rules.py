@@ -111,7 +111,7 @@ def _says_repaired(event: Event) -> bool:
 
 
 def _content_hash(event: Event) -> str:
-    """Return ahash of an event's content and first recording.
+    """Return a hash of an event's content and first recording.
 
     A repair of the event log changes the event's own hash and number, but not this one.
     """

@@ -260,7 +260,9 @@ class ClusterStore:
 
         With UNREADABLE, it may be complete.
         """
-        for item in entry.manifest.files if entry.manifest else ():
+        if entry.manifest is None:
+            return None
+        for item in entry.manifest.files:
             try:
                 status = os.lstat(self.path_of(entry.id, "data", item.path))
             except OSError as error:
@@ -277,7 +279,7 @@ class ClusterStore:
         return b""
 
     def lost_history(self, entries: t.Iterable[Entry]) -> list[Reason]:
-        """Return asoft reason if the event that a manifest follows is neither in this event log nor in the other
+        """Return a soft reason if the event that a manifest follows is neither in this event log nor in the other
         site's.
 
         Backups that were copied here are ignored: their manifests refer to another event log, which may be lost.

@@ -132,7 +132,7 @@ def _uses_buckets(wish: Result) -> bool:
 
 
 def _file_system_reasons(seen: Result) -> list[Reason]:
-    """Return areason if an operation that the store needs has failed when it was tried."""
+    """Return a reason if an operation that the store needs has failed when it was tried."""
     failed = seen.get("file_system")
     if not failed:
         return []
@@ -168,7 +168,7 @@ def _keys(answer: Result) -> list[str]:
 
 
 def _own_key_reasons(seen: Result) -> list[Reason]:
-    """Return areason if ssh-keygen cannot read the private key of the store.
+    """Return a reason if ssh-keygen cannot read the private key of the store.
 
     The role creates a key only if there is none.
     """
@@ -184,7 +184,7 @@ def _own_key_reasons(seen: Result) -> list[Reason]:
 
 
 def _key_reasons(seen: Result) -> list[Reason]:
-    """Return areason for each source that responds, but has no host key to pin."""
+    """Return a reason for each source that responds, but has no host key to pin."""
     return [
         Reason(
             "HOST_KEY_MISSING",

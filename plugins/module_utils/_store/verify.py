@@ -235,7 +235,8 @@ class Verification:
         if request.provenance and latest and self._provenance(latest[-1]) == "by_source":
             message = f"only its delivery host shows that the newest backup {latest[-1].id} belongs to this cluster"
             yield Problem("PROVENANCE", message)
-        for cluster, parts in bundles.states(self.store).items() if request.require else ():
+        parts_by_cluster = bundles.states(self.store) if request.require else {}
+        for cluster, parts in parts_by_cluster.items():
             if any(entry.manifest and entry.manifest.fingerprint == cluster for entry in entries):
                 for code, message in bundles.missing(parts, request.require):
                     yield Problem(code, f"the backups of generation {cluster[:16]} are incomplete: {message}")

@@ -26,7 +26,7 @@ import tarfile
 import tempfile
 import time
 from pathlib import Path
-from typing import Any, Iterator, Mapping, Sequence
+from typing import Any, Iterable, Iterator, Mapping, Sequence
 
 import kit_pages
 import kit_secrets
@@ -274,6 +274,16 @@ def moved(value: Any, written: Mapping[str, str], places: Mapping[str, str]) -> 
     return value
 
 
+def keys_known_to_controller(names: Iterable[str]) -> set[str]:
+    """Return type and content of the host keys that this user's ``known_hosts`` has for any of the names."""
+    keys = set()
+    for name in names:
+        done = subprocess.run(["ssh-keygen", "-F", name], capture_output=True, text=True, check=False)
+        found = [line.split() for line in done.stdout.splitlines() if line and line[0] not in "#@"]
+        keys |= {" ".join(words[1:3]) for words in found}
+    return keys
+
+
 def known_hosts(hosts: Sequence[Mapping[str, Any]]) -> tuple[bytes, list[str]]:
     """Return host keys by name and address in the format of known_hosts, and the hosts whose keys are unknown."""
     lines = []
@@ -283,10 +293,7 @@ def known_hosts(hosts: Sequence[Mapping[str, Any]]) -> tuple[bytes, list[str]]:
         names = dict.fromkeys(str(host[key]) for key in ("name", "address", "asked") if host[key])
         names = {name if port == "22" else f"[{name}]:{port}": None for name in names}
         keys = {" ".join(line.split()[:2]) for line in host["keys"] if len(line.split()) > 1}
-        for name in names if not keys else ():
-            done = subprocess.run(["ssh-keygen", "-F", name], capture_output=True, text=True, check=False)
-            found = [line.split() for line in done.stdout.splitlines() if line and line[0] not in "#@"]
-            keys |= {" ".join(words[1:3]) for words in found}
+        keys = keys or keys_known_to_controller(names)
         lines += [f"{','.join(names)} {key}" for key in sorted(keys)]
         if not keys:
             unknown.append(str(host["name"]))
@@ -302,7 +309,9 @@ def collection(kit: Kit, root: Path, node: str) -> None:
         if (root / name).is_file():
             kit.files[f"{COLLECTION}/{name}"] = (root / name).read_bytes()
     for part in PARTS:
-        for file in files_below(root / part) if (root / part).is_dir() else ():
+        if not (root / part).is_dir():
+            continue
+        for file in files_below(root / part):
             kit.files[f"{COLLECTION}/{file.relative_to(root)}"] = file.read_bytes()
     for file in sorted((root / "docs").glob("*.md")):
         text = kit_pages.documentation(file.read_text("utf-8"), node, f"../{COLLECTION}")

@@ -159,8 +159,8 @@ def test_what_came_out_of_a_vault_is_not_written_beside_it(tmp_path: Path) -> No
 def test_a_text_is_found_however_yaml_writes_it(style: str | None) -> None:
     value = '-o UserKnownHostsFile=/etc/site/known_hosts  -o Ada\'s="yes" -o StrictHostKeyChecking=yes ' * 3
     for text in (yaml.safe_dump({"a": value}, default_style=style, width=40), json.dumps({"a": value}, indent=1)):
-        assert build_kit.stands(value, [build_kit.unfolded(text.encode())]), text
-        assert not build_kit.stands("hunter2", [build_kit.unfolded(text.encode())])
+        assert build_kit.occurs_in(value, [build_kit.unfolded(text.encode())]), text
+        assert not build_kit.occurs_in("hunter2", [build_kit.unfolded(text.encode())])
 
 
 def test_a_script_is_kept_as_it_answers_now_and_its_vaults_stay_closed(tmp_path: Path) -> None:
