@@ -235,7 +235,7 @@ def test_copies_of_the_master_key_stay_in_later_backups_until_it_is_rotated() ->
     ]
     log = ledger(
         OLD,
-        keys_proved=[{"backup": backups[0]["id"], "node": "dr1", "platform_id": "S-before", "version": "5.4.1"}],
+        proved=[{"backup": backups[0]["id"], "node": "dr1", "platform_id": "S-before", "version": "5.4.1"}],
         unopened=[{"backup": backups[1]["id"], "node": "dr1"}],
     )
     store = {"ledger": log, "backup_info": {"backups": backups}}
