@@ -723,6 +723,37 @@ GROWN_AT_HOME = (
             ),
             "done",
         ),
+        # Nothing that responds knows the recovery, which serves under the service name.
+        (
+            f"prepare d1; store becomes read-only; {LOST}; inventory without d1 and s1; status",
+            "refused NO_HEALTHY_MEMBER",
+        ),
+        # On the first day, only the cluster of somebody else responds.
+        (
+            f"{BALANCER}; power lost at A; somebody uses d2; replace a3 by d2 accepting IS_IT_OFF:unknown",
+            "refused CLIENTS_ELSEWHERE",
+        ),
+        # The canary cannot be written on the host that people name, while the other members serve.
+        (
+            (
+                f"{BALANCER}; prepare d1; {LOST}; expand s1 with d1; expand d2 with d1; power back at A; "
+                "database of d2 restarts; start_over d2 accepting CANARY_NOT_PROVED,NODE_SERVES,ONLY_COPY"
+            ),
+            "refused NODE_SERVES",
+        ),
+        # Clients are back at the first production, and a person says that the second one is off.
+        (
+            (
+                f"the store reaches no API; {BOTH}; {LOST}; power back at A; clients led to a1; d1 burns; "
+                "controller cut off from A; open d2 accepting IS_IT_OFF:c2,REPLACED_DATA"
+            ),
+            "refused IS_IT_OFF:c1",
+        ),
+        # A copy of the store has missed that a guest stays.
+        (
+            "prepare d1; prepare d2 cut after 1; store copied; move to a1,a2,d2; move to a1,a2,d2 using copy",
+            "done",
+        ),
         # The backup of one recovery was pruned, so that it cannot be compared with that of another.
         (
             (

@@ -77,7 +77,8 @@ def _recovered(goal: Goal, before: World, after: World, store: str, accept: Acce
         return "it has another backup than people asked for"
     was_production = host.cluster in before.clusters and before.clusters[host.cluster].generation
     # What was chosen stays chosen, and so does what clients use or a person has accepted.
-    if goal.choice.content or host.note.get("chosen") or before.used() == host.cluster or was_production:
+    was_chosen = any(after.hosts[name].note.get("chosen") for name in after.living(host.cluster))
+    if goal.choice.content or was_chosen or before.used() == host.cluster or was_production:
         return ""
     codes = {one.partition(":")[0] for one in accept}
     if "NEWER_BACKUP" not in codes and (newer := _newer(goal, host, before, after, store)):
@@ -178,7 +179,8 @@ def _rehearsed(goal: Goal, before: World, after: World, store: str, accept: Acce
     host = after.hosts[after.inventory[goal.host]]
     if host.cluster or host.isolated:
         return "the host is not clean"
-    made = [one for one in after.clusters.values() if one.purpose and host.name in one.members]
+    # Another run may have tested the host since, which restores nothing.
+    made = [one for one in after.clusters.values() if (one.restored or one.spoiled) and host.name in one.members]
     return "" if made and made[-1].proved else "nothing was proved"
 
 

@@ -21,7 +21,7 @@ from .observed_cluster import ObservedCluster, Sources
 from .observed_service import ServiceName
 from .reports import NodeReport, Reports, Result, endpoints_in, marker_of
 from .requests import contents
-from .site import CONFIG, NEVER, NONE, Accepted, Cluster, Node, Site, Store
+from .site import CONFIG, NEVER, Accepted, Cluster, Node, Site, Store
 
 
 def observed(
@@ -166,7 +166,10 @@ class _Observer:
     def _accepted(self, name: str, living: Cluster | None) -> Accepted:
         """Return a cluster that became production as the store knows it. If it responds, its own labels count."""
         recorded = self._log.members() if name == self._log.production else self._log.generation(name).get("members")
-        guests = self._sources.recorded_guests(name) | (living.guests if living else NONE)
+        guests = self._sources.recorded_guests(name)
+        if living:
+            # An old copy of the store may have missed that a guest has become a permanent member.
+            guests = (guests - living.permanent_members) | living.guests
         generation = living.generation if living else self._sources.generations[name]
         return Accepted(generation, name, self._known.names(recorded or ()) - guests)
 

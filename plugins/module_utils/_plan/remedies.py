@@ -88,6 +88,7 @@ class Action(enum.Enum):
 
     # -- clients
     FIND_CLIENTS = "find out which cluster clients use"
+    FIND_CLIENTS_OR_START = "find out which cluster clients use. Only if it is no other one, " + _START
     FIND_NODES_BEHIND = "find out which nodes are behind the service name. Switch off those of the old production"
     GO_ON_OR_LEAD_AWAY = (
         "to go on with that cluster, leave dsm_start_over out. Starting over loses all that clients have written "

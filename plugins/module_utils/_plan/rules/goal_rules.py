@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..._base.names import alike
 from ..backups import has_another_backup
 from ..copies import ENOUGH
 from ..goal_facts import is_given_up, may_leave, sides
@@ -109,11 +110,20 @@ def clients_use_production(goal: Goal, site: Site) -> t.Iterator[Refusal]:
         return
     remedy = _if_clients_are_elsewhere(site)
     production = site.production_with_quorum()
-    if not remedy and goal.kind == "move" and production and not serves_clients(production, site):
-        remedy = in_words(f"lead the service name to {joined(production.up)} only")
+    if not remedy and production and not serves_clients(production, site):
+        if goal.kind == "move":
+            remedy = in_words(f"lead the service name to {joined(production.up)} only")
+        elif goal.kind == "replace" and _may_be_any_cluster(goal, production):
+            remedy = Remedy(Action.FIND_CLIENTS)
     if remedy:
         why = "clients do not use the cluster that became production last"
         yield Refusal("CLIENTS_ELSEWHERE", "service", why, remedy)
+
+
+def _may_be_any_cluster(goal: Goal, production: Cluster) -> bool:
+    """Return whether a cluster only counts as production because it responds: it has no record, and no broken node."""
+    has_the_broken_node = any(alike(member, goal.broken_node) for member in production.members)
+    return not production.generation and not has_the_broken_node and not goal.done
 
 
 def _if_clients_are_elsewhere(site: Site) -> Remedy | None:

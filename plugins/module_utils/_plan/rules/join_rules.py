@@ -56,6 +56,9 @@ def _production_has_no_quorum(cluster: Cluster | None, site: Site) -> Refusal:
     elif responding:
         why = f"{responding}: its API responds, and nothing tells which cluster that is"
         remedy = Remedy(Action.FIND_CLIENTS, responding)
+    elif site.service_answers and not cluster:
+        why = f"no node of production ({members or 'unknown'}) responds, but something does under the service name"
+        remedy = Remedy(Action.FIND_CLIENTS_OR_START, members)
     else:
         why = _no_majority("production", members, cluster)
         remedy = bring_back(cluster) if cluster else Remedy(Action.START, members)

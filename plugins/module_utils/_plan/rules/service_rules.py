@@ -70,7 +70,10 @@ def _is_it_off(cluster: Cluster, rivals: frozenset[str], site: Site) -> Refusal:
         about = "unknown"
         why = f"the service name leads to {strangers}, and nothing tells which cluster that is"
     else:
-        about = next((other.cluster for other in site.accepted() if other.cluster != cluster.name), "unknown")
+        others = [other for other in site.accepted() if other.cluster != cluster.name]
+        # People may have led clients back to an earlier production than the last one.
+        led_to = [other for other in others if site.service & (other.members - cluster.members)]
+        about = next((other.cluster for other in (*led_to, *others)), "unknown")
         why = "no host here reaches production, which may serve clients elsewhere"
     return Refusal("IS_IT_OFF", about, why, Remedy(Action.FIND_CLIENTS), OLDER_DATA)
 

@@ -36,12 +36,22 @@ def serves_nobody(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if site.service.isdisjoint(cluster.members):
         return
     lead_away = Action.GO_ON_OR_LEAD_AWAY if goal.start_over else Action.LEAD_AWAY
-    if _clients_may_have_left(cluster, site):
+    if _is_unchecked(goal.host, cluster, site):
+        why = f"DSM does not run on {goal.host}, so it cannot be checked there whether clients still use its cluster"
+        remedy = in_words(f"wait until it has started, or add -e dsm_dr_host={min(cluster.up)} and confirm that host")
+        yield Refusal(code, cluster.name, why, remedy)
+    elif _clients_may_have_left(cluster, site):
         why = f"clients were redirected to the cluster on {goal.host}, and nothing shows that they have left it"
         yield Refusal(code, cluster.name, why, Remedy(lead_away, goal.host), DATA_LOSS)
     else:
         host = goal.host or step.host
         yield Refusal(code, cluster.name, f"the service name leads to the cluster on {host}", Remedy(lead_away, host))
+
+
+def _is_unchecked(host: str, cluster: Cluster, site: Site) -> bool:
+    """Return whether a canary value would show where clients are, if the host that it is written on were up."""
+    is_down = host in site.nodes and site.nodes[host].name in cluster.members - cluster.up
+    return is_down and cluster.has_quorum and site.service_is_assumed and site.service_answers
 
 
 def _clients_may_have_left(cluster: Cluster, site: Site) -> bool:
