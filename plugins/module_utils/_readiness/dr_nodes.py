@@ -34,13 +34,13 @@ class Candidate(t.NamedTuple):
 
     @property
     def refusals(self) -> list[Result]:
-        """What the planner has against the way from a restore on this node to served clients."""
+        """The planner's refusals of a failover to this node, from the restore until clients are served."""
         found: list[Result] = list((self.host.state.get("lost") or {}).get("reasons") or ())
-        if any(one["code"] == "STORE_UNREADABLE" for one in found):
+        if any(reason["code"] == "STORE_UNREADABLE" for reason in found):
             # This report comes from the second store, which has the backups that the plan has missed.
-            return [{**one, "hard": False} for one in found if one["code"] != "NO_BACKUP"]
+            return [{**reason, "hard": False} for reason in found if reason["code"] != "NO_BACKUP"]
         # The facts about its backups say why none opens.
-        return [one for one in found if self.backup or one["code"] != "NO_BACKUP"]
+        return [reason for reason in found if self.backup or reason["code"] != "NO_BACKUP"]
 
     @property
     def usable(self) -> bool:
@@ -50,10 +50,20 @@ class Candidate(t.NamedTuple):
     @property
     def unfit(self) -> list[PassedOver]:
         """Newer intact backups that the node does not open."""
-        return [one for one in self.skipped if one.code != "DAMAGED"]
+        return [skipped for skipped in self.skipped if skipped.code != "DAMAGED"]
+
+    @property
+    def can_recover(self) -> bool:
+        """Whether the node opens a backup, and is not ruled out."""
+        return self.usable and self.backup is not None
+
+    @property
+    def can_recover_newest(self) -> bool:
+        """Whether it can recover from the newest intact backup."""
+        return self.can_recover and not self.unfit
 
     def rank(self, known: Situation) -> tuple[bool, int, bool, bool, float, bool]:
-        """Sort key, highest for the best node: by data loss, whether it responds and is free, age of the backup."""
+        """Return a key that is highest for the best node: by data loss, whether it responds and is free, backup age."""
         if self.backup is None or not self.usable:
             return False, 0, False, False, 0.0, False
         at = taken(self.backup) or 0.0
@@ -63,9 +73,14 @@ class Candidate(t.NamedTuple):
 
 
 def candidate(known: Situation, host: StandBy, site: Site) -> Candidate:
-    """Find the backup that a recovery on a host takes. What it does not tell is taken from its last copy of the key."""
-    copies = (one for backup in reversed(known.backups) for one in backup.get("sealed_for") or ())
-    last: Result = next((one for one in copies if one["node"] == host.name), EventLog(known.folded).left(host.name))
+    """Return a DR node with the backup that a recovery there takes.
+
+    If the host does not report its machine or release, those of its last sealed copy of the master key count.
+    """
+    copies = (sealed for backup in reversed(known.backups) for sealed in backup.get("sealed_for") or ())
+    last: Result = next(
+        (sealed for sealed in copies if sealed["node"] == host.name), EventLog(known.folded).left(host.name)
+    )
     machine, release = (str(host.state.get(key) or last.get(key) or "") for key in ("platform_id", "version"))
     node = Node(host.name, machine or host.name, release)
     backup = best(site, node)
@@ -73,7 +88,7 @@ def candidate(known: Situation, host: StandBy, site: Site) -> Candidate:
 
 
 def taken(backup: Backup) -> float | None:
-    """When a backup was taken, None if that is not known."""
+    """Return when a backup was taken, None if that is not known."""
     return utc_seconds(backup.taken) if backup.taken else None
 
 
@@ -87,14 +102,17 @@ _OCCUPIED = {
 
 
 def refusal_facts(candidates: t.Sequence[Candidate]) -> list[Fact]:
-    """A fact for each refusal of a failover. One that rules a node out is only a risk while another one takes over."""
+    """Return a fact for each refusal of a failover.
+
+    One that rules a node out is only a risk while another one takes over.
+    """
     # The planner cannot tell whether it would refuse a silent node for the same reason.
-    has_other = any(one.host.state and one.usable and one.backup and not one.unfit for one in candidates)
+    has_other = any(dr_node.host.state and dr_node.can_recover_newest for dr_node in candidates)
     nodes: dict[tuple[str, str, str, bool], list[str]] = {}
-    for one in candidates:
-        for reason in one.refusals:
-            said = (str(reason["code"]), str(reason["message"]), str(reason["remedy"]), _is_hard(reason))
-            nodes.setdefault(said, []).append(one.host.name)
+    for dr_node in candidates:
+        for reason in dr_node.refusals:
+            refusal = (str(reason["code"]), str(reason["message"]), str(reason["remedy"]), _is_hard(reason))
+            nodes.setdefault(refusal, []).append(dr_node.host.name)
     found = []
     for (code, why, remedy, hard), names in nodes.items():
         end = "is refused with" if hard else "needs a person to accept"
@@ -104,50 +122,57 @@ def refusal_facts(candidates: t.Sequence[Candidate]) -> list[Fact]:
 
 
 def _is_hard(reason: Result) -> bool:
-    """Whether nobody can take a refusal on."""
+    """Return whether a refusal cannot be accepted."""
     return reason.get("hard") is not False and not reason.get("harm")
 
 
-def facts(known: Situation, one: Candidate, worst: str) -> list[Fact]:
-    """Facts about whether a DR node could be used; ``worst`` is the state of a fact that rules it out."""
-    name, state = one.host.name, one.host.state
+def facts(known: Situation, dr_node: Candidate, worst: str) -> list[Fact]:
+    """Return the facts about whether a DR node could be used; ``worst`` is the state of a fact that rules it out."""
+    name = dr_node.host.name
+    state = dr_node.host.state
     found = []
     if not state:
-        message = f"{name} does not respond: {one.host.silence or 'no answer'}. This report relies on the event log"
+        message = f"{name} does not respond: {dr_node.host.silence or 'no answer'}. This report relies on the event log"
         found.append(Fact("NODE_SILENT", name, AT_RISK, UNKNOWN, message, f"ansible -i inventory -m ping {name}"))
     elif state["kind"] in _OCCUPIED:
         remedy = state.get("wipe") or command(_OCCUPIED[state["kind"]], dsm_confirm=name)
         found.append(Fact("NODE_OCCUPIED", name, AT_RISK, OBSERVED, f"{name} is not empty: {state['why']}", remedy))
-    return found + _opening_facts(known, one, worst)
+    return found + _opening_facts(known, dr_node, worst)
 
 
-def _opening_facts(known: Situation, one: Candidate, worst: str) -> list[Fact]:
-    """Facts about the backups that the node opens, and whether it will open the next ones."""
-    name, skipped, again = one.host.name, one.unfit, prepare(one.host.name)
-    if one.backup is None or skipped:
+def _opening_facts(known: Situation, dr_node: Candidate, worst: str) -> list[Fact]:
+    """Return the facts about the backups that the node opens, and whether it will open the next ones."""
+    name = dr_node.host.name
+    skipped = dr_node.unfit
+    again = prepare(dr_node.host.name)
+    if dr_node.backup is None or skipped:
         first = skipped[-1] if skipped else None
         message = f"{name} can open no backup, because the store has no good one"
         if first is not None:
             message = f"{name} opens no backup since {when(first.backup.taken)}: {first.why}"
         since = first.backup.taken if first else None
         # A node that only opens golden backups can still be used, but has to be prepared again and again.
-        state = AT_RISK if one.backup and first and first.code == "KEY_DID_NOT_OPEN" else worst
+        state = AT_RISK if dr_node.backup and first and first.code == "KEY_DID_NOT_OPEN" else worst
         return [Fact("STALE", name, state, OBSERVED, message, again, since or None)]
-    if why := one.host.state.get("unprepared"):
-        message, then = f"{name} has to be prepared again: {why}", f"{name} may not open the backup that DSM makes then"
+    if why := dr_node.host.state.get("unprepared"):
+        message = f"{name} has to be prepared again: {why}"
+        then = f"{name} may not open the backup that DSM makes then"
         return [Fact("STALE_SOON", name, AT_RISK, OBSERVED, message, again, None, _next_backup(known), then)]
-    return [_key_fact(known, one, one.backup), *_identity_facts(known, one)]
+    return [_key_fact(known, dr_node, dr_node.backup), *_identity_facts(known, dr_node)]
 
 
-def _key_fact(known: Situation, one: Candidate, backup: Backup) -> Fact:
-    """Fact about whether the node opens backups that DSM makes after the node has left, which only a drill shows."""
-    name, joined = one.host.name, _joined(known, one.host.name)
+def _key_fact(known: Situation, dr_node: Candidate, backup: Backup) -> Fact:
+    """Return the fact about whether the node opens backups that DSM makes after the node has left, which only a drill
+    shows.
+    """
+    name = dr_node.host.name
+    joined = _joined(known, dr_node.host.name)
     golden = {str(pair.get("id")) for pair in known.folded.get("golden") or () if pair.get("node") == name}
     proofs = _proofs(known, name, golden)
     sure = _confirmed(known, "MASTER_KEY", name, f"{name} opens backups that DSM makes on its schedule", proofs)
     if sure is not None:
         return sure
-    if one.node.seal_target.is_in(backup.sealed_for):
+    if dr_node.node.seal_target.is_in(backup.sealed_for):
         message = f"{backup.name} was taken while {name} was a member"
         return Fact("MASTER_KEY", name, GOOD, OBSERVED, message, "", joined or None)
     last = f"since {when(max(proofs), clock=False)}" if proofs else "yet"
@@ -155,9 +180,12 @@ def _key_fact(known: Situation, one: Candidate, backup: Backup) -> Fact:
     return Fact("MASTER_KEY", name, AT_RISK, UNKNOWN, message, rehearse(name), joined or None)
 
 
-def _identity_facts(known: Situation, one: Candidate) -> list[Fact]:
-    """Facts about the machine and release that the master key is sealed for, if the node does not report its own."""
-    name, state = one.host.name, one.host.state
+def _identity_facts(known: Situation, dr_node: Candidate) -> list[Fact]:
+    """Return the facts about the machine and release that the master key is sealed for, if the node does not report its
+    own.
+    """
+    name = dr_node.host.name
+    state = dr_node.host.state
     record = EventLog(known.folded).joined(name)
     found = []
     for code, key, what, remedy in (
@@ -177,36 +205,36 @@ def _joined(known: Situation, name: str) -> str:
 
 
 def _proofs(known: Situation, name: str, but: t.Container[str]) -> list[str]:
-    """Times at which the node opened a backup since it joined last, except for the backups in ``but``."""
+    """Return when the node has opened a backup since it joined last, except for the backups in ``but``."""
     opened = ((known.folded.get("since_join") or {}).get(name) or {}).get("opened") or ()
     return [
-        str(one["recorded_at"])
-        for one in known.folded.get("proved") or ()
-        if one.get("node") == name and one.get("backup") in opened and one.get("backup") not in but
+        str(proof["recorded_at"])
+        for proof in known.folded.get("proved") or ()
+        if proof.get("node") == name and proof.get("backup") in opened and proof.get("backup") not in but
     ]
 
 
 def _confirmed(known: Situation, code: str, name: str, message: str, proofs: t.Sequence[str]) -> Fact | None:
-    """Fact from the last drill or statement of a person since the node joined; None if there is no recent one."""
-    moments = [(utc_seconds(one), PROVED, "a drill") for one in proofs]
+    """Return the fact from the last drill or statement of a person since the join; None if none is recent."""
+    moments = [(utc_seconds(proved_at), PROVED, "a drill") for proved_at in proofs]
     joined = _joined(known, name)
-    for one in known.attested:
-        said = utc(str(one.get("at") or ""))
-        is_signed = not is_placeholder(str(one.get("by")))
-        if (one.get("code"), one.get("subject")) == (code, name) and said is not None and is_signed:
-            moments.append((said.timestamp(), ATTESTED, str(one.get("by"))))
+    for statement in known.attested:
+        stated_at = utc(str(statement.get("at") or ""))
+        is_signed = not is_placeholder(str(statement.get("by")))
+        if (statement.get("code"), statement.get("subject")) == (code, name) and stated_at is not None and is_signed:
+            moments.append((stated_at.timestamp(), ATTESTED, str(statement.get("by"))))
     begun = utc_seconds(joined) if joined else 0.0
-    counting = [one for one in moments if begun <= one[0] <= known.now < one[0] + PROOF_LASTS]
+    counting = [moment for moment in moments if begun <= moment[0] <= known.now < moment[0] + PROOF_LASTS]
     if not counting:
         return None
     at, source, who = max(counting)
     then = f"the proof that {message} expires"
-    told = f"{message} ({who}, {utc_text(at)[:10]})"
-    return Fact(code, name, GOOD, source, told, "", utc_text(at), utc_text(at + PROOF_LASTS), then)
+    with_proof = f"{message} ({who}, {utc_text(at)[:10]})"
+    return Fact(code, name, GOOD, source, with_proof, "", utc_text(at), utc_text(at + PROOF_LASTS), then)
 
 
 def _next_backup(known: Situation) -> str | None:
-    """Time of the next scheduled backup, None if the schedule is not known."""
+    """Return the time of the next scheduled backup, None if the schedule is not known."""
     moment = utc(utc_text(known.now))
     try:
         return utc_text(parse_schedule(known.schedule).next_after(t.cast(t.Any, moment)).timestamp())

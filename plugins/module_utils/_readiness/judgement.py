@@ -35,38 +35,16 @@ LISTED = 100
 
 
 def judge(known: Situation) -> dict[str, t.Any]:
-    """Build the report."""
+    """Return the readiness report of a cluster."""
     times = Times(known.rotated_at, utc_text(known.now), known.allowed_loss)
     site = remembered(known.folded, known.backups, times)
-    candidates = [dr_nodes.candidate(known, one, site) for one in known.standby if one.role == "dr"]
-    best = max(candidates, key=lambda one: one.rank(known), default=None)
-    if best is not None and not (best.usable and best.backup):
-        best = None
+    candidates = [dr_nodes.candidate(known, host, site) for host in known.standby if host.role == "dr"]
+    best = _best(known, candidates)
     backup = best.backup if best else None
-    opening = best or next((one for one in candidates if one.backup), None)
     taken = dr_nodes.taken(backup) if backup else None
-    lost = age(taken, known.now) if taken is not None and not _from_the_future(known) else None
+    lost = _data_loss(known, taken)
     recovery = _recovery_time(known, backup)
-    # While one node can open the newest backup, a problem of another node is only a risk.
-    worst = AT_RISK if any(one.usable and one.backup and not one.unfit for one in candidates) else BAD
-    # If a node opens a backup and is ruled out, the refusal says why.
-    no_recovery, kit = [] if opening else [_no_recovery(known)], _kit_facts(known)
-    protection = Protection(known).facts(opening.host.name if opening else "", no_recovery, kit)
-    facts = [
-        *_clock_facts(known),
-        *dr_nodes.refusal_facts(candidates),
-        *no_recovery,
-        *_backup_facts(known, best, lost),
-        *(fact for one in candidates for fact in dr_nodes.facts(known, one, worst)),
-        *_recovery_facts(known, recovery, opening),
-        *_drill_facts(known),
-        *_site_facts(known),
-        *_spare_facts(known, best),
-        *kit,
-    ]
-    left = [one for one in protection if one.state != GOOD]
-    facts = [*left, *(one for one in facts if one not in left)]
-    facts.sort(key=lambda one: -ORDER.index(one.state))
+    facts, protection = _facts(known, candidates, best, lost, recovery)
     verdict = VERDICTS[facts[0].state]
     return {
         "format": 1,
@@ -82,27 +60,82 @@ def judge(known: Situation) -> dict[str, t.Any]:
         },
         "data_loss": against_target(lost, known.data_loss_target),
         "recovery_time": recovery,
-        "facts": [{name: value for name, value in one._asdict().items() if name != "then"} for one in facts],
-        "protection": [{"message": one.message, "remedy": one.remedy} for one in protection],
+        "facts": [_without(fact._asdict(), "then") for fact in facts],
+        "protection": [{"message": fact.message, "remedy": fact.remedy} for fact in protection],
         "next": _ahead(known, facts),
         "nodes": _nodes(known),
-        "backups": [_listed(one, candidates) for one in newest_first(site)[:LISTED][::-1]],
-        "drills": [{name: value for name, value in one.items() if name != "steps"} for one in known.drills],
+        "backups": [_listed(stored, candidates) for stored in newest_first(site)[:LISTED][::-1]],
+        "drills": [_without(drill, "steps") for drill in known.drills],
         "log": {"events": int(known.log.get("events") or 0), "head": str(known.log.get("head") or "")},
     }
+
+
+def _best(known: Situation, candidates: t.Sequence[dr_nodes.Candidate]) -> dr_nodes.Candidate | None:
+    """Return the DR node that a recovery would use; None if each one opens no backup or is ruled out."""
+    able = [dr_node for dr_node in candidates if dr_node.can_recover]
+    return max(able, key=lambda dr_node: dr_node.rank(known), default=None)
+
+
+def _data_loss(known: Situation, taken: float | None) -> int | None:
+    """Return the seconds of data that a recovery from a backup of this time loses; None if that is unknown."""
+    if taken is None or _from_the_future(known):
+        return None
+    return age(taken, known.now)
+
+
+def _facts(
+    known: Situation,
+    candidates: t.Sequence[dr_nodes.Candidate],
+    best: dr_nodes.Candidate | None,
+    lost: int | None,
+    recovery: Result,
+) -> tuple[list[Fact], list[Fact]]:
+    """Return the facts of the verdict, worst first, and the list of what protects production after a change."""
+    # A node that opens a backup is named even if it is ruled out: the fact about its refusal says why.
+    opening = best or next((dr_node for dr_node in candidates if dr_node.backup), None)
+    no_recovery = [] if opening else [_no_recovery(known)]
+    kit = _kit_facts(known)
+    protection = Protection(known).facts(opening.host.name if opening else "", no_recovery, kit)
+    # While one node can open the newest backup, a problem of another node is only a risk.
+    worst = AT_RISK if any(dr_node.can_recover_newest for dr_node in candidates) else BAD
+
+    facts = [
+        *_clock_facts(known),
+        *dr_nodes.refusal_facts(candidates),
+        *no_recovery,
+        *_backup_facts(known, best, lost),
+    ]
+    for dr_node in candidates:
+        facts += dr_nodes.facts(known, dr_node, worst)
+    facts += [
+        *_recovery_facts(known, recovery, opening),
+        *_drill_facts(known),
+        *_site_facts(known),
+        *_spare_facts(known, best),
+        *kit,
+    ]
+    # Among facts of the same state, what is left to do after a change comes first, in its own order.
+    left_to_do = [fact for fact in protection if fact.state != GOOD]
+    others = [fact for fact in facts if fact not in left_to_do]
+    return sorted(left_to_do + others, key=lambda fact: -ORDER.index(fact.state)), protection
+
+
+def _without(fields: Result, key: str) -> dict[str, t.Any]:
+    """Return a copy of a mapping without one key."""
+    return {name: value for name, value in fields.items() if name != key}
 
 
 # -- backups ----------------------------------------------------------------------------------------------------------
 
 
 def _from_the_future(known: Situation) -> str:
-    """Time at which the last backup was published, if the clock has not reached it. Then no age can be told."""
-    last = max((str(one.get("published_at") or "") for one in known.backups), default="")
+    """Return when the last backup was published if the clock has not reached that time, so that ages are unknown."""
+    last = max((str(backup.get("published_at") or "") for backup in known.backups), default="")
     return last if last and is_in_the_future(utc_seconds(last), known.now) else ""
 
 
 def _clock_facts(known: Situation) -> list[Fact]:
-    """Fact that the clock of the store is behind, which makes old backups look new."""
+    """Return a fact if the clock of the store is behind, which makes old backups look new."""
     if published := _from_the_future(known):
         message = (
             "the clock of the store is behind, or was ahead, so that the data loss is unknown: it is "
@@ -117,63 +150,67 @@ def _clock_facts(known: Situation) -> list[Fact]:
 
 
 def _backup_facts(known: Situation, best: dr_nodes.Candidate | None, lost: int | None) -> list[Fact]:
-    """Facts about how much data a recovery would lose now, and about problems of the newest backup."""
+    """Return facts about how much data a recovery would lose now, and about problems of the newest backup."""
+    ship = command("ship_backups")
     found = [
-        Fact(one.code, known.cluster_id, AT_RISK, OBSERVED, f"backups are late: {one.message}", command("ship_backups"))
-        for one in known.late
+        Fact(problem.code, known.cluster_id, AT_RISK, OBSERVED, f"backups are late: {problem.message}", ship)
+        for problem in known.late
     ]
     if best is None or best.backup is None:
         return found
-    name, limit = best.backup.name, known.allowed_loss
-    record = next(one for one in known.backups if one["id"] == name)
-    if not record.get("verified"):
-        message = f"the backup that a recovery takes was never verified: {name}"
-        found.append(Fact("NOT_VERIFIED", name, AT_RISK, UNKNOWN, message, command("verify_backups")))
-    if record.get("complete") is False and record.get("verdict") != "failed":
-        lacks = "; ".join(str(one["message"]) for one in record.get("reasons") or ()) or name
-        found.append(
-            Fact("INCOMPLETE", name, AT_RISK, OBSERVED, f"a part is missing: {lacks}", command("escrow_parts"))
-        )
+    name = best.backup.name
+    found += _integrity_facts(next(backup for backup in known.backups if backup["id"] == name))
     taken = dr_nodes.taken(best.backup)
     if _from_the_future(known):
         return found
     if taken is None or lost is None:
-        message = f"the age of the backup is unknown: {name}"
-        return [*found, Fact("DATA_LOSS", name, AT_RISK, UNKNOWN, message, command("ship_backups"))]
-    state, allowed = known.state_of_loss(lost), f"the target is {duration(limit)}"
+        return [*found, Fact("DATA_LOSS", name, AT_RISK, UNKNOWN, f"the age of the backup is unknown: {name}", ship)]
+
+    limit = known.allowed_loss
+    state = known.state_of_loss(lost)
     message = f"a recovery loses {duration(lost)} of data: {name} is the newest backup that {best.host.name} opens"
-    # A new backup only helps if the node can open it.
-    again = prepare(best.host.name) if best.unfit else command("ship_backups")
-    return [
-        Fact(
-            "DATA_LOSS",
-            name,
-            state,
-            OBSERVED,
-            message if state == GOOD else f"{message}, and {allowed}",
-            "" if state == GOOD else again,
-            utc_text(taken),
-            utc_text(taken + limit) if state == GOOD else None,
-            f"without a new backup, a recovery loses more than {duration(limit)} of data",
-        ),
-        *found,
-    ]
+    then = f"without a new backup, a recovery loses more than {duration(limit)} of data"
+    if state == GOOD:
+        loss = Fact("DATA_LOSS", name, GOOD, OBSERVED, message, "", utc_text(taken), utc_text(taken + limit), then)
+    else:
+        message += f", and the target is {duration(limit)}"
+        # A new backup only helps if the node can open it.
+        remedy = prepare(best.host.name) if best.unfit else ship
+        loss = Fact("DATA_LOSS", name, state, OBSERVED, message, remedy, utc_text(taken), None, then)
+    return [loss, *found]
+
+
+def _integrity_facts(backup: Result) -> list[Fact]:
+    """Return facts if the backup that a recovery takes was never verified, or lacks a required part."""
+    name = backup["id"]
+    found = []
+    if not backup.get("verified"):
+        message = f"the backup that a recovery takes was never verified: {name}"
+        found.append(Fact("NOT_VERIFIED", name, AT_RISK, UNKNOWN, message, command("verify_backups")))
+    if backup.get("complete") is False and backup.get("verdict") != "failed":
+        lacks = "; ".join(str(reason["message"]) for reason in backup.get("reasons") or ()) or name
+        message = f"a part is missing: {lacks}"
+        found.append(Fact("INCOMPLETE", name, AT_RISK, OBSERVED, message, command("escrow_parts")))
+    return found
 
 
 def _no_recovery(known: Situation) -> Fact:
-    """Fact that no backup can be restored on any node, with the cause."""
-    good = [one for one in known.backups if one.get("published") and one.get("verdict") != "failed"]
+    """Return the fact that no backup can be restored on any node, with the cause."""
+    good = [backup for backup in known.backups if backup.get("published") and backup.get("verdict") != "failed"]
     if not good:
         return Fact("NO_BACKUP", known.cluster_id, BAD, OBSERVED, "no good backup is stored", command("ship_backups"))
-    if node := next((one.name for one in known.standby if one.role == "dr"), ""):
+    if node := next((standby.name for standby in known.standby if standby.role == "dr"), ""):
         return Fact("NO_RECOVERY", known.cluster_id, BAD, OBSERVED, "no DR node can restore a backup", prepare(node))
     message = "no DR node: if this site is lost, no other host can open its backups"
     remedy = f"Add an empty host to dsm_dr_nodes, then: {prepare()}"
     log = EventLog(known.folded)
     current = log.generation(log.production)
-    former = sorted((one for one in known.standby if one.role == "former"), key=lambda one: not one.state)
+    former = sorted(
+        (standby for standby in known.standby if standby.role == "former"), key=lambda standby: not standby.state
+    )
     if former and current.get("accepted_at"):
-        nodes, host = ", ".join(str(one["name"]) for one in log.members()), former[0].name
+        nodes = ", ".join(str(member["name"]) for member in log.members())
+        host = former[0].name
         since = f"{when(current['accepted_at'], clock=False)} (accepted by {current.get('accepted_by')})"
         message = f"production has run on {nodes} since {since}, with {message}"
         remedy = (
@@ -185,42 +222,42 @@ def _no_recovery(known: Situation) -> Fact:
 
 
 def _listed(backup: Backup, candidates: t.Sequence[dr_nodes.Candidate]) -> dict[str, t.Any]:
+    """Return a backup as the report lists it: how sure it is that each DR node opens it, or why it does not."""
+    obstacles = {dr_node.host.name: why_not_on(backup, dr_node.node) for dr_node in candidates}
     return {
         "id": backup.name,
         "taken_at": backup.taken or None,
         "bytes": backup.size,
         "verified": backup.verified,
-        "pairs": {one.host.name: certainty(backup, one.node) for one in candidates},
-        "why": {
-            one.host.name: obstacle.why if (obstacle := why_not_on(backup, one.node)) else "" for one in candidates
-        },
+        "pairs": {dr_node.host.name: certainty(backup, dr_node.node) for dr_node in candidates},
+        "why": {name: obstacle.why if obstacle else "" for name, obstacle in obstacles.items()},
     }
 
 
 def _nodes(known: Situation) -> list[dict[str, t.Any]]:
-    """Production nodes as they are now, or else as last recorded, followed by the DR nodes and spares."""
+    """Return the nodes of production as they are now, or else as last recorded, then the DR nodes and spares."""
     live = known.production.get("nodes")
     members = [
         {
-            "name": str(one.get("name")),
+            "name": str(member.get("name")),
             "role": "production",
-            "datacenter": str(one.get("datacenter") or ""),
+            "datacenter": str(member.get("datacenter") or ""),
             "version": str(known.production.get("version") or known.folded.get("version") or ""),
-            "alive": bool(one.get("ready")) and str(one.get("ring") or "U")[0] == "U" if live else None,
+            "alive": bool(member.get("ready")) and str(member.get("ring") or "U")[0] == "U" if live else None,
         }
-        for one in live or known.folded.get("accepted_members") or ()
+        for member in live or known.folded.get("accepted_members") or ()
     ]
-    names = {one["name"] for one in members}
+    names = {member["name"] for member in members}
     return members + [
         {
-            "name": one.name,
-            "role": one.role,
-            "datacenter": one.datacenter,
-            "version": str(one.state.get("version") or ""),
-            "alive": True if one.state else None,
+            "name": host.name,
+            "role": host.role,
+            "datacenter": host.datacenter,
+            "version": str(host.state.get("version") or ""),
+            "alive": True if host.state else None,
         }
-        for one in known.standby
-        if one.name not in names
+        for host in known.standby
+        if host.name not in names
     ]
 
 
@@ -242,16 +279,18 @@ def _recovery_facts(known: Situation, recovery: Result, best: dr_nodes.Candidate
     if recovery["low"] is None:
         message = "it is not known how long a recovery takes: no drill has passed yet"
         return [Fact("RECOVERY_TIME", known.cluster_id, AT_RISK, UNKNOWN, message, remedy)]
-    told = f"a recovery takes {between(recovery['low'], recovery['high'])}"
+    takes = f"a recovery takes {between(recovery['low'], recovery['high'])}"
     if recovery["met"] is False:
-        message = f"{told}, and the target is {duration(recovery['target'])}"
+        message = f"{takes}, and the target is {duration(recovery['target'])}"
         return [Fact("RECOVERY_TIME", known.cluster_id, AT_RISK, PROVED, message, _TOO_SLOW)]
-    return [Fact("RECOVERY_TIME", known.cluster_id, GOOD, PROVED, told)]
+    return [Fact("RECOVERY_TIME", known.cluster_id, GOOD, PROVED, takes)]
 
 
 def _drill_facts(known: Situation) -> list[Fact]:
-    """The last drill on each DR node, unless it passed."""
-    last = {str(one.get("node")): one for one in sorted(known.drills, key=lambda drill: str(drill.get("began")))}
+    """Return a fact for each DR node whose last drill did not pass."""
+    last = {
+        str(record.get("node")): record for record in sorted(known.drills, key=lambda drill: str(drill.get("began")))
+    }
     found = []
     for node in [host.name for host in known.standby if host.role == "dr" and host.name in last]:
         drill = last[node]
@@ -263,9 +302,9 @@ def _drill_facts(known: Situation) -> list[Fact]:
 
 
 def _site_facts(known: Situation) -> list[Fact]:
-    """Facts about production, missing commands of the vendor, and the event log."""
+    """Return the facts about production, missing commands of the vendor, and the event log."""
     found = []
-    if down := [one["name"] for one in _nodes(known) if one["alive"] is False]:
+    if down := [node["name"] for node in _nodes(known) if node["alive"] is False]:
         message = f"production runs without {', '.join(down)}"
         found.append(Fact("PRODUCTION", known.cluster_id, AT_RISK, OBSERVED, message, command("cluster_status")))
     elif known.production:
@@ -289,17 +328,18 @@ def _site_facts(known: Situation) -> list[Fact]:
 
 
 def _spare_facts(known: Situation, best: dr_nodes.Candidate | None) -> list[Fact]:
-    """Fact that too few nodes could join a restored cluster. What is wrong with a DR node has its own facts."""
+    """Return a fact if too few nodes could join a restored cluster. What is wrong with a DR node has its own facts."""
     refused = ((best.host.state.get("lost") or {}).get("joins") or {}) if best else {}
-    problems, remedies = {}, []
-    for spare in (one for one in known.standby if one.role == "spare"):
+    problems = {}
+    remedies = []
+    for spare in (host for host in known.standby if host.role == "spare"):
         if not spare.state:
             problems[spare.name] = f"{spare.name} does not respond"
             remedies.append(f"start {spare.name}")
         elif reasons := refused.get(spare.state.get("node")):
             problems[spare.name] = str(reasons[0]["message"]).rstrip(".")
             remedies.append(str(reasons[0]["remedy"]).rstrip("."))
-    number = len({one.name for one in known.standby if one.role in ("dr", "spare")} - problems.keys())
+    number = len({host.name for host in known.standby if host.role in ("dr", "spare")} - problems.keys())
     if not known.inventory or number >= ENOUGH_NODES:
         return []
     few = f"too few nodes stand by: {number} of the {ENOUGH_NODES} that a restored cluster needs to survive a failure"
@@ -312,12 +352,16 @@ def _spare_facts(known: Situation, best: dr_nodes.Candidate | None) -> list[Fact
 
 
 def _kit_facts(known: Situation) -> list[Fact]:
-    """Facts about the recovery kit; a missing one only counts if there ever was one or a maximum age is set."""
-    built, days = known.recovery_kit, known.recovery_kit_days
+    """Return the facts about the recovery kit; a missing one only counts if there ever was one or a maximum age is
+    set."""
+    built = known.recovery_kit
+    days = known.recovery_kit_days
     if days == 0 or (days is None and built is None):
         return []
     days = days or KIT_DAYS
-    late, until, remedy = f"older than {days} days", (built or 0) + days * 86400, command("build_recovery_kit")
+    late = f"older than {days} days"
+    until = (built or 0) + days * 86400
+    remedy = command("build_recovery_kit")
     if not built:
         message = "there is no recovery kit, and without one a recovery needs AWX or this controller"
         return [Fact("NO_RECOVERY_KIT", known.cluster_id, AT_RISK, OBSERVED, message, remedy)]
@@ -327,8 +371,11 @@ def _kit_facts(known: Situation) -> list[Fact]:
         why = "from before production changed" if outdated else late
         message = f"the recovery kit is {why}: it was built on {utc_text(built)[:10]}"
         return [Fact("RECOVERY_KIT_OLD", known.cluster_id, AT_RISK, OBSERVED, message, remedy, utc_text(built))]
-    told, then = f"the recovery kit was built on {utc_text(built)[:10]}", f"the recovery kit is {late}"
-    return [Fact("RECOVERY_KIT", known.cluster_id, GOOD, OBSERVED, told, "", utc_text(built), utc_text(until), then)]
+    built_on = f"the recovery kit was built on {utc_text(built)[:10]}"
+    then = f"the recovery kit is {late}"
+    return [
+        Fact("RECOVERY_KIT", known.cluster_id, GOOD, OBSERVED, built_on, "", utc_text(built), utc_text(until), then)
+    ]
 
 
 # -- summary ----------------------------------------------------------------------------------------------------------
@@ -337,8 +384,8 @@ def _kit_facts(known: Situation) -> list[Fact]:
 def _sentence(
     verdict: str, facts: t.Sequence[Fact], best: dr_nodes.Candidate | None, lost: int | None, recovery: Result
 ) -> str:
-    """The verdict with its main reason, the first of ``facts`` without the details after its colon."""
-    wrong = [one for one in facts if one.state != GOOD]
+    """Return the verdict with its main reason, the first of ``facts`` without the details after its colon."""
+    wrong = [fact for fact in facts if fact.state != GOOD]
     if not wrong and best is not None:
         time = f", in {between(recovery['low'], recovery['high'])}" if recovery["low"] is not None else ""
         return f"Ready: {best.host.name} can take over{time}, with {duration(lost)} of data lost."
@@ -348,6 +395,8 @@ def _sentence(
 
 
 def _ahead(known: Situation, facts: t.Sequence[Fact]) -> list[dict[str, str]]:
-    """Good facts that turn bad if nothing is done, in the order of time."""
-    found = {(one.until, one.then) for one in facts if one.until and one.then and utc_seconds(one.until) > known.now}
+    """Return when each good fact turns bad if nothing is done, in the order of time."""
+    found = {
+        (fact.until, fact.then) for fact in facts if fact.until and fact.then and utc_seconds(fact.until) > known.now
+    }
     return [{"at": at, "message": message} for at, message in sorted(found)]

@@ -43,7 +43,7 @@ class Situation:
     :param late: problems of the newest backup according to the schedule
     :param missing: variables without which a recovery stops -> vendor article that has the value
     :param attested: statements of people: ``code`` and ``subject`` of a fact, ``by`` and ``at``
-    :param rotated_at: when the master key was last rotated, if the operator told it
+    :param rotated_at: when the master key was last rotated, if the operator has set it
     :param recovery_kit: when the newest recovery kit was built (s); 0 if no kit is left, None if there never was one
     :param recovery_kit_days: its maximum age; 0 if no kit is needed, None if that depends on whether there ever was one
     :param behind: how far the clock of the store is behind that of the controller (s), which ``now`` is from then
