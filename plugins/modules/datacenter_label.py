@@ -85,7 +85,8 @@ def body(shell: module.Shell) -> module.Outcome:
             reader.label(node, model.DATACENTER_LABEL, datacenter, overwrite=node in plan.overwrite)
         if plan.change:
             cluster = reader.read()
-            after = {m.name: m.datacenter for m in cluster.members if m.in_kubernetes and m.name in plan.before}
+            known = [member for member in cluster.members if member.in_kubernetes and member.name in plan.before]
+            after = {member.name: member.datacenter for member in known}
     late = topology.labelled_late(cluster)
     if late:
         shell.warn(

@@ -129,12 +129,7 @@ class Probe:
         return self._judge(row, attempt, quorums, started)
 
     def _probe_forbidden(self, row: Row) -> dict[str, Any]:
-        reason = self._why_not(row) or self._stopped
-        if not reason and row.lonely and self._lax:
-            reason = "another write had succeeded"
-        if not reason and (row.opt_in or row.makes == "member") and self._record.ready.get(row.id) != "":
-            reason = "it must have worked in prepare, with the same options"
-        reason = reason or self._missing(row)
+        reason = self._why_not(row) or self._stopped or self._too_risky(row) or self._missing(row)
         if reason:
             return self._row(row, Verdict(NOT_PROBED, reason))
         quorums = [self._access.quorum()]
@@ -152,6 +147,16 @@ class Probe:
         elif probe_rules.UNKNOWN in quorums:
             self._stopped = result["reason"]
         return result
+
+    def _too_risky(self, row: Row) -> str:
+        """Return why a forbidden write could do more harm than the probe can undo, or an empty text."""
+        if row.lonely and self._lax:
+            return "another write had succeeded"
+        needs_calibration = row.opt_in or row.makes == "member"
+        worked_in_prepare = self._record.ready.get(row.id) == ""
+        if needs_calibration and not worked_in_prepare:
+            return "it must have worked in prepare, with the same options"
+        return ""
 
     def _succeeded(self, row: Row, answer: dict[str, Any]) -> bool:
         """Undoes a write that should have failed, and returns whether that worked. Stops writes without ``go_on``."""

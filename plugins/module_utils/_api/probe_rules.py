@@ -222,20 +222,23 @@ def _host(configuration: Any) -> Any:
 def break_glass(users: Iterable[Mapping[str, Any]], account: Mapping[str, Any]) -> list[str]:
     """Return the users who can log in to the account with a password alone."""
     settings = account.get("auth_config") or {}
-    others = any(settings.get(method) for method in ("saml", "oauth", "ldap", "vcd"))
-    password = settings.get("password")
-    if (others and password is None) or (password or {}).get("require_2fa"):
+    has_other_methods = any(settings.get(method) for method in ("saml", "oauth", "ldap", "vcd"))
+    passwords_are_off = has_other_methods and settings.get("password") is None
+    password = settings.get("password") or {}
+    if passwords_are_off or password.get("require_2fa"):
         return []
-    administrators = others and (password or {}).get("administrators_only")
-    found = []
-    for user in users:
-        roles = user.get("account_role") or []
-        enabled = "STATEENABLED" in roles and "PENDINGINVITE" not in roles
-        second = user.get("mfa_devices") or user.get("u2f_devices")
-        entitled = not administrators or "ACCOUNTADMINISTRATOR" in roles
-        if user.get("has_password") and enabled and entitled and not second:
-            found.append(str(user.get("user_email") or user.get("user_id")))
-    return sorted(found)
+    administrators_only = has_other_methods and bool(password.get("administrators_only"))
+    allowed = [user for user in users if _needs_password_only(user, administrators_only)]
+    return sorted(str(user.get("user_email") or user.get("user_id")) for user in allowed)
+
+
+def _needs_password_only(user: Mapping[str, Any], administrators_only: bool) -> bool:
+    """Whether a user may log in with a password, and has no second factor."""
+    roles = user.get("account_role") or []
+    is_enabled = "STATEENABLED" in roles and "PENDINGINVITE" not in roles
+    is_entitled = not administrators_only or "ACCOUNTADMINISTRATOR" in roles
+    has_second_factor = user.get("mfa_devices") or user.get("u2f_devices")
+    return bool(user.get("has_password")) and is_enabled and is_entitled and not has_second_factor
 
 
 # -- results -----------------------------------------------------------------------------------------------------------

@@ -185,7 +185,10 @@ def running_again(replaced: t.Sequence[t.Mapping[str, t.Any]], states: t.Sequenc
     for cluster in dict.fromkeys(endpoint["cluster"] for endpoint in replaced):
         nodes = [(endpoint, state) for endpoint, state in zip(replaced, states) if endpoint["cluster"] == cluster]
         writing = [f"{endpoint['name']} ({endpoint['address']})" for endpoint, state in nodes if state in WRITES]
-        found += writing if len(writing) * 2 > len(nodes) else []
+        # The watcher is installed without _cluster/quorum.py. A test holds both to the same count.
+        has_majority = len(writing) * 2 > len(nodes)
+        if has_majority:
+            found += writing
     return found
 
 

@@ -137,16 +137,20 @@ def adapted(start: Start, inventory: str, playbook: str | None, given: str) -> s
     check = " --check" if " --check" in given or (again and start.check) else ""
     if start.template:
         return _launch(start, playbook, values) + check
-    target = start.playbook if again else playbook
-    if again and start.own_file:
-        begin = f"ansible-playbook -i {inventory} {start.own_file}"
-    else:
-        begin = (
-            f"./recover.sh {target}" if start.kit else f"ansible-playbook -i {inventory} kmsops.fortanix_dsm.{target}"
-        )
+    begin = _program(start, inventory, playbook)
     # The files come first, so that the options after them win.
     options = "".join(f" {option(name, value)}" for name, value in values.items())
     return f"{begin}{files}{options}{check}{start.own_options if again else ''}{start.options}"
+
+
+def _program(start: Start, inventory: str, playbook: str) -> str:
+    """Return the words that start a playbook in a shell or in a recovery kit, without its options."""
+    if playbook == THIS_RUN and start.own_file:
+        return f"ansible-playbook -i {inventory} {start.own_file}"
+    name = start.playbook if playbook == THIS_RUN else playbook
+    if start.kit:
+        return f"./recover.sh {name}"
+    return f"ansible-playbook -i {inventory} kmsops.fortanix_dsm.{name}"
 
 
 def grown(values: t.Mapping[str, t.Any], more: t.Mapping[str, t.Any]) -> dict[str, t.Any]:

@@ -21,7 +21,7 @@ from .._base.errors import DsmError
 from .._base.runner import Runner
 from . import kubectl, nodetool, pod_roles
 from .cluster_reader import ClusterReader
-from .model import Member, Pod, RingNode
+from .model import DATABASE, Member, Pod, RingNode
 
 _CACHED = "/api/v1/%s?resourceVersion=0"
 
@@ -47,7 +47,7 @@ def cluster_seen(
         nodes, pods, problem = _listed(ClusterReader(runner, kubeconfig, timeout), appliance)
         ring, silence = own.result() if own else (None, None)
     if pods and not own:
-        first = sorted((pod for pod in pods if pod.app == "cassandra"), key=lambda pod: pod.node != here)[:1]
+        first = sorted((pod for pod in pods if pod.app == DATABASE), key=lambda pod: pod.node != here)[:1]
         ring, silence = ClusterReader(runner, kubeconfig, appliance=appliance).ring(first, here, timeout)
     return {
         "nodes": nodes
@@ -70,7 +70,7 @@ def cluster_seen(
 
 
 def _backend(node: Member, pods: t.Iterable[Pod]) -> bool | None:
-    ready = [pod.ready for pod in pods if pod.node == node.name and pod.app != "cassandra"]
+    ready = [pod.ready for pod in pods if pod.node == node.name and pod.app != DATABASE]
     return any(ready) if ready else None
 
 
@@ -81,7 +81,7 @@ def _at_nodes(ring: t.Iterable[RingNode], nodes: t.Sequence[Member], pods: t.Ite
     homes = {
         names.spelling(pod.address): first[pod.node]
         for pod in pods
-        if pod.app == "cassandra" and pod.address and pod.node in first
+        if pod.app == DATABASE and pod.address and pod.node in first
     }
     return [
         entry

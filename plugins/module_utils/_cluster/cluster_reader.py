@@ -21,7 +21,7 @@ from .._base.reasons import Reason, Reasons
 from .._base.runner import Completed, Operations, Runner
 from . import kubectl, nodetool, own_membership, pod_roles, replication
 from .db_schema import SchemaVersions
-from .model import Cluster, Member, Party, Pod, RingNode, compose
+from .model import DATABASE, Cluster, Member, Party, Pod, RingNode, compose
 from .node import cluster_files, files_of, local_fingerprint, login_valid_until, present_state
 from .topology import thin_spots
 
@@ -143,7 +143,7 @@ class ClusterReader:
         except (ClusterUnavailable, Unreadable) as error:
             return None, error.message
         homes = {
-            names.spelling(pod.address): pod.node for pod in pods if pod.app == "cassandra" and pod.address and pod.node
+            names.spelling(pod.address): pod.node for pod in pods if pod.app == DATABASE and pod.address and pod.node
         }
         found, problem = self.ask_database(pods, ["describecluster"], nodetool.parse_schema_versions, prefer_node)
         return found and found.named(homes), problem
@@ -165,7 +165,7 @@ class ClusterReader:
         seconds: float = _EXEC_SECONDS,
     ) -> tuple[_Read | None, str | None]:
         """Run nodetool in the first database pod that responds. Return its parsed output, or None and the problem."""
-        candidates = [pod for pod in pods if pod.app == "cassandra" and pod.ready]
+        candidates = [pod for pod in pods if pod.app == DATABASE and pod.ready]
         candidates.sort(key=lambda pod: (pod.node != prefer_node, pod.name))
         problem = "no database pod is ready"
         for pod in candidates:

@@ -32,9 +32,11 @@ class EventLog:
 
     def members(self, fingerprint: str | None = None) -> list[Entry]:
         """Return the last recorded nodes of production, or of the newest generation if it has this fingerprint."""
-        newest = fingerprint is not None and fingerprint == self.newest
-        known = self.folded.get("members") if newest or "accepted_members" not in self.folded else None
-        return self._entries(known if known is not None else self.folded.get("accepted_members"))
+        is_newest = fingerprint is not None and fingerprint == self.newest
+        newest_members = self.folded.get("members")
+        if newest_members is not None and (is_newest or "accepted_members" not in self.folded):
+            return self._entries(newest_members)
+        return self._entries(self.folded.get("accepted_members"))
 
     def has_left(self, names: frozenset[str]) -> bool:
         """Whether a node was removed from production, and was neither reset nor seen in production since then.
@@ -61,7 +63,7 @@ class EventLog:
         """Return the record of the last time that a node joined production."""
         return self._table("joins").get(name, {})
 
-    # -- generations and drills ---------------------------------------------------------------------------------------
+    # -- generations and rehearsals -----------------------------------------------------------------------------------
     def generation(self, fingerprint: str | None) -> Entry:
         """Return the record of a generation: a production cluster, or a recovery of it, even if never accepted."""
         found = [
@@ -81,7 +83,7 @@ class EventLog:
     def others(self) -> list[tuple[str, list[Entry]]]:
         """Return fingerprint and nodes of the clusters that may run beside production.
 
-        They are those that it replaced, and a recovery that was not accepted yet. Drills are isolated.
+        They are those that it replaced, and a recovery that was not accepted yet. Rehearsals are isolated.
         """
         found = [
             (str(entry["fingerprint"]), self._entries(entry.get("members")))
@@ -94,7 +96,7 @@ class EventLog:
         return found
 
     def is_drill(self, fingerprint: str | None) -> bool | None:
-        """Whether a cluster was created for a drill, or None if unknown."""
+        """Whether a cluster was created for a rehearsal, or None if unknown."""
         recorded = self._cluster(fingerprint).get("drill")
         if isinstance(recorded, bool):
             return recorded

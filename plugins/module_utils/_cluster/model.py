@@ -86,7 +86,7 @@ class RingNode:
     @property
     def is_changing(self) -> bool:
         """Whether the node is joining, leaving or moving."""
-        return self.code[1] != "N"
+        return self.code[1:] != "N"
 
 
 @dataclass(frozen=True)
@@ -210,7 +210,7 @@ def compose(nodes: t.Iterable[Member], pods: t.Iterable[Pod], ring: t.Sequence[R
     for node in nodes:
         own = tuple(pod for pod in pods if pod.node == node.name)
         known = names.spellings(
-            [node.name, *node.addresses, *(pod.address for pod in own if pod.app == "cassandra" and pod.address)]
+            [node.name, *node.addresses, *(pod.address for pod in own if pod.app == DATABASE and pod.address)]
         )
         found = next((entry for entry in left if names.spelling(entry.address) in known), None)
         if found is not None:

@@ -25,14 +25,7 @@ def ring_shows_shares(cluster: Cluster) -> bool:
 
 def finding(cluster: Cluster) -> tuple[str, str] | None:
     """Return a code and a message if a node does not hold all data, or if the database did not report it."""
-    settled = [(member.name, member.ring) for member in cluster.members if member.ring and member.ring.code[1:] == "N"]
-    lacking = [f"{name} holds {ring.owns:g} %" for name, ring in settled if ring.owns is not None and ring.owns < 100]
-    nodes = Counter(ring.datacenter for _name, ring in settled)
-    for keyspace, copies in sorted((cluster.replication or {}).items()):
-        for place, size in ({"": len(settled)} if "" in copies else nodes).items():
-            if copies.get(place, 0) < size:
-                where = f" in {place}" if place else ""
-                lacking.append(f"keyspace {keyspace} has {copies.get(place, 0)} of {size} copies{where}")
+    lacking = _lacking(cluster)
     if lacking:
         message = f"not every node holds all data ({', '.join(lacking)})"
         return (
@@ -42,3 +35,17 @@ def finding(cluster: Cluster) -> tuple[str, str] | None:
     if cluster.replication is not None and not cluster.replication:
         return "COPIES_UNKNOWN", "the database does not report whether every node holds all data."
     return None
+
+
+def _lacking(cluster: Cluster) -> list[str]:
+    """Return a text for each node that holds a part of the data only, and for each keyspace with too few copies."""
+    settled = [(member.name, member.ring) for member in cluster.members if member.ring and not member.ring.is_changing]
+    lacking = [f"{name} holds {ring.owns:g} %" for name, ring in settled if ring.owns is not None and ring.owns < 100]
+    for keyspace, copies in sorted((cluster.replication or {}).items()):
+        ignores_datacenters = "" in copies
+        sizes = {"": len(settled)} if ignores_datacenters else Counter(ring.datacenter for _name, ring in settled)
+        for place, size in sizes.items():
+            if copies.get(place, 0) < size:
+                where = f" in {place}" if place else ""
+                lacking.append(f"keyspace {keyspace} has {copies.get(place, 0)} of {size} copies{where}")
+    return lacking

@@ -50,11 +50,13 @@ def plan_labels(cluster: Cluster, labels: t.Mapping[str, str]) -> LabelPlan:
     wanted, unclear = _by_node(labels, nodes)
     reasons = Reasons(unclear)
     reasons += unusable(labels.values())
-    reasons += spelling(set(labels.values()) | {m.datacenter for m in nodes.values() if m.datacenter})
+    present = {member.datacenter for member in nodes.values() if member.datacenter}
+    reasons += spelling(set(labels.values()) | present)
     change = {name: datacenter for name, datacenter in sorted(wanted.items()) if nodes[name].datacenter != datacenter}
     overwrite = tuple(name for name in change if nodes[name].datacenter)
     for name in overwrite:
-        if nodes[name].ring is not None or not cluster.ring_known:
+        may_hold_data = nodes[name].ring is not None or not cluster.ring_known
+        if may_hold_data:
             reasons.add(
                 "RELABEL",
                 f"{name} holds data in {nodes[name].datacenter!r} and would move to {change[name]!r}.",

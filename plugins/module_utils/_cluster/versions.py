@@ -13,6 +13,7 @@ OLDEST = (3, 15)
 
 #: A release in the output of a command, such as ``DSM 5.6.2919-rc1, installed yesterday``.
 _PRINTED = re.compile(r"\d+\.\d+\.\d+\w*(?:[-.+~]\w+)*")
+_MAJOR_MINOR = re.compile(r"(\d+)\.(\d+)")
 _VERSION = re.compile(r"^(\d{1,5})\.(\d{1,5})(?:\.(\d{1,9}))?(?:\.\d{1,9})?(?:[-+][0-9A-Za-z.+-]{1,64})?\Z")
 
 
@@ -30,10 +31,15 @@ def printed(text: str) -> str:
     return found[0] if found else ""
 
 
+def older_than(text: str | None, release: tuple[int, int]) -> bool:
+    """Whether the text begins with a release before ``(major, minor)``. False if it begins with no release."""
+    match = _MAJOR_MINOR.match(text or "")
+    return match is not None and (int(match[1]), int(match[2])) < release
+
+
 def too_old(text: str) -> bool:
     """Whether this release is older than 3.15. False if the text is not a version."""
-    version = parse(text)
-    return version is not None and version[:2] < OLDEST
+    return parse(text) is not None and older_than(text.strip(), OLDEST)
 
 
 def same(first: str | None, second: str | None) -> bool | None:

@@ -11,6 +11,7 @@ from typing import Any, Iterable, Mapping, Sequence
 
 from .._base import cron, names
 from .._base.reasons import Reason, Reasons
+from .._cluster import versions
 
 #: Option -> key in config.yaml, from the article "Backup for Audit Log".
 BLOCKS = {"backup": "backup", "audit_backup": "auditBackup"}
@@ -73,7 +74,7 @@ def lint(
     :param exposed: the file has a password now, and other users can read it
     """
     reasons = Reasons(
-        [reason for key, block in blocks.items() if block is not None for reason in _lint_one(key, block, version)]
+        [reason for key, block in blocks.items() if block is not None for reason in _lint_block(key, block, version)]
     )
     backup = blocks.get("backup")
     if backup is not None and backup.get("exclude_auditlog") is True and blocks.get("auditBackup") is None:
@@ -150,14 +151,14 @@ def shown(block: Mapping[str, Any] | None, other: Mapping[str, Any] | None = Non
     return out
 
 
-def _lint_one(key: str, block: Mapping[str, Any], version: str | None) -> list[Reason]:
+def _lint_block(key: str, block: Mapping[str, Any], version: str | None) -> list[Reason]:
     reasons = Reasons()
     schedule = block.get("cron_schedule")
     try:
         cron.parse("" if schedule is None else str(schedule))
     except cron.CronError as error:
         reasons.add("CRON_INVALID", f"{key}.cron_schedule: {error}", "Write it as 10 * * * *, in UTC.")
-    if cron.has_zone(str(schedule)) and not _older(version, _NO_ZONES):
+    if cron.has_zone(str(schedule)) and not versions.older_than(version, _NO_ZONES):
         reasons.add(
             "CRON_TIME_ZONE",
             f"{key}.cron_schedule has a time zone, which DSM 4.31 and newer cannot use: Kubernetes 1.29 refuses it",
@@ -176,18 +177,13 @@ def _lint_one(key: str, block: Mapping[str, Any], version: str | None) -> list[R
             reasons.add("SCP_INCOMPLETE", f"{key}.scp lacks {', '.join(missing)}", "Add what is missing.")
     used = [key, *block, *_mapping(scp)]
     for name, since in _SINCE.items():
-        if name in used and _older(version, since):
+        if name in used and versions.older_than(version, since):
             reasons.add(
                 "VERSION_TOO_OLD",
                 f"{name} needs DSM {since[0]}.{since[1]}, this cluster runs {version}",
                 "Omit it, or upgrade first.",
             )
     return reasons
-
-
-def _older(version: str | None, than: tuple[int, int]) -> bool:
-    match = re.match(r"^(\d+)\.(\d+)", version or "")
-    return match is not None and (int(match.group(1)), int(match.group(2))) < than
 
 
 def _mapping(value: Any) -> Mapping[str, Any]:

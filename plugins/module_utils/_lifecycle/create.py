@@ -27,7 +27,7 @@ from .._cluster.model import Member, Party
 from .._cluster.node import cluster_files, files_of, local_fingerprint, read_marker, write_marker
 from .._cluster.own_membership import MEMBER, NONE
 from .._cluster.peers import required
-from . import backup_job_rules, drill_config, vendor, virtual_address
+from . import backup_job_rules, derived_config, vendor, virtual_address
 from .guards import CreateCase, create_reasons, version_reasons
 from .isolation import probe_isolation, service_addresses
 
@@ -54,7 +54,7 @@ class Creating:
         self._reader = reader_of(shell, timeout=20.0)
         self._observations = required(shell.params)
         self._source = shell.appliance.recovery_config_path or self._params["config"]
-        self._derived: drill_config.Derived | None = None
+        self._derived: derived_config.Derived | None = None
         self._accepted: list[Reason] = []
         #: the settings that may explain why the cluster was not complete when it was last seen
         self._hint = ""
@@ -135,7 +135,7 @@ class Creating:
         path = self._source
         try:
             text = "\n".join(texts.lines(ConfigFile(path, "").read()))
-            self._derived = drill_config.derive(text, params["drop_directory"])
+            self._derived = derived_config.derive(text, params["drop_directory"])
         except (Refused, Unreadable) as error:
             if error.code == "CONFIG_MISSING" and path != params["config"]:
                 error.remedy = f"Put the config.yaml of the recovery there, or correct {named('recovery_config_path')}."
@@ -146,8 +146,8 @@ class Creating:
                 f"{path}, line {error.line}: {error.problem}.",
                 "Correct it. Use spaces for indentation, and each key only once.",
             )
-        reasons = backup_job_rules.emptied(path, settings_besides(text, drill_config.BACKUP_BLOCKS))
-        reasons += drill_config.derived_reasons(self._derived, params["drop_directory"], params["forbidden_paths"])
+        reasons = backup_job_rules.emptied(path, settings_besides(text, derived_config.BACKUP_BLOCKS))
+        reasons += derived_config.derived_reasons(self._derived, params["drop_directory"], params["forbidden_paths"])
         return reasons + self._address_reasons(self._derived.text)
 
     def _address_reasons(self, text: str) -> list[Reason]:

@@ -97,7 +97,10 @@ class Joining:
     def _label(self, member: Member | None) -> None:
         """Set or remove the label that tells a node that is only being prepared from those that stay."""
         guest = self._params["guest"]
-        if member is None or not member.in_kubernetes or guest is bool(member.guest) or self._shell.check_mode:
+        if member is None or not member.in_kubernetes:
+            return
+        is_labelled_as_wanted = guest is bool(member.guest)
+        if is_labelled_as_wanted or self._shell.check_mode:
             return
         try:
             self._reader.label(member.name, GUEST_LABEL, "true" if guest else None)

@@ -73,13 +73,14 @@ def has_quorum(cluster: Result) -> bool:
 
 def moving(cluster: Result) -> list[str]:
     """Return the nodes whose join or removal is unfinished: not normal in the ring, or not in both lists of nodes."""
-    return [
-        str(node["name"])
-        for node in cluster.get("nodes") or ()
-        if not node.get("in_kubernetes", True)
-        or str(node.get("ring") or "UN")[1:] != "N"
-        or (node.get("ring") is None and cluster.get("ring_known"))
-    ]
+    found = []
+    for node in cluster.get("nodes") or ():
+        only_in_ring = not node.get("in_kubernetes", True)
+        only_in_kubernetes = node.get("ring") is None and cluster.get("ring_known")
+        is_changing = str(node.get("ring") or "UN")[1:] != "N"
+        if only_in_ring or only_in_kubernetes or is_changing:
+            found.append(str(node["name"]))
+    return found
 
 
 def _problem(result: Result) -> dict[str, str]:

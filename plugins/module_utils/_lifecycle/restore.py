@@ -299,7 +299,8 @@ def await_service(api: Api, timeout: float, journal: Journal, database_up: Calla
         answer = api.ask_health("plain")
         if answer.status == 204:
             return round(time.monotonic() - started, 3)
-        if answer.status is None or answer.between or answer.status < 500:
+        service_refuses = answer.status is not None and answer.status >= 500 and not answer.between
+        if not service_refuses:
             refusing = None
         elif refusing is None and database_up():
             refusing = time.monotonic()
@@ -356,7 +357,8 @@ def _measure(path: str) -> tuple[int, set[str]]:
         digest, size = _hash(os.path.join(path, name) if name else path)
         entries.append(FileEntry(name or os.path.basename(path), size, 0, digest))
     tree = tree_digest(entries)
-    return sum(entry.size for entry in entries), {tree} if os.path.isdir(path) else {tree, entries[0].sha256}
+    hashes = {tree} if os.path.isdir(path) else {tree, entries[0].sha256}
+    return sum(entry.size for entry in entries), hashes
 
 
 def _hash(path: str) -> tuple[str, int]:

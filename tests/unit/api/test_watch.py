@@ -19,6 +19,7 @@ from watcher import Watcher
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import health, watch, watch_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.watch_rules import Memory, Observation
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import quorum
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -150,6 +151,14 @@ def test_a_replaced_production_that_runs_again_is_a_second_cluster(production: s
     again = watch_rules.running_again(replaced, old.split())
     seen = watch_rules.observe(health.summarise([{"state": production}]), {}, [], again)
     assert seen.state == state and ("n0 (192.0.2.0), n1 (192.0.2.1)" in seen.why) is (state == "split_brain")
+
+
+@pytest.mark.parametrize("size", range(1, 10))
+def test_the_watcher_counts_a_majority_as_everything_else_does(size: int) -> None:
+    replaced = [{"name": f"n{number}", "address": f"192.0.2.{number}", "cluster": "old"} for number in range(size)]
+    for writing in range(size + 1):
+        states = ["full"] * writing + ["down"] * (size - writing)
+        assert bool(watch_rules.running_again(replaced, states)) is (writing >= quorum.needed(size))
 
 
 def test_a_second_cluster_is_no_loss_of_the_quorum() -> None:

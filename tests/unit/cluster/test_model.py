@@ -47,6 +47,14 @@ def test_too_old(text, old):
 
 
 @pytest.mark.parametrize(
+    ("text", "older"),
+    [("4.30.9", True), ("4.9", True), ("4.6.1 (patched)", True), ("4.31.0", False), ("10.0", False), (None, False)],
+)
+def test_releases_are_compared_by_their_numbers(text, older):
+    assert versions.older_than(text, (4, 31)) is older
+
+
+@pytest.mark.parametrize(
     ("one", "other", "same"),
     [
         ("5.4.1", "5.4.1", True),

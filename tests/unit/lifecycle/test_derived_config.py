@@ -9,7 +9,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config_yaml import ConfigTextError
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.drill_config import derive, derived_reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.derived_config import (
+    derive,
+    derived_reasons,
+)
 
 HEAD = "# settings\ncluster:\n  name: acme   # kept\n  opaque: {a: [1, 2]}\n"
 SCP = '  scp:\n    server_ip: 192.0.2.50\n    username: dsm\n    password: "x y"\n    path: /srv/backup\n'
