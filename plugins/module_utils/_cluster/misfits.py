@@ -39,7 +39,7 @@ def _of_database(cluster: Cluster, settings: Appliance) -> list[Reason]:
     pods = cluster.pods_of(DATABASE)
     ready_nodes = sum(bool(member.ready) for member in cluster.members)
     nodes_without_pod = ready_nodes - len({pod.node for pod in pods})
-    if not pods or nodes_without_pod >= quorum.needed(ready_nodes):
+    if not pods or quorum.is_majority(nodes_without_pod, ready_nodes):
         which = "most nodes have no pod" if pods else "there is no pod"
         where = _in_namespace(settings)
         message = f"{which}{where} that is called {settings.database_pods}, so the database cannot be read"

@@ -44,7 +44,7 @@ class Count:
 
     @property
     def met(self) -> bool:
-        return self.up >= needed(self.size)
+        return is_majority(self.up, self.size)
 
     def as_dict(self) -> dict[str, t.Any]:
         """Return a dictionary for module results."""
@@ -93,4 +93,4 @@ def survives_removal(size: int, survivors_up: int, helps: bool = False) -> bool:
     Writing the removal needs the quorum of the old size, for which the leaving node counts if it ``helps``. Afterwards
     the others need the quorum of the new size.
     """
-    return survivors_up + helps >= needed(size) and survivors_up >= needed(size - 1)
+    return is_majority(survivors_up + helps, size) and is_majority(survivors_up, size - 1)

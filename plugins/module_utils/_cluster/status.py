@@ -332,7 +332,7 @@ def _local_quorum(node: Node, nodes: t.Sequence[Node]) -> Node:
         return replace(node, works=UNKNOWN, why="no global quorum, and without a label no read-only mode")
     fellows = [other for other in nodes if other.place == node.place]
     up = sum(fellow.works in (LIKELY, READ_ONLY) for fellow in fellows)
-    if node.place and up < quorum.needed(len(fellows)):
+    if node.place and not quorum.is_majority(up, len(fellows)):
         count = f"{up} of {len(fellows)} nodes"
         if node.place != node.datacenter:
             why = f"no global quorum; its database is in {node.place}, where {count} respond"

@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.playbooks import HOST, command
+from . import quorum
 from .layout_report import some, table
 from .status import DEGRADED, DOWN, FULL, LIKELY, READ_ONLY, UNKNOWN, Node, Status
 
@@ -52,7 +53,7 @@ def headline(found: Status) -> str:
     if found.state == DOWN:
         return "The cluster is down: nothing works."
     unclear = [node for node in found.working(UNKNOWN) if not node.responds]
-    if len(unclear) < found.needed:
+    if not quorum.is_majority(len(unclear), total):
         return "Nothing can be written. Whether reads work is unknown."
     return "The state of the cluster is unknown."
 
@@ -109,7 +110,7 @@ def _without_quorum(found: Status, absent: t.Sequence[Node]) -> tuple[str, str]:
     """Return the cause and the next step if no node can write."""
     total = len(found.nodes)
     responding = sum(node.responds for node in found.nodes)
-    if responding >= found.needed:
+    if quorum.is_majority(responding, total):
         return (
             f"{responding} of {total} nodes respond, but the database has no global quorum.",
             "Check the database with kubectl get pods -o wide and nodetool status. Do not remove nodes.",

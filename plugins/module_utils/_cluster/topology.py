@@ -200,7 +200,7 @@ def _of_layout(cluster: Cluster) -> t.Iterator[tuple[str, str]]:
         yield "UNLABELLED", f"no data centre label, so no read-only mode: {', '.join(bare)}."
     if len(picture.datacenters) > 1:
         name, largest = max(picture.datacenters.items(), key=lambda item: item[1].size)
-        if size - largest.size < quorum.needed(size):
+        if not quorum.is_majority(size - largest.size, size):
             yield "ONE_SITE_DECIDES", f"losing {name} ({largest.size} of {size} nodes) loses the global quorum."
 
 

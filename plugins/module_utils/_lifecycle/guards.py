@@ -190,12 +190,11 @@ def _majority_reasons(subject: Party, observations: Observations, cluster: str |
     others = [member for member in members if not member.is_same_as(subject)]
     silent = [member.name for member in others if not _has_reported(member, reports)]
     reported = len(others) - len(silent)
-    needed = quorum.needed(len(others))
-    if reported >= needed:
+    if quorum.is_majority(reported, len(others)):
         return []
     message = (
         f"{reported} of {len(others)} recorded members reported their state in this run; a majority "
-        f"({needed}) is required"
+        f"({quorum.needed(len(others))}) is required"
     )
     if silent:
         message += f"; no response: {', '.join(silent)}"
@@ -596,7 +595,7 @@ def version_reasons(own: str | None, cluster: str | None) -> list[Reason]:
                 f"{whose} runs DSM {version}; disaster recovery needs 3.15 or newer.",
                 "Upgrade it with the vendor's procedure first.",
             )
-    if versions.same(own, cluster) is False:
+    if versions.differ(own, cluster):
         reasons.add(
             "VERSION",
             f"this host runs DSM {own}, the cluster runs {cluster}; the key copy is sealed for one release.",

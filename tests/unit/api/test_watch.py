@@ -158,7 +158,7 @@ def test_the_watcher_counts_a_majority_as_everything_else_does(size: int) -> Non
     replaced = [{"name": f"n{number}", "address": f"192.0.2.{number}", "cluster": "old"} for number in range(size)]
     for writing in range(size + 1):
         states = ["full"] * writing + ["down"] * (size - writing)
-        assert bool(watch_rules.running_again(replaced, states)) is (writing >= quorum.needed(size))
+        assert bool(watch_rules.running_again(replaced, states)) is quorum.is_majority(writing, size)
 
 
 def test_a_second_cluster_is_no_loss_of_the_quorum() -> None:
