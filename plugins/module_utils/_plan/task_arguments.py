@@ -265,6 +265,7 @@ def _of_opening(run: Run, step: Step) -> Data:
     return {
         "declares": declares,
         "home_commands": run.given.home_commands,
+        "store_responds": run.site.store is not None,
         "restored": {} if declares else _missed_restore(run, step.host, cluster),
         "fenced": {} if run.goal.kind in ("move", "abort") else _fence_event(run, cluster),
         "accepted": {"kind": "accepted", "subject": cluster.name[:16], "data": accepted},

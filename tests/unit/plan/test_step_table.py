@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
 from pathlib import Path
 
@@ -11,6 +12,7 @@ import pytest
 from model.steps import Tasks
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import task_arguments
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.goal_table import GOALS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import GoalKind, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.released_steps import as_released
@@ -52,3 +54,14 @@ def test_each_goal_has_a_function() -> None:
 def test_results_keep_their_released_form(name, fields, released) -> None:
     found = as_released(Step(STEP_KINDS[name], **fields))
     assert (found["do"], found["on"], found["what"]) == released
+
+
+def test_tasks_read_only_values_that_the_plan_gives_them() -> None:
+    read = set()
+    for path in TASKS.parents[1].rglob("*.yml"):
+        read |= set(re.findall(r"__carry_out_step\.(\w+)", path.read_text(encoding="utf-8")))
+    source = Path(task_arguments.__file__).read_text(encoding="utf-8")
+    of_some_kinds = re.findall(r'(?:"(\w+)":|found\["(\w+)"\] =)', source)
+    given = {*task_arguments.TaskArguments.__annotations__, "waived", *map("".join, of_some_kinds)}
+    assert len(read) > 20
+    assert read - given == set()
