@@ -48,6 +48,57 @@ _RESULTS = (
 )
 
 
+class _Setup:
+    """The inventory, and what role ``setup_check`` has found on its hosts."""
+
+    def __init__(self, hostvars: ByHost, groups: t.Mapping[str, t.Sequence[str]], renamed: t.Mapping[str, str]) -> None:
+        self.hostvars = hostvars
+        self.groups = groups
+        #: The name of each group in this inventory, and its hosts, both by the default name of the group
+        self.names = _inventory.group_names(renamed, discovery.GROUPS)
+        self.members = {group: list(groups.get(name) or ()) for group, name in self.names.items()}
+        self.hosts = list(dict.fromkeys(self.hosts_of(*discovery.GROUPS))) or list(groups.get("all") or ())
+
+        #: For each host its variables, those that cannot be read, and its results
+        self.variables: dict[str, Known] = {}
+        self.broken: dict[str, t.Mapping[str, str]] = {}
+        self.results: dict[str, Known] = {}
+        for host in self.hosts:
+            self.variables[host], self.broken[host] = _variables.ours(hostvars[host])
+            self.results[host] = _results(hostvars[host])
+        #: The variables of all hosts, each with its value on the first host that has it
+        self.given: dict[str, t.Any] = {}
+        for host in reversed(self.hosts):
+            self.given.update(self.variables[host])
+
+        self.store_host = next(iter(self.members["dsm_store"]), "")
+        self.store = self.results[self.store_host] if self.store_host else _results({})
+        self.backups: t.Sequence[Known] = self.store["backups"].get("backups") or []
+        self.folded_log: Known = self.store["events"].get("folded") or {}
+
+    def hosts_of(self, *groups: str) -> list[str]:
+        """Return the hosts of some groups, which are given by their default names."""
+        return [host for group in groups for host in self.members[group]]
+
+    def node_name(self, host: str) -> str:
+        """Return the name that a host has in Kubernetes."""
+        return str(self.variables[host].get("dsm_node_name") or host)
+
+    def is_prepared(self, host: str) -> bool:
+        """Whether a host is a DR node that has joined production once."""
+        return host in self.members["dsm_dr_nodes"] and bool(EventLog(self.folded_log).joined(self.node_name(host)))
+
+    def datacenter(self, host: str) -> str:
+        """Return the data centre of a host by the inventory, or an empty string."""
+        given = self.variables[host].get("dsm_datacenter")
+        # YAML reads ON as true, which is reported as a wrong value.
+        return "" if isinstance(given, bool) else str(given or "")
+
+    def clusters(self) -> list[Known]:
+        """Return the cluster as each node of production shows it. That of a silent node is empty."""
+        return [self.results[host]["cluster"].get("cluster") or {} for host in self.members["dsm_nodes"]]
+
+
 def report(
     hostvars: ByHost,
     groups: t.Mapping[str, t.Sequence[str]],
@@ -55,58 +106,24 @@ def report(
     accept: t.Any = (),
 ) -> dict[str, t.Any]:
     """Return all problems of the setup, and notes for the user."""
-    names = {group: names.get(group) or group for group in discovery.GROUPS}
-    members = {group: list(groups.get(name) or ()) for group, name in names.items()}
-    hosts = list(dict.fromkeys(host for group in members.values() for host in group)) or list(groups.get("all") or ())
-    read = {host: _variables.ours(hostvars[host]) for host in hosts}
-    known = {host: found for host, (found, _broken) in read.items()}
-    seen = {host: _results(hostvars[host]) for host in hosts}
-    store = seen[members["dsm_store"][0]] if members["dsm_store"] else _results({})
-    log, backups = store["events"], store["backups"].get("backups") or []
-    reasons = _inventory_problems(hostvars, groups, names)
-    nodes = [names[group] for group in ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")]
-    reasons += [Reason(**one) for one in _inventory.production(log, groups, hostvars, nodes, "refuse")["reasons"]]
-    reasons += check.variable_problems(known, {host: broken for host, (_found, broken) in read.items()})
-    reasons += check.alike_problems(_inventory.identities(hostvars, groups, nodes))
-    reasons += check.standby_problems(members["dsm_dr_nodes"], members["dsm_spare_nodes"])
-    given = {name: value for host in reversed(hosts) for name, value in known[host].items()}
-    recovery = [one for one in given.get("dsm_recovery_sources") or () if isinstance(one, t.Mapping)]
-    sources = _inventory.sources(members["dsm_backup_sources"], hostvars)
-    reasons += check.directory_problems(sources, recovery)
-    reasons += check.audit_problems(sources + recovery, given, [one["sections"] for one in seen.values()])
-    listings = store["listings"].get("results") or ()
-    reasons += check.bucket_problems(sources + recovery, given.get("dsm_bucket_credentials"), listings)
-    if os.path.isdir(EXECUTION_ENVIRONMENT):
-        reasons += check.container_problems(given)
-    reasons += commands.problems(given, [look for host in hosts for look in _looked(hostvars[host], host)])
-    reasons += commands.unset(given, ("dsm_rehearsal_allowed", "dsm_recovery_sources"))
-    standby = [*members["dsm_dr_nodes"], *members["dsm_spare_nodes"]]
-    for host in members["dsm_dr_nodes"]:
-        given_there = {name: known[host].get(name) for name in commands.FOR_ONE_HOST}
-        reasons += targets.command_reasons(given_there, host, standby, known)
-    shown: list[Reason] = []
-    for host in hosts:
-        path = str(known[host].get("dsm_config_path") or "/etc/dsm/config.yaml")
-        joined = EventLog(log.get("folded")).joined(str(known[host].get("dsm_node_name") or host))
-        shown += check.host_problems(host, seen[host], path, bool(joined) and host in members["dsm_dr_nodes"])
-        own, serial = seen[host]["cluster"].get("host"), known[host].get("dsm_serial")
-        if own and serial:
-            found = module.reported_identity_reasons(own, serial=serial)
-            shown += [replace(reason, message=f"{host}: {reason.message}") for reason in found]
-    reasons += check.merged(shown + _openers(seen, members, known, log.get("folded") or {}, backups))
-    reasons += _production(seen, members, known, backups)
-    asked: Known = next((one["canary"] for one in seen.values() if one["canary"]), {})
-    if not any("dsm_api_key" in broken for _found, broken in read.values()):
-        reasons += check.canary_problems(bool(given.get("dsm_api_key")), asked)
-    notes: list[str] = []
-    for host in members["dsm_store"][:1]:
-        notes, more = _room(store["free"], backups, host, known[host])
-        reasons += more
+    setup = _Setup(hostvars, groups, names)
+    notes, lack_of_room = _room(setup)
+    reasons = [
+        *_inventory_problems(hostvars, groups, setup.names),
+        *_group_problems(setup),
+        *_source_problems(setup),
+        *_command_problems(setup),
+        *check.merged(_host_problems(setup) + _standby_problems(setup)),
+        *_production_problems(setup),
+        *_canary_problems(setup),
+        *lack_of_room,
+    ]
     standing, _accepted = split(list(dict.fromkeys(reasons)), accept)
     hard = [reason.as_dict() for reason in standing if reason.hard]
     soft = wording.sentences(reason.as_dict() for reason in standing if not reason.hard)
-    verdict = ["Nothing is wrong with the setup."] if not standing else []
-    if soft:
+    if not soft:
+        verdict = [] if hard else ["Nothing is wrong with the setup."]
+    else:
         verdict = ["Also found:" if hard else "Nothing blocks the setup, but look at these findings:"]
     return {"reasons": hard, "notes": notes + soft, "told": verdict + soft + notes}
 
@@ -116,38 +133,107 @@ def _results(variables: Known) -> Known:
     return {name: variables.get(f"__setup_check_{name}") or {} for name in _RESULTS}
 
 
-def _production(seen: ByHost, members: Known, known: ByHost, backups: t.Sequence[Known]) -> list[Reason]:
-    """Return weak spots of production, and hosts that the same disaster would hit."""
-    clusters = [seen[host]["cluster"].get("cluster") or {} for host in members["dsm_nodes"]]
-    given = {host: known[host].get("dsm_datacenter") for host in known}
-    # YAML reads ON as true, which is reported as a wrong value.
-    places = {host: "" if isinstance(place, bool) else str(place or "") for host, place in given.items()}
-    aside = [host for group in ("dsm_dr_nodes", "dsm_spare_nodes", "dsm_store") for host in members[group]]
-    # A DR node is temporarily a member while it is prepared.
-    passing = {str(known[host].get("dsm_node_name") or host) for host in aside}
-    nodes = [node for one in clusters for node in one.get("nodes") or () if node["name"] not in passing]
-    production = {str(node.get("datacenter") or "") for node in nodes} | {places[host] for host in members["dsm_nodes"]}
-    found = check.place_problems(production, {host: places[host] for host in aside})
-    steps = list(filter(None, (known[host].get("dsm_restore_steps") for host in members["dsm_dr_nodes"])))
-    found += check.secrets_problems([str(one.get("server_mode")) for one in clusters], steps, backups)
-    return check.production_problems(clusters) + found
+def _group_problems(setup: _Setup) -> list[Reason]:
+    """Return where the groups differ from the event log, wrong variables, and hosts that are alike or too few."""
+    node_groups = [setup.names[group] for group in ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")]
+    production = _inventory.production(setup.store["events"], setup.groups, setup.hostvars, node_groups, "refuse")
+    return [
+        *(Reason(**reason) for reason in production["reasons"]),
+        *check.variable_problems(setup.variables, setup.broken),
+        *check.alike_problems(_inventory.identities(setup.hostvars, setup.groups, node_groups)),
+        *check.standby_problems(setup.members["dsm_dr_nodes"], setup.members["dsm_spare_nodes"]),
+    ]
 
 
-def _openers(seen: ByHost, members: Known, known: ByHost, folded: Known, backups: t.Sequence[Known]) -> list[Reason]:
-    """Check the DSM releases of the DR and spare nodes, and whether the DR nodes can open a backup."""
-    releases = [(seen[host]["cluster"].get("cluster") or {}).get("version") for host in members["dsm_nodes"]]
-    production = str(next(filter(None, releases), ""))
-    site = remembered(folded, backups)
+def _source_problems(setup: _Setup) -> list[Reason]:
+    """Return what is wrong with the places to which production and a restored cluster deliver their backups."""
+    production = _inventory.sources(setup.members["dsm_backup_sources"], setup.hostvars)
+    recovery = [source for source in setup.given.get("dsm_recovery_sources") or () if isinstance(source, t.Mapping)]
+    sources = [*production, *recovery]
+    sections = [results["sections"] for results in setup.results.values()]
+    listings = setup.store["listings"].get("results") or ()
+    return [
+        *check.directory_problems(production, recovery),
+        *check.audit_problems(sources, setup.given, sections),
+        *check.bucket_problems(sources, setup.given.get("dsm_bucket_credentials"), listings),
+    ]
+
+
+def _command_problems(setup: _Setup) -> list[Reason]:
+    """Return what is wrong with the operator's commands, and with the place where files are written."""
     reasons = []
-    for host in [*members["dsm_dr_nodes"], *members["dsm_spare_nodes"]]:
-        version = versions.printed(str(seen[host]["version"].get("stdout") or ""))
-        reasons += check.release_problems(host, version, production)
-        name, shown = str(known[host].get("dsm_node_name") or host), seen[host]["cluster"]
-        # A node that was never prepared is no surprise.
-        if host in members["dsm_dr_nodes"] and shown.get("membership") == "none" and EventLog(folded).joined(name):
-            serial = (shown.get("host") or {}).get("serial")
-            reasons += check.backup_problems(Node(name, str(serial or name), version), site)
+    if os.path.isdir(EXECUTION_ENVIRONMENT):
+        reasons += check.container_problems(setup.given)
+    searches: list[Known] = []
+    for host in setup.hosts:
+        searches += _looked(setup.hostvars[host], host)
+    reasons += commands.problems(setup.given, searches)
+    reasons += commands.unset(setup.given, ("dsm_rehearsal_allowed", "dsm_recovery_sources"))
+    standby = setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes")
+    for host in setup.members["dsm_dr_nodes"]:
+        own_commands = {name: setup.variables[host].get(name) for name in commands.FOR_ONE_HOST}
+        reasons += targets.command_reasons(own_commands, host, standby, setup.variables)
     return reasons
+
+
+def _host_problems(setup: _Setup) -> list[Reason]:
+    """Return what the results of each host show, and the hosts that have another serial number than expected."""
+    reasons = []
+    for host in setup.hosts:
+        config_path = str(setup.variables[host].get("dsm_config_path") or "/etc/dsm/config.yaml")
+        reasons += check.host_problems(host, setup.results[host], config_path, setup.is_prepared(host))
+        identity = setup.results[host]["cluster"].get("host")
+        serial = setup.variables[host].get("dsm_serial")
+        if identity and serial:
+            mismatches = module.reported_identity_reasons(identity, serial=serial)
+            reasons += [replace(reason, message=f"{host}: {reason.message}") for reason in mismatches]
+    return reasons
+
+
+def _standby_problems(setup: _Setup) -> list[Reason]:
+    """Return the DR and spare nodes with another release than production, and the DR nodes that open no backup."""
+    releases = (cluster.get("version") for cluster in setup.clusters())
+    production_release = str(next(filter(None, releases), ""))
+    site = remembered(setup.folded_log, setup.backups)
+    reasons = []
+    for host in setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes"):
+        release = versions.printed(str(setup.results[host]["version"].get("stdout") or ""))
+        reasons += check.release_problems(host, release, production_release)
+        shown = setup.results[host]["cluster"]
+        # A node that was never prepared is no surprise.
+        if shown.get("membership") == "none" and setup.is_prepared(host):
+            name = setup.node_name(host)
+            serial = (shown.get("host") or {}).get("serial")
+            reasons += check.backup_problems(Node(name, str(serial or name), release), site)
+    return reasons
+
+
+def _production_problems(setup: _Setup) -> list[Reason]:
+    """Return weak spots of production, hosts that the same disaster would hit, and secrets that a restore lacks."""
+    clusters = setup.clusters()
+    aside = setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes", "dsm_store")
+    # A DR node is temporarily a member while it is prepared.
+    guests = {setup.node_name(host) for host in aside}
+    datacenters = {setup.datacenter(host) for host in setup.members["dsm_nodes"]}
+    for cluster in clusters:
+        for node in cluster.get("nodes") or ():
+            if node["name"] not in guests:
+                datacenters.add(str(node.get("datacenter") or ""))
+    modes = [str(cluster.get("server_mode")) for cluster in clusters]
+    restore_steps = [setup.variables[host].get("dsm_restore_steps") for host in setup.members["dsm_dr_nodes"]]
+    return [
+        *check.production_problems(clusters),
+        *check.place_problems(datacenters, {host: setup.datacenter(host) for host in aside}),
+        *check.secrets_problems(modes, list(filter(None, restore_steps)), setup.backups),
+    ]
+
+
+def _canary_problems(setup: _Setup) -> list[Reason]:
+    """Return why the canary cannot be written. A key that cannot be read is reported with the variables."""
+    if any("dsm_api_key" in broken for broken in setup.broken.values()):
+        return []
+    answer: Known = next((results["canary"] for results in setup.results.values() if results["canary"]), {})
+    return check.canary_problems(bool(setup.given.get("dsm_api_key")), answer)
 
 
 def _inventory_problems(
@@ -161,36 +247,42 @@ def _inventory_problems(
     found = _inventory.inventory_problems(
         groups, needed, wanted, hostvars, production=names["dsm_nodes"], set_aside=aside
     )
-    return [Reason(**one) for one in found]
+    return [Reason(**reason) for reason in found]
 
 
 def _looked(seen: Known, host: str) -> t.Iterator[dict[str, t.Any]]:
     """Yield the results of searching programs on a host, and on the controller for this host."""
     for name, where in (("programs", host), ("controller_programs", "")):
-        for one in (seen.get(f"__setup_check_{name}") or {}).get("results") or ():
-            if "rc" in one:
-                yield {"program": one["__setup_check_program"], "host": where, "rc": one["rc"]}
+        for search in (seen.get(f"__setup_check_{name}") or {}).get("results") or ():
+            if "rc" in search:
+                yield {"program": search["__setup_check_program"], "host": where, "rc": search["rc"]}
 
 
-def _room(shown: Known, backups: t.Sequence[Known], host: str, known: Known) -> tuple[list[str], list[Reason]]:
-    """Check whether the store has space for the backups that retention keeps. ``shown``: the result of ``df``."""
-    free = str(shown.get("stdout") or "").split()
-    if not free or not free[-1].isdigit():
+def _room(setup: _Setup) -> tuple[list[str], list[Reason]]:
+    """Return a forecast of the store's space, and a reason if it is too small for the backups that retention keeps."""
+    output_of_df = str(setup.store["free"].get("stdout") or "").split()
+    if not output_of_df or not output_of_df[-1].isdigit():
         return [], []
-    sizes = [int(one["bytes"]) for one in backups if one.get("published") and one.get("bytes")]
+    known = setup.variables[setup.store_host]
+    sizes = [int(backup["bytes"]) for backup in setup.backups if backup.get("published") and backup.get("bytes")]
     counts = known.get("dsm_object_counts")
-    told = []
-    if not isinstance(counts, t.Mapping) or not counts:
-        counts = {} if sizes else backup_size.GUIDELINE
-        told = [] if sizes else ["dsm_object_counts is not set: 100,000 security objects are assumed."]
-    backup = known.get("dsm_backup")
-    schedule = known.get("dsm_backup_schedule") or (
-        backup.get("cron_schedule") if isinstance(backup, t.Mapping) else ""
-    )
+    if not isinstance(counts, t.Mapping):
+        counts = {}
+    assumptions = []
+    if not counts and not sizes:
+        counts = backup_size.GUIDELINE
+        assumptions.append("dsm_object_counts is not set: 100,000 security objects are assumed.")
     try:
         size = backup_size.backup_size(counts, sizes)
-        kept = backup_size.copies({**known, "schedule": schedule}, datetime.now(timezone.utc))
+        kept = backup_size.copies({**known, "schedule": _schedule(known)}, datetime.now(timezone.utc))
     except ValueError as error:
         return [f"The size of backups cannot be estimated: {error}."], []
-    lines, reasons = backup_size.forecast(size, kept, int(free[-1]), sum(sizes), host)
-    return told + lines, reasons
+    lines, reasons = backup_size.forecast(size, kept, int(output_of_df[-1]), sum(sizes), setup.store_host)
+    return assumptions + lines, reasons
+
+
+def _schedule(known: Known) -> t.Any:
+    """Return the schedule of backups by the variables of a host, if they have one."""
+    backup = known.get("dsm_backup")
+    configured = backup.get("cron_schedule") if isinstance(backup, t.Mapping) else ""
+    return known.get("dsm_backup_schedule") or configured

@@ -44,8 +44,8 @@ def _of_variables(known: Known, broken: t.Mapping[str, str]) -> t.Iterator[Reaso
     files = [name for name in known if name.endswith(("_metrics", "_output")) and isinstance(known[name], str)]
     for path, several in grouped((known[name].strip(), name) for name in files).items():
         if path and len(several) > 1:
-            told = f"{' and '.join(several)} name the same file, {path}, and each job replaces what the other wrote"
-            yield Reason("FILE_SHARED", told, "give each of them a file of its own")
+            message = f"{' and '.join(several)} name the same file, {path}, and each job replaces what the other wrote"
+            yield Reason("FILE_SHARED", message, "give each of them a file of its own")
     for name, why in broken.items():
         yield Reason(
             "VARIABLE_UNREADABLE",
@@ -74,14 +74,14 @@ def alike_problems(identities: t.Mapping[str, t.Iterable[str]]) -> list[Reason]:
     :param identities: the other names, addresses and serial numbers of each host
     """
     spelled = {host: names.spellings(filter(None, (host, *others))) for host, others in identities.items()}
-    found = grouped((one, host) for host in spelled for one in spelled[host])
+    found = grouped((spelling, host) for host in spelled for spelling in spelled[host])
     return [
         Reason(
             "HOSTS_ALIKE",
-            f"{' and '.join(hosts)} are both known as {one}",
+            f"{' and '.join(hosts)} are both known as {spelling}",
             "correct ansible_host, dsm_address, dsm_serial or dsm_node_name of one of them, or remove it",
         )
-        for one, hosts in found.items()
+        for spelling, hosts in found.items()
         if len(hosts) > 1
     ]
 
@@ -104,7 +104,9 @@ def host_problems(host: str, seen: Known, config_path: str, needs_config: bool) 
     if str(user.get("stdout")).strip() != "0":
         return [Reason("NOT_PERMITTED", f"{host}: commands do not run as root", "run with ansible_become: true")]
     reasons = Reasons()
-    cluster, config, authority = (seen.get(name) or {} for name in ("cluster", "config", "authority"))
+    cluster = seen.get("cluster") or {}
+    config = seen.get("config") or {}
+    authority = seen.get("authority") or {}
     if cluster.get("error_code"):
         reasons.add(str(cluster["error_code"]), f"{host}: {_said(cluster)}", str(cluster.get("remedy")))
     if needs_config and "stat" in config and not config["stat"]["exists"]:
@@ -120,6 +122,12 @@ def host_problems(host: str, seen: Known, config_path: str, needs_config: bool) 
             f"{host}: the file that dsm_node_api_ca names is missing",
             "copy it there, or remove dsm_node_api_ca: then the nodes get the contents of dsm_api_ca",
         )
+    return reasons + _membership_problems(host, cluster)
+
+
+def _membership_problems(host: str, cluster: Known) -> list[Reason]:
+    """Return why the cluster of a host or its API cannot be read. ``cluster``: the result of ``cluster_info``."""
+    reasons = Reasons()
     if cluster.get("membership") == "unknown":
         reasons.add(
             "MEMBERSHIP_UNKNOWN",
@@ -172,13 +180,15 @@ def production_problems(shown: t.Iterable[Known]) -> list[Reason]:
 
     :param shown: for each node of production what ``cluster_info`` returns as ``cluster``
     """
-    seen = sorted((one for one in shown if one.get("nodes")), key=lambda one: not one.get("ring_known"))[:1]
+    seen = sorted(
+        (cluster for cluster in shown if cluster.get("nodes")), key=lambda cluster: not cluster.get("ring_known")
+    )[:1]
     reasons = [
         Reason(spot["code"], str(spot["message"]), topology.REMEDIES.get(spot["code"], topology.LOOK), hard=False)
-        for one in seen
-        for spot in one.get("thin_spots") or ()
+        for cluster in seen
+        for spot in cluster.get("thin_spots") or ()
     ]
-    version = next((str(one["version"]) for one in seen if one.get("version")), "")
+    version = next((str(cluster["version"]) for cluster in seen if cluster.get("version")), "")
     if versions.too_old(version):
         oldest = ".".join(map(str, versions.OLDEST))
         message = f"production runs DSM {version}, and disaster recovery on other nodes needs {oldest} or newer"
@@ -196,7 +206,7 @@ def secrets_problems(modes: t.Collection[str], steps: t.Any, backups: t.Sequence
         return []
     without = "production runs without SGX, where a backup can only be opened with its Kubernetes secrets, and"
     reasons = Reasons()
-    if not any((one.get("parts") or {}).get("secrets") == "ok" for one in backups):
+    if not any((backup.get("parts") or {}).get("secrets") == "ok" for backup in backups):
         remedy = "encrypt them, set dsm_secrets_bundle and run escrow_parts"
         reasons.add("SECRETS_NOT_KEPT", f"{without} the store has no copy of them", remedy, hard=False)
     if steps and "{secrets}" not in str(steps):
@@ -211,8 +221,8 @@ def directory_problems(production: t.Iterable[Known], recovery: t.Iterable[Known
     :param production: sources of its backups
     :param recovery: ``dsm_recovery_sources``
     """
-    used = {place_of(one) for one in production}
-    shared = [one["path"] for one in recovery if place_of(one) in used]
+    used = {place_of(source) for source in production}
+    shared = [source["path"] for source in recovery if place_of(source) in used]
     if not shared:
         return []
     return Reasons.of(
@@ -236,9 +246,13 @@ def audit_problems(sources: t.Sequence[Known], given: Known, configs: t.Iterable
     sections = [
         (given.get("dsm_backup"), given.get("dsm_audit_backup")),
         (given.get("dsm_recovery_backup") or given.get("dsm_backup"), given.get("dsm_recovery_audit_backup")),
-        *((one["before"].get("backup"), one["before"].get("auditBackup")) for one in configs if one.get("before")),
+        *(
+            (config["before"].get("backup"), config["before"].get("auditBackup"))
+            for config in configs
+            if config.get("before")
+        ),
     ]
-    shared = [one["path"] for one in sources if any(derived.takes_audit_logs(one, *both) for both in sections)]
+    shared = [source["path"] for source in sources if any(derived.takes_audit_logs(source, *both) for both in sections)]
     if not shared:
         return []
     return Reasons.of(
@@ -257,7 +271,7 @@ def bucket_problems(sources: t.Iterable[Known], credentials: t.Any, listings: t.
     :param listings: results of ``backup_ship`` with the state ``listed``
     """
     reasons = Reasons()
-    for bucket in (one["bucket"] for one in sources if one.get("bucket")):
+    for bucket in (source["bucket"] for source in sources if source.get("bucket")):
         if not isinstance(bucket, t.Mapping):
             reasons.add("BUCKET_INVALID", "bucket of a source is no dictionary", "write it as in docs/buckets.md")
             continue
@@ -269,11 +283,16 @@ def bucket_problems(sources: t.Iterable[Known], credentials: t.Any, listings: t.
         elif lacking:
             remedy = f"add credentials that can only read to dsm_bucket_credentials, below {bucket['name']}"
             reasons.add("BUCKET_CREDENTIALS", f"bucket {name} has no {' and no '.join(lacking)}", remedy)
-    failed = [one for one in listings if one.get("error_code")]
+    failed = [listing for listing in listings if listing.get("error_code")]
     # The first shipment installs rclone.
     return reasons or [
-        Reason(one["error_code"], _said(one), str(one.get("remedy")).rstrip("."), hard=one["error_code"] != "NO_RCLONE")
-        for one in failed
+        Reason(
+            listing["error_code"],
+            _said(listing),
+            str(listing.get("remedy")).rstrip("."),
+            hard=listing["error_code"] != "NO_RCLONE",
+        )
+        for listing in failed
     ]
 
 
@@ -291,7 +310,7 @@ def container_problems(given: Known) -> list[Reason]:
     here = [
         name
         for name, needed in used.items()
-        if any(given.get(one) for one in needed)
+        if any(given.get(variable) for variable in needed)
         and (given.get(name) or given.get("dsm_control_host") or "localhost") == "localhost"
     ]
     if not here:
@@ -329,9 +348,9 @@ def place_problems(production: t.Collection[str], standing_by: t.Mapping[str, st
 def merged(reasons: t.Iterable[Reason]) -> list[Reason]:
     """Merge equal reasons of several hosts into one. Messages begin with the host."""
     found: dict[tuple[str, str, str, bool], list[str]] = {}
-    for one in reasons:
-        host, _colon, text = one.message.partition(": ")
-        found.setdefault((one.code, text, one.remedy, one.hard), []).append(host)
+    for reason in reasons:
+        host, _colon, text = reason.message.partition(": ")
+        found.setdefault((reason.code, text, reason.remedy, reason.hard), []).append(host)
     return [
         Reason(code, f"{', '.join(hosts)}: {text}", remedy, hard) for (code, text, remedy, hard), hosts in found.items()
     ]
