@@ -45,7 +45,7 @@ export PYTHONDONTWRITEBYTECODE := 1
 export LC_ALL := C.UTF-8
 
 .PHONY: help venv machine rehearsal test nightly check lint types units contract reuse sanity integration compat compat-ends
-.PHONY: search explore conform outputs payload variables guesses bench-test short-stories stories lab lab-build lab-down lab-selftest truth bench bench-store release awx-test lock clean
+.PHONY: search explore conform outputs payload variables codes guesses bench-test short-stories stories lab lab-build lab-down lab-selftest truth bench bench-store release awx-test lock clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -174,6 +174,9 @@ payload: venv ## Print the files that run as root on DSM nodes, with their lines
 variables: $(LINK) ## Write docs/variables.md
 	@PYTHONPATH=build/collections $(PYTHON) -c 'from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base \
 	import variables; print(variables.page(), end="")' >docs/variables.md
+
+codes: venv ## Write docs/codes.md from docs/codes.yml
+	@PYTHONPATH=build/collections $(BIN)/python tests/support/code_table.py >docs/codes.md
 
 guesses: $(LINK) ## Write docs/guesses.md
 	@PYTHONPATH=build/collections $(PYTHON) -c 'from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup \

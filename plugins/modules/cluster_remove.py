@@ -32,7 +32,7 @@ options:
       - Name of the node to remove. The domain can be omitted if the name remains unambiguous.
       - If no node has this name, it only counts as already removed if it is known from the event log or from other
         members that were queried in this play, or if it was removed from this host. Any other name is the soft reason
-        V(NODE_UNKNOWN).
+        V(NODE_NAME_UNKNOWN).
     type: str
     required: true
   also_dead:

@@ -40,7 +40,7 @@ def test_wrong_use_labels_are_refused_all_at_once_and_before_anything_changes(si
     labelled(site, dc2_n1="Madrid", dc3_n1="madrid")
     site.world.clusters[site.production].nodes.pop("dc1-n1")
     played = site.play("label_datacenters")
-    assert played.code != 0 and {"NODE_UNKNOWN", "NAME_SPELLING"} <= played.codes, played.output
+    assert played.code != 0 and {"NODE_NAME_UNKNOWN", "NAME_SPELLING"} <= played.codes, played.output
     assert site.world.clusters[site.production].labels == {}
 
 

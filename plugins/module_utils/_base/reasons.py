@@ -11,6 +11,15 @@ from dataclasses import dataclass
 
 from . import names
 
+#: Harmless reasons that once shared a code with a dangerous one. The former code still accepts them, but their own code
+#: never accepts the dangerous one.
+FORMER_CODES = {
+    "COPIES_NOT_SHOWN": "COPIES_UNKNOWN",
+    "DIRECTORY_REUSED": "SHARED_DIRECTORY",
+    "NODE_NAME_UNKNOWN": "NODE_UNKNOWN",
+    "RING_NOT_SHOWN": "RING_UNKNOWN",
+}
+
 
 @dataclass(frozen=True)
 class Reason:
@@ -23,6 +32,11 @@ class Reason:
     message: str
     remedy: str = ""
     hard: bool = True
+
+    def is_accepted(self, accepted: t.Container[str]) -> bool:
+        """Whether the reason is soft, and its code or its former code is among the accepted ones."""
+        former_code = FORMER_CODES.get(self.code, self.code)
+        return not self.hard and (self.code in accepted or former_code in accepted)
 
     def as_dict(self) -> dict[str, t.Any]:
         """Return the reason as plain data for the result of a module."""
@@ -60,7 +74,7 @@ def accepting(reasons: t.Iterable[Reason], accepted: str | t.Iterable[str] | Non
 def split(reasons: t.Sequence[Reason], accept: str | t.Iterable[str]) -> tuple[list[Reason], list[Reason]]:
     """Return the reasons that remain, and those that are soft and accepted."""
     accepted = codes(accept)
-    standing = [reason for reason in reasons if reason.hard or reason.code not in accepted]
+    standing = [reason for reason in reasons if not reason.is_accepted(accepted)]
     return standing, [reason for reason in reasons if reason not in standing]
 
 

@@ -276,7 +276,7 @@ def never_known(cluster: Cluster, name: str, former: Former) -> list[Reason]:
     if any(names.matching(name, known) for known in former):
         return []
     return Reasons.of(
-        "NODE_UNKNOWN",
+        "NODE_NAME_UNKNOWN",
         f"no node is called {name}, and no former node had that name. Nodes: "
         f"{', '.join(member.name for member in cluster.members)}.",
         "Check the name, and write it as kubectl get nodes prints it. If that node has left the cluster, accept this.",

@@ -90,7 +90,7 @@ def _by_node(labels: t.Mapping[str, str], nodes: t.Collection[str]) -> tuple[dic
     reasons = Reasons()
     if unknown:
         reasons.add(
-            "NODE_UNKNOWN",
+            "NODE_NAME_UNKNOWN",
             f"no such node: {', '.join(unknown)}. Nodes: {', '.join(sorted(nodes))}.",
             "Names are those of kubectl get nodes. Wait for the node object of a node that is joining.",
         )

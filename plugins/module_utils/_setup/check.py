@@ -23,6 +23,9 @@ from . import app, derived, values
 
 Known = t.Mapping[str, t.Any]
 
+#: Weak spots whose code accepts a risk in other playbooks. To silence them here, they have a code of their own.
+_FINDINGS = {"COPIES_UNKNOWN": "COPIES_NOT_SHOWN", "RING_UNKNOWN": "RING_NOT_SHOWN"}
+
 
 def variable_problems(hosts: t.Mapping[str, Known], broken: t.Mapping[str, t.Mapping[str, str]]) -> list[Reason]:
     """Return unknown names, values of the wrong type, and templates that fail.
@@ -180,15 +183,16 @@ def production_problems(shown: t.Iterable[Known]) -> list[Reason]:
 
     :param shown: for each node of production what ``cluster_info`` returns as ``cluster``
     """
-    seen = sorted(
-        (cluster for cluster in shown if cluster.get("nodes")), key=lambda cluster: not cluster.get("ring_known")
-    )[:1]
-    reasons = [
-        Reason(spot["code"], str(spot["message"]), topology.REMEDIES.get(spot["code"], topology.LOOK), hard=False)
-        for cluster in seen
-        for spot in cluster.get("thin_spots") or ()
-    ]
-    version = next((str(cluster["version"]) for cluster in seen if cluster.get("version")), "")
+    with_nodes = [cluster for cluster in shown if cluster.get("nodes")]
+    if not with_nodes:
+        return []
+    fullest = next((cluster for cluster in with_nodes if cluster.get("ring_known")), with_nodes[0])
+    reasons = []
+    for spot in fullest.get("thin_spots") or ():
+        code = str(spot["code"])
+        remedy = topology.REMEDIES.get(code, topology.LOOK)
+        reasons.append(Reason(_FINDINGS.get(code, code), str(spot["message"]), remedy, hard=False))
+    version = str(fullest.get("version") or "")
     if versions.too_old(version):
         oldest = ".".join(map(str, versions.OLDEST))
         message = f"production runs DSM {version}, and disaster recovery on other nodes needs {oldest} or newer"
@@ -226,7 +230,7 @@ def directory_problems(production: t.Iterable[Known], recovery: t.Iterable[Known
     if not shared:
         return []
     return Reasons.of(
-        "SHARED_DIRECTORY",
+        "DIRECTORY_REUSED",
         f"production and a restored cluster deliver to the same directory, {', '.join(shared)}, so that the last "
         "backup of production can count as the newest one of the other",
         "change dsm_recovery_backup and dsm_recovery_sources to a directory of their own",

@@ -109,7 +109,7 @@ def test_relabelling_is_a_reason_while_nobody_knows_whether_there_is_data():
 def test_a_node_that_only_the_ring_knows_cannot_be_labelled():
     ghost = model.Member("10.0.0.9", ("10.0.0.9",), None, "dc3", "", member("n9").ring, in_kubernetes=False)
     plan = topology.plan_labels(cluster(member("n0", "dc1"), ghost), {"n0": "dc1", "10.0.0.9": "dc2"})
-    assert [reason.code for reason in plan.reasons] == ["NODE_UNKNOWN"]
+    assert [reason.code for reason in plan.reasons] == ["NODE_NAME_UNKNOWN"]
 
 
 def test_spelling_is_compared_with_what_is_there_already():

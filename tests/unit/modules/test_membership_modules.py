@@ -255,8 +255,9 @@ def test_a_name_that_was_never_a_nodes_is_not_absent(make):
     world = make(ClusterWaitFor)
     for check in (False, True):
         answer = world.call(condition="node_absent", node="dc9-n1", check=check)
-        assert codes(answer) == ["NODE_UNKNOWN"] and "dc2-n1" in answer.result["msg"]
-    assert world.call(condition="node_absent", node="dc9-n1", accept=["NODE_UNKNOWN"]).result["met"]
+        assert codes(answer) == ["NODE_NAME_UNKNOWN"] and "dc2-n1" in answer.result["msg"]
+    for code in ("NODE_NAME_UNKNOWN", "NODE_UNKNOWN"):  # the second is the one that was released
+        assert world.call(condition="node_absent", node="dc9-n1", accept=[code]).result["met"]
 
 
 def test_a_node_is_not_absent_while_the_ring_has_its_address(make):
@@ -731,9 +732,9 @@ def test_a_node_is_removed_however_it_is_named(make, node):
 
 def test_only_a_node_that_is_known_can_have_been_removed(make):
     world = make(ClusterRemove)
-    assert codes(world.call(node="dr2")) == ["NODE_UNKNOWN"]
-    result = world.call(node="dr2", accept=["NODE_UNKNOWN"]).result
-    assert (result["state"], [one["code"] for one in result["accepted"]]) == ("absent", ["NODE_UNKNOWN"])
+    assert codes(world.call(node="dr2")) == ["NODE_NAME_UNKNOWN"]
+    result = world.call(node="dr2", accept=["NODE_NAME_UNKNOWN"]).result
+    assert (result["state"], [one["code"] for one in result["accepted"]]) == ("absent", ["NODE_NAME_UNKNOWN"])
     world.params["testimony"]["ledger"]["folded"]["joins"] = {"dr2": {"addresses": ["203.0.113.12"]}}
     assert world.call(node="dr2").result["state"] == "absent"
     assert world.operations.started == []

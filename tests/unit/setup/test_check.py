@@ -142,7 +142,7 @@ def test_the_member_with_the_best_view_tells_where_production_is_thin() -> None:
     reasons = check.production_problems([{}, blind, whole])
     assert [(one.code, one.hard) for one in reasons] == [("UNLABELLED", False), ("DSM_TOO_OLD", True)]
     assert "label_datacenters" in reasons[0].remedy and "3.15" in reasons[1].message
-    assert [one.code for one in check.production_problems([blind])] == ["RING_UNKNOWN"]
+    assert [one.code for one in check.production_problems([blind])] == ["RING_NOT_SHOWN"]
     assert check.production_problems([{}]) == []
 
 

@@ -1,0 +1,144 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads the table of codes, finds the codes in the source, and prints docs/codes.md when it is run (`make codes`)."""
+
+from __future__ import annotations
+
+import ast
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import FORMER_CODES
+
+ROOT = Path(__file__).resolve().parents[2]
+TABLE = ROOT / "docs" / "codes.yml"
+PAGE = ROOT / "docs" / "codes.md"
+
+_CODE = "[A-Z]{3,}[A-Z0-9]*(?:_[A-Z0-9]+)*|[A-Z]{2}(?:_[A-Z0-9]+)+"
+_WHOLE = re.compile(_CODE)
+#: A message that begins with its code
+_LEADING = re.compile(rf"\s*({_CODE}): ")
+#: A code in a Jinja expression, alone or at the beginning of a message
+_QUOTED = re.compile(rf"""['"]({_CODE})(?:['"]|: )""")
+#: The beginning of a code whose rest is another code
+_PREFIX = re.compile("[A-Z]+_")
+
+#: Strings in capitals that are no codes
+OTHER_WORDS = {
+    "the API of DSM": "ACCOUNTADMINISTRATOR ACCOUNTMEMBER AES AGREEKEY APPMANAGEABLE CREATE_SOBJECTS DECRYPT DERIVEKEY "
+    "ENCRYPT EXPORT GCM HMAC KWP LUA MACGENERATE MACVERIFY MANAGE PENDINGINVITE SECRET SHA256 SIGN STANDARD "
+    "STATEENABLED UNWRAPKEY UPDATE_SOBJECTS_PROFILE VERIFY WRAPKEY",
+    "HTTP": "DELETE GET PATCH POST PUT",
+    "the environment": "AWS_EC2_METADATA_DISABLED DSM_KIT DSM_KIT_OPENED HTTPS_PROXY HTTP_PROXY KUBECONFIG LANG LC_ALL "
+    "NO_PROXY PATH PIP_CONFIG_FILE PYTHON PYTHONDONTWRITEBYTECODE PYTHONHOME PYTHONPATH SSH_AUTH_SOCK XDG_CACHE_HOME "
+    "ANSIBLE_COLLECTIONS_PATH ANSIBLE_CONFIG ANSIBLE_HOME ANSIBLE_INVENTORY ANSIBLE_LOCALHOST_WARNING ANSIBLE_SSH_ARGS "
+    "ANSIBLE_SSH_CONTROL_PATH_DIR ANSIBLE_VAULT_IDENTITY_LIST ANSIBLE_VAULT_PASSWORD_FILE CONTROLLER_HOST "
+    "CONTROLLER_OAUTH_TOKEN CONTROLLER_OPTIONAL_API_URLPATTERN_PREFIX CONTROLLER_VERIFY_SSL USER",
+    "headings of tables": "BACKUP BYTES CRITICAL NODES OPERATION PIN READ RESULT ROW STATE VERDICT WHO WHY WORKS",
+    "placeholders and words of messages": "ARE DSM HOST INTACT NAME SECRETS THIS_RUN WRONG",
+    "formats of others": "AWS CERTIFICATE DAILY DES ENCRYPTED ERROR HOURLY MONTHLY RECYCLER SHA256SUMS UTC WEEKLY PEM",
+}
+
+_HEAD = """\
+<!--
+SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+{licence}: GPL-3.0-or-later
+Written by `make codes` from docs/codes.yml.
+-->
+# Codes
+
+Every error, refusal and finding has a code. Messages show it, and modules return it in `error_code` and in `reasons`.
+The message names the hosts and says what to do. If a reason can be accepted, the refusal prints the option for that:
+see [Refusals](safety.md#refusals).
+
+Some harmless reasons are also accepted by the code that they had in earlier releases. Use the new code, because the
+former one accepts a dangerous reason, too.
+
+| code | former code |
+|---|---|
+"""
+
+
+def sections() -> dict[str, dict[str, str]]:
+    """Return the sentence of each code, by the heading under which it stands."""
+    return dict(yaml.safe_load(TABLE.read_text(encoding="utf-8")))
+
+
+def page() -> str:
+    """Return the text of docs/codes.md."""
+    lines = [_HEAD.format(licence="SPDX-License-Identifier").rstrip()]
+    lines += [f"| `{code}` | `{former}` |" for code, former in FORMER_CODES.items()]
+    for heading, rows in sections().items():
+        lines += ["", f"## {heading}", "", "| code | meaning |", "|---|---|"]
+        lines += [f"| `{code}` | {sentence} |" for code, sentence in sorted(rows.items())]
+    return "\n".join(lines) + "\n"
+
+
+def used(root: Path = ROOT) -> dict[str, str]:
+    """Return each code in plugins, roles and playbooks, with a file that has it."""
+    other_words = " ".join(OTHER_WORDS.values()).split()
+    found = {}
+    for folder in ("plugins", "roles", "playbooks"):
+        for path in sorted((root / folder).rglob("*")):
+            for code in _in_file(path):
+                if code not in other_words:
+                    found[code] = str(path.relative_to(root))
+    return found
+
+
+def _in_file(path: Path) -> Iterator[str]:
+    if path.suffix == ".py":
+        yield from _in_python(ast.parse(path.read_text(encoding="utf-8")))
+    elif path.suffix == ".yml":
+        yield from _in_yaml(yaml.compose(path.read_text(encoding="utf-8"), Loader=yaml.SafeLoader))
+
+
+def _in_python(node: ast.AST) -> Iterator[str]:
+    if isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) == "__all__":
+        return
+    if isinstance(node, ast.JoinedStr):
+        yield from _in_formatted(node)
+    elif isinstance(node, ast.Constant) and isinstance(node.value, str):
+        yield from _in_text(node.value)
+    else:
+        for child in ast.iter_child_nodes(node):
+            yield from _in_python(child)
+
+
+def _in_formatted(node: ast.JoinedStr) -> Iterator[str]:
+    """Yield the code with which an f-string begins. One like ``f"STORE_{code}"`` counts as ``STORE_*``."""
+    first = node.values[0] if node.values else None
+    if not isinstance(first, ast.Constant):
+        return
+    if _PREFIX.fullmatch(first.value) and "code" in ast.unparse(node):
+        yield f"{first.value}*"
+    elif leading := _LEADING.match(first.value):
+        yield leading[1]
+
+
+def _in_yaml(node: Any) -> Iterator[str]:
+    """Yield the codes in the values of a document. Keys, such as names in an environment, are none."""
+    if isinstance(node, yaml.ScalarNode):
+        yield from _in_text(node.value)
+        yield from _QUOTED.findall(node.value)
+    elif isinstance(node, yaml.SequenceNode):
+        for entry in node.value:
+            yield from _in_yaml(entry)
+    elif isinstance(node, yaml.MappingNode):
+        for _key, value in node.value:
+            yield from _in_yaml(value)
+
+
+def _in_text(text: str) -> Iterator[str]:
+    if _WHOLE.fullmatch(text):
+        yield text
+    elif leading := _LEADING.match(text):
+        yield leading[1]
+
+
+if __name__ == "__main__":
+    print(page(), end="")

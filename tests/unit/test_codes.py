@@ -1,0 +1,80 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""docs/codes.yml has every code that the collection uses, once, and no other."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from pathlib import Path
+
+import code_table
+import pytest
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import FORMER_CODES, Reason, split
+
+
+@pytest.fixture(scope="module")
+def used() -> dict[str, str]:
+    return code_table.used()
+
+
+@pytest.fixture(scope="module")
+def table() -> dict[str, str]:
+    sentences: dict[str, str] = {}
+    for rows in code_table.sections().values():
+        sentences.update(rows)
+    return sentences
+
+
+def test_every_code_has_a_row(used: dict[str, str], table: dict[str, str]) -> None:
+    lacking = {code: path for code, path in used.items() if code not in table}
+    assert lacking == {}, "add it to docs/codes.yml and run make codes, or to code_table.OTHER_WORDS if it is no code"
+
+
+def test_every_row_is_used(used: dict[str, str], table: dict[str, str]) -> None:
+    assert sorted(set(table) - set(used)) == []
+
+
+def test_no_code_has_two_rows() -> None:
+    # YAML would silently keep the last one.
+    rows = Counter(re.findall(r"^  (\S+):", code_table.TABLE.read_text(encoding="utf-8"), re.MULTILINE))
+    assert max(rows.values()) == 1, rows.most_common(3)
+
+
+def test_every_row_is_a_sentence(table: dict[str, str]) -> None:
+    assert [code for code, sentence in table.items() if not re.fullmatch(r"[A-Z][^|]+\.", sentence)] == []
+
+
+def test_the_page_is_up_to_date() -> None:
+    assert code_table.PAGE.read_text(encoding="utf-8") == code_table.page(), "run make codes"
+
+
+@pytest.mark.parametrize(("code", "former"), FORMER_CODES.items())
+def test_a_former_code_accepts_the_harmless_reason_and_not_the_other_way_round(code: str, former: str) -> None:
+    harmless = Reason(code, "harmless", hard=False)
+    dangerous = Reason(former, "dangerous", hard=False)
+    assert split([harmless, dangerous], [code]) == ([dangerous], [harmless])
+    assert split([harmless, dangerous], [former]) == ([], [harmless, dangerous])
+    hard = Reason(code, "hard")
+    assert split([hard], [code, former]) == ([hard], [])
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "codes"),
+    [
+        ("plugins/a.py", 'reasons.add("NEW_CODE" if late else "OTHER", "why")', ["NEW_CODE", "OTHER"]),
+        ("plugins/a.py", 'notes.append(f"NO_ROOM: {name} stays")', ["NO_ROOM"]),
+        ("plugins/a.py", 'raise Refused("why", f"NEW_{reason.code}")', ["NEW_*"]),
+        ("plugins/a.py", '__all__ = ["CONSTANT"]\ncall("GET", "See NEW_CODE.")', []),
+        ("roles/a/vars/main.yml", "- code: NEW_CODE", ["NEW_CODE"]),
+        ("playbooks/a.yml", "- msg: >-\n    NEW_CODE: it failed", ["NEW_CODE"]),
+        ("playbooks/a.yml", "- when: result.error_code != 'MISTYPED'", ["MISTYPED"]),
+        ("playbooks/a.yml", "- environment: {SOME_NAME: x}", []),
+    ],
+)
+def test_each_way_to_write_a_code_is_found(tmp_path: Path, name: str, text: str, codes: list[str]) -> None:
+    path = tmp_path / name
+    path.parent.mkdir(parents=True)
+    path.write_text(text, encoding="utf-8")
+    assert sorted(code_table.used(tmp_path)) == codes
