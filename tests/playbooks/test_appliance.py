@@ -168,6 +168,13 @@ def test_what_the_removal_needs_is_tried_before_the_join(site: Site, key: str) -
     assert is_untouched(site)
 
 
+def test_a_virtual_address_behind_a_proxy_does_not_reach_the_dr_node(site: Site) -> None:
+    contrary(site, "recovery_config_path").world.balancer = True
+    played = site.play("test_dr_node", dsm_confirm="dr1")
+    assert "CONFIG_HAS_SERVICE_ADDRESS" in played.codes, played.output
+    assert not site.world.hosts["dr1"].operations
+
+
 @pytest.mark.nightly
 def test_a_removal_of_a_dead_node_names_its_setting(site: Site) -> None:
     contrary(site, "remove_dead_args").world.hosts["dc3-n1"].alive = False

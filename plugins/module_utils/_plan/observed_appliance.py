@@ -12,7 +12,7 @@ from .._base.appliance import named
 from .._base.reasons import Reason
 from .._lifecycle import virtual_address
 from .identities import Host, Identities
-from .reports import Endpoint, NodeReport
+from .reports import Endpoint, HostIdentity, NodeReport
 
 
 def misfits(members: t.Iterable[NodeReport]) -> tuple[Reason, ...]:
@@ -42,5 +42,17 @@ def config_problems(
     copied = (report.get("create_config") or {} for report in reports.values())
     source = config if config["readable"] else next((other for other in copied if other.get("readable")), config)
     service = [host.service_address, *(str(endpoint["address"]) for endpoint in endpoints if endpoint.get("service"))]
+    # The service name may lead to a proxy in front of the virtual address.
+    service += _held_by_members_only(reports.values())
     nodes = [address for address in service if known.knows(address)]
     return tuple(virtual_address.reasons(config["path"], source["addresses"], service, nodes))
+
+
+def _held_by_members_only(reports: t.Iterable[NodeReport]) -> list[str]:
+    """Return the addresses of members that no other host has. A bridge has its address on all hosts."""
+    of_members: set[str] = set()
+    of_others: set[str] = set()
+    for report in reports:
+        held = of_members if report.get("membership") == "member" else of_others
+        held.update((report.get("host") or HostIdentity()).get("addresses") or ())
+    return sorted(of_members - of_others)

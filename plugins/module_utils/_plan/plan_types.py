@@ -81,7 +81,7 @@ class Goal(t.NamedTuple):
     hosts: tuple[str, ...] = ()  # the wanted members of production
     accept: frozenset[str] = NONE  # codes of refusals, or their tokens
     choice: BackupChoice = NEWEST
-    rehearsal_ended: bool = False  # the keys were checked, or the run has failed: it only cleans up
+    rehearsal_ended: bool = False  # the keys were checked, or the run has failed, so that a rehearsal only cleans up
     keep_cluster: bool = False  # a rehearsal does not wipe the cluster on the host, and an opening restores none
     max_tries: int = 0  # backups that this run may try to restore, 0 if all
     inventory_is_outdated: bool = False  # a recovery has replaced the production that it lists
@@ -107,7 +107,10 @@ class Goal(t.NamedTuple):
         return self.hosts[0] if self.hosts else self.host
 
     def accepts(self, code: str) -> bool:
-        """Return whether people accept a reason with this code, whatever it is about."""
+        """Return whether people accept a reason with this code, whatever it is about.
+
+        A goal may choose a step by that. Only :meth:`Refusal.is_accepted` lets a step pass.
+        """
         return any(token.partition(":")[0] == code for token in self.accept)
 
     def last(self, kind: StepKind, since: tuple[StepKind, ...] = ()) -> Step | None:

@@ -22,6 +22,7 @@ from .site import Site
 from .steps.host_steps import RESET
 from .steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
 
+#: How far a plan looks ahead. The plans after later steps go on from there.
 MOST_STEPS = 100
 
 
@@ -75,6 +76,7 @@ def _plan_of_move(goal: Goal, site: Site) -> Plan:
         return planned
     all_stages = _plan(goal._replace(redirect_clients=True, accepted_by_person=True), site)
     return planned._replace(
+        # Once this run has begun, what speaks against a later stage does not stop the present one.
         refusals=planned.refusals if goal.done else all_stages.refusals,
         later=all_stages.steps[len(planned.steps) :],
     )

@@ -51,13 +51,14 @@ def settings(content: Data, found: t.Iterable[Finding]) -> dict[str, t.Any]:
 
 def block(content: Data, found: t.Sequence[Finding]) -> list[str]:
     """Return the lines of YAML that set ``dsm_appliance``. There are none if it needs no key."""
-    lines = [f"  {key}: {_yaml(value)}" for key, value in settings(content, found).items()]
+    values = settings(content, found)
+    lines = [f"  {key}: {_yaml(value)}" for key, value in values.items()]
     open_keys = [
         finding.name
         for finding in found
         if finding.name in guesses.KEYS and finding.verdict == DIFFERS and finding.value is None
     ]
-    lines += [f"  # {key}: UNKNOWN, see docs/guesses.md" for key in open_keys]
+    lines += [f"  # {key}: UNKNOWN, see docs/guesses.md" for key in open_keys if key not in values]
     return [f"{appliance.VARIABLE}:", *lines] if lines else []
 
 

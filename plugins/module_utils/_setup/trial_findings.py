@@ -27,7 +27,10 @@ def findings(answers: Answers) -> t.Iterator[Finding]:
         needs_data = finding.name == "api_port" and not answers.settings.backend_starts_empty
         yield finding._replace(verdict=UNKNOWN) if needs_data and answers.api_port is None else finding
     yield from (Finding(key, EXPECTED, "create and reset have worked") for key in _TRIED)
-    yield _addresses(answers, test["after"])
+    addresses = _addresses(answers, test["after"])
+    yield addresses
+    if addresses.verdict == DIFFERS and not answers.settings.virtual_address:
+        yield Finding("virtual_address", DIFFERS, "a node does take an address from config.yaml", True)
     yield _backend(answers)
     yield _new_cluster(answers, test)
     yield _empty_again(test["after"])
@@ -37,12 +40,16 @@ def findings(answers: Answers) -> t.Iterator[Finding]:
 def _addresses(answers: Answers, after: Data) -> Finding:
     held = names.spellings(address for node in answers.nodes for address in node["addresses"])
     of_nodes = names.spellings(address for node in answers.listed for address in node.addresses)
-    taken = sorted((held - of_nodes) & answers.service_addresses)
+    added = held - names.spellings(after["addresses"])
+    # Without a file of its own, the cluster was created from that of production.
+    is_of_production = bool(answers.config) and not answers.settings.recovery_config_path
+    of_production = added & names.spellings(answers.config["addresses"]) if is_of_production else frozenset()
+    taken = sorted(((held & answers.service_addresses) | of_production) - of_nodes)
     if taken:
         seen = f"the new cluster has taken {', '.join(taken)}: give it a file without that address (docs/appliance.md)"
         return Finding("recovery_config_path", DIFFERS, seen)
-    added = sorted(held - names.spellings(after["addresses"]))
-    return Finding("recovery_config_path", EXPECTED, f"the cluster has added {', '.join(added) or 'no address'}")
+    seen = f"the cluster has added {', '.join(sorted(added)) or 'no address'}"
+    return Finding("recovery_config_path", EXPECTED, seen)
 
 
 def _backend(answers: Answers) -> Finding:

@@ -74,3 +74,9 @@ def test_a_missing_directory_names_its_key(tmp_path: Path) -> None:
     with pytest.raises(CommandFailed) as raised:
         operations.start_or_attach("join", ["true"], timeout=60)
     assert "dsm_appliance.directory" in raised.value.remedy
+
+
+@pytest.mark.parametrize("key", ["config_path", "dsm_config_path"])
+def test_a_variable_that_was_pasted_into_the_block_is_not_taken_for_a_similar_key(key: str) -> None:
+    (reason,) = appliance.problems({key: "/home/administrator/config.yaml"})
+    assert reason.remedy.startswith("dsm_config_path is a variable of its own")

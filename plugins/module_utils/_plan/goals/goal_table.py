@@ -32,7 +32,7 @@ GOALS: dict[GoalKind, t.Callable[[Goal, Site], Step | None]] = {
     "abort": recovery_goals.abort,
     "save_former": store_goals.save_former_production,
     "ship": store_goals.ship,
-    "prune": store_goals.prune,
+    "prune": store_goals.prune,  # for the search; module plan does not observe what the retention policy lets go
     "declare": recovery_goals.declare,
     "status": recovery_goals.status,
 }

@@ -34,7 +34,7 @@ def move(goal: Goal, site: Site) -> Step | None:
         return step
 
     # Stage 2: the other new nodes join, and clients follow. It ends when the new site has the majority, so it goes on
-    # into stage 3 for as many old nodes as that takes: for one, if both sites are equal.
+    # as below for as many old nodes as that takes. If both sites are equal, one is removed and wiped.
     if step := stages.join_the_others() or stages.redirect_clients():
         return step
     if stages.members.new_site_has_majority and not goal.accepted_by_person:
@@ -103,7 +103,8 @@ class _Move:
         """Remove an old node, after a backup from the time since clients moved, a repair, and a check."""
         if self.members.new_site_has_majority and (step := self._secure(needs_new_one=True)):
             return step
-        node = min(sorted(self.members.leaving, reverse=True), key=self._worth_as_dr_node)
+        last_name_first = sorted(self.members.leaving, reverse=True)
+        node = min(last_name_first, key=self._worth_as_dr_node)
         return (
             to_lower_copies(self._goal, self._production)
             or to_release_copy(node, self._goal, self._production)

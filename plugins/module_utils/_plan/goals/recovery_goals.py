@@ -51,6 +51,7 @@ def fail_over(goal: Goal, site: Site) -> Step | None:
     may_start = cluster.is_starting_recovery and not goal.accepts("STRANDED_MEMBER")
     if is_member and is_production and not another_is_requested and (cluster.has_quorum or may_start):
         return to_have_started(goal, cluster, site)
+    # The host is used for something else. If that is a production with a quorum, the rules always refuse.
     return Step(RESET, goal.host, cluster=cluster.name)
 
 

@@ -104,7 +104,10 @@ def _against_wiping_a_member(host: str, production: Cluster, site: Site) -> Refu
 
 
 def _against_wiping_a_recovery(goal: Goal, host: str, recovery: Cluster, site: Site) -> t.Iterator[Refusal]:
-    """Yield why a recovery stays. Only a failover or a cancellation wipes it, and with a name: clients may use it."""
+    """Yield why a recovery stays. Only a failover or a cancellation wipes it.
+
+    A person has to attest that no client wrote there, unless the host is still isolated and gets another backup.
+    """
     if not goal.is_failover and goal.kind != "abort":
         cancel = Action.ABORT_ON_SPARE if goal.kind == "expand" else Action.ABORT
         yield Refusal("NODE_HOLDS_RECOVERY", host, f"{host} has a recovery", Remedy(cancel, host))
