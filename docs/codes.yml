@@ -299,7 +299,6 @@ Shipping:
   TRANSFER_FAILED: The transfer of a delivery failed.
   UNFINISHED_PART: A file of the delivery has the name of an incomplete one.
   UNPACKS_TOO_LARGE: An archive unpacks to more than the limit.
-  WRITTEN_LAST: The backup is kept, because later deliveries have files that are older by days.
   ZERO_LENGTH: The delivery has zero bytes.
   ZERO_LENGTH_PART: A file of the delivery has zero bytes.
 
@@ -387,6 +386,7 @@ Why a backup is kept or deleted:
   STAYING_FAILED: A backup that was to stay has failed a verification, so no more are deleted.
   UNFINISHED: An earlier run began to delete it, and this run has finished that.
   WANTED: It is kept, because no rule of retention applies to it.
+  WRITTEN_LAST: It is kept, because later deliveries have files that are older by days.
   WRECK: It does not count as a verified copy, because a file of it is missing or has another size.
 
 Cleaning delivery hosts:
