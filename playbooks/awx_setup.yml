@@ -17,24 +17,24 @@
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     __dsm_awx_wish:
-      organization: "{{ dsm_awx_organization | default('DSM', true) }}"
-      prefix: "{{ dsm_awx_prefix | default('DSM', true) }}"
-      project_url: "{{ dsm_awx_project_url | default('', true) }}"
-      project_path: "{{ dsm_awx_project_path | default('', true) }}"
-      inventory_path: "{{ dsm_awx_inventory_path | default('inventory', true) }}"
-      image: "{{ dsm_awx_image | default('', true) }}"
-      credentials: "{{ dsm_awx_credentials | default({}, true) }}"
-      variables: "{{ dsm_awx_variables | default({}, true) }}"
-      schedules: "{{ dsm_awx_schedules | default({}, true) }}"
-      time_zone: "{{ dsm_awx_time_zone | default('UTC', true) }}"
-      notification: "{{ dsm_awx_notification | default({}, true) }}"
-      approval_timeout: "{{ dsm_awx_approval_timeout | default('') | kmsops.fortanix_dsm.dsm_or(14400) }}"
+      organization: "{{ 'dsm_awx_organization' | kmsops.fortanix_dsm._setting }}"
+      prefix: "{{ 'dsm_awx_prefix' | kmsops.fortanix_dsm._setting }}"
+      project_url: "{{ 'dsm_awx_project_url' | kmsops.fortanix_dsm._setting }}"
+      project_path: "{{ 'dsm_awx_project_path' | kmsops.fortanix_dsm._setting }}"
+      inventory_path: "{{ 'dsm_awx_inventory_path' | kmsops.fortanix_dsm._setting }}"
+      image: "{{ 'dsm_awx_image' | kmsops.fortanix_dsm._setting }}"
+      credentials: "{{ 'dsm_awx_credentials' | kmsops.fortanix_dsm._setting }}"
+      variables: "{{ 'dsm_awx_variables' | kmsops.fortanix_dsm._setting }}"
+      schedules: "{{ 'dsm_awx_schedules' | kmsops.fortanix_dsm._setting }}"
+      time_zone: "{{ 'dsm_awx_time_zone' | kmsops.fortanix_dsm._setting }}"
+      notification: "{{ 'dsm_awx_notification' | kmsops.fortanix_dsm._setting }}"
+      approval_timeout: "{{ 'dsm_awx_approval_timeout' | kmsops.fortanix_dsm._setting }}"
     __dsm_awx_site:
       dr_nodes: "{{ [__dsm_named_dr_host] if __dsm_named_dr_host else __dsm_dr_nodes }}"
       store: "{{ __dsm_store }}"
       # Read from the variables of a host, because localhost may have no inventory_dir.
       inventory: "{{ hostvars[__dsm_store].inventory_dir | default('', true) if __dsm_store | length > 0 else '' }}"
-      api_ca: "{{ hostvars[__dsm_store].dsm_api_ca | default('', true) if __dsm_store | length > 0 else '' }}"
+      api_ca: "{{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting(__dsm_store) if __dsm_store | length > 0 else '' }}"
   tasks:
     - name: Read what AWX should have
       ansible.builtin.include_vars:

@@ -18,8 +18,8 @@
   tasks:
     - name: Read how the host works
       kmsops.fortanix_dsm.appliance_info:
-        config_path: "{{ dsm_config_path | default(omit, true) }}"
-        store_path: "{{ dsm_store_path | default(omit, true) }}"
+        config_path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting }}"
+        store_path: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting }}"
         kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
         api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
         api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
@@ -37,7 +37,7 @@
     - name: List the deliveries
       kmsops.fortanix_dsm.appliance_info:
         deliveries: "{{ __dsm_delivery_paths }}"
-        store_path: "{{ dsm_store_path | default(omit, true) }}"
+        store_path: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting }}"
         kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
         api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
         api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"

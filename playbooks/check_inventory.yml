@@ -14,22 +14,23 @@
   tasks:
     - name: Fail if the inventory is incomplete or has production nodes among the DR nodes
       ansible.builtin.fail:
-        msg: "{{ __dsm_inventory_problems | kmsops.fortanix_dsm.dsm_sentences(dsm_accept | default([], true)) | join('\n') }}"
+        msg: "{{ __dsm_inventory_problems | kmsops.fortanix_dsm.dsm_sentences('dsm_accept' | kmsops.fortanix_dsm._setting) | join('\n') }}"
       when: __dsm_inventory_problems | length > 0
       run_once: true
       register: __dsm_inventory_checked
       vars:
         __dsm_inventory_problems: >-
           {{ groups | kmsops.fortanix_dsm.dsm_inventory_problems(
-               dsm_needed_groups | default([], true),
+               'dsm_needed_groups' | kmsops.fortanix_dsm._setting,
                host=__dsm_named_dr_host,
                in_play=ansible_play_hosts_all,
                limit=ansible_limit | default(''),
-               runs_on=dsm_runs_on | default([], true),
-               matched=query('ansible.builtin.inventory_hostnames', dsm_runs_on | default(['localhost', 'all'], true) | join(',')),
+               runs_on='dsm_runs_on' | kmsops.fortanix_dsm._setting,
+               matched=query('ansible.builtin.inventory_hostnames',
+                             'dsm_runs_on' | kmsops.fortanix_dsm._setting | default(['localhost', 'all'], true) | join(',')),
                production=__dsm_nodes_group,
                hostvars=hostvars,
-               variables=dsm_needed_variables | default({}, true),
+               variables='dsm_needed_variables' | kmsops.fortanix_dsm._setting,
                set_aside=[__dsm_dr_nodes_group, __dsm_spare_nodes_group]) }}
 
     - name: Fail if the selected tags leave nothing to do
@@ -50,7 +51,7 @@
               now(utc=true, fmt='%Y%m%dT%H%M%SZ')] | join('-') | regex_replace('[^A-Za-z0-9@._-]+', '_') }}
       when:
         - awx_job_id is defined or tower_job_id is defined
-        - dsm_run_id | default('', true) | string | length == 0
+        - "'dsm_run_id' | kmsops.fortanix_dsm._setting | string | length == 0"
       run_once: true
       tags: always
 
@@ -69,7 +70,7 @@
   tasks:
     - name: Read the event log of the store
       kmsops.fortanix_dsm.ledger:
-        store: "{{ hostvars[__dsm_store].dsm_store_path | default('/srv/dsm-store', true) }}"
+        store: "{{ hostvars[__dsm_store] | kmsops.fortanix_dsm._setting_in('dsm_store_path') }}"
         cluster_id: "{{ hostvars[__dsm_store].dsm_cluster_id | default(omit, true) }}"
         events: false
         brief: true
@@ -88,9 +89,9 @@
     # A replaced production that has power again is a second cluster, and clients may still know its addresses.
     - name: Check whether another cluster runs beside production
       kmsops.fortanix_dsm.health_info:
-        endpoints: "{{ __dsm_compared.clusters | map('combine', {'host': dsm_service_name | default('', true)}) | list }}"
+        endpoints: "{{ __dsm_compared.clusters | map('combine', {'host': 'dsm_service_name' | kmsops.fortanix_dsm._setting}) | list }}"
         ca_path: >-
-          {{ dsm_api_ca | default('', true) | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true))
+          {{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true))
              | default(omit, true) }}
         timeout: 3
         appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__dsm_api_host) }}"
@@ -139,7 +140,7 @@
 
     - name: Fail if the inventory has a production that was replaced
       ansible.builtin.fail:
-        msg: "{{ hostvars.localhost.__dsm_production.reasons | kmsops.fortanix_dsm.dsm_sentences(dsm_accept | default([], true)) | join('\n') }}"
+        msg: "{{ hostvars.localhost.__dsm_production.reasons | kmsops.fortanix_dsm.dsm_sentences('dsm_accept' | kmsops.fortanix_dsm._setting) | join('\n') }}"
       when: hostvars.localhost.__dsm_production.reasons | length > 0
       run_once: true
 

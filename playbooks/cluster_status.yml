@@ -54,8 +54,8 @@
           kmsops.fortanix_dsm.plan:
             goal: status
             host: "{{ inventory_hostname }}"
-            backup: "{{ dsm_backup_id | default('latest', true) | string }}"
-            accept: "{{ dsm_accept | default([], true) | kmsops.fortanix_dsm.dsm_codes }}"
+            backup: "{{ 'dsm_backup_id' | kmsops.fortanix_dsm._setting | string }}"
+            accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
           register: node_state_planned
 
         - name: Show what the node is used for

@@ -27,7 +27,7 @@
       vars:
         __dsm_config_problems: >-
           {{ ansible_play_hosts_all | map('extract', hostvars, 'backup_config_look')
-             | kmsops.fortanix_dsm.dsm_config_problems(ansible_play_hosts_all, dsm_config_path | default('/etc/dsm/config.yaml', true)) }}
+             | kmsops.fortanix_dsm.dsm_config_problems(ansible_play_hosts_all, 'dsm_config_path' | kmsops.fortanix_dsm._setting) }}
 
     - name: Select the node whose file is applied
       ansible.builtin.set_fact:

@@ -26,7 +26,7 @@
         carry_out_goal: {goal: declare, host: '', hosts: "{{ __dsm_nodes }}"}
         carry_out_preflight:
           checks:
-            - refuse: "{{ dsm_attested_by | default('', true) | string | length == 0 }}"
+            - refuse: "{{ 'dsm_attested_by' | kmsops.fortanix_dsm._setting | string | length == 0 }}"
               code: NOT_ATTESTED
               message: correcting the event log requires the name of a person who confirms it
               remedy: add -e "dsm_attested_by='YOUR-NAME'"

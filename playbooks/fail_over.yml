@@ -20,7 +20,7 @@
   gather_facts: false
   vars_files: [vars/hosts.yml]
   vars:
-    __dsm_opens: "{{ dsm_open_service | default(false, true) | bool }}"
+    __dsm_opens: "{{ 'dsm_open_service' | kmsops.fortanix_dsm._setting | bool }}"
   tasks:
     - name: Recover, and sign what was recorded
       block:
@@ -51,7 +51,7 @@
             # A recovery continues even if it cannot be signed.
             evidence_required: false
           when:
-            - dsm_evidence_key | default('', true) | length > 0
+            - "'dsm_evidence_key' | kmsops.fortanix_dsm._setting | length > 0"
             - not ansible_check_mode
 
     - name: Show what to do next
@@ -75,7 +75,7 @@
 
     - name: Read the event log of the store
       kmsops.fortanix_dsm.ledger:
-        store: "{{ hostvars[__dsm_store].dsm_store_path | default('/srv/dsm-store', true) }}"
+        store: "{{ hostvars[__dsm_store] | kmsops.fortanix_dsm._setting_in('dsm_store_path') }}"
         cluster_id: "{{ hostvars[__dsm_store].dsm_cluster_id | default(omit, true) }}"
         events: false
         brief: true

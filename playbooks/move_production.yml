@@ -52,8 +52,8 @@
           move:
             target: "{{ (__dsm_destination.hosts | sort == __dsm_home | difference(__dsm_dead) | sort) | ternary('', __dsm_destination.hosts | join(':')) }}"
             home: "{{ inventory_hostname in __dsm_home }}"
-            opens: "{{ dsm_open_service | default(false, true) | bool }}"
-            leaving: "{{ dsm_confirm | default('', true) | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"
+            opens: "{{ 'dsm_open_service' | kmsops.fortanix_dsm._setting | bool }}"
+            leaving: "{{ 'dsm_confirm' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"
 
     - name: Show the result
       ansible.builtin.debug:
@@ -77,5 +77,5 @@
         evidence_store: "{{ __dsm_store }}"
         evidence_required: false
       when:
-        - dsm_evidence_key | default('', true) | length > 0
+        - "'dsm_evidence_key' | kmsops.fortanix_dsm._setting | length > 0"
         - carry_out_plan.done | length > 0

@@ -21,6 +21,6 @@
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.quorum_watch
       vars:
-        quorum_watch_state: "{{ dsm_watch_state | default('present', true) }}"
+        quorum_watch_state: "{{ 'dsm_watch_state' | kmsops.fortanix_dsm._setting }}"
         quorum_watch_endpoints: "{{ hostvars.localhost.__dsm_production.endpoints }}"
         quorum_watch_replaced: "{{ hostvars.localhost.__dsm_production.replaced }}"

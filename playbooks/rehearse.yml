@@ -43,5 +43,5 @@
             evidence_store: "{{ __dsm_store }}"
             evidence_checksums: "{{ (carry_out_page | default({})).checksums | default({}) }}"
           when:
-            - dsm_evidence_key | default('', true) | length > 0
+            - "'dsm_evidence_key' | kmsops.fortanix_dsm._setting | length > 0"
             - not ansible_check_mode

@@ -14,21 +14,21 @@
   vars_files: [vars/hosts.yml]
   vars:
     __dsm_first_store: "{{ groups[__dsm_store_group] | first }}"
-    __dsm_repair: "{{ dsm_replicate_state | default('replicated', true) == 'repaired' }}"
+    __dsm_repair: "{{ 'dsm_replicate_state' | kmsops.fortanix_dsm._setting == 'repaired' }}"
     __dsm_first:
       name: "{{ __dsm_first_store }}"
-      address: "{{ hostvars[__dsm_first_store].dsm_address | default(hostvars[__dsm_first_store].ansible_host, true) }}"
+      address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__dsm_first_store) | default(hostvars[__dsm_first_store].ansible_host, true) }}"
       user: root
-      path: "{{ hostvars[__dsm_first_store].dsm_store_path | default('/srv/dsm-store', true) }}"
+      path: "{{ hostvars[__dsm_first_store] | kmsops.fortanix_dsm._setting_in('dsm_store_path') }}"
   tasks:
     - name: Set up the second store and its access to the first
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_store
       vars:
-        backup_store_sources: ["{{ dsm_other_store | default(__dsm_first, true) }}"]
+        backup_store_sources: ["{{ 'dsm_other_store' | kmsops.fortanix_dsm._setting | default(__dsm_first, true) }}"]
         backup_store_known_hosts: /etc/kmsops/other_known_hosts
         backup_store_second: true
-        backup_store_timers: "{{ __dsm_repair | ternary([], dsm_second_store_timers | default([], true)) }}"
+        backup_store_timers: "{{ __dsm_repair | ternary([], 'dsm_second_store_timers' | kmsops.fortanix_dsm._setting) }}"
         backup_store_leave_timers: "{{ __dsm_repair }}"
         backup_store_drop_user: ''
 
@@ -36,4 +36,4 @@
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_replicate
       vars:
-        backup_replicate_other: "{{ dsm_other_store | default(__dsm_first, true) }}"
+        backup_replicate_other: "{{ 'dsm_other_store' | kmsops.fortanix_dsm._setting | default(__dsm_first, true) }}"

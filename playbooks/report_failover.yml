@@ -33,8 +33,7 @@
 
     - name: Show how the failover ended
       ansible.builtin.debug:
-        msg: >-
-          {{ [dsm_failover_ended | default(__dsm_no_step, true)] + __dsm_steps }}
+        msg: "{{ ['dsm_failover_ended' | kmsops.fortanix_dsm._setting | default(__dsm_no_step, true)] + __dsm_steps }}"
       vars: &unknown
         __dsm_steps: "{{ (__dsm_answer.json | default({}, true)).results | default([], true) | kmsops.fortanix_dsm.dsm_awx_steps }}"
         __dsm_no_step: >-
@@ -54,8 +53,8 @@
   tasks:
     - name: Fail unless clients were redirected
       ansible.builtin.fail:
-        msg: "{{ ([dsm_failover_ended | default(__dsm_no_step, true)] + __dsm_steps) | join('\n') }}"
-      when: not (dsm_failover_complete | default(false, true) | bool)
+        msg: "{{ (['dsm_failover_ended' | kmsops.fortanix_dsm._setting | default(__dsm_no_step, true)] + __dsm_steps) | join('\n') }}"
+      when: not ('dsm_failover_complete' | kmsops.fortanix_dsm._setting | bool)
       vars: *unknown
 
     - name: Fail if the recovered cluster was not accepted
@@ -63,4 +62,4 @@
         msg: >-
           NOT_ACCEPTED: clients use the recovered cluster, but it makes no backups, because no person accepted it. What to do: launch the
           workflow again, and write who decides.
-      when: dsm_accepted_by | default(dsm_attested_by, true) | default('', true) | string | trim | length == 0
+      when: "'dsm_accepted_by' | kmsops.fortanix_dsm._setting | default('dsm_attested_by' | kmsops.fortanix_dsm._setting, true) | string | trim | length == 0"

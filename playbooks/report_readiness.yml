@@ -31,9 +31,9 @@
 
     - name: Write the page
       when:
-        - dsm_report_directory | default('', true) | length > 0
+        - "'dsm_report_directory' | kmsops.fortanix_dsm._setting | length > 0"
         - readiness_found.report is defined
-      delegate_to: "{{ dsm_control_host | default('localhost', true) }}"
+      delegate_to: "{{ 'dsm_control_host' | kmsops.fortanix_dsm._setting }}"
       become: false
       block:
         - name: Create the directory for reports
@@ -47,7 +47,7 @@
             document: "{{ readiness_found.report }}"
             path: "{{ dsm_report_directory }}/readiness.html"
             log:
-              signed_by: "{{ dsm_evidence_key | default('', true) | basename }}"
+              signed_by: "{{ 'dsm_evidence_key' | kmsops.fortanix_dsm._setting | basename }}"
           register: __dsm_page
 
     - name: Sign the page, and show the answer also if that fails
@@ -58,7 +58,7 @@
           vars:
             evidence_checksums: "{{ __dsm_page.checksums }}"
           when:
-            - dsm_evidence_key | default('', true) | length > 0
+            - "'dsm_evidence_key' | kmsops.fortanix_dsm._setting | length > 0"
             - __dsm_page.checksums is defined
             - not ansible_check_mode
       always:

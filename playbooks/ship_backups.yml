@@ -18,7 +18,7 @@
   vars_files: [vars/hosts.yml]
   vars:
     # A restored production may deliver to other hosts, and keeps doing so after the inventory was changed.
-    __dsm_recovery: "{{ dsm_recovery_sources | default([], true) }}"
+    __dsm_recovery: "{{ 'dsm_recovery_sources' | kmsops.fortanix_dsm._setting }}"
     __dsm_sources: >-
       {{ __dsm_recovery if hostvars.localhost.__dsm_production.outdated and __dsm_recovery else __dsm_deliveries + __dsm_still_used }}
     __dsm_still_used: >-
@@ -35,12 +35,12 @@
       kmsops.fortanix_dsm.plan:
         goal: ship
         store: "{{ inventory_hostname }}"
-        accept: "{{ dsm_accept | default([], true) | kmsops.fortanix_dsm.dsm_codes }}"
+        accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
       register: __dsm_planned
 
     - name: Fail if something speaks against it
       ansible.builtin.fail:
-        msg: "{{ __dsm_planned.refusals | kmsops.fortanix_dsm.dsm_sentences(dsm_accept | default([], true)) | join('\n') }}"
+        msg: "{{ __dsm_planned.refusals | kmsops.fortanix_dsm.dsm_sentences('dsm_accept' | kmsops.fortanix_dsm._setting) | join('\n') }}"
       when: __dsm_planned.refusals | length > 0
 
     - name: Show the steps

@@ -16,8 +16,8 @@
     - name: Read the state of the node
       kmsops.fortanix_dsm.cluster_info:
         timeout: 10
-        config_path: "{{ dsm_config_path | default('/etc/dsm/config.yaml', true) }}"
-        version_argv: "{{ dsm_version_argv | default(omit, true) }}"
+        config_path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting }}"
+        version_argv: "{{ 'dsm_version_argv' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
         kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
         api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
         api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"

@@ -18,7 +18,7 @@
         path: "{{ __dsm_answers_path | dirname }}"
         state: directory
         mode: '0755'
-      when: dsm_report_directory | default('', true) | length > 0
+      when: "'dsm_report_directory' | kmsops.fortanix_dsm._setting | length > 0"
 
     - name: Write the answers
       ansible.builtin.copy:

@@ -9,8 +9,8 @@ __dsm_groups:
   dsm_backup_sources: "{{ __dsm_backup_sources_group }}"
   dsm_store: "{{ __dsm_store_group }}"
 # The file with the answers of appliances. A play names it in __dsm_answers_name.
-__dsm_answers_host: "{{ dsm_control_host | default('localhost', true) }}"
+__dsm_answers_host: "{{ 'dsm_control_host' | kmsops.fortanix_dsm._setting }}"
 __dsm_answers_path: >-
-  {{ [dsm_report_directory | default('', true), __dsm_answers_name] | path_join | kmsops.fortanix_dsm.dsm_path_on(__dsm_answers_host) }}
+  {{ ['dsm_report_directory' | kmsops.fortanix_dsm._setting, __dsm_answers_name] | path_join | kmsops.fortanix_dsm.dsm_path_on(__dsm_answers_host) }}
 __dsm_answers_told: >-
   {{ [] if ansible_check_mode else ['The answers are in ' ~ __dsm_answers_path ~ ', without secrets. Please read that file, and send it back.'] }}

@@ -205,6 +205,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_scenario_problems": scenario_problems,
     "_selection": _selection.selection,
     "_setting": _settings.setting,
+    "_setting_in": _settings.setting_in,
     "_standing_for": _role_options.standing_for,
     "_watched": _watcher.watched,
     "_watcher_config": _watcher.following,

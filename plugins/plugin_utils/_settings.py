@@ -148,3 +148,8 @@ def setting(context: t.Any, name: str, host: str | None = None, anywhere: bool =
         return value
 
     return Settings(context, if_defined, if_defined).value(name, host, anywhere)
+
+
+def setting_in(known: t.Mapping[str, t.Any], name: str) -> t.Any:
+    """Return a setting from these variables alone, or its default: ``hostvars[store] | ..._setting_in(name)``."""
+    return Settings(known, lambda value: value).value(name)

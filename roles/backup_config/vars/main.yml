@@ -1,10 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-__backup_config_sources_group: >-
-  {{ dsm_backup_sources_group | default(hostvars.localhost.__dsm_selection.dsm_backup_sources_group, true) | default('dsm_backup_sources', true) }}
+__backup_config_sources_group: "{{ 'dsm_backup_sources_group' | kmsops.fortanix_dsm._setting }}"
 __backup_config_sources: "{{ groups[__backup_config_sources_group] | default([]) | kmsops.fortanix_dsm.dsm_sources(hostvars) }}"
 # Backups of the audit log may share the directory if the store can tell them from those of the database.
 __backup_config_accept: >-
   {{ [backup_config_accept] | select | flatten(levels=1)
-     + dsm_backup_exclude | default([], true) | kmsops.fortanix_dsm._audit_told_apart(__backup_config_sources) }}
+     + 'dsm_backup_exclude' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._audit_told_apart(__backup_config_sources) }}

@@ -8,7 +8,7 @@
     keep: "{{ backup_prune_keep }}"
     max_copies: "{{ (backup_prune_max_copies | int > 0) | ternary(backup_prune_max_copies, omit) }}"
     max_age: "{{ (backup_prune_max_age | int > 0) | ternary(backup_prune_max_age, omit) }}"
-    keep_within: "{{ backup_prune_keep_within | default(dsm_keep_within, true) | default(0, true) }}"
+    keep_within: "{{ backup_prune_keep_within | default('dsm_keep_within' | kmsops.fortanix_dsm._setting, true) }}"
     failed_grace: "{{ backup_prune_failed_grace }}"
     fresh_within: "{{ backup_prune_fresh_within }}"
     incoming_grace: "{{ backup_prune_incoming_grace }}"

@@ -14,7 +14,7 @@
 
 - name: Refuse to ship without the members while their state is unknown
   ansible.builtin.fail:
-    msg: "{{ __backup_ship_alone_reasons | kmsops.fortanix_dsm.dsm_sentences(dsm_accept | default([], true)) | join('\n') }}"
+    msg: "{{ __backup_ship_alone_reasons | kmsops.fortanix_dsm.dsm_sentences('dsm_accept' | kmsops.fortanix_dsm._setting) | join('\n') }}"
   when: __backup_ship_alone_reasons | length > 0
 
 - name: Ship backups without querying the members

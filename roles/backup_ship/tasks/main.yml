@@ -43,7 +43,7 @@
 
 - name: Fail if only a former production delivers to the sources
   ansible.builtin.fail:
-    msg: "{{ __backup_ship_from.reasons | kmsops.fortanix_dsm.dsm_sentences(dsm_accept | default([], true)) | join('\n') }}"
+    msg: "{{ __backup_ship_from.reasons | kmsops.fortanix_dsm.dsm_sentences('dsm_accept' | kmsops.fortanix_dsm._setting) | join('\n') }}"
   when: __backup_ship_from.reasons | length > 0
 
 - name: Show the plan

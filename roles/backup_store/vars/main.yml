@@ -25,7 +25,7 @@ __backup_store_decided: "{{ __backup_store_looked | kmsops.fortanix_dsm.dsm_stor
 __backup_store_wish:
   path: "{{ backup_store_path }}"
   sources: "{{ backup_store_sources }}"
-  recovery_sources: "{{ [] if backup_store_second | bool else dsm_recovery_sources | default([], true) }}"
+  recovery_sources: "{{ [] if backup_store_second | bool else 'dsm_recovery_sources' | kmsops.fortanix_dsm._setting }}"
   authorize: "{{ backup_store_authorize | bool }}"
   second: "{{ backup_store_second | bool }}"
   wheelhouse: "{{ backup_store_wheelhouse }}"
@@ -99,7 +99,7 @@ __backup_store_timer_variables: >-
   {{ __backup_store_timer_paths
      | combine({'dsm_backup_schedule': __backup_store_schedule} if __backup_store_schedule else {},
                __backup_store_timer_given, backup_store_timer_variables) }}
-__backup_store_schedule: "{{ (dsm_backup | default({}, true)).cron_schedule | default('', true) }}"
+__backup_store_schedule: "{{ ('dsm_backup' | kmsops.fortanix_dsm._setting).cron_schedule | default('', true) }}"
 __backup_store_timer_paths:
   ansible_connection: local
   ansible_python_interpreter: "{{ __backup_store_python }}"

@@ -10,9 +10,9 @@ carry_out_store_datacenter: >-
 carry_out_sources: >-
   {{ groups[__carry_out_sources_group] | default([]) | kmsops.fortanix_dsm.dsm_sources(hostvars) + __carry_out_recovery_sources }}
 carry_out_production: "{{ __dsm_options.carry_out_production | default([], true) }}"
-carry_out_confirm: "{{ dsm_confirm | default('', true) | string | trim }}"
-carry_out_accept: "{{ dsm_accept | default([], true) | kmsops.fortanix_dsm.dsm_codes }}"
-carry_out_run_id: "{{ dsm_run_id | default('', true) | string }}"
+carry_out_confirm: "{{ 'dsm_confirm' | kmsops.fortanix_dsm._setting | string | trim }}"
+carry_out_accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
+carry_out_run_id: "{{ 'dsm_run_id' | kmsops.fortanix_dsm._setting | string }}"
 carry_out_preflight: {}
 carry_out_staging: "{{ __dsm_options.carry_out_staging | default('/var/lib/kmsops-staging', true) }}"
 carry_out_host_key_file: "{{ __dsm_options.carry_out_host_key_file | default('/etc/ssh/ssh_host_ed25519_key.pub', true) }}"
@@ -30,4 +30,4 @@ carry_out_push_port: "{{ __dsm_options.carry_out_push_port | default(hostvars[in
 carry_out_push_user: "{{ __dsm_options.carry_out_push_user | default('', true) }}"
 carry_out_port: "{{ __dsm_options.carry_out_port | default(443) }}"
 carry_out_timeout: "{{ __dsm_options.carry_out_timeout | default(120) }}"
-carry_out_report_host: "{{ __dsm_options.carry_out_report_host | default(dsm_control_host, true) | default('localhost', true) }}"
+carry_out_report_host: "{{ __dsm_options.carry_out_report_host | default('dsm_control_host' | kmsops.fortanix_dsm._setting, true) }}"

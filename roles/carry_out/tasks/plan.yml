@@ -78,7 +78,7 @@
         patience: 0
         connect_timeout: 5
         brief: true
-        extend_exclude: "{{ dsm_backup_exclude | default([], true) | kmsops.fortanix_dsm.dsm_items }}"
+        extend_exclude: "{{ 'dsm_backup_exclude' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_items }}"
       check_mode: true
       diff: false
       changed_when: false
@@ -105,7 +105,7 @@
     ended: "{{ carry_out_goal.ended | default(false) }}"
     keep: "{{ carry_out_goal.keep | default(false) }}"
     replaced: "{{ carry_out_goal.replaced | default(false) }}"
-    tries: "{{ __dsm_options.dsm_tries | default(dsm_tries) | default(0, true) }}"
+    tries: "{{ 'dsm_tries' | kmsops.fortanix_dsm._setting | default(0, true) }}"
     production: "{{ __carry_out_production }}"
     store: "{{ __carry_out_store }}"
     accept: "{{ carry_out_accept }}"

@@ -30,15 +30,15 @@
     id: "{{ __carry_out_report if __carry_out_ends else __carry_out_new_run if __carry_out_rehearses else __carry_out_run }}"
     state: "{{ __carry_out_ends | ternary('ended', 'begun') }}"
     scenario: >-
-      {{ dsm_scenario | default('', true) | kmsops.fortanix_dsm._scenario
+      {{ 'dsm_scenario' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._scenario
          | default(__carry_out_rehearses | ternary('rehearsal', 'failover'), true) }}
     node: "{{ carry_out_plan.host.node }}"
     name: "{{ __carry_out_service_name }}"
     operator: "{{ awx_user_name | default(tower_user_name | default(lookup('ansible.builtin.env', 'USER'), true), true) }}"
     job: "{{ awx_job_id | default(tower_job_id | default('', true), true) | string }}"
     version: "{{ carry_out_plan.host.release }}"
-    target_data_loss: "{{ dsm_target_data_loss | default(omit, true) }}"
-    target_recovery_time: "{{ dsm_target_recovery_time | default(omit, true) }}"
+    target_data_loss: "{{ 'dsm_target_data_loss' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    target_recovery_time: "{{ 'dsm_target_recovery_time' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
     # Only a rehearsal has to leave production as it was.
     production: "{{ carry_out_plan.production.described if __carry_out_rehearses or not __carry_out_ends else {} }}"
     configs: "{{ __carry_out_configs.results | default([]) }}"
@@ -86,5 +86,5 @@
         document: "{{ carry_out_reported.drill }}"
         path: "{{ __carry_out_report_directory }}/{{ carry_out_reported.drill.id }}.html"
         # The playbook signs the page at the end of the run.
-        log: {signed_by: "{{ dsm_evidence_key | default('', true) | basename }}"}
+        log: {signed_by: "{{ 'dsm_evidence_key' | kmsops.fortanix_dsm._setting | basename }}"}
       register: carry_out_page

@@ -5,12 +5,12 @@
 - name: Read the settings
   ansible.builtin.set_fact:
     __carry_out_api_ca: >-
-      {{ __dsm_options.dsm_api_ca | default(dsm_api_ca) | default('', true)
+      {{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting
          | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true)) }}
-    __carry_out_api_host: "{{ __dsm_options.dsm_api_host | default(dsm_api_host) | default(__carry_out_control_host, true) }}"
-    __carry_out_config_path: "{{ __dsm_options.dsm_config_path | default(dsm_config_path) | default('/etc/dsm/config.yaml', true) }}"
-    __carry_out_service_address: "{{ __dsm_options.dsm_service_address | default(dsm_service_address) | default('', true) | trim }}"
-    __carry_out_service_name: "{{ __dsm_options.dsm_service_name | default(dsm_service_name) | default('', true) | trim }}"
+    __carry_out_api_host: "{{ 'dsm_api_host' | kmsops.fortanix_dsm._setting }}"
+    __carry_out_config_path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting }}"
+    __carry_out_service_address: "{{ 'dsm_service_address' | kmsops.fortanix_dsm._setting | trim }}"
+    __carry_out_service_name: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | trim }}"
     # Any node of the inventory may belong to a production that still runs.
     __carry_out_nodes: "{{ (__carry_out_known + carry_out_hosts) | unique }}"
     __carry_out_sources: "{{ carry_out_sources }}"
@@ -18,17 +18,8 @@
     __carry_out_store: "{{ carry_out_store }}"
     # Ansible refuses an empty delegate_to even in a task that is skipped because there is no store.
     __carry_out_store_host: "{{ carry_out_store | default(inventory_hostname, true) }}"
-    __carry_out_cluster_id: >-
-      {{ __dsm_options.dsm_cluster_id | default(hostvars[carry_out_store].dsm_cluster_id, true) | default(dsm_cluster_id, true)
-         | default('', true) | string }}
-    __carry_out_store_path: >-
-      {{ __dsm_options.dsm_store_path | default(hostvars[carry_out_store].dsm_store_path, true) | default(dsm_store_path, true)
-         | default('/srv/dsm-store', true) }}
-    __carry_out_store_key: >-
-      {{ __dsm_options.dsm_store_key_file | default(hostvars[carry_out_store].dsm_store_key_file, true) | default(dsm_store_key_file, true)
-         | default('/etc/kmsops/pull_ed25519', true) }}
-    __carry_out_store_python: >-
-      {{ __dsm_options.dsm_store_python | default(hostvars[carry_out_store].dsm_store_python, true) | default(dsm_store_python, true)
-         | default('/opt/kmsops/store-venv/bin/python3', true) }}
-    __carry_out_known_hosts: >-
-      {{ hostvars[carry_out_store].dsm_store_known_hosts | default(dsm_store_known_hosts, true) | default('/etc/kmsops/known_hosts', true) }}
+    __carry_out_cluster_id: "{{ 'dsm_cluster_id' | kmsops.fortanix_dsm._setting(carry_out_store) | string }}"
+    __carry_out_store_path: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(carry_out_store) }}"
+    __carry_out_store_key: "{{ 'dsm_store_key_file' | kmsops.fortanix_dsm._setting(carry_out_store) }}"
+    __carry_out_store_python: "{{ 'dsm_store_python' | kmsops.fortanix_dsm._setting(carry_out_store) }}"
+    __carry_out_known_hosts: "{{ 'dsm_store_known_hosts' | kmsops.fortanix_dsm._setting(carry_out_store) }}"

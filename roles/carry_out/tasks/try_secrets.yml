@@ -5,7 +5,7 @@
 - name: Check the Kubernetes secrets of production
   kmsops.fortanix_dsm.restore:
     candidates: []
-    steps: "{{ __dsm_options.dsm_restore_steps | default(dsm_restore_steps) }}"
+    steps: "{{ 'dsm_restore_steps' | kmsops.fortanix_dsm._setting }}"
     confirm: "{{ carry_out_plan.restores.node }}"
     host_role: dr
     isolation: {production_endpoints: []}

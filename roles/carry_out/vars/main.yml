@@ -5,49 +5,40 @@
 # also in the roles and modules that this role calls, and nowhere else.
 __dsm_options: "{{ __carry_out_options | default({}) if carry_out_entry else {} }}"  # noqa: var-naming[no-role-prefix]
 
-# -- settings: the option, else the variable, else the default. tasks/settings.yml has those that most tasks need.
-__carry_out_api_key: "{{ __dsm_options.dsm_api_key | default(dsm_api_key) | default('', true) }}"
-__carry_out_canary_name: "{{ __dsm_options.dsm_canary_name | default(dsm_canary_name) | default('kmsops-canary', true) }}"
+# -- settings. tasks/settings.yml has those that most tasks need.
+__carry_out_api_key: "{{ 'dsm_api_key' | kmsops.fortanix_dsm._setting }}"
+__carry_out_canary_name: "{{ 'dsm_canary_name' | kmsops.fortanix_dsm._setting }}"
 __carry_out_client_host: >-
-  {{ __dsm_options.dsm_client_host | default(dsm_client_host)
+  {{ 'dsm_client_host' | kmsops.fortanix_dsm._setting
      | default(__carry_out_step.store_responds | ternary(__carry_out_store_host, __carry_out_api_host), true) }}
-__carry_out_control_host: "{{ dsm_control_host | default('localhost', true) }}"
-__carry_out_isolate_host: "{{ __dsm_options.dsm_isolate_host | default(dsm_isolate_host) | default(__carry_out_control_host, true) }}"
-__carry_out_prefix: "{{ __dsm_options.dsm_prefix | default(dsm_prefix) | default(0, true) }}"
-__carry_out_recovery_backup: "{{ __dsm_options.dsm_recovery_backup | default(dsm_recovery_backup) | default(dsm_backup, true) | default({}, true) }}"
-__carry_out_recovery_sources: "{{ __dsm_options.dsm_recovery_sources | default(dsm_recovery_sources) | default([], true) }}"
-__carry_out_report_directory: "{{ __dsm_options.dsm_report_directory | default(dsm_report_directory) | default('', true) }}"
-__carry_out_secrets_path: "{{ __dsm_options.dsm_secrets_path | default(dsm_secrets_path) | default('/etc/dsm/secrets.yaml', true) }}"
-__carry_out_start_timeout: "{{ __dsm_options.dsm_start_timeout | default(dsm_start_timeout) | default('') | kmsops.fortanix_dsm.dsm_or(1800) }}"
+__carry_out_steps_of_service: >-
+  {{ __carry_out_step.home_commands | ternary('dsm_home_service_steps', 'dsm_open_service_steps') | kmsops.fortanix_dsm._setting }}
+__carry_out_isolate_host: "{{ 'dsm_isolate_host' | kmsops.fortanix_dsm._setting }}"
+__carry_out_prefix: "{{ 'dsm_prefix' | kmsops.fortanix_dsm._setting | default(0, true) }}"
+__carry_out_recovery_backup: "{{ 'dsm_recovery_backup' | kmsops.fortanix_dsm._setting }}"
+__carry_out_recovery_sources: "{{ 'dsm_recovery_sources' | kmsops.fortanix_dsm._setting }}"
+__carry_out_report_directory: "{{ 'dsm_report_directory' | kmsops.fortanix_dsm._setting }}"
+__carry_out_secrets_path: "{{ 'dsm_secrets_path' | kmsops.fortanix_dsm._setting }}"
+__carry_out_start_timeout: "{{ 'dsm_start_timeout' | kmsops.fortanix_dsm._setting }}"
 
 # -- settings of the host of a step, or of __carry_out_node. Variables of the play count for its own host only.
-__carry_out_isolate_argv: >-
-  {{ __dsm_options.dsm_isolate_argv | default(dsm_isolate_argv) | default([], true)
-     if __carry_out_step.host == inventory_hostname else hostvars[__carry_out_step.host].dsm_isolate_argv | default([], true) }}
-__carry_out_unisolate_argv: >-
-  {{ __dsm_options.dsm_unisolate_argv | default(dsm_unisolate_argv) | default([], true)
-     if __carry_out_step.host == inventory_hostname else hostvars[__carry_out_step.host].dsm_unisolate_argv | default([], true) }}
-__carry_out_config_path_of_node: >-
-  {{ __carry_out_config_path if __carry_out_node == inventory_hostname
-     else __dsm_options.dsm_config_path | default(hostvars[__carry_out_node].dsm_config_path) | default('/etc/dsm/config.yaml', true) }}
-__carry_out_version_argv_of_node: >-
-  {{ __dsm_options.dsm_version_argv | default(dsm_version_argv) | default([], true) if __carry_out_node == inventory_hostname
-     else hostvars[__carry_out_node].dsm_version_argv | default([], true) }}
+__carry_out_isolate_argv: "{{ 'dsm_isolate_argv' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
+__carry_out_unisolate_argv: "{{ 'dsm_unisolate_argv' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
+__carry_out_config_path_of_node: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
+__carry_out_version_argv_of_node: "{{ 'dsm_version_argv' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
 
-# -- hosts. The playbooks have looked for the names of groups in the whole inventory.
-__carry_out_selected: "{{ hostvars.localhost.__dsm_selection | default({}) }}"
-__carry_out_store_group: "{{ dsm_store_group | default(__carry_out_selected.dsm_store_group, true) | default('dsm_store', true) }}"
-__carry_out_sources_group: >-
-  {{ dsm_backup_sources_group | default(__carry_out_selected.dsm_backup_sources_group, true) | default('dsm_backup_sources', true) }}
+# -- hosts
+__carry_out_store_group: "{{ 'dsm_store_group' | kmsops.fortanix_dsm._setting }}"
+__carry_out_sources_group: "{{ 'dsm_backup_sources_group' | kmsops.fortanix_dsm._setting }}"
 __carry_out_node_groups:
-  - "{{ dsm_nodes_group | default(__carry_out_selected.dsm_nodes_group, true) | default('dsm_nodes', true) }}"
-  - "{{ dsm_dr_nodes_group | default(__carry_out_selected.dsm_dr_nodes_group, true) | default('dsm_dr_nodes', true) }}"
-  - "{{ dsm_spare_nodes_group | default(__carry_out_selected.dsm_spare_nodes_group, true) | default('dsm_spare_nodes', true) }}"
-  - "{{ dsm_home_nodes_group | default(__carry_out_selected.dsm_home_nodes_group, true) | default('dsm_home_nodes', true) }}"
+  - "{{ 'dsm_nodes_group' | kmsops.fortanix_dsm._setting }}"
+  - "{{ 'dsm_dr_nodes_group' | kmsops.fortanix_dsm._setting }}"
+  - "{{ 'dsm_spare_nodes_group' | kmsops.fortanix_dsm._setting }}"
+  - "{{ 'dsm_home_nodes_group' | kmsops.fortanix_dsm._setting }}"
 __carry_out_other_groups:
   - "{{ __carry_out_sources_group }}"
   - "{{ __carry_out_store_group }}"
-  - "{{ dsm_second_store_group | default(__carry_out_selected.dsm_second_store_group, true) | default('dsm_second_store', true) }}"
+  - "{{ 'dsm_second_store_group' | kmsops.fortanix_dsm._setting }}"
 __carry_out_production: "{{ carry_out_production | kmsops.fortanix_dsm._named_endpoints(__carry_out_service_name) }}"
 __carry_out_known: >-
   {{ groups | kmsops.fortanix_dsm.dsm_nodes(
@@ -61,7 +52,8 @@ __carry_out_rehearses: "{{ carry_out_goal.goal == 'rehearse' }}"
 __carry_out_cleans_up: "{{ __carry_out_rehearses and not carry_out_goal.keep | default(false) }}"
 __carry_out_checks: >-
   {{ carry_out_preflight.checks | default([])
-     + (dsm_scenario | default('', true) | kmsops.fortanix_dsm._scenario_problems if carry_out_goal.goal in ['rehearse', 'fail_over', 'open'] else []) }}
+     + ('dsm_scenario' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._scenario_problems
+        if carry_out_goal.goal in ['rehearse', 'fail_over', 'open'] else []) }}
 __carry_out_new_run: "{{ __carry_out_rehearses | ternary('drill', 'recovery') ~ now(utc=true, fmt='-%Y%m%dT%H%M%SZ') }}"
 # The ID of the report that this run has begun and not ended, if there is one
 __carry_out_report: "{{ carry_out_reported.drill.id if carry_out_reported.drill is defined and not carry_out_reported.drill.ended else '' }}"
@@ -78,7 +70,9 @@ __carry_out_deliveries: >-
 __carry_out_service:
   address: "{{ __carry_out_service_address | default(__carry_out_service_name, true) }}"
   host: "{{ __carry_out_service_name }}"
-  port: "{{ carry_out_port | int if carry_out_port | int != 443 else dsm_appliance | default({}, true) | kmsops.fortanix_dsm._api_port(of_service=true) }}"
+  port: >-
+    {{ carry_out_port | int if carry_out_port | int != 443
+       else 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._api_port(of_service=true) }}
 # The service of the cluster on the host itself
 __carry_out_endpoint:
   address: "{{ __carry_out_step.address }}"

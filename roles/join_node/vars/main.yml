@@ -8,6 +8,5 @@ __join_node_pending:
 __join_node_version_argv: "{{ [join_node_version_argv] | select | flatten(levels=1) }}"
 __join_node_down: "{{ [join_node_down] | select | flatten(levels=1) }}"
 # Variables of the play count for its own host only.
-__join_node_here: "{{ join_node_host == inventory_hostname }}"
 # Seconds until the join is looked after again. They grow, because each turn is another level of included files.
 __join_node_turn: "{{ [5, __join_node_waited | int // 4] | max }}"

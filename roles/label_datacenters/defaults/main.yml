@@ -3,9 +3,9 @@
 ---
 label_datacenters_nodes: []
 label_datacenters_labels: {}
-label_datacenters_steps: "{{ dsm_relabel_steps | default([], true) }}"
-label_datacenters_kubeconfig: "{{ dsm_kubeconfig | default('/etc/kubernetes/admin.conf', true) }}"
-label_datacenters_node_api_ca: "{{ dsm_node_api_ca | default('', true) }}"
-label_datacenters_service_name: "{{ dsm_service_name | default('', true) }}"
+label_datacenters_steps: "{{ 'dsm_relabel_steps' | kmsops.fortanix_dsm._setting }}"
+label_datacenters_kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
+label_datacenters_node_api_ca: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting }}"
+label_datacenters_service_name: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting }}"
 label_datacenters_timeout: 3600
-label_datacenters_accept: "{{ dsm_accept | default([], true) | kmsops.fortanix_dsm.dsm_codes }}"
+label_datacenters_accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"

@@ -39,7 +39,7 @@
 
 - name: Fail if databases would not start again with their labels
   ansible.builtin.fail:
-    msg: "{{ label_datacenters_plan.reasons | kmsops.fortanix_dsm.dsm_sentences(dsm_accept | default([], true)) | join('\n') }}"
+    msg: "{{ label_datacenters_plan.reasons | kmsops.fortanix_dsm.dsm_sentences('dsm_accept' | kmsops.fortanix_dsm._setting) | join('\n') }}"
   when: label_datacenters_plan.reasons | length > 0
 
 - name: Label the nodes whose database stays where it is

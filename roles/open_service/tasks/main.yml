@@ -10,8 +10,8 @@
       goal: open
       # Playbook fail_over may restore and open in one run.
       keep: "{{ not __open_service_may_restore | default(false) }}"
-      backup: "{{ dsm_backup_id | default('latest', true) | string }}"
-      again: "{{ dsm_start_over | default(false, true) }}"
+      backup: "{{ 'dsm_backup_id' | kmsops.fortanix_dsm._setting | string }}"
+      again: "{{ 'dsm_start_over' | kmsops.fortanix_dsm._setting }}"
     carry_out_hosts: "{{ (open_service_members + [inventory_hostname]) | unique }}"
     carry_out_confirm: "{{ open_service_confirm }}"
     carry_out_accept: "{{ open_service_accept }}"

@@ -4,15 +4,15 @@
 quorum_watch_state: present
 quorum_watch_endpoints: []
 quorum_watch_replaced: []
-quorum_watch_host: "{{ dsm_service_name | default('', true) }}"
+quorum_watch_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting }}"
 quorum_watch_ca: >-
-  {{ dsm_api_ca | default('', true)
+  {{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting
      | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true)) }}
-quorum_watch_references: "{{ dsm_watch_references | default([], true) | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"
-quorum_watch_notify_argv: "{{ dsm_watch_notify_argv | default([], true) }}"
-quorum_watch_notify_on: "{{ dsm_watch_notify_on | default([], true) | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"
+quorum_watch_references: "{{ 'dsm_watch_references' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"
+quorum_watch_notify_argv: "{{ 'dsm_watch_notify_argv' | kmsops.fortanix_dsm._setting }}"
+quorum_watch_notify_on: "{{ 'dsm_watch_notify_on' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"
 quorum_watch_interval: 60
 quorum_watch_heartbeat: 86400
 quorum_watch_timeout: 10
-quorum_watch_metrics: "{{ dsm_watch_metrics | default('', true) }}"
+quorum_watch_metrics: "{{ 'dsm_watch_metrics' | kmsops.fortanix_dsm._setting }}"
 quorum_watch_directory: /opt/kmsops/quorum-watch

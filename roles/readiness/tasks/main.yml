@@ -14,11 +14,11 @@
   kmsops.fortanix_dsm.canary:
     endpoint:
       address: "{{ witnesses_address }}"
-      host: "{{ dsm_service_name | default(omit, true) }}"
+      host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
       port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._api_port }}"
     ca_path: "{{ __readiness_api_ca | default(omit, true) }}"
     api_key: "{{ dsm_api_key }}"
-    name: "{{ dsm_canary_name | default('kmsops-canary', true) }}"
+    name: "{{ 'dsm_canary_name' | kmsops.fortanix_dsm._setting }}"
     state: written
   delegate_to: "{{ __readiness_api_host }}"
   become: false
@@ -29,7 +29,7 @@
   ignore_unreachable: true
   when:
     - witnesses_address | length > 0
-    - dsm_api_key | default('', true) | length > 0
+    - "'dsm_api_key' | kmsops.fortanix_dsm._setting | length > 0"
 
 - name: Determine the state of the nodes that stand by
   kmsops.fortanix_dsm.plan:

@@ -5,9 +5,9 @@ __readiness_members: "{{ [readiness_members] | select | flatten(levels=1) }}"
 __readiness_dr_nodes: "{{ [readiness_dr_nodes] | select | flatten(levels=1) }}"
 __readiness_spare_nodes: "{{ [readiness_spare_nodes] | select | flatten(levels=1) }}"
 __readiness_former_nodes: "{{ [readiness_former_nodes] | select | flatten(levels=1) }}"
-__readiness_api_host: "{{ dsm_api_host | default(dsm_control_host | default('localhost', true), true) }}"
+__readiness_api_host: "{{ 'dsm_api_host' | kmsops.fortanix_dsm._setting }}"
 __readiness_api_ca: >-
-  {{ dsm_api_ca | default('', true)
+  {{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting
      | kmsops.fortanix_dsm.dsm_controller_path(ansible_inventory_sources | default([], true)) }}
 __readiness_standby: >-
   {{ {'dr': __readiness_dr_nodes, 'spare': __readiness_spare_nodes, 'former': __readiness_former_nodes}

@@ -48,7 +48,7 @@
   kmsops.fortanix_dsm.cluster_wait_for:
     kubeconfig: "{{ recover_nodes_kubeconfig }}"
     condition: member_ready
-    node: "{{ hostvars[__recover_nodes_node].dsm_node_name | default(__recover_nodes_node, true) }}"
+    node: "{{ 'dsm_node_name' | kmsops.fortanix_dsm._setting(__recover_nodes_node) | default(__recover_nodes_node, true) }}"
     timeout: "{{ recover_nodes_pod_timeout }}"
     api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__recover_nodes_working | first) | default(omit, true) }}"
     api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting(__recover_nodes_working | first) | default(omit, true) }}"

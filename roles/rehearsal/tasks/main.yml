@@ -7,8 +7,8 @@
       ansible.builtin.include_role: &rehearse
         name: kmsops.fortanix_dsm.carry_out
       vars: &options
-        __rehearsal_backup: "{{ dr_restore_backup | default(dsm_backup_id, true) | default('latest', true) | string }}"
-        __rehearsal_corrupted: "{{ dsm_scenario | default('', true) | kmsops.fortanix_dsm._scenario == 'corrupted' }}"
+        __rehearsal_backup: "{{ dr_restore_backup | default('dsm_backup_id' | kmsops.fortanix_dsm._setting, true) | string }}"
+        __rehearsal_corrupted: "{{ 'dsm_scenario' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._scenario == 'corrupted' }}"
         carry_out_entry: rehearsal
         carry_out_goal:
           goal: rehearse

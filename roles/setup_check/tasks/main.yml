@@ -28,7 +28,7 @@
 
     - name: Look for config.yaml
       ansible.builtin.stat:
-        path: "{{ __setup_check_known.dsm_config_path | default('/etc/dsm/config.yaml', true) }}"
+        path: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_config_path') }}"
         get_checksum: false
         get_mime: false
         get_attributes: false
@@ -89,7 +89,7 @@
 
     - name: Read the backup sections of config.yaml
       kmsops.fortanix_dsm.backup_config:
-        path: "{{ __setup_check_known.dsm_config_path | default('/etc/dsm/config.yaml', true) }}"
+        path: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_config_path') }}"
         apply: false
         accept: [AUDIT_LOG_LOST, PASSWORD_EXPOSED]
         appliance: "{{ __setup_check_known.dsm_appliance | default(omit, true) }}"
@@ -135,7 +135,7 @@
   ansible.builtin.command:
     argv: [sh, -c, command -v -- "$1", sh, "{{ __setup_check_program }}"]
     stdin: ''
-  delegate_to: "{{ __setup_check_known.dsm_isolate_host | default(__setup_check_known.dsm_control_host | default('localhost', true), true) }}"
+  delegate_to: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_isolate_host') }}"
   become: false
   run_once: true
   changed_when: false
@@ -159,7 +159,7 @@
     api_key: "{{ __setup_check_known.dsm_api_key }}"
     name: "{{ __setup_check_known.dsm_canary_name | default(omit, true) }}"
     state: written
-  delegate_to: "{{ __setup_check_known.dsm_api_host | default(__setup_check_known.dsm_control_host | default('localhost', true), true) }}"
+  delegate_to: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_api_host') }}"
   become: false
   run_once: true
   check_mode: true

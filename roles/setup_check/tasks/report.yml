@@ -9,6 +9,6 @@
 
 - name: Fail if the setup has problems
   ansible.builtin.fail:
-    msg: "{{ __setup_check_report.reasons | kmsops.fortanix_dsm.dsm_sentences(dsm_accept | default([], true)) | join('\n') }}"
+    msg: "{{ __setup_check_report.reasons | kmsops.fortanix_dsm.dsm_sentences('dsm_accept' | kmsops.fortanix_dsm._setting) | join('\n') }}"
   when: __setup_check_report.reasons | length > 0
   run_once: true

@@ -4,7 +4,7 @@
 # Variables that cannot be evaluated are omitted here. The report lists them.
 __setup_check_known: "{{ hostvars[inventory_hostname] | kmsops.fortanix_dsm.dsm_known(setup_check_groups) }}"
 __setup_check_is_node: "{{ __setup_check_known.kinds | intersect(['dsm_nodes', 'dsm_dr_nodes', 'dsm_spare_nodes']) | length > 0 }}"
-__setup_check_store_path: "{{ __setup_check_known.dsm_store_path | default('/srv/dsm-store', true) }}"
+__setup_check_store_path: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_store_path') }}"
 __setup_check_buckets: >-
   {{ ((groups[setup_check_groups.dsm_backup_sources | default('dsm_backup_sources', true)] | default([]) | kmsops.fortanix_dsm.dsm_sources(hostvars)
        + __setup_check_known.dsm_recovery_sources | default([], true) | select('mapping') | list)

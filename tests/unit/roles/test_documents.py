@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 import yaml
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._role_options import standing_for
 
 ROLES = sorted((Path(__file__).resolve().parents[3] / "roles").iterdir())
@@ -81,17 +82,24 @@ def test_what_a_role_takes_it_uses(role: Path) -> None:
     assert [name for name in unused if "Has no effect" not in options(role)[name]["description"]] == []
 
 
-def test_no_variable_is_read_without_the_option_that_stands_for_it() -> None:
-    """Role ``carry_out`` and the roles that it calls would ignore the option."""
-    roles = ROLES[0].parent
-    variables = {variable for role in ROLES for variable in read_elsewhere(role).values()}
-    called = ("backup_config", "backup_ship", "backup_verify", "join_node")
-    files = [*(roles / "carry_out").glob("[dtv]*/**/*.yml"), *(roles / name / "defaults/main.yml" for name in called)]
+def test_variables_are_read_with_the_filter_that_knows_options_and_defaults() -> None:
+    """A template that reads one directly would ignore the option of a role, and need a default of its own."""
+    top = ROLES[0].parents[1]
+    files = [*top.glob("roles/*/[dtv]*/**/*.yml"), *top.glob("playbooks/**/*.yml")]
     found = set()
     for path in files:
         for template in re.findall(r"(?s)\{\{.*?\}\}", path.read_text(encoding="utf-8")):
-            read = set(re.findall(r"(?<![\w.'])dsm_\w+", template)) & variables
-            found |= {name for name in read if f"__dsm_options.{name}" not in template}
-    passed_by_steps = {"dsm_backup_max_age", "dsm_cluster_id", "dsm_node_name"}
-    read_by_the_planner = {"dsm_second_store_group"}
-    assert found == passed_by_steps | read_by_the_planner
+            outside_of_texts = re.sub("'[^']*'", "", template)
+            found |= set(re.findall(r"(?<![\w.])dsm_\w+(?=\s*\| default)|(?<=default\()dsm_\w+", outside_of_texts))
+    # Role dr_restore allows a drill unless it is forbidden, and role rehearsal only if it is allowed.
+    assert found == {"dsm_rehearsal_allowed"}
+
+
+def test_the_filter_is_only_asked_for_variables_that_exist() -> None:
+    top = ROLES[0].parents[1]
+    text = "".join(
+        path.read_text("utf-8") for folder in ("roles", "playbooks") for path in (top / folder).rglob("*.yml")
+    )
+    names = set(re.findall(r"'(\w+)' \| kmsops.fortanix_dsm._setting\b", text))
+    assert len(names) > 100
+    assert names <= set(variables.BY_NAME)

@@ -28,7 +28,7 @@
     api_key: "{{ __carry_out_api_key }}"
     name: "{{ __carry_out_canary_name }}"
     state: proved
-    reference_time: "{{ __dsm_options.dsm_disaster_at | default(dsm_disaster_at) | default('', true) | string | default(omit, true) }}"
+    reference_time: "{{ 'dsm_disaster_at' | kmsops.fortanix_dsm._setting | string | default(omit, true) }}"
   delegate_to: "{{ __carry_out_api_host }}"
   become: false
   register: carry_out_proof

@@ -6,13 +6,13 @@
     name: kmsops.fortanix_dsm.backup_config
   vars:
     backup_config_backup: "{{ __carry_out_recovery_backup }}"
-    backup_config_audit_backup: "{{ __dsm_options.dsm_recovery_audit_backup | default(dsm_recovery_audit_backup) | default({}, true) }}"
+    backup_config_audit_backup: "{{ 'dsm_recovery_audit_backup' | kmsops.fortanix_dsm._setting }}"
 
 - name: Set the same backup destination in config.yaml on the other members
   kmsops.fortanix_dsm.backup_config:
     path: "{{ __carry_out_config_path }}"
     backup: "{{ __carry_out_recovery_backup }}"
-    audit_backup: "{{ __dsm_options.dsm_recovery_audit_backup | default(dsm_recovery_audit_backup) | default({'state': 'absent'}, true) }}"
+    audit_backup: "{{ 'dsm_recovery_audit_backup' | kmsops.fortanix_dsm._setting | default({'state': 'absent'}, true) }}"
     apply: false
     # The task before has judged these settings.
     accept: [AUDIT_AMONG_BACKUPS]

@@ -27,11 +27,9 @@
       ansible.builtin.command:
         argv: "{{ __carry_out_command.argv }}"
         stdin: ''
-      delegate_to: "{{ __dsm_options.dsm_open_service_host | default(dsm_open_service_host) | default(__carry_out_control_host, true) }}"
+      delegate_to: "{{ 'dsm_open_service_host' | kmsops.fortanix_dsm._setting }}"
       become: "{{ __carry_out_command.become | default(false) }}"
-      loop: >-
-        {{ (dsm_home_service_steps | default([], true) if __carry_out_step.home_commands else [])
-           or __dsm_options.dsm_open_service_steps | default(dsm_open_service_steps) }}
+      loop: "{{ __carry_out_steps_of_service }}"
       loop_control:
         loop_var: __carry_out_command
         label: "{{ __carry_out_command.name }}"

@@ -18,7 +18,7 @@
 - name: Restore backup {{ __carry_out_step.backup.id }}
   kmsops.fortanix_dsm.restore:
     candidates: ["{{ __carry_out_copy }}"]
-    steps: "{{ __dsm_options.dsm_restore_steps | default(dsm_restore_steps) }}"
+    steps: "{{ 'dsm_restore_steps' | kmsops.fortanix_dsm._setting }}"
     confirm: "{{ __carry_out_step.node }}"
     host_role: dr
     expected_addresses: ["{{ __carry_out_step.address }}"]

@@ -9,7 +9,7 @@
       vars:
         backup_ship_members: "{{ __carry_out_step.others }}"
         backup_ship_store: "{{ __carry_out_store }}"
-        backup_ship_sources: "{{ dsm_former_sources | default(__carry_out_sources, true) }}"
+        backup_ship_sources: "{{ 'dsm_former_sources' | kmsops.fortanix_dsm._setting | default(__carry_out_sources, true) }}"
         backup_ship_now: true
         backup_ship_wait: "{{ carry_out_backup_wait }}"
         backup_ship_run_id: "{{ carry_out_run_id }}"
@@ -20,7 +20,7 @@
         store: "{{ __carry_out_store_path }}"
         cluster_id: "{{ carry_out_plan.log.cluster_id }}"
         id: "{{ backup_ship_backups | selectattr('fingerprint', 'equalto', __carry_out_step.cluster) | map(attribute='id') | max }}"
-        who: "{{ __dsm_options.dsm_attested_by | default(dsm_attested_by) | default('kmsops.fortanix_dsm', true) }}"
+        who: "{{ 'dsm_attested_by' | kmsops.fortanix_dsm._setting | default('kmsops.fortanix_dsm', true) }}"
         why: "{{ __carry_out_step.why }}"
       delegate_to: "{{ __carry_out_store_host }}"
   rescue:
