@@ -44,7 +44,17 @@
     - name: Ask the API endpoints, while the store reads its own files
       ansible.builtin.import_role:
         name: kmsops.fortanix_dsm.carry_out
-        tasks_from: plan.yml
+        tasks_from: ask_api.yml
         rolespec_validate: false
+      when: inventory_hostname == __dsm_api_host
       vars:
-        __carry_out_ask: "{{ {'hosts': [], 'api': inventory_hostname == __dsm_api_host, 'store': inventory_hostname == __dsm_store, 'reuse': 60} }}"
+        __carry_out_ask: {reuse: 60}
+
+    - name: Read the store
+      ansible.builtin.import_role:
+        name: kmsops.fortanix_dsm.carry_out
+        tasks_from: ask_store.yml
+        rolespec_validate: false
+      when: inventory_hostname == __dsm_store
+      vars:
+        __carry_out_ask: {reuse: 60}

@@ -17,9 +17,16 @@
 
 # Results of nodes from the last minute count, unless a cluster was changed since.
 - name: Ask all hosts that this may be about, and plan the steps to the goal
-  ansible.builtin.include_tasks: plan.yml
+  ansible.builtin.include_tasks: "{{ __carry_out_part }}.yml"
+  loop: "{{ __carry_out_asking + ['plan'] }}"
+  loop_control:
+    loop_var: __carry_out_part
   vars:
     __carry_out_ask: {hosts: "{{ __carry_out_nodes }}", api: true, store: true, reuse: 60}
+
+- name: Try what later steps need, and plan again
+  ansible.builtin.include_tasks: try.yml
+  when: carry_out_plan.tries | length > 0
 
 # A rehearsal that may not begin is recorded with all reasons.
 - name: Begin the record of the rehearsal
@@ -78,7 +85,7 @@
     - name: Record the failure
       # A rehearsal ends when the host is clean again.
       ansible.builtin.include_tasks:
-        file: "{{ __carry_out_cleans_up | ternary('record', 'report') }}.yml"
+        file: "{{ __carry_out_cleans_up | ternary('record_phase', 'report') }}.yml"
       when: __carry_out_report | length > 0
       vars:
         __carry_out_problem: "{{ __carry_out_failure }}"

@@ -10,24 +10,22 @@
     loop_var: __carry_out_kind
 
 - name: Ask the hosts again that this was about, and plan the steps that are left
-  ansible.builtin.include_tasks: plan.yml
+  ansible.builtin.include_tasks: "{{ __carry_out_part }}.yml"
+  loop: "{{ __carry_out_asking + ['plan'] }}"
+  loop_control:
+    loop_var: __carry_out_part
   vars:
     __carry_out_ask: "{{ carry_out_plan.ask }}"
     __carry_out_after: "{{ carry_out_plan.progress }}"
 
-- name: Tell the quorum watcher that production has other members
-  ansible.builtin.include_tasks: watcher.yml
-  when: carry_out_plan.around.watcher_is_behind
-
-- name: Show what the plan did not say before
-  ansible.builtin.debug:
-    msg: "{{ carry_out_plan.news }}"
-  when: carry_out_plan.news | length > 0
-
-- name: Fail if something speaks against the next step
-  ansible.builtin.fail:
-    msg: "{{ carry_out_plan.refusals | kmsops.fortanix_dsm.dsm_sentences(carry_out_accept) | join('\n') }}"
-  when: carry_out_plan.refusals | length > 0
+# A task that is skipped takes time, too. So one task stands for four that are rarely needed.
+- name: Attend to what the plan has besides its steps
+  ansible.builtin.include_tasks: attend.yml
+  when: >-
+    carry_out_plan.tries | length > 0
+    or carry_out_plan.around.watcher_is_behind
+    or carry_out_plan.news | length > 0
+    or carry_out_plan.refusals | length > 0
 
 - name: Go on with the next step
   ansible.builtin.include_tasks: next.yml

@@ -1,23 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Writes to the records of the store. A recovery continues even if its report cannot be written.
-- name: Record that the next phase begins, or why the last one failed
-  kmsops.fortanix_dsm.drill:
-    store: "{{ __carry_out_store_path }}"
-    cluster_id: "{{ carry_out_plan.log.cluster_id }}"
-    id: "{{ __carry_out_report }}"
-    state: "{{ __carry_out_phase | ternary('step', 'failed') }}"
-    step: "{{ __carry_out_phase | default(omit, true) }}"
-    problem: "{{ __carry_out_problem | default('') | replace('\n', ' ') }}"
-    backup: "{{ (carry_out_plan.restores | default({}, true)).backup.id | default(omit, true) }}"
-  delegate_to: "{{ __carry_out_store_host }}"
-  failed_when: false
-  ignore_unreachable: true
-  when:
-    - __carry_out_phase | length > 0 or __carry_out_problem is defined
-    - __carry_out_report | length > 0
-
+# Appends __carry_out_event, which may be empty, to the event log of the store.
 - name: Record the step in the event log
   kmsops.fortanix_dsm.ledger:
     store: "{{ __carry_out_store_path }}"

@@ -48,6 +48,11 @@ __carry_out_known: >-
 __carry_out_step: "{{ carry_out_plan.next }}"
 # People accept a reason for one host and day, which only the planner can compare. Modules know bare codes.
 __carry_out_accept_in_step: "{{ carry_out_accept + __carry_out_step.waived }}"
+# The files of tasks that ask whom __carry_out_ask names
+__carry_out_asking: >-
+  {{ __carry_out_ask.hosts | ternary(['ask_hosts'], [])
+     + __carry_out_ask.api | ternary(['ask_api'], [])
+     + __carry_out_ask.store | ternary(['ask_store'], []) }}
 __carry_out_rehearses: "{{ carry_out_goal.goal == 'rehearse' }}"
 __carry_out_cleans_up: "{{ __carry_out_rehearses and not carry_out_goal.keep | default(false) }}"
 __carry_out_checks: >-
@@ -61,9 +66,8 @@ __carry_out_not_recorded: >-
   NOT_RECORDED: the store has no complete record of this {{ __carry_out_rehearses | ternary('rehearsal', 'recovery') }}:
   {{ (carry_out_reported.msg | default('its event log cannot be written')).rstrip('.') }}. What to do: check {{ __carry_out_store_path }}
   on {{ __carry_out_store | default('the store', true) }}{{ __carry_out_rehearses | ternary(', then rehearse again', ' after the recovery') }}.
-# What record.yml writes
+# What record_phase.yml writes, unless it records a failure
 __carry_out_phase: ''
-__carry_out_event: {}
 __carry_out_deliveries: >-
   {{ __carry_out_sources | kmsops.fortanix_dsm.dsm_ship_sources(
        groups['all'], login={'key_file': __carry_out_store_key, 'known_hosts': __carry_out_known_hosts}, folded=__carry_out_ledger.folded) }}

@@ -3,8 +3,7 @@
 ---
 # Changes nothing. Used by roles that take an irreversible step before the join, such as removing a broken node.
 - name: Read the DSM release of the node
-  ansible.builtin.include_tasks:
-    file: release.yml
+  ansible.builtin.import_tasks: release.yml
 
 # Must have the same arguments as the task in main.yml. There is no token yet.
 - name: Check that the node can join

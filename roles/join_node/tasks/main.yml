@@ -2,8 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Read the DSM release of the node
-  ansible.builtin.include_tasks:
-    file: release.yml
+  ansible.builtin.import_tasks: release.yml
 
 - name: Forget an earlier join in this play
   ansible.builtin.set_fact:

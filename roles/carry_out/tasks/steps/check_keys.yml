@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Record the phase
-  ansible.builtin.import_tasks: ../record.yml
+  ansible.builtin.import_tasks: ../record_phase.yml
   vars:
     __carry_out_phase: start
 
@@ -17,7 +17,7 @@
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
 
 - name: Record the phase
-  ansible.builtin.import_tasks: ../record.yml
+  ansible.builtin.import_tasks: ../record_phase.yml
   vars:
     __carry_out_phase: prove
 

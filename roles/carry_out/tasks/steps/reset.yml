@@ -1,10 +1,14 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Record the phase, and that a recovery is given up
-  ansible.builtin.import_tasks: ../record.yml
+- name: Record the phase
+  ansible.builtin.import_tasks: ../record_phase.yml
   vars:
     __carry_out_phase: clean up
+
+- name: Record that a recovery is given up
+  ansible.builtin.import_tasks: ../record.yml
+  vars:
     __carry_out_event: "{{ __carry_out_step.before }}"
 
 - name: Wipe the host

@@ -8,7 +8,7 @@
   when: (__carry_out_copy | default({})).id | default('') != __carry_out_step.backup.id
 
 - name: Record the phase
-  ansible.builtin.import_tasks: ../record.yml
+  ansible.builtin.import_tasks: ../record_phase.yml
   vars:
     __carry_out_phase: restore
 

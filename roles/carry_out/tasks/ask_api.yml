@@ -1,0 +1,23 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# The store only reaches nodes that clients and other clusters can reach, too. The controller also reaches isolated ones.
+- name: Query the API of each node and the service name
+  kmsops.fortanix_dsm.health_info:
+    endpoints: "{{ __carry_out_nodes | kmsops.fortanix_dsm.dsm_endpoints(hostvars, host=__carry_out_service_name) + __carry_out_production }}"
+    service_name: "{{ __carry_out_service_name | default(omit, true) }}"
+    service_port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._api_port(of_service=true) }}"
+    ca_path: "{{ __carry_out_api_ca | default(omit, true) }}"
+    timeout: 3
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_place) }}"
+  delegate_to: "{{ __carry_out_place }}"
+  loop: "{{ [__carry_out_api_host, __carry_out_store, 'localhost'] | select | unique }}"
+  loop_control:
+    loop_var: __carry_out_place
+  become: false
+  ignore_unreachable: true
+  failed_when: false
+  vars:
+    ansible_ssh_timeout: 5
+    __dsm_skip_if_silent: true
+    __dsm_reuse_seconds: "{{ __carry_out_ask.reuse | default(0) }}"

@@ -1,0 +1,53 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Read the store
+  when: __carry_out_store | length > 0
+  delegate_to: "{{ __carry_out_store_host }}"
+  ignore_unreachable: true
+  block:
+    - name: Read the event log of the store
+      kmsops.fortanix_dsm.ledger:
+        store: "{{ __carry_out_store_path }}"
+        cluster_id: "{{ __carry_out_cluster_id | default(omit, true) }}"
+        events: false
+        brief: true
+      failed_when: false
+      vars:
+        ansible_ssh_timeout: 5
+        __dsm_skip_if_silent: true
+        __dsm_reuse_seconds: "{{ __carry_out_ask.reuse | default(0) }}"
+      register: __carry_out_ledger
+
+    - name: List the backups in the store
+      kmsops.fortanix_dsm.backup_info:
+        store: "{{ __carry_out_store_path }}"
+        cluster_id: "{{ __carry_out_ledger.cluster_id }}"
+        brief: true
+      failed_when: false
+      when: __carry_out_ledger.known | default(false)
+      vars:
+        __dsm_reuse_seconds: "{{ __carry_out_ask.reuse | default(0) }}"
+      register: __carry_out_catalogue
+
+    - name: Look for backups that the store lacks
+      kmsops.fortanix_dsm.backup_ship:
+        store: "{{ __carry_out_store_path }}"
+        cluster:
+          fingerprint: "{{ __carry_out_ledger.folded.accepted_fingerprint }}"
+        sources: "{{ __carry_out_deliveries.options }}"
+        quiet: 0
+        patience: 0
+        connect_timeout: 5
+        brief: true
+        extend_exclude: "{{ 'dsm_backup_exclude' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_items }}"
+      check_mode: true
+      diff: false
+      changed_when: false
+      failed_when: false
+      when:
+        - (__carry_out_ledger.folded | default({})).accepted_fingerprint | default('', true) | length > 0
+        - __carry_out_deliveries.options | length > 0
+      vars:
+        ansible_python_interpreter: "{{ __carry_out_store_python }}"
+      register: carry_out_delivered
