@@ -28,7 +28,9 @@ _KNOWN = ("dsm_appliance", "dsm_config_path", "dsm_store_path", "dsm_service_add
 
 def read(hostvars: t.Mapping[str, Data], hosts: t.Iterable[str]) -> t.Any:
     """Return the report about hosts that were only read."""
-    answers, unread, known = {}, {}, {}
+    answers: dict[str, t.Any] = {}
+    unread: dict[str, t.Any] = {}
+    known: dict[str, t.Any] = {}
     for host in hosts:
         variables = _variables.evaluated(hostvars[host], (_FIRST, _SECOND, *_KNOWN))
         first, second = variables.pop(_FIRST, {}), variables.pop(_SECOND, {})

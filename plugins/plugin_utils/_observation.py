@@ -23,7 +23,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.places i
     is_at_home,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import ACCEPTED_BY_NAME
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import CANARY, CONFIG_PATH
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import CANARY
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.step_table import STEP_KINDS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import derived
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.brief import unpacked
@@ -31,8 +31,14 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _variab
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import ObservationCache
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import Settings
 
-_ROTATED, _MAX_AGE = "dsm_master_key_rotated_at", "dsm_backup_max_age"
+Variables = t.Mapping[str, t.Any]
+#: The name of a variable, and a reason against its value
+Problem = t.Tuple[str, t.Dict[str, t.Any]]
+_ROTATED = "dsm_master_key_rotated_at"
+_MAX_AGE = "dsm_backup_max_age"
 _LOSS = "dsm_target_data_loss"
+#: Three days, in seconds. It counts if no host has _MAX_AGE or _LOSS.
+_DEFAULT_MAX_AGE = 259200
 #: Commands that may name the host that they act on
 _COMMANDS = ("dsm_isolate_argv", "dsm_unisolate_argv", AWAY_STEPS)
 _NEEDED = [CANARY, *sorted({name for kind in STEP_KINDS.values() for name in kind.needs if name in variables.BY_NAME})]
@@ -55,79 +61,106 @@ def today() -> datetime.date:
     return datetime.datetime.now(datetime.timezone.utc).date()
 
 
-def seen(task_vars: t.Mapping[str, t.Any], settings: Settings, params: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def seen(task_vars: Variables, settings: Settings, params: Variables) -> dict[str, t.Any]:
     """Return the option ``seen`` of module ``plan``. Without an observation, it has no hosts.
 
     :param params: its other options
     """
-    going_on, move = bool(params["after"]), params["move"]
+    move = params["move"]
     # A move tries so much before its first step that its own observation would expire meanwhile.
-    told = ObservationCache().for_plans(going_on or bool(move))
+    reports = ObservationCache().for_plans(going_on=bool(params["after"] or move))
+    reports["backup_info"] = {host: unpacked(result) for host, result in reports["backup_info"].items()}
     store = params["store"] or next(iter(_hosts_of("dsm_store_group", task_vars, settings)), "")
-    told["backup_info"] = {host: unpacked(result) for host, result in told["backup_info"].items()}
-    hosts = (told["cluster_info"].keys() | told["silent"].keys()) - {store}
-    hostvars = task_vars["hostvars"]
+    hosts = sorted((reports["cluster_info"].keys() | reports["silent"].keys()) - {store})
     known = {host: settings.of_host(host, _READ) for host in hosts}
     inventory = _inventory(task_vars, settings)
-    log = EventLog(told["ledger"].get(store, {}).get("folded"))
-    named = filter(None, (params["host"], params["broken"]))
-    at_home = bool(move["home"]) if "home" in move else is_at_home(params["goal"], named, inventory["home_nodes"], log)
+
+    at_home = _is_at_home(params, inventory["home_nodes"], EventLog(reports["ledger"].get(store, {}).get("folded")))
     # The option of a role is about this very run.
     leads_home = at_home and not settings.has_option(AWAY_STEPS)
-    away_steps = {host: one.get(AWAY_STEPS) for host, one in known.items()}
-    typed = {AWAY_STEPS: HOME_STEPS} if leads_home else {}
-    for one in known.values() if leads_home else ():
-        one[AWAY_STEPS] = one.get(HOME_STEPS) or one.get(AWAY_STEPS)
+    command_problems = {host: _command_problems(host, known, task_vars["hostvars"], leads_home) for host in hosts}
+    if leads_home:
+        known = {host: _with_home_steps(given) for host, given in known.items()}
+
     # A move takes the commands for all hosts from the one that it runs on.
     places = [known.get(task_vars["inventory_hostname"], {})] if move else list(known.values())
-    second_store = _group("dsm_second_store_group", task_vars, settings)
-    has_second_store = second_store != "dsm_second_store" or bool(task_vars["groups"].get(second_store))
-    age = _LOSS if move else _MAX_AGE
+    now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
+    max_age = _first_value(_LOSS if move else _MAX_AGE, known) or _DEFAULT_MAX_AGE
     return {
         "hosts": [
-            {
-                "name": host,
-                "node": str(one.get("dsm_node_name") or ""),
-                "address": derived.address(host, one),
-                "datacenter": str(one.get("dsm_datacenter") or ""),
-                "config_path": str(one.get("dsm_config_path") or CONFIG_PATH),
-                "service_address": str(one.get("dsm_service_address") or "").strip(),
-                "identity_problems": _mistaken(told["cluster_info"].get(host) or {}, one),
-                "command_problems": [
-                    (AWAY_STEPS, reason.as_dict())
-                    for reason in against_away_steps(host, away_steps)
-                    if leads_home and not one.get(HOME_STEPS)
-                ]
-                + [
-                    (name, reason.as_dict())
-                    for name in _COMMANDS
-                    if one.get(name)
-                    for reason in command_reasons(
-                        {typed.get(name, name): one[name]}, host, sorted(hosts & hostvars.keys()), hostvars
-                    )
-                ],
-            }
-            for host, one in sorted(known.items())
+            _host(host, known[host], reports["cluster_info"].get(host) or {}, command_problems[host]) for host in hosts
         ],
-        "reports": told,
+        "reports": reports,
         "store": store,
-        "second_store": second_store if has_second_store else "",
+        "second_store": _second_store(task_vars, settings),
         "unset": [name for name in _NEEDED if not _is_set(name, places)],
         "today": str(today()),
         "api_port": appliance.read(settings.of_play(["dsm_appliance"]).get("dsm_appliance")).api_port,
         "people": {**_people(settings), "at_home": at_home, "home_commands": leads_home},
         "inventory": inventory,
         "has_key": _is_set(CANARY, places),
-        "has_secrets": any("{secrets}" in str(one.get("dsm_restore_steps")) for one in known.values()),
-        "times": (
-            str(next((one[_ROTATED] for one in known.values() if one.get(_ROTATED)), "")),
-            datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ"),
-            float(next((one[age] for one in known.values() if one.get(age)), 259200)),
-        ),
+        "has_secrets": any("{secrets}" in str(given.get("dsm_restore_steps")) for given in known.values()),
+        "times": (str(_first_value(_ROTATED, known) or ""), now, float(max_age)),
     }
 
 
-def _inventory(task_vars: t.Mapping[str, t.Any], settings: Settings) -> dict[str, t.Any]:
+def _host(name: str, given: Variables, report: Variables, command_problems: list[Problem]) -> dict[str, t.Any]:
+    """Return what the inventory says about a host, and what is wrong with that."""
+    return {
+        "name": name,
+        "node": str(given.get("dsm_node_name") or ""),
+        "address": derived.address(name, given),
+        "datacenter": str(given.get("dsm_datacenter") or ""),
+        "config_path": str(given.get("dsm_config_path") or variables.default_of("dsm_config_path")),
+        "service_address": str(given.get("dsm_service_address") or "").strip(),
+        "identity_problems": _identity_problems(report, given),
+        "command_problems": command_problems,
+    }
+
+
+def _is_at_home(params: Variables, home_nodes: list[str], log: EventLog) -> bool:
+    """Return whether the run is about the nodes at home. A move says so itself."""
+    if "home" in params["move"]:
+        return bool(params["move"]["home"])
+    named = filter(None, (params["host"], params["broken"]))
+    return is_at_home(params["goal"], named, home_nodes, log)
+
+
+def _with_home_steps(given: Variables) -> dict[str, t.Any]:
+    """Return the variables of a host, in which the commands that lead clients home replace those that lead away."""
+    return {**given, AWAY_STEPS: given.get(HOME_STEPS) or given.get(AWAY_STEPS)}
+
+
+def _command_problems(
+    host: str, known: t.Mapping[str, Variables], hostvars: Variables, leads_home: bool
+) -> list[Problem]:
+    """Return why commands of a host would act on another one.
+
+    :param known: the variables of all observed hosts
+    """
+    given = known[host]
+    problems: list[Problem] = []
+    if leads_home and not given.get(HOME_STEPS):
+        away_steps = {other: found.get(AWAY_STEPS) for other, found in known.items()}
+        problems += [(AWAY_STEPS, reason.as_dict()) for reason in against_away_steps(host, away_steps)]
+    if leads_home:
+        given = _with_home_steps(given)
+    in_inventory = sorted(known.keys() & hostvars.keys())
+    for name in _COMMANDS:
+        if not given.get(name):
+            continue
+        shown_as = HOME_STEPS if leads_home and name == AWAY_STEPS else name
+        reasons = command_reasons({shown_as: given[name]}, host, in_inventory, hostvars)
+        problems += [(name, reason.as_dict()) for reason in reasons]
+    return problems
+
+
+def _first_value(name: str, known: t.Mapping[str, Variables]) -> t.Any:
+    """Return the value of a variable on the first host that has one, or None."""
+    return next((given[name] for given in known.values() if given.get(name)), None)
+
+
+def _inventory(task_vars: Variables, settings: Settings) -> dict[str, t.Any]:
     """Return the fields of :class:`surroundings.Inventory`."""
 
     def hosts(variable: str) -> list[str]:
@@ -144,23 +177,25 @@ def _inventory(task_vars: t.Mapping[str, t.Any], settings: Settings) -> dict[str
     }
 
 
-def _hosts_of(variable: str, task_vars: t.Mapping[str, t.Any], settings: Settings) -> list[str]:
+def _hosts_of(variable: str, task_vars: Variables, settings: Settings) -> list[str]:
     """Return the hosts of a group, whatever name it has in this inventory."""
-    return [str(host) for host in task_vars["groups"].get(_group(variable, task_vars, settings)) or ()]
+    return [str(host) for host in task_vars["groups"].get(str(settings.value(variable))) or ()]
 
 
-def _group(variable: str, task_vars: t.Mapping[str, t.Any], settings: Settings) -> str:
-    """Return the name that a group has in this inventory, by the variable that can change it."""
-    default = variable[: -len("_group")]
-    selection = task_vars["hostvars"]["localhost"].get("__dsm_selection") or {}
-    return str(settings.of_play([variable]).get(variable) or selection.get(variable) or default)
+def _second_store(task_vars: Variables, settings: Settings) -> str:
+    """Return the name of the group of the second store. It is empty if nobody has named or filled that group."""
+    group = str(settings.value("dsm_second_store_group"))
+    is_named = group != variables.default_of("dsm_second_store_group")
+    return group if is_named or task_vars["groups"].get(group) else ""
 
 
-def _mistaken(info: t.Mapping[str, t.Any], known: t.Mapping[str, t.Any]) -> list[dict[str, t.Any]]:
+def _identity_problems(report: Variables, given: Variables) -> list[dict[str, t.Any]]:
     """Return why the host that responds may be another one than the inventory describes."""
-    declared = str(known.get("dsm_address") or ""), str(known.get("dsm_serial") or "")
-    found = reported_identity_reasons(info["host"], "", *declared) if info.get("host") else []
-    return [one.as_dict() for one in found]
+    if not report.get("host"):
+        return []
+    address = str(given.get("dsm_address") or "")
+    serial = str(given.get("dsm_serial") or "")
+    return [reason.as_dict() for reason in reported_identity_reasons(report["host"], "", address, serial)]
 
 
 def accepted_by_name(settings: Settings) -> list[str]:
@@ -168,7 +203,7 @@ def accepted_by_name(settings: Settings) -> list[str]:
     named = settings.of_play((*ACCEPTED_BY_NAME, "dsm_open_service"))
     found = [code for name, codes in ACCEPTED_BY_NAME.items() if named.get(name) for code in codes]
     # Without a name, production counts as stopped if it responds to none of two hosts.
-    silent = bool(named.get("dsm_open_service")) and len(ObservationCache().for_plans(True)["health_info"]) > 1
+    silent = bool(named.get("dsm_open_service")) and len(ObservationCache().for_plans(going_on=True)["health_info"]) > 1
     return [*found, "IS_IT_OFF"] if silent else found
 
 
@@ -184,13 +219,19 @@ def _people(settings: Settings) -> dict[str, t.Any]:
 def accepted_now(given: t.Iterable[str], today: datetime.date) -> list[str]:
     """Return what people accept, without the reasons that they accepted on another day."""
     days = {str(today), str(today - datetime.timedelta(days=1))}
-    dated = [(one, re.fullmatch(r"(.+):(\d{4}-\d\d-\d\d)", one)) for one in given]
-    return [found[1] if found else one for one, found in dated if not found or found[2] in days]
+    accepted = []
+    for code in given:
+        dated = re.fullmatch(r"(.+):(\d{4}-\d\d-\d\d)", code)
+        if not dated:
+            accepted.append(code)
+        elif dated[2] in days:
+            accepted.append(dated[1])
+    return accepted
 
 
-def _is_set(name: str, hosts: t.Collection[t.Mapping[str, t.Any]]) -> bool:
-    """Whether a host has a value for a variable, or the variable has a default, which may be another variable."""
+def _is_set(name: str, hosts: t.Collection[Variables]) -> bool:
+    """Return whether a host has a value for a variable, or the variable has a default that is set."""
     default = variables.BY_NAME[name].default
-    if any(one.get(name) for one in hosts):
+    if any(given.get(name) for given in hosts):
         return True
     return _is_set(default.path, hosts) if isinstance(default, variables.SameAs) else default is not None

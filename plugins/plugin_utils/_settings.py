@@ -16,6 +16,7 @@ import typing as t
 
 import jinja2
 from ansible import template
+from ansible.errors import AnsibleUndefinedVariable
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.variables import SameAs, Scope
@@ -112,7 +113,10 @@ class Settings:
 
     def _of_task(self, name: str) -> t.Any:
         """Return a variable as the task sees it, which includes those of the play, or None."""
-        return self._evaluate(self._task_vars.get(name))
+        try:
+            return self._evaluate(self._task_vars.get(name))
+        except AnsibleUndefinedVariable:
+            return None
 
     def _of_inventory(self, host: str, name: str) -> t.Any:
         """Return a variable of a host, or None. Ansible collects all variables of a host each time it is looked up."""
