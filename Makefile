@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# Two commands are enough: `make rehearsal` plays the whole disaster plan in the lab, `make test` runs the tests.
+# `make demo` shows the collection, `make rehearsal` plays the whole disaster plan in the lab, `make test` runs the tests.
 
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
@@ -10,14 +10,18 @@ MAKEFLAGS += --no-print-directory
 
 PYTHON ?= python3
 BIN := .venv/bin
+# macOS may only have shasum.
+DIGEST := { sha256sum 2>/dev/null || shasum -a 256; } | cut -c1-16
 # A lock that changed, or a checkout that moved, asks for another virtual environment.
-STAMP := .venv/.installed-$(shell { cat requirements/dev.txt; pwd; } | sha256sum | cut -c1-16)
+STAMP := .venv/.installed-$(shell { cat requirements/dev.txt; pwd; } | $(DIGEST))
 # The vendor's client has requirements of its own.
-CLIENT := build/sdkms-cli/.installed-$(shell sha256sum requirements/vendor-client.txt | cut -c1-16)
+CLIENT := build/sdkms-cli/.installed-$(shell cat requirements/vendor-client.txt | $(DIGEST))
 # So do the checks of Ansible Galaxy.
-IMPORTER := build/galaxy-importer/.installed-$(shell sha256sum requirements/importer.txt | cut -c1-16)
+IMPORTER := build/galaxy-importer/.installed-$(shell cat requirements/importer.txt | $(DIGEST))
 # So has ansible-rulebook.
-RULEBOOK := build/ansible-rulebook/.installed-$(shell sha256sum requirements/ansible-rulebook.txt | cut -c1-16)
+RULEBOOK := build/ansible-rulebook/.installed-$(shell cat requirements/ansible-rulebook.txt | $(DIGEST))
+# make demo installs nothing but Ansible and paramiko.
+DEMO := build/demo-venv/.installed-$(shell { cat requirements/demo.txt; pwd; } | $(DIGEST))
 LINK := build/collections/ansible_collections/kmsops/fortanix_dsm
 LAB := lab/lab
 # Debian packages
@@ -44,7 +48,7 @@ export PYTHONDONTWRITEBYTECODE := 1
 # Ansible refuses to run without UTF-8, and tools are read by machine: in this language they always speak the same.
 export LC_ALL := C.UTF-8
 
-.PHONY: help venv machine rehearsal test nightly check lint types units contract reuse sanity integration compat compat-ends
+.PHONY: help demo venv machine rehearsal test nightly check lint types units contract reuse sanity integration compat compat-ends
 .PHONY: search explore conform outputs payload variables codes guesses bench-test short-stories stories lab lab-build lab-down lab-selftest truth bench bench-store release awx-test lock clean
 
 help: ## Show this list
@@ -68,13 +72,20 @@ $(RULEBOOK):
 	@requirements/make-venv "$(PYTHON)" build/ansible-rulebook requirements/ansible-rulebook.txt
 	@touch $@
 
+$(DEMO):
+	@requirements/make-venv "$(PYTHON)" build/demo-venv requirements/demo.txt
+	@touch $@
+
 $(LINK):
 	@mkdir -p $(dir $@) && ln -sfn ../../../.. $@
 
 machine:
 	@requirements/machine $(or $(MAKECMDGOALS),rehearsal)
 
-rehearsal: machine venv lab-build ## The vendor's whole disaster plan, end to end, on a real site (SCENARIO=read-only or way-home; V=1 shows Ansible's output)
+demo: $(DEMO) ## A whole disaster with the real playbooks on a simulated site: no root, no containers
+	@build/demo-venv/bin/python tests/demo
+
+rehearsal: machine venv lab-build ## The vendor's whole disaster plan, end to end, in containers with a stand-in for DSM (SCENARIO=read-only or way-home; V=1 shows Ansible's output)
 	@$(BIN)/python lab/rehearse
 
 test: machine venv ## Everything that CI runs
@@ -201,7 +212,7 @@ awx-test: venv ## Check the AWX kit on an AWX that you have, and remove it again
 
 lock: venv ## Make the locks requirements/*.txt anew from requirements/*.in
 	$(BIN)/python -m pip install --quiet 'pip==24.2' pip-tools
-	for name in dev vendor-client ansible-rulebook importer; do \
+	for name in dev demo vendor-client ansible-rulebook importer; do \
 	  $(BIN)/pip-compile --quiet --upgrade --generate-hashes --allow-unsafe --strip-extras --no-emit-index-url \
 	    --no-emit-trusted-host --no-emit-find-links --output-file requirements/$$name.txt requirements/$$name.in; \
 	done

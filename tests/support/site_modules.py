@@ -105,7 +105,8 @@ def disk(root: Path) -> Iterator[Any]:
         "access", "chmod", "getxattr", "listdir", "listxattr", "lstat", "mkdir", "open", "readlink", "remove", "rmdir",
         "scandir", "setxattr", "stat", "statvfs", "unlink", "utime",
     ):  # fmt: skip
-        yield mock.patch.object(os, name, one(getattr(os, name)))
+        if hasattr(os, name):  # macOS has no extended attributes here
+            yield mock.patch.object(os, name, one(getattr(os, name)))
     for name in ("link", "rename", "replace", "symlink"):
         yield mock.patch.object(os, name, two(getattr(os, name)))
     yield mock.patch.object(os, "chown", lambda *_unused, **_more: None)

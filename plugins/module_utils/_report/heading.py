@@ -29,6 +29,11 @@ SCENARIOS = {
 #: What the two figures mean, here, in the terminal and in the documentation
 DATA_LOSS = "Age of the restored backup when the recovery begins."
 RECOVERY_TIME = "From the first step of the restore until the keys work on one node, without waiting for people."
+#: What a page says if a release ends like this
+_NO_DSM = {
+    "-standin": "This ran against the lab's stand-in, not against DSM.",
+    "-simulated": "This ran on a simulated site, not against DSM.",
+}
 
 
 def is_drill(document: Record) -> bool:
@@ -67,12 +72,12 @@ def heading(document: Record) -> Html:
         *record(document.get("versions")).values(),
         *(node.get("version") for node in records(document.get("nodes"))),
     ]
-    stand_in = any(text(release).endswith("-standin") for release in releases)
+    notices = [notice for end, notice in _NO_DSM.items() if any(text(release).endswith(end) for release in releases)]
     return tag(
         "header",
         tag("h1", icon(state), tag("span", tag("strong", word), tag("span", sentence))),
         tag("p", tag("strong", name_of_cluster(document)), ". ", about, class_="about"),
-        tag("p", tag("strong", "This ran against the lab's stand-in, not against DSM.")) if stand_in else None,
+        tag("p", tag("strong", notices[0])) if notices else None,
         class_=f"verdict {state}",
     )
 
