@@ -39,7 +39,13 @@ def read(hostvars: t.Mapping[str, Data], hosts: t.Iterable[str]) -> t.Any:
             answers[host] = second.get("answers") or first["answers"]
         else:
             unread[host] = summary.reason(str(first.get("msg") or "no response"))[:200]
-    return _report(appliance_answers.document(answers, unread, known))
+    dr_nodes = [host for host in answers if _is_dr_node(hostvars[host])]
+    return _report({**appliance_answers.document(answers, unread, known), "dr_nodes": dr_nodes})
+
+
+def _is_dr_node(variables: Data) -> bool:
+    known = _variables.evaluated(variables, ("group_names", "dsm_dr_nodes_group"))
+    return (known.get("dsm_dr_nodes_group") or "dsm_dr_nodes") in (known.get("group_names") or ())
 
 
 def tested(inspected: t.Sequence[Data], host: str, variables: Data, created_in: float) -> t.Any:

@@ -175,6 +175,15 @@ def test_a_virtual_address_behind_a_proxy_does_not_reach_the_dr_node(site: Site)
     assert not site.world.hosts["dr1"].operations
 
 
+def test_a_node_that_was_left_isolated_checks_its_join_once_that_is_lifted(site: Site) -> None:
+    site.world.hosts["dr1"].isolated = True
+    site.file("dr1", "/var/lib/kmsops").mkdir(parents=True, mode=0o700)
+    site.file("dr1", "/var/lib/kmsops/isolated").touch()
+    played = site.play("prepare_dr_node", dsm_confirm="dr1")
+    assert played.code == 0, played.output
+    assert not site.world.hosts["dr1"].isolated
+
+
 @pytest.mark.nightly
 def test_a_removal_of_a_dead_node_names_its_setting(site: Site) -> None:
     contrary(site, "remove_dead_args").world.hosts["dc3-n1"].alive = False

@@ -17,7 +17,11 @@ VARIABLE = "dsm_appliance"
 #: Placeholders in the arguments of ``sdkms-cluster``, for the host on which it runs
 PLACEHOLDERS = ("address", "prefix", "node")
 PLACEHOLDER = re.compile(r"\{([a-z][a-z0-9_]*)\}")
-_PASSWORD_OPTION = re.compile(r"(-pw|--password)(=|$)")
+#: An option for a password with a value that is neither another option nor a variable of a shell
+_TYPED_PASSWORD = re.compile(
+    r"""(?:^|\s)(?:-pw|--[\w-]*(?:password|passwd|token))[=\s]+(?!["']?\$|-)\S""", re.IGNORECASE
+)
+_TWO_ARGUMENTS = re.compile(r"-[^=\s]*\s")
 _SECRET_NAME = re.compile(r"(PASS(WORD|PHRASE)?|SECRET|TOKEN|CREDENTIALS?|(^|_)(API_?)?KEY|(^|_)PIN)$", re.IGNORECASE)
 _LOGIN_IN_URL = re.compile(r"://[^/@]*:[^/@]*@")
 _NAME = re.compile(r"([a-z0-9]([-a-z0-9]*[a-z0-9])?)?")
@@ -146,9 +150,14 @@ def _mistake_in_list(guess: guesses.Guess, value: t.Any) -> str:
         return "must not be empty"
     if guess.kind == guesses.PATHS:
         return "" if all(map(_is_path, words)) else "must be a list of absolute paths"
-    if guess.name.startswith("nodetool"):
-        has_password = any(map(_PASSWORD_OPTION.match, words))
-        return "has a password, which would show in logs: name its file with -pwf" if has_password else ""
+    is_nodetool = guess.name.startswith("nodetool")
+    if _TYPED_PASSWORD.search(" ".join(words)):
+        instead = "name its file with -pwf" if is_nodetool else "let a script on the node read it from a file"
+        return f"has a password, which would show in logs: {instead}"
+    if any(map(_TWO_ARGUMENTS.match, words)):
+        return "has two arguments in one entry: separate them with a comma, as in [--self, '{address}']"
+    if is_nodetool:
+        return ""
     used = {name for word in words for name in PLACEHOLDER.findall(word)}
     return "" if used <= set(PLACEHOLDERS) else "knows only the placeholders {address}, {prefix} and {node}"
 

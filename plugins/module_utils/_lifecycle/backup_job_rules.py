@@ -16,7 +16,7 @@ from .._cluster import versions
 #: Option -> key in config.yaml, from the article "Backup for Audit Log".
 BLOCKS = {"backup": "backup", "audit_backup": "auditBackup"}
 MIXED = "AUDIT_AMONG_BACKUPS"
-SEPARATE = "Give dsm_audit_backup a directory of its own, or name its files in dsm_backup_exclude."
+SEPARATE = "Give dsm_audit_backup a directory of its own outside of it, or name its files in dsm_backup_exclude."
 HIDDEN = "(hidden)"
 HIDDEN_NEW = "(hidden, new)"
 

@@ -257,9 +257,9 @@ class Joining:
             "and this host is not a member",
             "JOIN_FAILED",
             "Read the output above. Check whether the token has expired (kubeadm token list on a member), whether "
-            "the node has the release of the cluster, and whether attestation is reachable. Then reset the node if "
-            f"needed, and join it again with a new token. {vendor.settings_hint('join_args')} dsm_join_extra_args adds "
-            "arguments, too.",
+            "the node has the release of the cluster, and whether attestation is reachable. Then run the same playbook "
+            "again, which cleans the node up and gets a new token. "
+            f"{vendor.settings_hint('join_args')} dsm_join_extra_args adds arguments, too.",
         )
 
     def _wants_approval(self, status: OperationResult) -> bool:

@@ -12,7 +12,7 @@ from .goal_facts import is_given_up
 from .plan_types import Observe, Plan, Step, StepKind
 from .run_facts import Run
 from .site import Cluster
-from .steps.host_steps import RESET
+from .steps.host_steps import LIFT_ISOLATION, RESET
 from .steps.member_steps import JOIN, JOIN_AS_GUEST, REMOVE
 from .steps.recovery_steps import AWAIT_START, CHECK_KEYS, CREATE, RESTORE
 from .steps.service_steps import REDIRECT
@@ -57,9 +57,13 @@ def tries(run: Run, planned: Plan) -> list[Try]:
 
 
 def untried_join(run: Run, planned: Plan) -> Step | None:
-    """Return the first join of a plan that its host has not checked yet."""
-    for step in (*planned.steps, *planned.later):
-        if step.kind in (JOIN, JOIN_AS_GUEST) and step.cluster and step.host not in run.reports["cluster_join"]:
+    """Return the first join of a plan that its host has not checked yet, and can check now."""
+    steps = (*planned.steps, *planned.later)
+    # A host reaches no member of production until its isolation is lifted.
+    not_now = {step.host for step in steps if step.kind is LIFT_ISOLATION}
+    for step in steps:
+        is_join = step.kind in (JOIN, JOIN_AS_GUEST) and bool(step.cluster)
+        if is_join and step.host not in not_now and step.host not in run.reports["cluster_join"]:
             return step
     return None
 

@@ -236,16 +236,28 @@ def _virtual_address(answers: Answers) -> t.Iterator[Finding]:
 
 
 def _recovery_config(answers: Answers, virtual: frozenset[str]) -> Finding:
-    key, own = "recovery_config_path", answers.settings.recovery_config_path
+    key = "recovery_config_path"
+    own = answers.settings.recovery_config_path
     path = own or answers.config["path"]
-    files = [config for node in answers.empty for config in node["configs"] if config["path"] == path]
+    files = {}
+    for node in answers.empty:
+        for config in node["configs"]:
+            if config["path"] == path:
+                files[node["host"]] = config
     if own and not files:
         verdict = DIFFERS if answers.empty else UNKNOWN
         return Finding(key, verdict, f"no node without a cluster has {own}: put it on the DR node")
-    taken = sorted(
-        virtual & names.spellings(address for config in files or [answers.config] for address in config["addresses"])
-    )
-    if not taken:
-        return Finding(key, EXPECTED, f"{path} brings no virtual address to the DR node")
-    seen = f"{path} would bring {', '.join(taken)} to the DR node: write a file without it there (docs/appliance.md)"
-    return Finding(key, DIFFERS, seen, own or posixpath.join(posixpath.dirname(path), "config-recovery.yaml"))
+
+    # Without a file there, the DR node gets a copy of production's.
+    used = files or {"the DR node": answers.config}
+    taken = {host: virtual & names.spellings(config["addresses"]) for host, config in used.items()}
+    if hosts := [host for host in taken if taken[host]]:
+        addresses = ", ".join(sorted(frozenset().union(*taken.values())))
+        seen = (
+            f"{path} would bring {addresses} to {', '.join(hosts)}: write a file without it there (docs/appliance.md)"
+        )
+        return Finding(key, DIFFERS, seen, own or posixpath.join(posixpath.dirname(path), "config-recovery.yaml"))
+    without = [node["host"] for node in answers.empty if node["host"] not in files]
+    if lacking := [host for host in without if own and host in answers.content.get("dr_nodes", ())]:
+        return Finding(key, DIFFERS, f"{own} is missing on {', '.join(lacking)}: put it on each DR node")
+    return Finding(key, EXPECTED, f"{path} brings no virtual address to {', '.join(used)}")

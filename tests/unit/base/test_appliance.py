@@ -80,3 +80,28 @@ def test_a_missing_directory_names_its_key(tmp_path: Path) -> None:
 def test_a_variable_that_was_pasted_into_the_block_is_not_taken_for_a_similar_key(key: str) -> None:
     (reason,) = appliance.problems({key: "/home/administrator/config.yaml"})
     assert reason.remedy.startswith("dsm_config_path is a variable of its own")
+
+
+@pytest.mark.parametrize(
+    ("given", "said"),
+    [
+        ({"nodetool": ["sh", "-c", 'exec nodetool -u admin -pw S3CR "$@"', "sh"]}, "has a password"),
+        ({"create_args": ["--admin-password", "S3CR"]}, "has a password"),
+        ({"join_args": ["--token=S3CR"]}, "has a password"),
+        ({"join_args": ["--self {address}/{prefix}"]}, "two arguments in one entry"),
+        ({"create_args": ["--accept-eula --yes"]}, "two arguments in one entry"),
+    ],
+)
+def test_arguments_as_people_mistype_them_are_refused(given: dict, said: str) -> None:
+    (reason,) = appliance.problems(given)
+    assert said in reason.message
+    assert "S3CR" not in str(reason)
+
+
+def test_a_password_from_a_variable_or_a_file_and_a_value_with_a_blank_are_fine() -> None:
+    given = {
+        "nodetool": ["sh", "-c", 'exec nodetool -u "$JMX_USER" -pw "$JMX_PASSWORD" "$@"', "sh"],
+        "nodetool_login": ["-pwf", "/etc/jmx.password"],
+        "create_args": ["--no-password", "--password-file=/etc/p", "--name=my cluster"],
+    }
+    assert appliance.problems(given) == []

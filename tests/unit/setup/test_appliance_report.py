@@ -104,6 +104,16 @@ def test_an_address_that_no_member_holds_is_not_virtual(content: dict[str, Any])
     assert finding(content, "recovery_config_path").verdict == EXPECTED
 
 
+def test_a_dr_node_without_the_file_of_the_recovery_is_named(content: dict[str, Any]) -> None:
+    path = "/etc/dsm/recovery.yaml"
+    empty = content["hosts"]["dr1"]
+    own = {**production_config(content), "path": path, "addresses": []}
+    content["hosts"].update(dr1={**empty, "configs": [own]}, dr2={**empty, "host": "dr2"})
+    content["appliance"]["recovery_config_path"] = path
+    assert finding({**content, "dr_nodes": ["dr1"]}, "recovery_config_path").verdict == EXPECTED
+    assert "is missing on dr2" in finding({**content, "dr_nodes": ["dr1", "dr2"]}, "recovery_config_path").seen
+
+
 def test_audit_backups_in_the_same_directory_are_found(content: dict[str, Any]) -> None:
     backups = production_config(content)["backups"]
     backups["auditBackup"] = backups["backup"]
