@@ -31,6 +31,9 @@ FOR_INTEGRATION := openssh-server iproute2 procps gcc libc6-dev rclone
 FOR_RULEBOOK := default-jre-headless
 # Two at a time, the longest first
 CHECKS := 'sanity lab-build compat-ends lint types reuse search contract'
+STORIES := $(patsubst molecule/%/molecule.yml,story-%,$(wildcard molecule/*/molecule.yml))
+NIGHTLY := lint types reuse sanity contract units integration compat bench-test lab-selftest truth $(STORIES) \
+  rehearsal rehearsal-read-only rehearsal-way-home search explore conform
 # make nightly runs all tests.
 TESTS ?= -m "not nightly"
 # make search
@@ -92,9 +95,9 @@ test: machine venv ## Everything that CI runs
 	@requirements/system $(sort $(FOR_UNITS) $(FOR_SANITY) $(FOR_INTEGRATION))
 	@SEED=$(TEST_SEED) tests/all $(CHECKS) short-stories units integration
 
-nightly: machine venv $(RULEBOOK) ## The same with every story, the rehearsal, the lab's proofs of itself, and an hour each of make search, explore and conform
+nightly: machine venv $(RULEBOOK) ## All tests, stories and searches, with a table; run again, it repeats only what has not passed on this commit
 	@requirements/system $(sort $(FOR_UNITS) $(FOR_SANITY) $(FOR_INTEGRATION) $(FOR_RULEBOOK))
-	@NEW_EXAMPLES=1 TESTS= SEARCH_MINUTES=60 tests/all $(CHECKS) units integration compat bench-test lab-selftest truth stories rehearsal explore conform
+	@NEW_EXAMPLES=1 TESTS= SEARCH_MINUTES=60 tests/nightly $(NIGHTLY)
 
 check: lint types units contract reuse ## Lint, types and units: fast, no lab
 
@@ -154,8 +157,14 @@ compat-ends: venv ## A whole disaster on a simulated site, under the oldest ansi
 short-stories: machine venv lab-build ## molecule: a DR node is prepared on the lab
 	@molecule/run prepare
 
-stories: machine venv lab-build ## molecule: every story that an operator could live through
+stories: machine venv lab-build ## molecule: every story that an operator could live through (make story-NAME for one)
 	@molecule/run
+
+story-%: machine venv lab-build
+	@molecule/run $*
+
+rehearsal-%: machine venv lab-build
+	@SCENARIO=$* $(BIN)/python lab/rehearse
 
 lab: machine venv lab-build ## Bring the rehearsal site up (profile small) and show it
 	@$(LAB) up

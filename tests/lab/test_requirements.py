@@ -116,6 +116,28 @@ def test_every_part_of_the_tests_says_its_time_and_the_first_failure_ends_them(m
     assert re.fullmatch(r"== one \d+:\d\d, two \d+:\d\d, all \d+:\d\d: two failed", done.stdout.splitlines()[-1])
 
 
+def test_the_nightly_run_goes_on_after_a_failure_and_repeats_only_what_is_left(
+    machine: Machine, tmp_path: Path
+) -> None:
+    def nightly(make: str, git: str = '[ "$1" = status ] || echo abc123') -> subprocess.CompletedProcess[str]:
+        results = f"--results={tmp_path / 'results.json'}"
+        return machine("tests/nightly", results, "one", "two", "three", make=f'echo "making $1"; {make}', git=git)
+
+    first = nightly('[ "$1" != two ]')
+    assert first.returncode == 1
+    assert re.findall(r"^\| (\w+) \| (passed|FAILED)", first.stdout, re.M) == [
+        ("one", "passed"),
+        ("two", "FAILED"),
+        ("three", "passed"),
+    ]
+    second = nightly("true")
+    assert (second.returncode, re.findall(r"making (\w+)", second.stdout)) == (0, ["two"])
+    assert "3 of 3 parts have passed on commit abc123" in second.stdout
+    assert nightly("true", git='[ "$1" = status ] || echo def456').stdout.count("making") == 3
+    nightly("true", git="echo changed")
+    assert nightly("true", git="echo changed").stdout.count("making") == 3
+
+
 def test_parts_that_all_pass_are_said_to_pass(machine: Machine) -> None:
     done = machine("tests/all", "one", "two", make="exit 0")
     assert (done.returncode, done.stdout.splitlines()[-1][-8:]) == (0, ": passed")
