@@ -219,7 +219,7 @@ def _sections(text: str, lines: t.Sequence[str]) -> dict[str, Section]:
     return found
 
 
-def _value(node: yaml.Node, key: str) -> yaml.Node:
+def _value(node: yaml.Node, key: str) -> t.Any:
     return next(value for name, value in node.value if name.value == key)
 
 
