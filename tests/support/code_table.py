@@ -56,7 +56,7 @@ The message names the hosts and says what to do. If a reason can be accepted, th
 see [Refusals](safety.md#refusals).
 
 Some harmless reasons are also accepted by the code that they had in earlier releases. Use the new code, because the
-former one accepts a dangerous reason, too.
+former one accepts a dangerous reason, too. `error_code` keeps the former code.
 
 | code | former code |
 |---|---|

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .reasons import Reason, accepting, split
+from .reasons import FORMER_CODES, Reason, accepting, split
 
 
 class DsmError(Exception):
@@ -47,7 +47,8 @@ class DsmError(Exception):
         reasons = self.reasons or (Reason(self.code, self.message, remedy),)
         return {
             "msg": _sentence(self.message, self.reasons, self.accepted),
-            "error_code": self.code,
+            # Playbooks of users compare it with the code that was released.
+            "error_code": FORMER_CODES.get(self.code, self.code),
             "reasons": [dict(reason.as_dict(), remedy=reason.remedy or remedy) for reason in reasons],
             "remedy": remedy,
             "details": dict(self.details),

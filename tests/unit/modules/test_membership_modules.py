@@ -256,6 +256,7 @@ def test_a_name_that_was_never_a_nodes_is_not_absent(make):
     for check in (False, True):
         answer = world.call(condition="node_absent", node="dc9-n1", check=check)
         assert codes(answer) == ["NODE_NAME_UNKNOWN"] and "dc2-n1" in answer.result["msg"]
+        assert answer.result["error_code"] == "NODE_UNKNOWN"
     for code in ("NODE_NAME_UNKNOWN", "NODE_UNKNOWN"):  # the second is the one that was released
         assert world.call(condition="node_absent", node="dc9-n1", accept=[code]).result["met"]
 

@@ -542,7 +542,13 @@ def test_wrong_use_of_remove_is_told_all_at_once(make: Make) -> None:
 def test_wrong_use_labels(make: Make) -> None:
     world = make(DatacenterLabel)
     labels = {"dc1-n1": "dc 1", "dc2-n1": "DC1", "nobody": "dc1"}
-    refused(world, ["NAME_INVALID", "NAME_SPELLING", "NODE_NAME_UNKNOWN", "PARTIAL_LABELS"], labels=labels, accept=[])
+    refused(
+        world,
+        ["NAME_INVALID", "NAME_SPELLING", "NODE_NAME_UNKNOWN", "PARTIAL_LABELS"],
+        error_code="NODE_UNKNOWN",
+        labels=labels,
+        accept=[],
+    )
 
 
 # -- release of ansible-core, and privileges ---------------------------------------------------------------------------
