@@ -13,6 +13,8 @@ API_PORT = 8443
 CONFIG_PATH = "/home/administrator/config.yaml"
 #: For the inventory of the lab. Story first_day writes a file of its own.
 RECOVERY_CONFIG_PATH = "/etc/dsm/recovery-of-the-lab.yaml"
+#: A new cluster shows a self-signed certificate until this is run, or a backup is restored.
+INSTALL_CERTIFICATE = ["rm", "/var/lib/standin/self-signed"]
 _KUBECONFIG, _LOGINS = "/etc/kubernetes/admin.conf", "/etc/cassandra/jmxremote.password"
 SETTINGS: dict[str, Any] = {
     "state_paths": ["/etc/kubernetes", "/var/lib/etcd", "/data/etcd"],

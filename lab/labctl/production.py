@@ -41,6 +41,8 @@ def _form(topology: Topology, openers: list[Host], progress: Progress) -> None:
     progress.say(f"{first.name}: sdkms-cluster create")
     create = ["sdkms-cluster", "create", f"--self={first.address}/{PREFIX}", "--config", inventory.config_path(first)]
     in_container(first.container, _as_run_on(first, create), timeout=180)
+    if first.contrary:
+        in_container(first.container, contrary.INSTALL_CERTIFICATE)
     await_health([first], "plain", timeout=60)
     others = topology.members[1:]
     progress.say(f"{first.name} serves; {', '.join(host.name for host in others)}: sdkms-cluster join")

@@ -14,6 +14,7 @@ import contextlib
 import datetime
 import json
 import logging
+import os
 import queue
 import re
 import signal
@@ -27,7 +28,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
-from standin import appliance, sealing
+from standin import appliance, node, sealing
 from standin.administration import Administration
 from standin.crypto import BadRequest
 from standin.db import StoreUnavailable
@@ -253,8 +254,8 @@ class Server(ThreadingHTTPServer):
         self._wrong: ssl.SSLContext | None = None
 
     def tls_context(self) -> ssl.SSLContext:
-        """Return the node's certificate, or a wrong one while the fault ``api-certificate`` is set."""
-        if self.backend.faults("api-certificate") is None:
+        """Return the node's certificate, or a self-signed one in a new cluster and with fault ``api-certificate``."""
+        if self.backend.faults("api-certificate") is None and not os.path.exists(node.SELF_SIGNED):
             return self._context
         if self._wrong is None:
             self._wrong = wrong_certificate_context()
@@ -304,7 +305,7 @@ def wrong_certificate_context() -> ssl.SSLContext:
 
 def main() -> int:
     """Run until SIGTERM."""
-    from standin import db, faults, node
+    from standin import db, faults
 
     logging.basicConfig(level=logging.WARNING, format="%(message)s", stream=sys.stderr)
     logging.getLogger("cassandra").setLevel(logging.CRITICAL)

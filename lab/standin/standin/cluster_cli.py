@@ -153,6 +153,8 @@ def create(cfg: node.NodeConfig, self_address: str, config_path: str) -> int:
 
     command.at("backend")
     take_virtual_address(config_text)
+    if appliance.THIS.contrary:
+        node.write_file(node.SELF_SIGNED, b"")
     finish(cluster, cfg, "create")
     command.at("done")
     command.say("created", name=cfg.name)

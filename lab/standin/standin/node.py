@@ -31,6 +31,9 @@ CASSANDRA_DIR = appliance.THIS.database_directory
 MARKER = STATE_DIR / "member"
 """Exists while this host is a member: ``standin-boot.service`` starts the services after a reboot only then."""
 
+SELF_SIGNED = STATE_DIR / "self-signed"
+"""Exists while the cluster has no certificate of its own. An operator installs one, or a restore brings it."""
+
 UNITS = (
     "standin-etcd",
     "standin-apiserver",

@@ -167,6 +167,7 @@ def load_database(
             for table in sorted(tables):
                 import_table(table, tables[table])
             drop_rows(store)
+            node.SELF_SIGNED.unlink(missing_ok=True)
         finally:
             store.close()
     finally:

@@ -5,6 +5,8 @@
 from __future__ import annotations
 
 import json
+import os
+import pathlib
 
 
 def test_the_rehearsal_passed(host, of):
@@ -13,6 +15,13 @@ def test_the_rehearsal_passed(host, of):
         (path,) = host.run("ls /srv/dsm-store/*/drills/drill-*.json").stdout.split()
         drill = json.loads(host.file(path).content_string)
     assert drill["result"] == "passed" and drill["proved"] and drill["differences"] == []
+
+
+def test_the_new_cluster_was_not_trusted(of):
+    of("dr1")
+    answers = pathlib.Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"], "first-day/checkout/appliance-test.json")
+    (port,) = json.loads(answers.read_text(encoding="utf-8"))["hosts"]["dr1"]["ports"]
+    assert port["is_api"] and port["failure"]
 
 
 def test_every_command_ran_as_often_as_it_had_to_and_no_more(commands):
