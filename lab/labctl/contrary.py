@@ -26,6 +26,7 @@ SETTINGS: dict[str, Any] = {
     "nodetool": ["/opt/fortanix/standin/bin/nodetool"],
     "nodetool_login": ["-u", "admin", "-pwf", _LOGINS],
     "api_port": API_PORT,
+    "service_port": 443,
     "create_args": ["--accept-eula"],
     "join_args": ["--self={address}/{prefix}"],
     "remove_args": ["--yes"],

@@ -167,6 +167,7 @@ def write_node(host: Host, profile: str, replaced: int, version: str) -> None:
         "version": version,
         "versions": list(VERSIONS),
         "profile": profile,
+        "service_addresses": [SERVICE_ADDRESS, host.site.service_address],
     }
     write(directory(host) / "etc-standin" / "node.json", json.dumps(node, indent=2) + "\n")
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import os
 import subprocess
@@ -11,7 +12,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from standin import appliance, cluster_cli, kube, node
+from standin import api, appliance, cluster_cli, kube, node
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.appliance import ASSUMED
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import vendor_help
@@ -53,6 +54,11 @@ def test_the_contrary_help_tells_what_each_command_needs(contrary: None, capsys:
         "remove": ["--yes"],
         "reset": ["--reset-iptables"],
     }
+
+
+def test_clients_have_another_port_than_the_nodes(contrary: None) -> None:
+    cfg = dataclasses.replace(NODE, service_addresses=("10.66.100.1",))
+    assert api.places(cfg) == [("10.66.1.11", 8443), ("10.66.100.1", 443)]
 
 
 def test_commands_need_a_variable_a_directory_and_a_umask(

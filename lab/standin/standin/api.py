@@ -18,6 +18,8 @@ import os
 import queue
 import re
 import signal
+import socket
+import socketserver
 import ssl
 import sys
 import tempfile
@@ -41,6 +43,8 @@ CLUSTER_PORT = 4444
 API_VERSION = "v1"
 TLS_DIRECTORY = Path("/etc/standin/tls")
 BANNER = "DSM-stand-in"
+#: From ip(7). The socket module lacks it.
+_IP_FREEBIND = 15
 _MAX_BODY = 4 << 20
 _RETRY_CONNECT_S = 0.5
 _RETRY_SEALED_S = 3.0
@@ -253,6 +257,12 @@ class Server(ThreadingHTTPServer):
         self._context = context
         self._wrong: ssl.SSLContext | None = None
 
+    def server_bind(self) -> None:
+        """Bind, also to a service address that this host gets later. Unlike the base class, look up no name."""
+        self.socket.setsockopt(socket.IPPROTO_IP, _IP_FREEBIND, 1)
+        socketserver.TCPServer.server_bind(self)
+        self.server_port = self.server_address[1]
+
     def tls_context(self) -> ssl.SSLContext:
         """Return the node's certificate, or a self-signed one in a new cluster and with fault ``api-certificate``."""
         if self.backend.faults("api-certificate") is None and not os.path.exists(node.SELF_SIGNED):
@@ -303,6 +313,14 @@ def wrong_certificate_context() -> ssl.SSLContext:
         return tls_context(Path(directory))
 
 
+def places(cfg: node.NodeConfig) -> list[tuple[str, int]]:
+    """Return the addresses and ports of the API. If clients have another port than the nodes, neither has both."""
+    kind = appliance.THIS
+    if kind.service_port == kind.api_port:
+        return [("0.0.0.0", kind.api_port)]
+    return [(cfg.address, kind.api_port), *((address, kind.service_port) for address in cfg.service_addresses)]
+
+
 def main() -> int:
     """Run until SIGTERM."""
     from standin import db, faults
@@ -316,7 +334,8 @@ def main() -> int:
     cfg = node.load()
     backend = Backend(cfg.version, faults.active)
     context = tls_context(TLS_DIRECTORY)
-    for address, port, routes in (("0.0.0.0", API_PORT, ROUTES), (cfg.address, CLUSTER_PORT, CLUSTER_ROUTES)):
+    served = {**dict.fromkeys(places(cfg), ROUTES), (cfg.address, CLUSTER_PORT): CLUSTER_ROUTES}
+    for (address, port), routes in served.items():
         server = Server((address, port), backend, routes, context)
         threading.Thread(target=server.serve_forever, args=(3600,), name=f"port-{port}", daemon=True).start()
     log.warning("%s %s listens on port %d; nothing here is the real product", BANNER, cfg.version, API_PORT)

@@ -27,6 +27,7 @@ class Appliance(NamedTuple):
     database_label: str = "app=cassandra"
     backend_label: str = "app=sdkms"
     api_port: int = 443
+    service_port: int = 443
 
 
 USUAL = Appliance()

@@ -67,6 +67,7 @@ class NodeConfig:
     serial: str
     versions: tuple[str, ...] = ()
     profile: str = "small"
+    service_addresses: tuple[str, ...] = ()
 
 
 def parse_config(document: dict[str, Any]) -> NodeConfig:
@@ -83,6 +84,7 @@ def parse_config(document: dict[str, Any]) -> NodeConfig:
         serial=str(document["serial"]),
         versions=tuple(str(version) for version in document.get("versions", ())),
         profile=str(document.get("profile", "small")),
+        service_addresses=tuple(str(address) for address in document.get("service_addresses", ())),
     )
 
 

@@ -32,6 +32,8 @@ def test_every_command_ran_as_often_as_it_had_to_and_no_more(commands):
 
 def test_the_recovery_serves_with_a_config_yaml_of_its_own(host, of):
     of("dr1")
-    assert host.run("curl -ks -o /dev/null -w '%{http_code}' https://127.0.0.1:8443/sys/v1/health").stdout == "204"
+    ask = "curl --cacert /etc/standin/tls/ca.crt -s -o /dev/null -w '%{http_code}' https://PLACE/sys/v1/health"
+    expected = {"dr1:8443": "204", "dr1:443": "000", "dsm.lab.test:443": "204", "dsm.lab.test:8443": "000"}
+    assert {place: host.run(ask.replace("PLACE", place)).stdout for place in expected} == expected
     with host.sudo():
         assert "virtual_ip: 10.66.9.100" in host.file("/home/administrator/config.yaml").content_string
