@@ -177,6 +177,8 @@ def _landing_setup(material: Mapping[str, Any]) -> str:
     return f"""\
 #!/bin/bash
 set -euo pipefail
+# All hosts have one image, but only appliances have DSM.
+rm /usr/local/sbin/sdkms-cluster
 useradd --create-home --shell /bin/bash --password '{material["landing_password_hash"]}' {user}
 install -d -o {user} -g {user} -m 0700 /home/{user}/.ssh
 install -d -o {user} -g {user} -m 0750 {path}
