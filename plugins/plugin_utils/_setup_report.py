@@ -214,16 +214,18 @@ def _production_problems(setup: _Setup) -> list[Reason]:
     aside = setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes", "dsm_store")
     # A DR node is temporarily a member while it is prepared.
     guests = {setup.node_name(host) for host in aside}
-    datacenters = {setup.datacenter(host) for host in setup.members["dsm_nodes"]}
+    labels = set()
     for cluster in clusters:
         for node in cluster.get("nodes") or ():
             if node["name"] not in guests:
-                datacenters.add(str(node.get("datacenter") or ""))
+                labels.add(str(node.get("datacenter") or ""))
+    datacenters = labels | {setup.datacenter(host) for host in setup.members["dsm_nodes"]}
     modes = [str(cluster.get("server_mode")) for cluster in clusters]
     restore_steps = [setup.variables[host].get("dsm_restore_steps") for host in setup.members["dsm_dr_nodes"]]
     return [
         *check.production_problems(clusters),
         *check.place_problems(datacenters, {host: setup.datacenter(host) for host in aside}),
+        *check.label_problems(labels, {host: setup.datacenter(host) for host in setup.members["dsm_dr_nodes"]}),
         *check.secrets_problems(modes, list(filter(None, restore_steps)), setup.backups),
     ]
 

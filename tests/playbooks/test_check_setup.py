@@ -19,6 +19,7 @@ def prepare(site: Site) -> None:
         site.file(name, API_CA).write_text("a certificate")
     production = site.world.clusters[site.production]
     production.labels = production.datacenters = {name: name.partition("-")[0] for name in NODES}
+    site.hostvars = {"dr1": {"dsm_datacenter": "oor"}}
 
 
 def test_a_good_setup_is_good_and_nothing_is_changed(site: Site) -> None:
@@ -36,6 +37,13 @@ def test_thin_spots_are_told_before_a_disaster_finds_them(site: Site) -> None:
     played = site.play("check_setup")
     assert played.code == 0 and "Nothing blocks the setup" in played.output, played.output
     assert played.codes == {"FEWER_THAN_THREE_DATACENTERS", "LABELLED_LATE", "SAME_DATACENTER"}
+
+
+def test_a_dr_node_that_could_not_join_a_labelled_production_is_told(site: Site) -> None:
+    prepare(site)
+    site.hostvars = {}
+    played = site.play("check_setup")
+    assert played.code == 0 and played.codes == {"DATACENTER_MISSING"}, played.output
 
 
 def test_a_site_without_sgx_needs_its_secrets(site: Site) -> None:

@@ -349,6 +349,23 @@ def place_problems(production: t.Collection[str], standing_by: t.Mapping[str, st
     ]
 
 
+def label_problems(labels: t.Iterable[str], dr_nodes: t.Mapping[str, str]) -> list[Reason]:
+    """Find DR nodes that could not join production, because its nodes have data centre labels and they would get none.
+
+    :param dr_nodes: ``dsm_datacenter`` of each DR node
+    """
+    lacking = [host for host, place in dr_nodes.items() if not place]
+    if not lacking or not any(labels):
+        return []
+    return Reasons.of(
+        "DATACENTER_MISSING",
+        f"production has data centre labels, and dsm_datacenter is not set for {', '.join(lacking)}, which "
+        "prepare_dr_node needs",
+        "set dsm_datacenter for each DR node to the name of its data centre",
+        hard=False,
+    )
+
+
 def merged(reasons: t.Iterable[Reason]) -> list[Reason]:
     """Merge equal reasons of several hosts into one. Messages begin with the host."""
     found: dict[tuple[str, str, str, bool], list[str]] = {}
