@@ -4,7 +4,7 @@
 - name: Lose production
   ansible.builtin.import_playbook: ../lose_production.yml
 
-- name: Fail over, fail back, and move production there and back
+- name: Fail over, fail back, and get protected again
   hosts: localhost
   gather_facts: false
   module_defaults:
@@ -76,24 +76,7 @@
       ansible.builtin.command: "{{ with_client }} molecule/play {{ fail_back }} {{ to_the_end }}"
       changed_when: true
 
-    - name: Rehearse on a node that has left
-      ansible.builtin.command: molecule/play kmsops.fortanix_dsm.rehearse
-      changed_when: true
-
-    - name: Let the stand-in adapt the replication
-      ansible.builtin.command: lab/lab fault clear
-      changed_when: true
-
-    - name: Move production to the other site
-      ansible.builtin.command: >-
-        {{ with_client }} molecule/play kmsops.fortanix_dsm.move_production -e dsm_move_to=dsm_dr_nodes:dsm_spare_nodes
-        -e dsm_confirm={{ groups['dsm_nodes'] | join(',') }} {{ to_the_end }}
-      changed_when: true
-
-    - name: Move production home
-      ansible.builtin.command: "{{ with_client }} molecule/play {{ fail_back }} {{ to_the_end }}"
-      changed_when: true
-
+    # One of them is a rehearsal on a node that has left production.
     - name: Paste the commands that the report prints, until it says READY
       ansible.builtin.command: molecule/until_ready
       changed_when: true

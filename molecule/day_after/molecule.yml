@@ -2,8 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # After a failover the old site gets power again and production goes home; the stand-in leaves the replication to the playbooks.
-# Then it adapts the replication itself, and production moves to the other site and back. A client writes during all moves.
-# The commands that the readiness report prints lead from there to READY.
+# A client writes meanwhile. The commands that the readiness report prints lead from there to READY.
 scenario:
   test_sequence:
     - syntax
