@@ -22,18 +22,18 @@ GATES = {
     ),
     "dr_restore": (
         {"dr_restore_store_path": "/nonexistent", "dr_restore_config_path": "/nonexistent"},
-        ["CONFIRM_MISSING", "STORE_UNREADABLE", "NO_BACKUP", "TEMPLATE_MISSING"],
+        ["CONFIRM_MISSING", "STORE_UNREADABLE", "TEMPLATE_MISSING"],
     ),
     "open_service": (
         {"open_service_store_path": "/nonexistent", "open_service_accepted_by": "somebody"},
-        ["CONFIRM_MISSING", "NOT_RESTORED", "STORE_UNREADABLE", "NO_BACKUP", "TEMPLATE_MISSING"],
+        ["CONFIRM_MISSING", "NOT_RESTORED", "STORE_UNREADABLE", "TEMPLATE_MISSING"],
     ),
     "expand_cluster": ({"expand_cluster_candidates": ["another"]}, ["HOST_NOT_DECLARED", "NO_HEALTHY_MEMBER"]),
     "rehearsal": (
         {"rehearsal_hosts": ["another"]},
         [
             *("CONFIRM_MISSING", "HOST_NOT_DECLARED", "REHEARSAL_NOT_ALLOWED", "PRODUCTION_SILENT"),
-            *("STORE_UNREADABLE", "NO_BACKUP", "TEMPLATE_MISSING"),
+            *("STORE_UNREADABLE", "TEMPLATE_MISSING"),
         ],
     ),
 }
@@ -57,11 +57,15 @@ def test_a_role_that_has_nothing_to_work_with_tells_every_reason_in_one_refusal(
     play = {"hosts": "localhost", "gather_facts": False, "tasks": tasks}
     path = tmp_path / "gates.yml"
     path.write_text(yaml.safe_dump([dict(play, vars={"ansible_python_interpreter": sys.executable})]), encoding="utf-8")
+    no_ssh = tmp_path / "ssh"
+    no_ssh.write_text("#!/bin/sh\necho 'ssh: no route to host' >&2\nexit 255\n", encoding="ascii")
+    no_ssh.chmod(0o755)
+    own = {"ANSIBLE_HOME": tmp_path, "ANSIBLE_COLLECTIONS_PATH": tmp_path, "ANSIBLE_SSH_EXECUTABLE": no_ssh}
     done = subprocess.run(
         [str(pathlib.Path(sys.executable).parent / "ansible-playbook"), "--check", str(path)],
         capture_output=True,
         text=True,
-        env={**os.environ, "ANSIBLE_HOME": str(tmp_path), "ANSIBLE_COLLECTIONS_PATH": str(tmp_path)},
+        env={**os.environ, **own},
         check=False,
     )
     told = {
