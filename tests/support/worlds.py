@@ -765,8 +765,8 @@ class Plan(World):
             "goal": "prepare",
             "host": "dr1",
             "seen": {
-                "hosts": [{"name": name, "mistaken": [], "misdirected": []} for name in (*MEMBERS, *DR)],
-                "told": {**told, "cluster_info": infos},
+                "hosts": [{"name": name, "identity_problems": [], "command_problems": []} for name in (*MEMBERS, *DR)],
+                "reports": {**told, "cluster_info": infos},
                 "store": "store",
                 "second_store": "dsm_second_store",
                 "unset": [],
