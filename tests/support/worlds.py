@@ -776,6 +776,7 @@ class Plan(World):
                 "inventory": {},
                 "has_key": False,
                 "has_secrets": False,
+                "api_port": 443,
             },
         }
 
