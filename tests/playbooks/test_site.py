@@ -82,7 +82,7 @@ def test_clients_write_and_the_schedule_delivers_while_a_quorum_lives(site: Site
 def test_the_site_sets_no_variable_that_a_customer_would_leave_out(site: Site) -> None:
     """A variable that is always set here hides the faults of its default."""
     asked_for = set(re.findall(r"`(dsm_\w+)`", (ROOT / "docs/first-day.md").read_text("utf-8")))
-    # Only sites that back up their audit log have this one.
-    asked_for.discard("dsm_audit_backup")
+    # Only sites that back up their audit log, have labelled nodes, or want pages have these.
+    asked_for -= {"dsm_audit_backup", "dsm_datacenter", "dsm_report_directory"}
     written_by_discover = {"dsm_api_ca", "dsm_service_name", "dsm_backup_source"}
     assert {name for name in site._variables() if name.startswith("dsm_")} == asked_for | written_by_discover
