@@ -214,7 +214,7 @@ class _Seals:
 
     def of_next(self, entry: Result, key_rotations: int) -> tuple[Targets, Targets]:
         """Return where the next backup surely opens, and where it may open."""
-        kinds = [pair["kind"] for pair in entry.get("pairs") or ()]
+        kinds = [_certainty(pair, _release(entry)) for pair in entry.get("pairs") or ()]
         facts = (key_rotations, _release(entry), entry.get("members"), entry.get("sealed_for"), kinds)
         # Thousands of backups in a row have the same answer.
         if facts != self._last_facts:

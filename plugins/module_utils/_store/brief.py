@@ -16,6 +16,7 @@ import posixpath
 import typing as t
 
 from .backup_status import Entry
+from .compatibility import Pair
 from .manifest import Manifest
 
 Result = t.Mapping[str, t.Any]
@@ -32,10 +33,15 @@ def pack(cluster_id: str, entries: t.Iterable[Entry]) -> list[t.Any]:
     return runs
 
 
+def _pair(pair: Pair) -> dict[str, t.Any]:
+    """Return whether a node opens a backup. The planner needs the codes of the doubts: it can dispel some."""
+    return {"node": pair.node, "kind": pair.kind, "reasons": [{"code": reason.code} for reason in pair.reasons]}
+
+
 def _key_of(entry: Entry, manifest: Manifest) -> tuple[object, ...]:
-    kinds = [pair.kind for pair in entry.pairs]
+    pairs = [_pair(pair) for pair in entry.pairs]
     own = manifest.fingerprint, manifest.version, manifest.members, manifest.sealed_for, manifest.snapshot_source
-    return (*own, entry.verdict, entry.notes.pin, entry.suspect, kinds)
+    return (*own, entry.verdict, entry.notes.pin, entry.suspect, pairs)
 
 
 def _facts(entry: Entry, manifest: Manifest) -> dict[str, t.Any]:
@@ -51,7 +57,7 @@ def _facts(entry: Entry, manifest: Manifest) -> dict[str, t.Any]:
         "pin": entry.notes.as_dict()["pin"],
         "suspect": [problem._asdict() for problem in entry.suspect],
         # A changed manifest is followed by the pairs from the event log.
-        "pairs": [{"node": pair.node, "kind": pair.kind} for pair in entry.pairs[: len(manifest.sealed_for)]],
+        "pairs": [_pair(pair) for pair in entry.pairs[: len(manifest.sealed_for)]],
     }
 
 

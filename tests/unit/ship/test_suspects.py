@@ -220,6 +220,15 @@ def test_a_failover_takes_a_suspect_backup_only_by_its_id(place: Place, brief: b
     assert backups.best(site, node, BackupChoice(content=site.backups[3].content)) == site.backups[3]
 
 
+def test_a_brief_catalogue_has_the_doubts_that_the_planner_can_dispel(place: Place) -> None:
+    def doubts(catalogue: list[Any]) -> list[list[str]]:
+        return [[reason["code"] for reason in entry["pairs"][0]["reasons"]] for entry in catalogue]
+
+    brief = doubts(unpacked(place.run("backup_info", brief=True))["backups"])
+    assert any(brief)
+    assert brief == doubts(place.listed())
+
+
 def test_the_printed_command_clears_all_that_are_alike_once(place: Place) -> None:
     place.deliver(archive(SIZE // 10), encrypted(), encrypted())
     remedy = place.ship()["reasons"][-1]["remedy"]
