@@ -176,7 +176,7 @@ def _makers(published: t.Sequence[Result]) -> dict[str, str]:
     """Return the cluster that made each backup, by its ID.
 
     The store records who was production when a backup was shipped. Until a new production delivers to a directory of
-    its own, whatever comes from the directory of the former production is that cluster's.
+    its own, the backups in the directory of the former production count as made by the former one.
     """
     first_user: dict[tuple[str, str], str] = {}
     has_own_directory_since: dict[str, int] = {}
