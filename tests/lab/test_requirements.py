@@ -7,6 +7,7 @@ from __future__ import annotations
 import fcntl
 import os
 import re
+import shutil
 import subprocess
 from collections.abc import Callable
 from pathlib import Path
@@ -15,25 +16,31 @@ import pytest
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 Machine = Callable[..., "subprocess.CompletedProcess[str]"]
+#: All commands of the real machine that the scripts find on a bare one
+BASIC_COMMANDS = ("bash", "dirname", "tail")
 
 
 @pytest.fixture
 def machine(tmp_path: Path) -> Machine:
-    """Returns a function that runs a script of the checkout with fake commands."""
+    """Returns a function that runs a script of the checkout with fake commands, and few others if it is bare."""
 
-    def run(script: str, *arguments: str, **answers: str) -> subprocess.CompletedProcess[str]:
+    def run(script: str, *arguments: str, bare: bool = False, **answers: str) -> subprocess.CompletedProcess[str]:
         commands = tmp_path / "commands"
         commands.mkdir(exist_ok=True)
+        if not bare:
+            answers = {"dpkg_query": "exit 1", **answers}
         for name, body in answers.items():
             command = commands / name.replace("_", "-")
             command.write_text(f"#!/bin/sh\n{body}\n", encoding="ascii")
             command.chmod(0o755)
+        for name in BASIC_COMMANDS if bare else ():
+            (commands / name).symlink_to(str(shutil.which(name)))
         return subprocess.run(
             [str(CHECKOUT / script), *arguments],
             capture_output=True,
             text=True,
             env={
-                "PATH": f"{commands}:{os.environ['PATH']}",
+                "PATH": str(commands) if bare else f"{commands}:{os.environ['PATH']}",
                 "HOME": str(tmp_path),
                 "MAKE": str(commands / "make"),
                 "KMSOPS_LAB_STATE": str(tmp_path / "lab"),
@@ -51,9 +58,31 @@ def test_a_machine_that_cannot_carry_the_lab_hears_every_reason_at_once(machine:
     )  # fmt: skip
     assert done.returncode == 1
     assert "this is Linux aarch64" in done.stderr
-    assert "only root may" in done.stderr and "sudo make rehearsal" in done.stderr
+    assert "needs root" in done.stderr and "sudo make rehearsal" in done.stderr
     assert "300 MiB free; this needs 8 GiB" in done.stderr
     assert done.stderr.count("What to do:") == 3
+
+
+def test_macos_is_told_that_the_lab_needs_linux_and_not_to_try_sudo(machine: Machine) -> None:
+    done = machine(
+        "requirements/machine", "rehearsal", bare=True,
+        uname="echo Darwin arm64", id="echo 501", df="echo 'df: unrecognized option' >&2; exit 64",
+    )  # fmt: skip
+    assert done.returncode == 1
+    assert "this is Darwin arm64" in done.stderr
+    assert "make demo" in done.stderr
+    assert done.stderr.count("What to do:") == 1
+    assert "df:" not in done.stderr
+
+
+def test_a_linux_without_dpkg_is_told_that_the_lab_needs_debian(machine: Machine) -> None:
+    done = machine(
+        "requirements/machine", "test", bare=True,
+        uname="echo Linux x86_64", id="echo 0", df="printf 'Avail\\n99999\\n'", unshare="exit 0",
+    )  # fmt: skip
+    assert done.returncode == 1
+    assert "this system has no dpkg" in done.stderr
+    assert done.stderr.count("What to do:") == 1
 
 
 def test_a_root_who_may_not_make_namespaces_is_told_where_he_is(machine: Machine) -> None:
@@ -90,6 +119,32 @@ def test_packages_that_are_there_are_not_asked_for(machine: Machine) -> None:
     assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
 
 
+def test_without_dpkg_and_flock_the_commands_of_the_packages_are_enough(machine: Machine) -> None:
+    makefile = (CHECKOUT / "Makefile").read_text("utf-8")
+    packages = " ".join(re.findall(r"(?m)^FOR_\w+ := (.*)", makefile)).split()
+    names = ["ssh", "ssh_keygen", "sftp", "sshd", "openssl", "gpg", "ip", "ps", "pgrep", "java"]
+    names += ["chromium", "git", "shellcheck", "gcc", "rclone"]
+    done = machine("requirements/system", *packages, bare=True, **dict.fromkeys(names, "exit 0"))
+    assert "gnupg" in packages
+    assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
+
+
+def test_without_dpkg_only_what_is_missing_is_named_with_its_commands(machine: Machine) -> None:
+    done = machine("requirements/system", "git", "gnupg", "openssh-client", "podman", bare=True, git="", ssh="")
+    assert done.returncode == 1
+    assert re.findall(r"(?m)^  - (.*)", done.stderr) == [
+        "gnupg (commands: gpg)",
+        "openssh-client (commands: ssh ssh-keygen sftp)",
+        "podman",
+    ]
+
+
+def test_a_command_from_another_source_is_not_installed_again(machine: Machine) -> None:
+    done = machine("requirements/system", "rclone", rclone="exit 0", apt_get="exit 9")
+    assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
+
+
+@pytest.mark.skipif(not shutil.which("apt-get"), reason="packages are only installed with apt-get")
 def test_packages_are_asked_for_by_one_at_a_time() -> None:
     script = CHECKOUT / "requirements" / "system"
     with open(script, encoding="utf-8") as stream:
