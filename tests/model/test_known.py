@@ -331,7 +331,7 @@ KNOWN = (
     Known(
         "the newest backup is given up unread",
         "prepare d1; write; backup of a1; ship cut after 1; power lost at A; fail_over d1",
-        instead("is_worth_a_try", only_verified),
+        [*instead("should_open", only_verified), *instead("is_worth_a_try", only_verified)],
         "done",
     ),
     Known(

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Parses DSM versions: ``major.minor.build`` with an optional tag, such as ``5.6.2919-rc1``. Pure."""
+"""Parses and compares versions. DSM has ``major.minor.build`` and an optional tag, as in ``5.6.2919-rc1``. Pure."""
 
 from __future__ import annotations
 
@@ -31,10 +31,19 @@ def printed(text: str) -> str:
     return found[0] if found else ""
 
 
+def is_older(version: object, minimum: object) -> bool:
+    """Return whether a version of DSM, Ansible or Python comes before another. Only their numbers count."""
+    return _numbers(version) < _numbers(minimum)
+
+
+def _numbers(version: object) -> list[int]:
+    return [int(digits) for digits in re.findall(r"\d+", str(version))]
+
+
 def older_than(text: str | None, release: tuple[int, int]) -> bool:
     """Whether the text begins with a release before ``(major, minor)``. False if it begins with no release."""
     match = _MAJOR_MINOR.match(text or "")
-    return match is not None and (int(match[1]), int(match[2])) < release
+    return match is not None and is_older(match[0], f"{release[0]}.{release[1]}")
 
 
 def too_old(text: str) -> bool:

@@ -13,7 +13,8 @@ from typing import Any, Mapping, Sequence
 from .._base import names, texts
 from .._base.reasons import Reason, Reasons
 from .._cluster.peers import Observations
-from .._store.compatibility import classify, copy_of_record, release_conflict
+from .._store.compatibility import classify, copy_of_record, made_by_other_release
+from .._store.opening import Against, Evidence, opens
 
 #: Inventory roles of hosts that may hold a restored cluster.
 ROLES = ("dr", "rollback")
@@ -190,9 +191,9 @@ def candidate_reasons(
     }
     copy = copy_of_record(candidate.id, record)
     if not copy.sealed_for:
-        conflict = release_conflict(host.name, copy.version, "", host.version or "")
-        if conflict:
-            reasons.append(_soft("VERSION", f"{candidate.id}: {conflict}"))
+        evidence = Evidence(made_by=copy.version, node_runs=host.version or "")
+        if Against.MADE_BY_OTHER_RELEASE in opens(evidence).against:
+            reasons.append(_soft("VERSION", f"{candidate.id}: {made_by_other_release(host.name, evidence).message}"))
         message = f"{candidate.id} does not record a master key that is sealed for {host.name}"
         return [*reasons, _soft("JOIN_UNKNOWN", message)]
     pair = classify(copy, copy.sealed_for[-1].node, platform_id=host.serial or "", version=host.version or "")

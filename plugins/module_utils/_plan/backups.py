@@ -12,14 +12,15 @@ from __future__ import annotations
 
 import typing as t
 
-from .._cluster import versions
+from .._store.opening import Against, Answer, Certainty, Evidence, opens
 from .plan_types import NEWEST, BackupChoice
 from .site import NO_TARGETS, Backup, Cluster, Node, SealTarget, Site
 
 #: Most backups of an unknown release that are kept for one node. The oldest are the most likely to open.
 UNKNOWN_KEPT = 48
 
-Certainty = t.Literal["proved", "golden", "presumed", "impossible"]
+#: What only records say. They can be wrong, so that a person may try such a backup.
+_BY_RECORDS_ONLY = frozenset({Against.NO_COPY, Against.SEALED_FOR_OTHER_RELEASE})
 
 
 class Obstacle(t.NamedTuple):
@@ -40,19 +41,47 @@ class PassedOver(t.NamedTuple):
 # -- does this node open this backup? ----------------------------------------------------------------------------------
 
 
+def _answer(backup: Backup, node: Node) -> Answer:
+    """Return whether a node opens a backup, by all that the store knows."""
+    target = node.seal_target
+    evidence = Evidence(
+        made_by=backup.release,
+        node_runs=node.release,
+        sealed_releases=_sealed_releases(backup, node),
+        copy_is_certain=target.is_in(backup.sealed_for),
+        has_opened=target.is_in(backup.opened_on),
+        has_failed=target.is_in(backup.failed_on),
+        is_damaged=backup.is_damaged,
+    )
+    return opens(evidence)
+
+
+def _sealed_releases(backup: Backup, node: Node) -> list[str]:
+    """Return the releases of the copies of the master key that a backup may have for the machine of a node."""
+    return [target.release for target in backup.may_open_on if target.machine == node.machine]
+
+
+def should_open(backup: Backup, node: Node) -> bool:
+    """Return whether nothing rules out that a backup opens on a node."""
+    return not _answer(backup, node).against
+
+
 def why_not_on(backup: Backup, node: Node) -> Obstacle | None:
     """Return why a backup should not open on a node, or None if it should."""
-    if backup.is_damaged:
-        return Obstacle("DAMAGED", "it is damaged")
-    if versions.differ(backup.release, node.release):
-        return Obstacle("VERSION", f"it needs DSM {backup.release}, and {node.name} has {node.release}")
-    if node.seal_target.is_in(backup.failed_on):
-        return Obstacle("KEY_DID_NOT_OPEN", f"its master key did not open on {node.name}")
-    if node.seal_target.is_in(backup.may_open_on):
+    against = _answer(backup, node).against
+    if not against:
         return None
-    if releases := [target.release for target in backup.may_open_on if target.machine == node.machine]:
-        why = f"its master key is sealed for DSM {max(releases)}, and {node.name} now runs {node.release}"
-        return Obstacle("VERSION", why)
+    if Against.DAMAGED in against:
+        return Obstacle("DAMAGED", "it is damaged")
+    if Against.MADE_BY_OTHER_RELEASE in against:
+        return Obstacle("VERSION", f"it needs DSM {backup.release}, and {node.name} has {node.release}")
+    if Against.DID_NOT_OPEN in against:
+        return Obstacle("KEY_DID_NOT_OPEN", f"its master key did not open on {node.name}")
+    if Against.SEALED_FOR_OTHER_RELEASE in against:
+        sealed = max(_sealed_releases(backup, node))
+        return Obstacle(
+            "VERSION", f"its master key is sealed for DSM {sealed}, and {node.name} now runs {node.release}"
+        )
     if backup.key_rotations:
         return Obstacle("KEY_ROTATED", f"the master key was rotated after {node.name} had left production")
     return Obstacle("NOT_SEALED", f"it has no copy of the master key for {node.name}")
@@ -60,18 +89,12 @@ def why_not_on(backup: Backup, node: Node) -> Obstacle | None:
 
 def certainty(backup: Backup, node: Node) -> Certainty:
     """Return how sure it is that a backup opens on a node."""
-    if why_not_on(backup, node):
-        return "impossible"
-    if node.seal_target.is_in(backup.opened_on):
-        return "proved"
-    return "golden" if node.seal_target.is_in(backup.sealed_for) else "presumed"
+    return _answer(backup, node).certainty
 
 
 def is_worth_a_try(backup: Backup, node: Node) -> bool:
     """Return whether a backup is undamaged, has the release of a node, and has not failed to open there."""
-    if backup.is_damaged or versions.differ(backup.release, node.release):
-        return False
-    return not node.seal_target.is_in(backup.failed_on)
+    return _BY_RECORDS_ONLY.issuperset(_answer(backup, node).against)
 
 
 def surely_opens(backup: Backup, node: Node) -> bool:
@@ -120,16 +143,12 @@ def best(site: Site, node: Node, choice: BackupChoice = NEWEST) -> Backup | None
     opens, so that those come first that surely do.
     """
     allowed = _allowed(site, choice)
-    found = []
-    for backup in allowed:
-        # A person takes a suspect backup by its ID.
-        is_trusted = not backup.suspect or bool(choice.content)
-        should_open = node.seal_target.is_in(backup.may_open_on) and is_worth_a_try(backup, node)
-        if is_trusted and should_open and backup.number not in choice.tried:
-            found.append(backup)
+    # A person takes a suspect backup by its ID.
+    trusted = (backup for backup in allowed if not backup.suspect or choice.content)
+    found = (backup for backup in trusted if backup.number not in choice.tried and should_open(backup, node))
     if _has_failed_since_preparation(allowed, node, choice):
-        found.sort(key=lambda backup: not surely_opens(backup, node))
-    return next(iter(found), None)
+        return min(found, key=lambda backup: not surely_opens(backup, node), default=None)
+    return next(found, None)
 
 
 def _allowed(site: Site, choice: BackupChoice) -> list[Backup]:
@@ -253,11 +272,8 @@ def needed_backups(site: Site) -> t.Iterator[tuple[Backup, SealTarget | None]]:
     for target in sorted(targets):
         node = Node(target.machine, target.machine, target.release)
         # A damaged one counts here, because it may be all that there is.
-        may_open = [
-            backup
-            for backup in known
-            if target in backup.may_open_on and is_worth_a_try(backup._replace(verified=None), node)
-        ]
+        with_copy = (backup for backup in known if target in backup.may_open_on)
+        may_open = [backup for backup in with_copy if set(_answer(backup, node).against) <= {Against.DAMAGED}]
         sure = (backup for backup in known if surely_opens(backup, node))
         for backup in _dependable(may_open) + _dependable(sure) + _around_upgrade(may_open, target):
             yield backup, target

@@ -6,11 +6,11 @@
 
 from __future__ import annotations
 
-import re
 import typing as t
 
 from .._base.names import items
 from .._base.reasons import Reason
+from .._cluster.versions import is_older
 from .copies import ENOUGH
 from .reports import Result
 
@@ -32,11 +32,11 @@ def _software(given: Result, python: Result) -> t.Iterator[Reason]:
     ansible = given["ansible_version"]
     oldest = given["ansible_minimum"]
     needed = given["python_minimum"]
-    if _numbers(ansible) < _numbers(oldest):
+    if is_older(ansible, oldest):
         remedy = f"run this with ansible-core {oldest} or newer, for example from a virtual environment"
         yield Reason("ANSIBLE_TOO_OLD", f"ansible-core {ansible} is older than {oldest}", remedy)
-    if _numbers(ansible) >= [2, 20]:
-        needed = max(needed, "3.9", key=_numbers)
+    if not is_older(ansible, "2.20") and is_older(needed, "3.9"):
+        needed = "3.9"
     # A login may print a greeting first.
     version = str(python.get("stdout") or "").strip().rpartition("\n")[2]
     if python.get("unreachable"):
@@ -44,7 +44,7 @@ def _software(given: Result, python: Result) -> t.Iterator[Reason]:
     if python.get("rc") != 0:
         remedy = f"install Python {needed} or newer there, or set ansible_python_interpreter"
         yield Reason("PYTHON_MISSING", f"no Python was found at {given['python']}", remedy)
-    elif _numbers(version) < _numbers(needed):
+    elif is_older(version, needed):
         remedy = "set ansible_python_interpreter to a newer Python (before ansible-core 2.20, Python 3.8 is enough)"
         yield Reason("PYTHON_TOO_OLD", f"Python {version} is older than {needed}", remedy)
 
@@ -69,7 +69,7 @@ def _cluster(given: Result, config: Result) -> t.Iterator[Reason]:
     version = given["dsm_version"]
     oldest = given["dsm_minimum"]
     path = given["config_path"]
-    if version and _numbers(version) < _numbers(oldest):
+    if version and is_older(version, oldest):
         why = f"DSM {version} is older than {oldest}: it does not support disaster recovery"
         yield Reason("DSM_TOO_OLD", why, f"upgrade DSM to {oldest} or newer first")
     if path and not config.get("exists"):
@@ -104,7 +104,3 @@ def _warnings(given: Result, host: str) -> t.Iterator[str]:
             "a restored cluster needs three nodes to survive the loss of one, but DR and spare nodes "
             f"add up to {given['standby']}. Add hosts to dsm_spare_nodes"
         )
-
-
-def _numbers(version: t.Any) -> list[int]:
-    return [int(digits) for digits in re.findall(r"\d+", str(version))]

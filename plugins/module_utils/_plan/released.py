@@ -19,7 +19,7 @@ from .._cluster import versions
 from .._lifecycle import responses
 from .._lifecycle.wording import sentences
 from . import plan_wording, planner, states
-from .backups import best, is_worth_a_try, may_try
+from .backups import best, is_worth_a_try, may_try, should_open
 from .identities import Host, reported_release
 from .observed import observed
 from .observed_backups import NO_TIMES, Times, delivery_problems
@@ -282,7 +282,7 @@ def backup_choice(backups: t.Iterable[Result], node: str, wanted: str = "latest"
     site = _site({"hosts": [], "reports": _reports({}, None, known, ())})
     choice = choice_of(wanted, known, site)
     possible = [backup for backup in reversed(site.backups) if choice.allows(backup) and is_worth_a_try(backup, host)]
-    found = [backup.name for backup in possible if host.seal_target.is_in(backup.may_open_on)]
+    found = [backup.name for backup in possible if should_open(backup, host)]
     if "NO_BACKUP" in _accepted(accept):
         found += [backup.name for backup in possible if backup.name not in found]
     return sorted((entry for entry in known if entry["id"] in found), key=lambda entry: found.index(entry["id"]))

@@ -13,6 +13,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.reasons import Reason
+from .._cluster import versions
 from .copies import Copies
 
 NONE: frozenset[str] = frozenset()
@@ -49,7 +50,10 @@ class SealTarget(t.NamedTuple):
         """Return whether one of the targets is this one. An unknown release matches any."""
         if self in targets:
             return True
-        return any(other.machine == self.machine and not (other.release and self.release) for other in targets)
+        for other in targets:
+            if other.machine == self.machine and not versions.differ(other.release, self.release):
+                return True
+        return False
 
 
 NO_TARGETS: frozenset[SealTarget] = frozenset()

@@ -156,7 +156,7 @@ def _membership_problems(host: str, cluster: Known) -> list[Reason]:
 
 def release_problems(host: str, version: str, production: str) -> list[Reason]:
     """Check that a DR or spare node runs the DSM release of production."""
-    if versions.same(version, production) is not False:
+    if not versions.differ(version, production):
         return []
     return Reasons.of(
         "VERSION",

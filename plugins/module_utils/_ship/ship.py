@@ -438,7 +438,7 @@ class Shipment(Intake):
         records = [record for record in self.observed if record.get("fingerprint") == self.cluster["fingerprint"]]
         if not records:
             return False
-        return versions.same(str(records[-1].get("version") or ""), self.cluster["version"]) is False
+        return versions.differ(str(records[-1].get("version") or ""), self.cluster["version"])
 
     def _origin(self, delivery: Delivery) -> dict[str, t.Any]:
         """Return the field ``source`` of a manifest: where the delivery came from, and what was known of it there."""

@@ -2,11 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Which DR node can open which backup (safety rule "backup fits node"). Pure.
-
-The copy of the master key that a node can open is sealed for that node and that DSM version and is *in the
-database* ("Introduction to Fortanix DSM Backup and Restore", 3.0 step 2). So the unit is the pair (backup, node).
-"""
+"""What the record of one backup says about each node: the evidence for :func:`.opening.opens`, in words. Pure."""
 
 from __future__ import annotations
 
@@ -15,9 +11,10 @@ from typing import Any, Container, Iterator, Mapping, NamedTuple, Sequence
 from .._base.documents import Problem, utc_seconds
 from .._cluster import versions
 from .manifest import Manifest, Sealed
+from .opening import Against, Evidence, opens
 
-#: Codes of findings that rule a pair out. The others are doubts.
-_IMPOSSIBLE = ("NOT_SEALED", "PLATFORM", "VERSION", "OLDER_THAN_JOIN")
+#: Codes of findings that refute a recorded copy of the master key. The others are doubts.
+_REFUTING = ("PLATFORM", "VERSION", "OLDER_THAN_JOIN")
 
 
 class Copy(NamedTuple):
@@ -77,13 +74,34 @@ def classify(
 
     :param proved: pairs (backup id, node) that a rehearsal opened, which outweighs doubts but no contradiction
     """
-    found = tuple(_findings(copy, node, platform_id, version))
-    against = tuple(finding for finding in found if finding.code in _IMPOSSIBLE)
-    if against:
-        return Pair(node, "impossible", against)
-    if (copy.id, node) in proved:
-        return Pair(node, "proved", found)
-    return Pair(node, "presumed" if found else "golden", found)
+    sealed = {sealed.node: sealed for sealed in copy.sealed_for}.get(node)
+    if sealed is None:
+        missing = Problem("NOT_SEALED", f"{copy.id} records no copy of the master key sealed for {node}")
+        return Pair(node, opens(Evidence(copy.version, version)).certainty, (missing,))
+    findings = tuple(_findings(copy, sealed, platform_id))
+    refuting = {finding.code: finding for finding in findings if finding.code in _REFUTING}
+    evidence = Evidence(
+        made_by=copy.version,
+        node_runs=version,
+        sealed_releases=(sealed.version,),
+        copy_is_refuted=bool(refuting),
+        copy_is_certain=not findings,
+        has_opened=(copy.id, node) in proved,
+    )
+    answer = opens(evidence)
+    if not answer.against:
+        return Pair(node, answer.certainty, findings)
+    if Against.SEALED_FOR_OTHER_RELEASE in answer.against:
+        message = f"its master key is sealed for DSM {sealed.version}, and {node} now runs {version}"
+        refuting["VERSION"] = Problem("VERSION", message)
+    elif Against.MADE_BY_OTHER_RELEASE in answer.against:
+        refuting.setdefault("VERSION", made_by_other_release(node, evidence))
+    return Pair(node, answer.certainty, tuple(refuting[code] for code in _REFUTING if code in refuting))
+
+
+def made_by_other_release(node: str, evidence: Evidence) -> Problem:
+    """Return the words for ``Against.MADE_BY_OTHER_RELEASE``."""
+    return Problem("VERSION", f"it was made by DSM {evidence.made_by}, and {node} now runs {evidence.node_runs}")
 
 
 def pairs_of(copy: Copy, proved: Container[tuple[str, str]] = ()) -> list[Pair]:
@@ -91,18 +109,18 @@ def pairs_of(copy: Copy, proved: Container[tuple[str, str]] = ()) -> list[Pair]:
     return [classify(copy, sealed.node, proved=proved) for sealed in copy.sealed_for]
 
 
-def _findings(copy: Copy, node: str, platform_id: str, version: str) -> Iterator[Problem]:
-    """Yield all that rules out, or leaves in doubt, that a node opens a backup."""
-    sealed = {sealed.node: sealed for sealed in copy.sealed_for}.get(node)
-    if sealed is None:
-        yield Problem("NOT_SEALED", f"{copy.id} records no copy of the master key sealed for {node}")
-        return
+def _findings(copy: Copy, sealed: Sealed, platform_id: str) -> Iterator[Problem]:
+    """Yield all that refutes, or leaves in doubt, a recorded copy of the master key."""
+    node = sealed.node
     if not sealed.platform_id:
         yield Problem("PLATFORM_UNKNOWN", f"the platform of {node} was not recorded with {copy.id}")
     elif platform_id not in ("", sealed.platform_id):
         yield Problem("PLATFORM", f"sealed for platform {sealed.platform_id}, {node} is now {platform_id}")
-    if conflict := release_conflict(node, copy.version, sealed.version, version):
-        yield Problem("VERSION", conflict)
+    if versions.differ(copy.version, sealed.version):
+        message = (
+            f"it was made by DSM {copy.version}, and its master key is sealed for {node} with DSM {sealed.version}"
+        )
+        yield Problem("VERSION", message)
     elif not sealed.version:
         yield Problem("VERSION_UNKNOWN", f"the DSM version of {node} was not recorded with {copy.id}")
     yield from _findings_about_join(copy, node, sealed.joined_at)
@@ -127,21 +145,6 @@ def _findings_about_join(copy: Copy, node: str, joined: str | None) -> Iterator[
             yield Problem("SNAPSHOT_UNKNOWN", f"the snapshot of {copy.id} may be older than the join")
         else:
             yield Problem("OLDER_THAN_JOIN", f"the snapshot of {copy.id} started {started}, {node} joined {joined}")
-
-
-def release_conflict(node: str, made_by: str, sealed_for: str, now: str) -> str:
-    """Return why the DSM releases do not fit together, in one sentence; "" if they do or are not known.
-
-    A copy of the master key opens under the release that it was sealed for, and a backup is restored under the release
-    that made it. So all three have to be the same.
-    """
-    if versions.same(sealed_for, now) is False:
-        return f"its master key is sealed for DSM {sealed_for}, and {node} now runs {now}"
-    if versions.same(made_by, sealed_for) is False:
-        return f"it was made by DSM {made_by}, and its master key is sealed for {node} with DSM {sealed_for}"
-    if versions.same(made_by, now) is False:
-        return f"it was made by DSM {made_by}, and {node} now runs {now}"
-    return ""
 
 
 def describe(manifest: Manifest, pairs: Sequence[Pair] = ()) -> dict[str, Any]:

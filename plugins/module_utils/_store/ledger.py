@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from typing import Any, Container, Dict, Iterable, Sequence
 
+from .._cluster import versions
 from .compatibility import classify, copy_of_record
 from .events import Event, adds_generation, is_recovery, make, read, understood
 from .manifest import BACKUP_ID
@@ -345,8 +346,7 @@ class Folded:
         not be upgraded yet, so the version of its newest copy is unknown.
         """
         joined = self.joins.get(member, {})
-        now = event.data.get("version")
-        if now and joined.get("version") and joined["version"] != now:
+        if versions.differ(joined.get("version"), event.data.get("version")):
             joined["version"] = ""
 
     def _vouch(self, backup: str, newest: str) -> None:
