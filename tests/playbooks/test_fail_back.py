@@ -97,7 +97,7 @@ def test_a_planned_move_has_three_stages_and_is_continued_after_a_crash(prepared
 
     prepared.groups.update(dsm_nodes=OUT, dsm_dr_nodes=list(NODES), dsm_spare_nodes=[])
     assert prepared.play("prepare_dr_node", dsm_confirm="dc3-n1").ran(*CHANGES) == []
-    assert "opens no backup" not in prepared.play("report_readiness").output
+    assert "cannot decrypt any backup" not in prepared.play("report_readiness").output
     played = prepared.play("rehearse", dsm_rehearsal_host="dc3-n1")
     assert played.code == 0, played.output
 

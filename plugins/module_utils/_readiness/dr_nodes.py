@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
 
 from .._base.cron import CronError
@@ -115,10 +116,19 @@ def refusal_facts(candidates: t.Sequence[Candidate]) -> list[Fact]:
             nodes.setdefault(refusal, []).append(dr_node.host.name)
     found = []
     for (code, why, remedy, hard), names in nodes.items():
-        end = "is refused with" if hard else "needs a person to accept"
-        message = f"a failover to {' or '.join(names)} {end} {code}: {why}"
+        message = f"a failover to {' or '.join(names)} {_obstacle(code, why, hard)}"
         found.append(Fact(code, names[0], BAD if hard and not has_other else AT_RISK, OBSERVED, message, remedy))
     return found
+
+
+def _obstacle(code: str, why: str, hard: bool) -> str:
+    """Return the end of a sentence about a refused failover. The part before the colon can be the headline."""
+    variable = re.match(r"dsm_\w+", why)
+    if code == "TEMPLATE_MISSING" and variable:
+        return f"needs {variable[0]}: it is not set ({code})"
+    if hard:
+        return f"would be refused with {code}: {why}"
+    return f"needs someone to accept {code}: {why}"
 
 
 def _is_hard(reason: Result) -> bool:
@@ -147,16 +157,16 @@ def _opening_facts(known: Situation, dr_node: Candidate, worst: str) -> list[Fac
     again = prepare(dr_node.host.name)
     if dr_node.backup is None or skipped:
         first = skipped[-1] if skipped else None
-        message = f"{name} can open no backup, because the store has no good one"
+        message = f"{name} has nothing to restore, because the store has no intact backup"
         if first is not None:
-            message = f"{name} opens no backup since {when(first.backup.taken)}: {first.why}"
+            message = f"{name} cannot decrypt any backup since {when(first.backup.taken)}: {first.why}"
         since = first.backup.taken if first else None
         # A node that only opens golden backups can still be used, but has to be prepared again and again.
         state = AT_RISK if dr_node.backup and first and first.code == "KEY_DID_NOT_OPEN" else worst
         return [Fact("STALE", name, state, OBSERVED, message, again, since or None)]
     if why := dr_node.host.state.get("unprepared"):
         message = f"{name} has to be prepared again: {why}"
-        then = f"{name} may not open the backup that DSM makes then"
+        then = f"{name} might not be able to decrypt the next scheduled backup"
         return [Fact("STALE_SOON", name, AT_RISK, OBSERVED, message, again, None, _next_backup(known), then)]
     return [_key_fact(known, dr_node, dr_node.backup), *_identity_facts(known, dr_node)]
 
@@ -169,14 +179,15 @@ def _key_fact(known: Situation, dr_node: Candidate, backup: Backup) -> Fact:
     joined = _joined(known, dr_node.host.name)
     golden = {str(pair.get("id")) for pair in known.folded.get("golden") or () if pair.get("node") == name}
     proofs = _proofs(known, name, golden)
-    sure = _confirmed(known, "MASTER_KEY", name, f"{name} opens backups that DSM makes on its schedule", proofs)
+    sure = _confirmed(known, "MASTER_KEY", name, f"{name} can decrypt scheduled backups", proofs)
     if sure is not None:
         return sure
     if dr_node.node.seal_target.is_in(backup.sealed_for):
         message = f"{backup.name} was taken while {name} was a member"
         return Fact("MASTER_KEY", name, GOOD, OBSERVED, message, "", joined or None)
     last = f"since {when(max(proofs), clock=False)}" if proofs else "yet"
-    message = f"{name} may not open new backups: no drill has restored a scheduled backup there {last}"
+    why = f"no rehearsal has restored a scheduled backup there {last}"
+    message = f"{name} might not be able to decrypt new backups: {why}"
     return Fact("MASTER_KEY", name, AT_RISK, UNKNOWN, message, rehearse(name), joined or None)
 
 
@@ -190,7 +201,12 @@ def _identity_facts(known: Situation, dr_node: Candidate) -> list[Fact]:
     found = []
     for code, key, what, remedy in (
         ("NODE_RELEASE", "version", "runs DSM", "Set dsm_version_argv to a command that prints the release."),
-        ("NODE_MACHINE", "platform_id", "is machine", "Install dmidecode there, which reads the serial number."),
+        (
+            "NODE_MACHINE",
+            "platform_id",
+            "has the hardware ID",
+            "Install dmidecode there, which reads the serial number.",
+        ),
     ):
         sealed = str(record.get(key) or "(unknown)")
         if state and not state.get(key):
@@ -216,13 +232,13 @@ def _proofs(known: Situation, name: str, but: t.Container[str]) -> list[str]:
 
 def _confirmed(known: Situation, code: str, name: str, message: str, proofs: t.Sequence[str]) -> Fact | None:
     """Return the fact from the last drill or statement of a person since the join; None if none is recent."""
-    moments = [(utc_seconds(proved_at), PROVED, "a drill") for proved_at in proofs]
+    moments = [(utc_seconds(proved_at), PROVED, "proved by a restore") for proved_at in proofs]
     joined = _joined(known, name)
     for statement in known.attested:
         stated_at = utc(str(statement.get("at") or ""))
         is_signed = not is_placeholder(str(statement.get("by")))
         if (statement.get("code"), statement.get("subject")) == (code, name) and stated_at is not None and is_signed:
-            moments.append((stated_at.timestamp(), ATTESTED, str(statement.get("by"))))
+            moments.append((stated_at.timestamp(), ATTESTED, f"attested by {statement.get('by')}"))
     begun = utc_seconds(joined) if joined else 0.0
     counting = [moment for moment in moments if begun <= moment[0] <= known.now < moment[0] + PROOF_LASTS]
     if not counting:

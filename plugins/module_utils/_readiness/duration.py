@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
+from .._report import formatting
+
 Drill = t.Mapping[str, t.Any]
 
 #: Number of drills that count, which are the newest ones.
@@ -28,11 +30,12 @@ def estimate(drills: t.Iterable[Drill], size: int) -> tuple[int | None, int | No
     ]
     measured = sorted(measured, key=lambda drill: str(drill["began"]))[-COUNTED:]
     if not measured:
-        return None, None, "no drill has passed yet"
+        return None, None, "no rehearsal has passed yet"
     times = [_scaled(drill, size) for drill in measured]
-    number = f"{len(measured)} drills, the last one" if len(measured) > 1 else "one drill"
-    scaled = f", scaled to a backup of {max(1, round(size / 1e6))} MB" if size else ""
-    return int(min(times)), int(max(times) * MARGIN), f"{number} of {str(measured[-1]['began'])[:10]}{scaled}"
+    last = formatting.when(measured[-1]["began"], clock=False)
+    basis = f"{len(measured)} restores, the last on {last}" if len(measured) > 1 else f"one restore on {last}"
+    scaled = f", scaled to a backup of {formatting.size(size)}" if size else ""
+    return int(min(times)), int(max(times) * MARGIN), basis + scaled
 
 
 def against_target(seconds: int | None, target: int | None) -> dict[str, t.Any]:

@@ -138,7 +138,7 @@ def _clock_facts(known: Situation) -> list[Fact]:
     """Return a fact if the clock of the store is behind, which makes old backups look new."""
     if published := _from_the_future(known):
         message = (
-            "the clock of the store is behind, or was ahead, so that the data loss is unknown: it is "
+            "the clock of the store is behind, or was ahead, so the data loss is unknown: it is "
             f"{when(utc_text(known.now))}, and a backup was published on {when(published)}"
         )
     elif known.behind:
@@ -168,8 +168,8 @@ def _backup_facts(known: Situation, best: dr_nodes.Candidate | None, lost: int |
 
     limit = known.allowed_loss
     state = known.state_of_loss(lost)
-    message = f"a recovery loses {duration(lost)} of data: {name} is the newest backup that {best.host.name} opens"
-    then = f"without a new backup, a recovery loses more than {duration(limit)} of data"
+    message = f"a recovery would lose {duration(lost)} of data: {name} is the newest backup for {best.host.name}"
+    then = f"without a new backup, a recovery would lose more than {duration(limit)} of data"
     if state == GOOD:
         loss = Fact("DATA_LOSS", name, GOOD, OBSERVED, message, "", utc_text(taken), utc_text(taken + limit), then)
     else:
@@ -185,7 +185,7 @@ def _integrity_facts(backup: Result) -> list[Fact]:
     name = backup["id"]
     found = []
     if not backup.get("verified"):
-        message = f"the backup that a recovery takes was never verified: {name}"
+        message = f"the backup that a recovery would use was never verified: {name}"
         found.append(Fact("NOT_VERIFIED", name, AT_RISK, UNKNOWN, message, command("verify_backups")))
     if backup.get("complete") is False and backup.get("verdict") != "failed":
         lacks = "; ".join(str(reason["message"]) for reason in backup.get("reasons") or ()) or name
@@ -198,7 +198,7 @@ def _no_recovery(known: Situation) -> Fact:
     """Return the fact that no backup can be restored on any node, with the cause."""
     good = [backup for backup in known.backups if backup.get("published") and backup.get("verdict") != "failed"]
     if not good:
-        return Fact("NO_BACKUP", known.cluster_id, BAD, OBSERVED, "no good backup is stored", command("ship_backups"))
+        return Fact("NO_BACKUP", known.cluster_id, BAD, OBSERVED, "no intact backup is stored", command("ship_backups"))
     if node := next((standby.name for standby in known.standby if standby.role == "dr"), ""):
         return Fact("NO_RECOVERY", known.cluster_id, BAD, OBSERVED, "no DR node can restore a backup", prepare(node))
     message = "no DR node: if this site is lost, no other host can open its backups"
@@ -271,13 +271,13 @@ def _recovery_time(known: Situation, backup: Backup | None) -> dict[str, t.Any]:
     return {"low": low, "high": high, "target": target, "met": met, "based_on": based_on}
 
 
-_TOO_SLOW = "Shorten what takes longest (see the steps of the drills), or correct dsm_target_recovery_time."
+_TOO_SLOW = "Shorten what takes longest (see the timeline of a rehearsal), or correct dsm_target_recovery_time."
 
 
 def _recovery_facts(known: Situation, recovery: Result, best: dr_nodes.Candidate | None) -> list[Fact]:
     remedy = rehearse(best.host.name) if best else "Rehearse as soon as a DR node is prepared."
     if recovery["low"] is None:
-        message = "it is not known how long a recovery takes: no drill has passed yet"
+        message = "the recovery time is unknown: no rehearsal has passed yet"
         return [Fact("RECOVERY_TIME", known.cluster_id, AT_RISK, UNKNOWN, message, remedy)]
     takes = f"a recovery takes {between(recovery['low'], recovery['high'])}"
     if recovery["met"] is False:
@@ -294,9 +294,9 @@ def _drill_facts(known: Situation) -> list[Fact]:
     found = []
     for node in [host.name for host in known.standby if host.role == "dr" and host.name in last]:
         drill = last[node]
-        running = "" if drill.get("ended") else " It may still run."
+        running = "" if drill.get("ended") else " It may still be running."
         if drill.get("result") != "passed":
-            message = f"the last drill on {node} did not pass: {drill.get('sentence')}{running}"
+            message = f"the last rehearsal or recovery on {node} did not pass: {drill.get('sentence')}{running}"
             found.append(Fact("DRILL_FAILED", node, AT_RISK, PROVED, message, rehearse(node), drill.get("began")))
     return found
 
@@ -305,7 +305,7 @@ def _site_facts(known: Situation) -> list[Fact]:
     """Return the facts about production, missing commands of the vendor, and the event log."""
     found = []
     if down := [node["name"] for node in _nodes(known) if node["alive"] is False]:
-        message = f"production runs without {', '.join(down)}"
+        message = f"production is running without {', '.join(down)}"
         found.append(Fact("PRODUCTION", known.cluster_id, AT_RISK, OBSERVED, message, command("cluster_status")))
     elif known.production:
         message = f"production responds and runs DSM {known.production.get('version') or '(unknown)'}"
@@ -321,7 +321,7 @@ def _site_facts(known: Situation) -> list[Fact]:
     for reason in rotation_problems(known.rotated_at):
         found.append(Fact(reason.code, known.cluster_id, AT_RISK, UNKNOWN, reason.message, reason.remedy))
     for problem in known.log.get("problems") or ():
-        message = f"the event log is damaged, so that later events do not count: {problem['message']}"
+        message = f"the event log is damaged, so later events do not count: {problem['message']}"
         remedy = "Run module ledger with state=repaired on the store, then verify_backups."
         found.append(Fact("LEDGER_BROKEN", known.cluster_id, AT_RISK, OBSERVED, message, remedy))
     return found
@@ -342,7 +342,7 @@ def _spare_facts(known: Situation, best: dr_nodes.Candidate | None) -> list[Fact
     number = len({host.name for host in known.standby if host.role in ("dr", "spare")} - problems.keys())
     if not known.inventory or number >= ENOUGH_NODES:
         return []
-    few = f"too few nodes stand by: {number} of the {ENOUGH_NODES} that a restored cluster needs to survive a failure"
+    few = f"too few standby nodes: {number} of the {ENOUGH_NODES} that a restored cluster needs to survive a failure"
     add = f"{count(ENOUGH_NODES - number, 'empty node')} to dsm_spare_nodes in the inventory."
     remedy = f"Add {add}"
     if remedies:
@@ -387,9 +387,9 @@ def _sentence(
     """Return the verdict with its main reason, the first of ``facts`` without the details after its colon."""
     wrong = [fact for fact in facts if fact.state != GOOD]
     if not wrong and best is not None:
-        time = f", in {between(recovery['low'], recovery['high'])}" if recovery["low"] is not None else ""
-        return f"Ready: {best.host.name} can take over{time}, with {duration(lost)} of data lost."
-    more = f", and {count(len(wrong) - 1, 'more reason')}" if len(wrong) > 1 else ""
+        time = f" in {between(recovery['low'], recovery['high'])}" if recovery["low"] is not None else ""
+        return f"Ready: {best.host.name} can take over{time}, losing {duration(lost)} of data."
+    more = f" (and {count(len(wrong) - 1, 'more finding')})" if len(wrong) > 1 else ""
     reason = wrong[0].message.partition(": ")[0].rstrip(".")
     return f"{'At risk' if verdict == 'at_risk' else 'Not ready'}: {reason}{more}."
 

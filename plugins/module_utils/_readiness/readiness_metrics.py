@@ -19,13 +19,13 @@ Report = t.Mapping[str, t.Any]
 PREFIX = "kmsops_dsm_readiness_"
 HELP = {
     "level": "Whether production could be recovered now: 0 ready, 1 at risk, 2 not ready.",
-    "backup_taken_timestamp_seconds": "When the backup that a recovery takes was taken. What came later would be lost.",
-    "data_loss_target_seconds": "How much time may be lost.",
-    "recovery_time_low_seconds": "How long a recovery takes at least, by the drills that passed.",
-    "recovery_time_high_seconds": "How long it may take.",
-    "recovery_time_target_seconds": "How long it may take at most.",
-    "last_passed_drill_timestamp_seconds": "When the last drill that passed began.",
-    "next_change_timestamp_seconds": "When something turns bad next if nothing is done.",
+    "backup_taken_timestamp_seconds": "Time of the backup that a recovery would use. Later writes would be lost.",
+    "data_loss_target_seconds": "Recovery point objective (RPO).",
+    "recovery_time_low_seconds": "Lower estimate of the recovery time, from passed rehearsals and recoveries.",
+    "recovery_time_high_seconds": "Upper estimate of the recovery time.",
+    "recovery_time_target_seconds": "Recovery time objective (RTO).",
+    "last_passed_drill_timestamp_seconds": "When the last passed rehearsal or recovery began.",
+    "next_change_timestamp_seconds": "When the next check will fail if nothing is done.",
     "written_timestamp_seconds": "When this was written.",
 }
 _LEVELS = {"ready": 0, "at_risk": 1, "not_ready": 2}

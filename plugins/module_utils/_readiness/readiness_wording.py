@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._report.formatting import between, duration, when
+from .._report.heading import DEFAULT_DATA_LOSS
 
 Report = t.Mapping[str, t.Any]
 
@@ -27,7 +28,8 @@ def lines(reports: t.Sequence[Report]) -> list[str]:
     where = f" Recovery on {found['node']} from the backup of {when(found['taken_at'])}." if found["node"] else ""
     printed = [line({**first, "sentence": f"{first['verdict'].upper().replace('_', ' ')}.{where}"})]
     if loss["seconds"] is not None:
-        printed.append(f"Data loss: {duration(loss['seconds'])}{_target(loss)}")
+        target = f" (default target {duration(DEFAULT_DATA_LOSS)})" if loss["target"] is None else _target(loss)
+        printed.append(f"Data loss: {duration(loss['seconds'])}{target}")
     if found["node"] and time["low"] is not None:
         printed.append(f"Recovery time: {between(time['low'], time['high'])}{_target(time)}")
     wrong = [fact for fact in first["facts"] if fact["state"] != "good"]

@@ -10,6 +10,7 @@ import typing as t
 from dataclasses import dataclass, field
 
 from .._base.documents import Problem
+from .._report.heading import DEFAULT_DATA_LOSS
 
 Result = t.Mapping[str, t.Any]
 
@@ -18,8 +19,6 @@ OBSERVED, PROVED, ATTESTED, UNKNOWN = "observed", "proved", "attested", "unknown
 VERDICTS = {GOOD: "ready", AT_RISK: "at_risk", BAD: "not_ready"}
 #: States from the best to the worst.
 ORDER = tuple(VERDICTS)
-#: Allowed data loss in seconds if no target is set, the same as the maximum backup age of ``backup_verify``.
-USUAL_AGE = 259200
 
 
 class StandBy(t.NamedTuple):
@@ -78,7 +77,7 @@ class Situation:
     @property
     def allowed_loss(self) -> int:
         """Time whose data may be lost (s)."""
-        return self.data_loss_target or USUAL_AGE
+        return self.data_loss_target or DEFAULT_DATA_LOSS
 
     def state_of_loss(self, seconds: float) -> str:
         """Return the state for a data loss. Up to twice the allowed time is only a risk: the next backup ends it."""

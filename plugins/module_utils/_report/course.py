@@ -13,9 +13,9 @@ from .markup import Html, join, tag
 from .parts import rest, section
 
 SPENT = {
-    "vendor": "Commands of DSM",
+    "vendor": "DSM commands",
     "own": "Copying and checking",
-    "people": "Decisions of people",
+    "people": "Waiting for people",
     "waiting": "Waiting for DSM",
 }
 #: If there are more steps, only the failed and the longest ones are shown.
@@ -31,7 +31,7 @@ def time_spent(document: Record) -> Html | None:
         return None
     intro = None
     if total:
-        intro = f"{duration(total)} in all, {duration(spent['waiting'])} of it waiting."
+        intro = f"{duration(total)} in all, {duration(spent['waiting'])} of it waiting for DSM."
     return section("Timeline", _shares(spent, total) if total else None, _steps(steps, document), intro=intro)
 
 

@@ -12,12 +12,22 @@ import typing as t
 from .._base import playbooks
 from .charts import icon
 from .formatting import Record, duration, moment, record, records, seconds_of, text, texts
-from .heading import SCENARIOS, STATES, is_drill
+from .heading import STATES, is_drill, is_rehearsal, purpose
 from .markup import Child, Html, breakable, join, tag
 from .parts import listing, marked, rest, section, table
 
-SOURCES = {"observed": "seen by this run", "proved": "proved in a drill", "attested": "said by a person"}
+SOURCES = {"observed": "observed by this run", "proved": "proved by a restore", "attested": "attested by a person"}
 MOST = 100
+HISTORY = "Rehearsals and recoveries"
+#: First words of messages that can be capitalised. Any other one may be the name of a host or of a variable.
+_ORDINARY_BEGINNING = re.compile(r"(an?|backups|it|no|nothing|production|that|the|there|too|without)\s")
+
+
+def _sentence(message: str) -> str:
+    """Return a message as a sentence: with a full stop, and with a capital unless it begins with a name."""
+    if _ORDINARY_BEGINNING.match(message):
+        message = message[0].upper() + message[1:]
+    return message if message.endswith((".", "?", "!")) else f"{message}."
 
 
 def to_do(document: Record) -> Html | None:
@@ -36,8 +46,7 @@ def _repairs(drill: Record) -> list[Html]:
     causes = [*causes, *texts(drill.get("differences"))] or texts(drill.get("not_proved"))[:1]
     reasons = [sentence for cause in causes for sentence in re.split(r"(?<=\.) (?=[A-Z_]+: )", cause)]
     node = text(drill.get("node"), playbooks.HOST)
-    rehearsed = text(drill.get("id")).startswith("drill")
-    again = playbooks.rehearse(node) if rehearsed else playbooks.command("fail_over", dsm_confirm=node)
+    again = playbooks.rehearse(node) if is_rehearsal(drill) else playbooks.command("fail_over", dsm_confirm=node)
     return [
         *(marked("bad", _remedy(reason)) for reason in reasons),
         marked("at_risk", _remedy(f"Then run it again, with the same options: {again}")),
@@ -56,7 +65,7 @@ def _remedy(remedy: str) -> Html:
 def checks(document: Record) -> Html | None:
     """Show all other checks."""
     found = [fact for fact in records(document.get("facts")) if fact.get("state") not in ("bad", "at_risk")]
-    return listing("What is in order", [_fact(fact) for fact in found])
+    return listing("Checks that passed", [_fact(fact) for fact in found])
 
 
 def _fact(fact: Record) -> Html:
@@ -64,10 +73,13 @@ def _fact(fact: Record) -> Html:
     about += [join(f", {key} ", moment(fact[key])) for key in ("since", "until") if fact.get(key)]
     code = join(text(fact.get("code")), " ", text(fact.get("subject")))
     message = text(fact.get("message"), "no message")
+    remedy = text(fact.get("remedy"))
+    if remedy and not playbooks.COMMAND.match(remedy):
+        remedy = f"Remedy: {remedy}"
     return marked(
         text(fact.get("state")),
-        tag("p", message),
-        _remedy(text(fact.get("remedy"))),
+        tag("p", _sentence(message)),
+        _remedy(remedy),
         tag("p", *about, ". ", tag("code", code), class_="soft small"),
     )
 
@@ -78,7 +90,7 @@ def history(document: Record) -> Html | None:
         return None
     drills = sorted(records(document.get("drills")), key=lambda drill: text(drill.get("began")), reverse=True)
     if not drills:
-        return section("Drills", tag("p", "No drill is recorded. Until one has passed, a recovery is not proved."))
+        return section(HISTORY, tag("p", "There are none yet, so nothing proves that a recovery works."))
     rows = []
     for drill in drills[:MOST]:
         state, words = STATES.get(text(drill.get("result")), ("unknown", "unknown"))
@@ -87,15 +99,13 @@ def history(document: Record) -> Html | None:
             (
                 moment(drill.get("began"), clock=False),
                 tag("span", icon(state), " ", words, class_=f"{state} whole"),
-                SCENARIOS.get(text(drill.get("scenario")), "Drill"),
+                purpose(drill),
                 tag("span", breakable(text(drill.get("node"), "unknown")), class_="name"),
                 *(figures if state == "good" else ["no result"] * 2),
             )
         )
-    columns = ("Drill", "Result", "Scenario", "Node", "Recovery time", "Data loss")
-    return section(
-        "Drills", table(columns, rows), rest(len(rows), len(drills), "drills"), intro=_since(drills, document)
-    )
+    columns = ("Date", "Result", "Kind", "Node", "Recovery time", "Data loss then")
+    return section(HISTORY, table(columns, rows), rest(len(rows), len(drills), "runs"), intro=_since(drills, document))
 
 
 def _since(drills: t.Sequence[Record], document: Record) -> Html:
@@ -109,7 +119,7 @@ def _since(drills: t.Sequence[Record], document: Record) -> Html:
     proofs = [fact for fact in records(document.get("facts")) if fact.get("source") == "proved"]
     due = [fact.get("until") for fact in proofs if seconds_of(fact.get("until")) is not None]
     newest = next((drill for drill in drills if drill.get("result") == "passed"), {})
-    since: Child = "The last drill failed"
+    since: Child = "The last one failed"
     if document.get("verdict") == "not_ready":
         since = "Not recoverable now"
     elif passed:
@@ -134,6 +144,6 @@ def proofs(document: Record) -> Html | None:
         last = max(records(document.get("drills")), key=lambda drill: text(drill.get("began")), default={})
         not_proved += texts(last.get("not_proved"))
     return join(
-        listing("What was proved", [marked("good", claim) for claim in proved]),
-        listing("What was not proved", [marked("unknown", claim) for claim in not_proved]),
+        listing("What was proved", [marked("good", _sentence(claim)) for claim in proved]),
+        listing("What was not proved", [marked("unknown", _sentence(claim)) for claim in not_proved]),
     )

@@ -29,6 +29,8 @@ SCENARIOS = {
 #: What the two figures mean, here, in the terminal and in the documentation
 DATA_LOSS = "Age of the restored backup when the recovery begins."
 RECOVERY_TIME = "From the first step of the restore until the keys work on one node, without waiting for people."
+#: Allowed data loss in seconds if no target is set, the same as the maximum backup age of ``backup_verify``
+DEFAULT_DATA_LOSS = 259200
 #: What a page says if a release ends like this
 _NO_DSM = {
     "-standin": "This ran against the lab's stand-in, not against DSM.",
@@ -39,6 +41,20 @@ _NO_DSM = {
 def is_drill(document: Record) -> bool:
     """Return whether the report is about a drill and not about readiness."""
     return document.get("kind") == "drill"
+
+
+def is_rehearsal(drill: Record) -> bool:
+    """Return whether a drill is a rehearsal. The record of a real recovery has another ID."""
+    return text(drill.get("id")).startswith("drill")
+
+
+def purpose(drill: Record) -> str:
+    """Return what a drill was, with its scenario: ``Rehearsal (region lost)``."""
+    scenario = text(drill.get("scenario"))
+    if scenario in ("rehearsal", "failover"):
+        return SCENARIOS[scenario]
+    kind = "Rehearsal" if is_rehearsal(drill) else "Failover"
+    return f"{kind} ({SCENARIOS[scenario].lower()})" if scenario in SCENARIOS else kind
 
 
 def verdict(document: Record) -> tuple[str, str]:
@@ -63,9 +79,7 @@ def heading(document: Record) -> Html:
     elif sentence:
         sentence = f". {sentence}"
     if is_drill(document):
-        scenario = SCENARIOS.get(text(document.get("scenario")), "Drill")
-        what = scenario if scenario in ("Drill", "Rehearsal", "Failover") else f"Drill ({scenario.lower()})"
-        about = join(what, ", ", moment(document.get("began")))
+        about = join(purpose(document), ", ", moment(document.get("began")))
     else:
         about = join("Disaster recovery readiness, ", moment(document.get("made_at")))
     releases = [
@@ -90,7 +104,7 @@ def targets(document: Record) -> Html:
         loss = {"target": loss.get("target")}
         time = {"target": time.get("target")}
     estimate = f" Estimated from {text(time['based_on'])}." if text(time.get("based_on")) else ""
-    cards = (_card("Data loss", loss, DATA_LOSS), _card("Recovery time", time, RECOVERY_TIME + estimate))
+    cards = (_data_loss_card(loss), _card("Recovery time (RTO)", time, RECOVERY_TIME + estimate))
     return section("Targets", tag("div", cards, class_="cards"), intro=_plan(record(document.get("recovery"))))
 
 
@@ -101,6 +115,17 @@ def _plan(recovery: Record) -> Html | None:
     if not backup or not node:
         return None
     return join("A recovery would restore the backup of ", moment(recovery.get("taken_at")), " on ", node, ".")
+
+
+def _data_loss_card(loss: Record) -> Html:
+    """Show the data loss against its target, or against the default by which the verdict judges it."""
+    note = DATA_LOSS
+    seconds = number(loss.get("seconds"))
+    if number(loss.get("target")) is None:
+        met = None if seconds is None else seconds <= DEFAULT_DATA_LOSS
+        loss = {**loss, "target": DEFAULT_DATA_LOSS, "met": met}
+        note += " The target is the default; dsm_target_data_loss sets yours."
+    return _card("Data loss (RPO)", loss, note)
 
 
 def _card(name: str, goal: Record, note: str) -> Html:

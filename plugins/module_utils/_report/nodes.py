@@ -12,9 +12,9 @@ from .markup import Html, breakable, join, tag
 from .parts import listing, marked, rest, section, table
 
 PAIRS = {
-    "proved": ("good", "has opened the newest backup in a drill"),
-    "golden": ("good", "opens the newest backup, which was taken while it was a member"),
-    "presumed": ("unknown", "should open the newest backup (not tried yet)"),
+    "proved": ("good", "has restored the newest backup"),
+    "golden": ("good", "can open the newest backup, which was taken while it was a member"),
+    "presumed": ("unknown", "is expected to open the newest backup (not tried yet)"),
     "impossible": ("bad", "cannot open the newest backup"),
 }
 ROLES = {"production": "production", "dr": "DR node", "spare": "spare", "former": "former production"}
@@ -29,9 +29,10 @@ def openers(document: Record) -> Html | None:
         kinds = [text(record(backup.get("pairs")).get(name), "impossible") for backup in backups]
         state, words = PAIRS.get(kinds[-1], PAIRS["impossible"])
         why = text(record(backups[-1].get("why")).get(name)) if state == "bad" else ""
-        sums = f"It should open {len(kinds) - kinds.count('impossible')} of {count(len(kinds), 'backup')}."
+        opened = len(kinds) - kinds.count("impossible")
+        sums = f"Expected to open: {opened} of {len(kinds)} stored backups." if len(kinds) > 1 else ""
         sentence = tag("p", tag("strong", breakable(name)), f" {words}{why and ': '}{why}.")
-        lines.append(marked(state, sentence, tag("p", sums, class_="small soft")))
+        lines.append(marked(state, sentence, tag("p", sums, class_="small soft") if sums else None))
     return listing("Which node can open which backup", lines)
 
 
@@ -88,7 +89,7 @@ def places(document: Record) -> Html | None:
 def _life(node: Record) -> tuple[str, str]:
     alive = node.get("alive")
     if not isinstance(alive, bool):
-        return "unknown", "not asked"
+        return "unknown", "not checked"
     return ("good", "responds") if alive else ("bad", "does not respond")
 
 

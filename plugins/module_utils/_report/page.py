@@ -92,7 +92,7 @@ def _origin(document: Record) -> Html:
         facts(
             (
                 ("Cluster", tag("code", text(record(document.get("cluster")).get("id"), "unknown"))),
-                ("Drill", text(document.get("id"))),
+                ("Record", text(document.get("id"))),
                 ("Node", text(document.get("node"))),
                 ("Backup", _backup(backup) if backup else None),
                 ("DSM", ", ".join(f"{name} {text(value)}" for name, value in versions.items() if text(value))),

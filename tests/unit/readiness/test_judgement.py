@@ -297,7 +297,7 @@ def test_the_report_says_what_is_lost_how_long_it_takes_and_what_comes_next() ->
     assert found["recovery"] == {"backup": "b2", "node": "dr1", "taken_at": "2026-12-22T01:13:00Z"}
     assert found["data_loss"] == {"seconds": 52 * 60, "target": 7200, "met": True}
     assert (found["recovery_time"]["low"], found["recovery_time"]["high"]) == (1200, 1500)
-    assert found["sentence"] == "Ready: dr1 can take over, in 20 min to 25 min, with 52 min of data lost."
+    assert found["sentence"] == "Ready: dr1 can take over in 20 min to 25 min, losing 52 min of data."
     assert [one["at"] for one in found["next"]] == ["2026-12-22T03:13:00Z", "2027-02-22T10:31:09Z"]
     assert found["backups"][-1]["pairs"] == {"dr1": "presumed"}
 
@@ -305,8 +305,24 @@ def test_the_report_says_what_is_lost_how_long_it_takes_and_what_comes_next() ->
 def test_a_refusal_of_all_nodes_is_told_once_and_leaves_none_to_recover_on() -> None:
     both = [refused(refusal("ANY"), name=name) for name in DR]
     found = judgement.judge(replace(READY, standby=(*both, *SPARES), attested=[said(subject="dr2")]))
-    assert found["sentence"] == "Not ready: a failover to dr1 or dr2 is refused with ANY."
+    assert found["sentence"] == "Not ready: a failover to dr1 or dr2 would be refused with ANY."
     assert found["recovery"]["node"] is None
+
+
+def test_the_headline_names_the_variable_that_a_failover_lacks() -> None:
+    found = judgement.judge(replace(READY, standby=(refused(MISSING),)))
+    assert found["sentence"] == "Not ready: a failover to dr1 needs dsm_recovery_sources (and 1 more finding)."
+
+
+def test_without_a_target_the_data_loss_is_shown_against_the_default() -> None:
+    found = judgement.judge(replace(READY, data_loss_target=None, drills=()))
+    assert "Data loss: 52 min (default target 3 d)" in readiness_wording.lines([found])
+    assert "Within the target of 3 d" in page.page(found)
+
+
+def test_a_small_backup_is_not_rounded_up_to_a_megabyte() -> None:
+    found = judgement.judge(replace(READY, backups=(GOLDEN, {**SCHEDULED, "bytes": 971})))
+    assert found["recovery_time"]["based_on"] == "one restore on 24 Nov 2026, scaled to a backup of 971 B"
 
 
 def test_an_abandoned_recovery_is_to_be_wiped_and_its_node_comes_last() -> None:

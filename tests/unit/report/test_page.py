@@ -173,6 +173,21 @@ def test_only_commands_stand_in_boxes() -> None:
     assert re.findall('class="remedy">(.*?)<', page(document)) == [command]
 
 
+@pytest.mark.parametrize(
+    ("message", "shown"), [("the kit is old", "The kit is old."), ("theta does not respond", "theta does not respond.")]
+)
+def test_a_finding_is_a_sentence_that_keeps_names_and_stands_apart_from_its_remedy(message: str, shown: str) -> None:
+    document = example("readiness")
+    document["facts"][0].update(message=message, remedy="start it")
+    assert f"<p>{shown}</p><p>Remedy: start it</p>" in page(document)
+
+
+def test_a_real_recovery_with_a_scenario_is_not_called_a_rehearsal() -> None:
+    document = {**example("drill"), "scenario": "region_lost"}
+    assert "Rehearsal (region lost)" in page(document)
+    assert "Failover (region lost)" in page({**document, "id": "recovery-1"})
+
+
 def test_a_drill_in_the_lab_says_so_at_the_top() -> None:
     document = example("drill")
     assert "stand-in" not in page(document)
