@@ -22,6 +22,8 @@ IMPORTER := build/galaxy-importer/.installed-$(shell cat requirements/importer.t
 RULEBOOK := build/ansible-rulebook/.installed-$(shell cat requirements/ansible-rulebook.txt | $(DIGEST))
 # make demo installs nothing but Ansible and paramiko.
 DEMO := build/demo-venv/.installed-$(shell { cat requirements/demo.txt; pwd; } | $(DIGEST))
+# make docs has antsibull-docs and Sphinx.
+DOCS := build/docs-venv/.installed-$(shell { cat requirements/docs.txt; pwd; } | $(DIGEST))
 LINK := build/collections/ansible_collections/kmsops/fortanix_dsm
 LAB := lab/lab
 # Debian packages
@@ -32,7 +34,7 @@ FOR_RULEBOOK := default-jre-headless
 # Two at a time, the longest first
 CHECKS := 'sanity lab-build compat-ends lint types reuse search contract'
 STORIES := $(patsubst molecule/%/molecule.yml,story-%,$(wildcard molecule/*/molecule.yml))
-NIGHTLY := lint types reuse sanity contract units integration compat bench-test lab-selftest truth $(STORIES) \
+NIGHTLY := lint types reuse docs sanity contract units integration compat bench-test lab-selftest truth $(STORIES) \
   rehearsal rehearsal-read-only rehearsal-way-home search explore conform
 # make nightly runs all tests.
 TESTS ?= -m "not nightly"
@@ -48,16 +50,179 @@ export PATH := $(CURDIR)/$(BIN):$(PATH)
 export ANSIBLE_COLLECTIONS_PATH := $(CURDIR)/build/collections
 export ANSIBLE_HOME := $(CURDIR)/build/ansible
 export PYTHONDONTWRITEBYTECODE := 1
-# Ansible refuses to run without UTF-8, and tools are read by machine: in this language they always speak the same.
+# Ansible refuses to run without UTF-8, and tools are parsed: in this locale their output is always the same.
 export LC_ALL := C.UTF-8
 
-.PHONY: help demo venv machine rehearsal test nightly check lint types units contract reuse sanity integration compat compat-ends
+.PHONY: help demo docs venv machine rehearsal test nightly check lint types units contract reuse sanity integration compat compat-ends
 .PHONY: search explore conform outputs payload variables codes guesses bench-test short-stories stories lab lab-build lab-down lab-selftest truth bench bench-store release awx-test lock clean
 
-help: ## Show this list
-	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
+##@ Start here
 
-venv: $(STAMP) $(LINK) ## Make the locked virtual environment (.venv)
+demo: $(DEMO) ## A whole disaster with the real playbooks on a simulated site: no root, no containers
+	@build/demo-venv/bin/python tests/demo
+
+rehearsal: machine venv lab-build ## The same in containers, with a stand-in for DSM: root, Debian (SCENARIO=read-only or way-home; V=1 for details)
+	@$(BIN)/python lab/rehearse
+
+rehearsal-%: machine venv lab-build
+	@SCENARIO=$* $(BIN)/python lab/rehearse
+
+docs: $(DOCS) ## Build the site with the guides and the reference in build/docs/html
+	@build/docs-venv/bin/python .ci/docs
+
+help: ## Show this list
+	@awk -F ':.*## ' '/^##@ / { print "\n" substr($$0, 5) } /^[a-z-]+:.*## / { printf "  %-15s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+
+##@ Test everything
+
+check: lint types units contract reuse ## Linters, types and unit tests: no root, no lab
+
+test: machine venv ## Everything that CI runs
+	@requirements/system $(sort $(FOR_UNITS) $(FOR_SANITY) $(FOR_INTEGRATION))
+	@SEED=$(TEST_SEED) tests/all $(CHECKS) short-stories units integration
+
+nightly: machine venv $(RULEBOOK) ## All tests, stories and searches, with a table; run again, it repeats only what has not passed on this commit
+	@requirements/system $(sort $(FOR_UNITS) $(FOR_SANITY) $(FOR_INTEGRATION) $(FOR_RULEBOOK))
+	@NEW_EXAMPLES=1 TESTS= SEARCH_MINUTES=60 tests/nightly $(NIGHTLY)
+
+##@ Tests without the lab
+
+lint: venv ## ruff, yamllint, ansible-lint (production)
+	$(BIN)/ruff check .
+	$(BIN)/ruff format --check .
+	$(BIN)/yamllint --strict .
+	$(BIN)/ansible-lint --offline
+
+types: venv ## mypy --strict on the source
+	$(BIN)/mypy
+
+reuse: venv ## Check that every file states its licence
+	$(BIN)/reuse --suppress-deprecation lint --quiet || $(BIN)/reuse lint
+
+units: venv $(CLIENT) ## Unit tests, and whole playbooks on a simulated site: no lab
+	@requirements/system $(FOR_UNITS)
+	$(BIN)/python -m pytest -q -n 2 --dist worksteal $(TESTS) tests/unit tests/model tests/released tests/standin tests/lab tests/playbooks tests/awx
+
+contract: venv ## Check all modules against their documentation
+	@requirements/system $(FOR_UNITS)
+	$(BIN)/python -m pytest -q -n 2 --dist worksteal tests/contract
+
+sanity: venv ## ansible-test sanity, without ignores
+	@requirements/system $(FOR_SANITY)
+	@tests/sanity/run
+
+integration: venv ## Transfers against a real sshd and a real S3 server on this machine; with TESTS= also against Azurite
+	@requirements/system $(FOR_INTEGRATION)
+	@requirements/bucket-server s3
+	@$(if $(TESTS),true,requirements/bucket-server azure)
+	$(BIN)/python -m pytest -q -n 4 --dist worksteal $(TESTS) tests/integration/transfer
+	$(BIN)/python -m pytest -q $(TESTS) tests/integration/buckets
+
+compat: venv ## The tests without the lab, under the other supported releases of ansible-core
+	@tests/compat/run $(RELEASE)
+
+compat-ends: venv ## A whole disaster on a simulated site, under the oldest ansible-core and the newest that this Python supports
+	@tests/compat/run --ends
+
+bench-test: venv ## Test the benchmark harness
+	@requirements/system $(FOR_INTEGRATION)
+	$(BIN)/python -m pytest -q tests/integration/bench
+
+# The token is better given in the environment (AWX_TEST_TOKEN), where no list of processes shows it.
+awx-test: export AWX_TEST_URL = $(URL)
+awx-test: export AWX_TEST_TOKEN := $(or $(TOKEN),$(AWX_TEST_TOKEN))
+awx-test: export AWX_TEST_PROJECT = $(or $(PROJECT),$(shell git remote get-url origin))
+awx-test: venv ## Check the AWX kit on an AWX that you have, and remove it again (URL=...; token in AWX_TEST_TOKEN)
+	@[ -n "$$AWX_TEST_URL" ] && [ -n "$$AWX_TEST_TOKEN" ] || { echo "awx-test: the address or the token is missing." \
+	  "What to do: export AWX_TEST_TOKEN=..., then run make awx-test URL=https://awx.example.com" >&2; exit 1; }
+	@PYTHONPATH=build/collections $(BIN)/python -m pytest -q tests/awx/test_setup.py
+
+##@ Searches for dangerous sequences
+
+search: venv ## Look for stories in which the planner does harm, on a model (SEARCH_MINUTES=1 SEED=the date; replays: tests/model/run)
+	@$(BIN)/python tests/model/run --minutes $(SEARCH_MINUTES) --seed $(SEED)
+
+conform: venv ## Play random stories with the planner and with the real playbooks, and compare them (MINUTES=60 SEED=the date)
+	@$(BIN)/python tests/model/conform --minutes $(MINUTES) --seed $(SEED)
+
+explore: venv ## Look for commands and events that lose data, on simulated sites (MINUTES=60 SEED=the date; replays: tests/explore/run)
+	@$(BIN)/python tests/explore/run --minutes $(MINUTES) --seed $(SEED)
+
+##@ The lab (root, Debian)
+
+lab: machine venv lab-build ## Bring the lab up (profile small) and show it
+	@$(LAB) up
+	@$(LAB) status
+
+lab-build: machine venv ## Build and cache the parts of the lab
+	@$(LAB) prerequisites
+	@$(LAB) build
+	@$(BIN)/python lab/rehearsal/wheelhouse.py >/dev/null
+	@$(BIN)/python lab/rehearsal/wheelhouse.py --timers >/dev/null
+
+lab-down: venv ## Take the lab down; leaves nothing behind
+	@$(LAB) down
+
+lab-selftest: machine venv lab-build ## Test the lab itself
+	@$(LAB) selftest
+
+short-stories: machine venv lab-build ## molecule: a DR node is prepared on the lab
+	@molecule/run prepare
+
+stories: machine venv lab-build ## molecule: all stories (make story-NAME for one)
+	@molecule/run
+
+story-%: machine venv lab-build
+	@molecule/run $*
+
+truth: machine venv lab-build ## What report_readiness and simulate_quorum predict, compared with the stand-in and a real Cassandra (30 minutes)
+	@$(BIN)/python tests/truth/run
+
+##@ Measurements
+
+bench: venv ## Shipping against scp, sftp, rsync, lftp and rclone on five links (ONLY=lan: one; root; see bench/README.md)
+	@bench/bench --only "$(ONLY)" $(ARGS)
+
+bench-store: venv ## Shipping from a bucket against rclone, and what plans and shipments cost in a large store
+	@requirements/system rclone
+	@requirements/bucket-server s3
+	@$(BIN)/python bench/store
+
+payload: venv ## Print the files that run as root on DSM nodes, with their lines
+	@$(BIN)/python tests/payload
+
+##@ Generated files
+
+variables: $(LINK) ## Write docs/variables.md
+	@PYTHONPATH=build/collections $(PYTHON) -c 'from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base \
+	import variables; print(variables.page(), end="")' >docs/variables.md
+
+codes: venv ## Write docs/codes.md from docs/codes.yml
+	@PYTHONPATH=build/collections $(BIN)/python tests/support/code_table.py >docs/codes.md
+
+guesses: $(LINK) ## Write docs/guesses.md
+	@PYTHONPATH=build/collections $(PYTHON) -c 'from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup \
+	import appliance_report; print(appliance_report.page(), end="")' >docs/guesses.md
+
+outputs: venv ## Write what playbooks print to tests/playbooks/outputs, to look at the difference (5 minutes)
+	@WRITE_OUTPUTS=1 PYTHONPATH=build/collections $(BIN)/python -m pytest -q -n 2 tests/playbooks/test_outputs.py
+
+lock: venv ## Regenerate the locks requirements/*.txt from requirements/*.in
+	$(BIN)/python -m pip install --quiet 'pip==24.2' pip-tools
+	for name in dev demo docs vendor-client ansible-rulebook importer; do \
+	  $(BIN)/pip-compile --quiet --upgrade --generate-hashes --allow-unsafe --strip-extras --no-emit-index-url \
+	    --no-emit-trusted-host --no-emit-find-links --output-file requirements/$$name.txt requirements/$$name.in; \
+	done
+
+##@ Maintenance
+
+release: lint $(IMPORTER) ## Write the tarball of the last commit, its notes, dependencies and signatures to build/release (KEY=a gpg key)
+	@$(BIN)/python .ci/release --importer build/galaxy-importer/bin/python --key "$(KEY)"
+
+venv: $(STAMP) $(LINK) ## Create the locked virtual environment (.venv)
+
+clean: ## Remove build results and the virtual environment (the lab's cache stays)
+	rm -rf build .venv .mypy_cache .ruff_cache .pytest_cache
 
 $(STAMP):
 	@requirements/make-venv "$(PYTHON)" .venv requirements/dev.txt
@@ -79,152 +244,12 @@ $(DEMO):
 	@requirements/make-venv "$(PYTHON)" build/demo-venv requirements/demo.txt
 	@touch $@
 
+$(DOCS):
+	@requirements/make-venv "$(PYTHON)" build/docs-venv requirements/docs.txt
+	@touch $@
+
 $(LINK):
 	@mkdir -p $(dir $@) && ln -sfn ../../../.. $@
 
 machine:
 	@requirements/machine $(or $(MAKECMDGOALS),rehearsal)
-
-demo: $(DEMO) ## A whole disaster with the real playbooks on a simulated site: no root, no containers
-	@build/demo-venv/bin/python tests/demo
-
-rehearsal: machine venv lab-build ## The vendor's whole disaster plan, end to end, in containers with a stand-in for DSM (SCENARIO=read-only or way-home; V=1 shows Ansible's output)
-	@$(BIN)/python lab/rehearse
-
-test: machine venv ## Everything that CI runs
-	@requirements/system $(sort $(FOR_UNITS) $(FOR_SANITY) $(FOR_INTEGRATION))
-	@SEED=$(TEST_SEED) tests/all $(CHECKS) short-stories units integration
-
-nightly: machine venv $(RULEBOOK) ## All tests, stories and searches, with a table; run again, it repeats only what has not passed on this commit
-	@requirements/system $(sort $(FOR_UNITS) $(FOR_SANITY) $(FOR_INTEGRATION) $(FOR_RULEBOOK))
-	@NEW_EXAMPLES=1 TESTS= SEARCH_MINUTES=60 tests/nightly $(NIGHTLY)
-
-check: lint types units contract reuse ## Lint, types and units: fast, no lab
-
-lint: venv ## ruff, yamllint, ansible-lint (production)
-	$(BIN)/ruff check .
-	$(BIN)/ruff format --check .
-	$(BIN)/yamllint --strict .
-	$(BIN)/ansible-lint --offline
-
-types: venv ## mypy --strict on the source
-	$(BIN)/mypy
-
-units: venv $(CLIENT) ## Unit tests, and whole playbooks on a simulated site: no lab
-	@requirements/system $(FOR_UNITS)
-	$(BIN)/python -m pytest -q -n 2 --dist worksteal $(TESTS) tests/unit tests/model tests/released tests/standin tests/lab tests/playbooks tests/awx
-
-contract: venv ## One contract over all modules: the documentation is executed
-	@requirements/system $(FOR_UNITS)
-	$(BIN)/python -m pytest -q -n 2 --dist worksteal tests/contract
-
-search: venv ## Look for stories in which the planner does harm, on a model (SEARCH_MINUTES=1 SEED=the date; replays: tests/model/run)
-	@$(BIN)/python tests/model/run --minutes $(SEARCH_MINUTES) --seed $(SEED)
-
-conform: venv ## Play random stories with the planner and with the real playbooks, and compare them (MINUTES=60 SEED=the date)
-	@$(BIN)/python tests/model/conform --minutes $(MINUTES) --seed $(SEED)
-
-explore: venv ## Look for commands and events that lose data, on simulated sites (MINUTES=60 SEED=the date; replays: tests/explore/run)
-	@$(BIN)/python tests/explore/run --minutes $(MINUTES) --seed $(SEED)
-
-outputs: venv ## Write what playbooks print to tests/playbooks/outputs, to look at the difference (5 minutes)
-	@WRITE_OUTPUTS=1 PYTHONPATH=build/collections $(BIN)/python -m pytest -q -n 2 tests/playbooks/test_outputs.py
-
-reuse: venv ## Every file says its licence
-	$(BIN)/reuse --suppress-deprecation lint --quiet || $(BIN)/reuse lint
-
-sanity: venv ## ansible-test sanity, without ignores
-	@requirements/system $(FOR_SANITY)
-	@tests/sanity/run
-
-integration: venv ## Transfers against a real sshd and a real S3 server on this machine; with TESTS= also against Azurite
-	@requirements/system $(FOR_INTEGRATION)
-	@requirements/bucket-server s3
-	@$(if $(TESTS),true,requirements/bucket-server azure)
-	$(BIN)/python -m pytest -q -n 4 --dist worksteal $(TESTS) tests/integration/transfer
-	$(BIN)/python -m pytest -q $(TESTS) tests/integration/buckets
-
-bench-test: venv ## The bench itself
-	@requirements/system $(FOR_INTEGRATION)
-	$(BIN)/python -m pytest -q tests/integration/bench
-
-compat: venv ## The same checks without a lab under the other supported releases of ansible-core
-	@tests/compat/run $(RELEASE)
-
-compat-ends: venv ## A whole disaster on a simulated site, under the oldest ansible-core and the newest that this Python takes
-	@tests/compat/run --ends
-
-short-stories: machine venv lab-build ## molecule: a DR node is prepared on the lab
-	@molecule/run prepare
-
-stories: machine venv lab-build ## molecule: every story that an operator could live through (make story-NAME for one)
-	@molecule/run
-
-story-%: machine venv lab-build
-	@molecule/run $*
-
-rehearsal-%: machine venv lab-build
-	@SCENARIO=$* $(BIN)/python lab/rehearse
-
-lab: machine venv lab-build ## Bring the rehearsal site up (profile small) and show it
-	@$(LAB) up
-	@$(LAB) status
-
-lab-build: machine venv ## Build and cache what the lab is made of
-	@$(LAB) prerequisites
-	@$(LAB) build
-	@$(BIN)/python lab/rehearsal/wheelhouse.py >/dev/null
-	@$(BIN)/python lab/rehearsal/wheelhouse.py --timers >/dev/null
-
-lab-down: venv ## Take the rehearsal site down; leaves nothing behind
-	@$(LAB) down
-
-lab-selftest: machine venv lab-build ## The lab proves its own promises
-	@$(LAB) selftest
-
-truth: machine venv lab-build ## What report_readiness and simulate_quorum predict, compared with the stand-in and a real Cassandra (30 minutes)
-	@$(BIN)/python tests/truth/run
-
-release: lint $(IMPORTER) ## Write the tarball of the last commit, its notes, dependencies and signatures to build/release (KEY=a gpg key)
-	@$(BIN)/python .ci/release --importer build/galaxy-importer/bin/python --key "$(KEY)"
-
-payload: venv ## Print the files that run as root on DSM nodes, with their lines
-	@$(BIN)/python tests/payload
-
-variables: $(LINK) ## Write docs/variables.md
-	@PYTHONPATH=build/collections $(PYTHON) -c 'from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base \
-	import variables; print(variables.page(), end="")' >docs/variables.md
-
-codes: venv ## Write docs/codes.md from docs/codes.yml
-	@PYTHONPATH=build/collections $(BIN)/python tests/support/code_table.py >docs/codes.md
-
-guesses: $(LINK) ## Write docs/guesses.md
-	@PYTHONPATH=build/collections $(PYTHON) -c 'from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup \
-	import appliance_report; print(appliance_report.page(), end="")' >docs/guesses.md
-
-bench: venv ## Shipping against scp, sftp, rsync, lftp and rclone on five links (ONLY=lan: one; root; see bench/README.md)
-	@bench/bench --only "$(ONLY)" $(ARGS)
-
-bench-store: venv ## Shipping from a bucket against rclone, and what plans and shipments cost in a large store
-	@requirements/system rclone
-	@requirements/bucket-server s3
-	@$(BIN)/python bench/store
-
-# The token is better given in the environment (AWX_TEST_TOKEN), where no list of processes shows it.
-awx-test: export AWX_TEST_URL = $(URL)
-awx-test: export AWX_TEST_TOKEN := $(or $(TOKEN),$(AWX_TEST_TOKEN))
-awx-test: export AWX_TEST_PROJECT = $(or $(PROJECT),$(shell git remote get-url origin))
-awx-test: venv ## Check the AWX kit on an AWX that you have, and remove it again (URL=...; token in AWX_TEST_TOKEN)
-	@[ -n "$$AWX_TEST_URL" ] && [ -n "$$AWX_TEST_TOKEN" ] || { echo "awx-test: the address or the token is missing." \
-	  "What to do: export AWX_TEST_TOKEN=..., then run make awx-test URL=https://awx.example.com" >&2; exit 1; }
-	@PYTHONPATH=build/collections $(BIN)/python -m pytest -q tests/awx/test_setup.py
-
-lock: venv ## Make the locks requirements/*.txt anew from requirements/*.in
-	$(BIN)/python -m pip install --quiet 'pip==24.2' pip-tools
-	for name in dev demo vendor-client ansible-rulebook importer; do \
-	  $(BIN)/pip-compile --quiet --upgrade --generate-hashes --allow-unsafe --strip-extras --no-emit-index-url \
-	    --no-emit-trusted-host --no-emit-find-links --output-file requirements/$$name.txt requirements/$$name.in; \
-	done
-
-clean: ## Remove build results and the virtual environment (the lab's cache stays)
-	rm -rf build .venv .mypy_cache .ruff_cache .pytest_cache

@@ -33,6 +33,8 @@ build_ignore:
   - .pytest_cache
   - .ruff_cache
   - .venv
+  # Its targets need lab, requirements and tests.
+  - Makefile
   - awx/context
   - bench
   - build
