@@ -7,30 +7,30 @@
 Plans:
   BACKUP_NOT_APPLIED: The `config.yaml` of production has backup settings that were never applied.
   BACKUP_NOT_CONFIGURED: Production has no destination for its backups.
-  BACKUP_TOO_OLD: The store has no verified backup of production that is younger than `dsm_target_data_loss`.
-  BACKUP_WAS_CHOSEN: The last failover was asked for a certain backup, and this run would restore the newest one.
+  BACKUP_TOO_OLD: The store has no verified backup of production that is newer than `dsm_target_data_loss`.
+  BACKUP_WAS_CHOSEN: The last failover requested a specific backup, and this run would restore the newest one.
   BELOW_MINIMUM: The cluster would have fewer nodes than it needs to survive the loss of one.
   CANARY_NOT_IN_BACKUP: The backup is older than the canary keys, so it cannot show that keys decrypt.
   CATALOGUE_UNREADABLE: The backups in the store cannot be listed.
   CLIENTS_ELSEWHERE: Nothing shows that clients use the cluster that the run takes for production.
-  CLUSTER_UNKNOWN: Neither a host that responds nor the event log tells which cluster this is.
-  COPIES_UNKNOWN: The database does not tell which nodes have copies of the data, so removing a node may lose some.
+  CLUSTER_UNKNOWN: Neither the hosts that respond nor the event log show which cluster this is.
+  COPIES_UNKNOWN: The database does not report which nodes have copies of the data, so removing a node may lose some.
   DATACENTER_MISSING: The other nodes have data centre labels, and `dsm_datacenter` is not set for this one.
-  ISOLATION_STAYS: A node stays isolated from clients until a person lifts that.
+  ISOLATION_STAYS: A node stays isolated from clients until someone lifts the isolation.
   IS_IT_OFF: No host here reaches production, which may still serve clients elsewhere.
   MEMBERSHIP_CHANGING: A node is joining or leaving, because another run works on it or was interrupted.
   MEMBER_SILENT: A member does not respond, and would keep the restored data.
   NAME_TAKEN: Another machine has the name of a member of the cluster.
   NEWER_BACKUP: The store has a newer backup than the one that was restored.
   NEWER_RECOVERY: Another recovery has newer data, or may have.
-  NODE_HOLDS_RECOVERY: The node has a recovery, which this run does not wipe.
+  NODE_HOLDS_RECOVERY: The node holds a recovery, which this run does not wipe.
   NODE_IN_PRODUCTION: The node is a member of production.
   NODE_IN_USE: The node is not free, because it is a member of a cluster.
   NODE_SERVES: Clients use production on the node that would be wiped.
   NODE_UNKNOWN: The node has a cluster that neither the store nor its own nodes describe. Accepting this wipes it.
   NODE_UNREADABLE: A node that the plan needs does not respond, or its state cannot be read.
-  NOT_ATTESTED: The run needs the word of a named person, for example that no client wrote to a recovery that would be wiped.
-  NOT_A_RECOVERY: The cluster is production or a former production, and no recovery that could be called off.
+  NOT_ATTESTED: The run needs a statement from a named person, for example that no client wrote to a recovery that would be wiped.
+  NOT_A_RECOVERY: The cluster is production or a former production, not a recovery that could be cancelled.
   NOT_FENCED: Nothing shows that the former production is off, or it still responds.
   NOT_OBSERVED: No host was asked for its state since the last change.
   NOT_RESTORED: The node has no recovery to which clients could be redirected.
@@ -38,22 +38,22 @@ Plans:
   NO_HEALTHY_MEMBER: The cluster that the step needs has no majority that responds.
   NO_PROGRESS: A step ended, and the hosts do not show its effect.
   ONLY_COPY: The recovery that would be wiped may have data that exists nowhere else.
-  OTHER_BACKUP_RESTORED: The node has another backup than the one that was requested.
+  OTHER_BACKUP_RESTORED: The backup restored on the node is not the requested one.
   OTHER_NODE_DOWN: Another node of the cluster is down.
-  OTHER_STORE: The store does not know the present production, because it is an old copy or its disk is not mounted.
-  PRODUCTION_ELSEWHERE: A node of a production that neither the store nor the inventory knows responds.
-  PRODUCTION_RESTORED: Production was restored already, and that cluster responds.
+  OTHER_STORE: The store does not know the current production, because it is an old copy or its disk is not mounted.
+  PRODUCTION_ELSEWHERE: A node responds that belongs to a production unknown to both the store and the inventory.
+  PRODUCTION_RESTORED: Production has already been restored, and that cluster responds.
   PRODUCTION_SILENT: Nothing shows that production works, so the node may be needed.
   QUORUM_LOST: The cluster has no majority, or would have none after this step.
-  RECOVERY_ELSEWHERE: The recovery is on another node than the one that was named.
+  RECOVERY_ELSEWHERE: The recovery is not on the node that was named.
   REDIRECTS_AWAY: Production is at home, and the only steps that redirect clients would send them to the DR site.
   REPLACED_DATA: The recovery has the data of a production that was replaced, because no later backup opens there.
   RETIRED_MEMBER: The node that would be wiped has data of a former production, which may exist nowhere else.
-  SERVICE_ANSWERS: Something serves clients through the service name, and nothing tells which cluster that is.
-  SERVICE_LEADS_HERE: The service name leads to this node, so clients may use its cluster.
-  SOURCE_UNREACHABLE: The host to which DSM delivers its backups does not respond.
+  SERVICE_ANSWERS: Something serves clients through the service name, and nothing shows which cluster that is.
+  SERVICE_LEADS_HERE: The service name points to this node, so clients may use its cluster.
+  SOURCE_UNREACHABLE: The delivery host does not respond.
   STILL_LISTED: A cluster still lists the host as one of its nodes.
-  STORE_NOT_READY: The store cannot read the host to which DSM delivers its backups.
+  STORE_NOT_READY: The store cannot read from the delivery host.
   STORE_NOT_WRITABLE: The run could not record its steps, because the store cannot be written.
   STORE_UNREADABLE: The store does not respond or cannot be read, and may have a newer backup.
   STRANDED_MEMBER: The node is a member of production that is cut off from the others, and may have the last copy of its data.
@@ -73,23 +73,23 @@ Ends of runs:
 
 Checks on a node before it is changed:
   ADDRESS_MISMATCH: The host does not have the address that the inventory gives it.
-  ALREADY_MEMBER: The host is in a cluster already.
+  ALREADY_MEMBER: The host is already in a cluster.
   ALSO_DEAD_ALIVE: A node that was declared dead is up.
-  ARGUMENT_MISSING: By its own help, `sdkms-cluster` needs an argument that the command lacks.
-  CAUSE_UNKNOWN: The reason that was given for a reset is none of the valid ones.
+  ARGUMENT_MISSING: According to its help text, `sdkms-cluster` needs an argument that the command lacks.
+  CAUSE_UNKNOWN: The reason that was given for a reset is not valid.
   CHANGE_IN_PROGRESS: A node is joining, leaving or moving in the database ring.
   CONFIG_HAS_SERVICE_ADDRESS: The `config.yaml` for the new cluster has the address under which clients reach production.
   CONFIRM_MISMATCH: Option `confirm` is not the name of this host.
   CONFIRM_MISSING: The run changes a host irreversibly, and `dsm_confirm` does not name it.
-  CONFIRM_OTHER_HOST: The confirmation names another host than the one that would be changed.
+  CONFIRM_OTHER_HOST: The confirmation does not name the host that would be changed.
   CREATOR_SILENT: The node on which the rehearsal was created did not report, so its cluster may have been opened to clients.
-  DATA_PRESENT: The host has state that is not of this run.
+  DATA_PRESENT: The host has state that this run did not create.
   FOREIGN_MEMBER: The host is a member of a cluster to which the peer does not belong.
   HOST_NOT_DECLARED: The inventory does not declare the host for this task.
   ISOLATION_UNDECLARED: No endpoint of production is declared, so isolation cannot be checked.
   ISOLATION_UNPROVED: Production did not respond, in a way that does not prove isolation.
   IS_PRODUCTION: The cluster or the state on the host belongs to production.
-  IS_RECOVERY: The cluster on the host is a recovery and no rehearsal, so clients may use it.
+  IS_RECOVERY: The cluster on the host is a recovery, not a rehearsal, so clients may use it.
   LAST_NODE: The node is the only one of its cluster.
   LEDGER_MISSING: The event log was not read in this run, so the fingerprint and the members of production are not known.
   LEFTOVER: The host that is to join is not clean.
@@ -105,26 +105,26 @@ Checks on a node before it is changed:
   NOT_PLANNED: The last plan of this run does not wipe this host next.
   NOT_SUPERSEDED: The event log does not show that a newer cluster replaced the one on this host.
   NO_VERIFIED_BACKUP: The cluster that replaced this one has no verified backup.
-  OTHER_CLUSTER: The host has another cluster than the one that was meant.
+  OTHER_CLUSTER: The cluster on the host is not the intended one.
   PEER_IS_SELF: The peer to join is the host itself.
   PEER_MALFORMED: The peer is neither an address nor a name.
   PEER_NOT_MEMBER: The peer is not a node of the cluster.
   PEER_UNREACHABLE: The peer responds on none of its ports.
-  ROLE_FORBIDS: The inventory declares the host as a kind to which this is never done.
+  ROLE_FORBIDS: The inventory gives the host a role that forbids this action.
   RUN_ID_INVALID: The ID of the run cannot be used as a file name.
   SELF_MALFORMED: The node's own address is not an address with a prefix length.
   SELF_NOT_HERE: The node's own address is not an address of this host.
   SELF_REMOVAL: A node cannot remove itself from the cluster.
   SELF_WITHOUT_MASK: The node's own address has no prefix length.
-  SERIAL_MISMATCH: The host has another serial number than the expected one.
+  SERIAL_MISMATCH: The serial number of the host is not the expected one.
   SERIAL_UNREADABLE: A serial number is expected, and none could be read.
-  SERVICE_ADDRESS_INVALID: The service address is no address, so it cannot be checked on the host.
+  SERVICE_ADDRESS_INVALID: The service address is not a valid address, so it cannot be checked on the host.
   STILL_MEMBER: The host is still a member of a cluster.
   SUCCESSOR_THIN: The cluster that replaced this one has fewer than three healthy nodes.
   TESTIMONY_GIVEN: A task sets option `testimony`, which only the action plugin may fill.
   TESTIMONY_MISSING: The module did not get the state of the other hosts from this run.
   TOKEN_EXPIRED: The join token has expired by the clock of this host.
-  TOKEN_MALFORMED: The join token does not have the form of one.
+  TOKEN_MALFORMED: The join token is malformed.
   TOKEN_NOT_OURS: The join token was not created by this collection.
   TOO_FEW_WITNESSES: Too few members have reported their state in this run.
   VIEWS_DIFFER: Two members list different nodes.
@@ -132,9 +132,9 @@ Checks on a node before it is changed:
   WRONG_HOST: The host is not the one that was confirmed.
 
 Creating, joining, removing and restoring:
-  ALREADY_RESTORED: The node has a backup that is none of the candidates.
+  ALREADY_RESTORED: The node holds a restored backup that is not among the candidates.
   CREATE_INCOMPLETE: The command that creates a cluster ended, and the cluster is not complete.
-  FOREIGN_BACKUP: The backup is of another cluster than the event log.
+  FOREIGN_BACKUP: The backup and the event log belong to different clusters.
   FOREIGN_CLUSTER: The cluster on the node was not created by this collection for a recovery.
   HALF_DONE: A restore stopped between its first step and its last.
   HASH: The copy of the backup on the node differs from the one that was verified on the store.
@@ -152,7 +152,7 @@ Creating, joining, removing and restoring:
   RESET_INCOMPLETE: The command that wipes a node ended, and the node is not clean.
   SECRETS_ENCRYPTED: The file with the Kubernetes secrets is still encrypted.
   SECRETS_EXPOSED: Other users can access the file with the Kubernetes secrets.
-  SECRETS_INVALID: The file that should have the Kubernetes secrets has none.
+  SECRETS_INVALID: The file that should contain the Kubernetes secrets contains none.
   SECRETS_MISSING: The file with the Kubernetes secrets is empty or cannot be read.
   STEPS_INVALID: A list of steps has a step without a name, a name twice, or an invalid pattern.
   UNVERIFIED: The backup was never verified on the store.
@@ -161,14 +161,14 @@ Whether a backup opens on a node:
   JOIN_UNKNOWN: Nothing records that the backup has a master key that is sealed for this node.
   KEY_DID_NOT_OPEN: The master key of the backup was tried on this node, and did not open.
   KEY_ROTATED: The master key was rotated after the node had left production.
-  NOT_ASKED: The backup was passed over, because an older one was requested.
+  NOT_ASKED: The backup was skipped, because an older one was requested.
   NOT_MEMBER: The node may not have been a member when the snapshot started.
   NOT_SEALED: The backup has no copy of the master key for this node.
   OLDER_THAN_JOIN: The backup was taken before the node joined.
-  PLATFORM: The master key is sealed for other hardware than the node has now.
+  PLATFORM: The master key is sealed for hardware that the node no longer has.
   PLATFORM_UNKNOWN: The hardware of the node was not recorded when it joined.
   SNAPSHOT_UNKNOWN: It is unknown whether the snapshot started after the node joined.
-  VERSION: The node runs another DSM release than the cluster or the backup, and a master key is sealed for one release.
+  VERSION: The node runs a different DSM release from the cluster or the backup, and a master key is sealed for one release.
   VERSION_UNKNOWN: The DSM release of the node is unknown, or was not recorded.
 
 State and layout of a cluster:
@@ -183,7 +183,7 @@ State and layout of a cluster:
   FEWER_THAN_THREE_NODES: Fewer than three nodes tolerate no failure.
   LABELLED_INVALID: The variable `dsm_labelled` is neither true nor false.
   LABELLED_LATE: A node was labelled after its database had started in another data centre, and may fail to restart.
-  LAYOUT_INVALID: The layout is empty or no dictionary.
+  LAYOUT_INVALID: The layout is empty or not a dictionary.
   MIXED_VERSIONS: The nodes run different releases, because an upgrade is in progress or was interrupted.
   NAMESPACE_AMBIGUOUS: Several namespaces have pods that look like the database.
   NAME_INVALID: The name of a data centre cannot be used as a label.
@@ -202,7 +202,7 @@ State and layout of a cluster:
   RING_NOT_NORMAL: A node is down, joining, leaving or moving in the database ring.
   RING_UNKNOWN: The database ring cannot be read. Accepting this changes labels without knowing which databases have to move.
   RING_WITHOUT_NODE: A node of the database ring is not in Kubernetes.
-  TOO_MANY_NODES: The layout has more nodes than the simulation takes.
+  TOO_MANY_NODES: The layout has more nodes than the simulation supports.
   UNLABELLED: Nodes have no data centre label, so there is no read-only mode.
 
 Backup settings and backup jobs:
@@ -220,7 +220,7 @@ Backup settings and backup jobs:
   CONFIG_UNREADABLE: The `config.yaml` cannot be read as text.
   CONFIG_UNSAFE: The `config.yaml` cannot be edited without changing other parts of it.
   CONFIG_WORLD_READABLE: All users can read `config.yaml`, which may contain a password.
-  CRON_INVALID: The `cron_schedule` is no schedule.
+  CRON_INVALID: The `cron_schedule` is not a valid schedule.
   CRON_TIME_ZONE: The `cron_schedule` has a time zone, which DSM 4.31 and newer cannot use.
   EXCLUDE_INVALID: The setting `exclude_auditlog` is neither true nor false.
   FORBIDDEN_PATH: The configuration of a rehearsal would deliver to a place that production uses.
@@ -230,7 +230,7 @@ Backup settings and backup jobs:
   SCHEMA_SPLIT: The database nodes have different schemas, so their snapshots would be inconsistent.
   SCHEMA_UNKNOWN: The versions of the database schema could not be read.
   SCP_INCOMPLETE: The section `scp` lacks a setting.
-  TOO_FAR_AWAY: The next scheduled backup is later than the run waits.
+  TOO_FAR_AWAY: The next scheduled backup is due after the run would time out.
   VERSION_TOO_OLD: A backup setting needs a newer DSM release.
 
 Connections to delivery hosts and buckets:
@@ -240,7 +240,7 @@ Connections to delivery hosts and buckets:
   BUCKET_CREDENTIALS: The credentials for the bucket are missing or cannot be read.
   BUCKET_DENIED: The bucket refuses access with these credentials.
   BUCKET_INVALID: The description of a bucket is not valid.
-  BUCKET_REGION: The bucket is in another region than the configured one.
+  BUCKET_REGION: The bucket is not in the configured region.
   CONNECTION_LOST: The connection broke during a transfer.
   HOST_KEY_CHANGED: The SSH host key differs from the known one.
   HOST_KEY_REVOKED: The SSH host key is marked as revoked.
@@ -275,7 +275,7 @@ Shipping:
   NOT_A_FILE: An entry of a delivery or of a backup is not a regular file.
   NO_NEW_BACKUP: The backup job started, and delivered nothing.
   NO_SOURCE_HASH: The delivery host gave no hashes, so only size and time show that the files arrived unchanged.
-  OTHER_FORMAT: The delivery has another format than the backups before it.
+  OTHER_FORMAT: The delivery has a different format from earlier backups.
   PARTS_MISSING: The delivery has fewer parts than the cluster has members.
   RENAMED: The delivery is named like earlier backups with something added.
   SHARED_DIRECTORY: Two clusters deliver to this directory. Accepting this may store a backup of one as a backup of the other.
@@ -283,7 +283,7 @@ Shipping:
   SHRUNK: The backup is much smaller than those before it.
   SOURCE_CHANGED: A delivery changed or vanished while it was read.
   SOURCE_EMPTY: The source has no backup, or the file to store is empty.
-  SOURCE_HASH: A transferred file has another hash than the source reported.
+  SOURCE_HASH: A transferred file does not match the hash that the source reported.
   SOURCE_IS_STORE: The source and the store overlap.
   SOURCE_MISSING: It is not known where DSM delivers its backups.
   SOURCE_SKIPPED: A source was skipped, because only another cluster has delivered there.
@@ -291,7 +291,7 @@ Shipping:
   STRAY_FILE: A delivery has both directories and files, where each node can deliver only one of them.
   SUSPECT: The backup is kept, and nothing relies on it until a person clears it.
   SUSPECT_NO_ROOM: A suspect delivery does not fit into the store, and stays at the source.
-  SYMLINK_OUTSIDE: A delivery has a symbolic link to something outside of it.
+  SYMLINK_OUTSIDE: A delivery has a symbolic link to something outside it.
   TOO_DEEP: A delivery has more levels of directories than DSM creates.
   TOO_LARGE: A delivery is too large for the store, or a file for a bundle.
   TOO_MANY_FILES: A delivery has more entries than DSM creates.
@@ -347,12 +347,12 @@ Verification:
   BAD_CONTENTS: A table of contents in the archive is larger than any that Cassandra writes.
   CLOCK_SKEW: The clock of the store differs from that of the controller, or a backup was published in the future.
   COMPONENT_MISSING: A table in the archive lacks one of its files.
-  CONTRADICTED: Another run has found the backup damaged meanwhile.
-  CORRUPT: A file has another SHA-256 than when it was published.
+  CONTRADICTED: Another run has since found the backup damaged.
+  CORRUPT: The SHA-256 of a file has changed since it was published.
   DAMAGED: The backup is damaged, or cannot be read back.
   EXTRA_FILE: The backup has a file that is not in its manifest.
   INCOMPLETE: A part that belongs to the backup, such as a bundle, is missing or damaged.
-  LATE: A backup that the schedule promises has not arrived.
+  LATE: A scheduled backup has not arrived.
   LOST: A backup was published and never pruned, and is gone.
   MISSING_FILE: A file of the manifest is missing.
   NO_BACKUP: The store has no backup that could be used.
@@ -362,7 +362,7 @@ Verification:
   TRUNCATED: An archive is incomplete, or a file in it does not match the digest that Cassandra wrote.
   UNRECORDED: The event log has no record of a backup in the store.
   VERIFY_FAILED: The verification found several kinds of problems, which are listed.
-  WRONG_SIZE: A file has another size than when it was published.
+  WRONG_SIZE: The size of a file has changed since it was published.
 
 Why a backup is kept or deleted:
   AGE: It is deleted, because it is much older than the newest verified copy.
@@ -390,7 +390,7 @@ Why a backup is kept or deleted:
   WRECK: It does not count as a verified copy, because a file of it is missing or has another size.
 
 Cleaning delivery hosts:
-  BAD_ROOT: The directory to clean is none, or too close to the root of the file system.
+  BAD_ROOT: The path to clean is not a directory, or is too close to the root of the file system.
   CHANGED: The delivered file is no longer the one that was transferred.
   CLEAN_NOT_ALLOWED: Deleting backups from the delivery hosts is not enabled, or not allowed with these settings.
   GONE: The delivered file no longer exists.
@@ -423,19 +423,19 @@ The second store:
   UNSEEN: The other store was last checked too long ago.
 
 The API, the canary and the probe:
-  ACCOUNT_NEEDED: A user needs an account, and `account_id` does not say which.
+  ACCOUNT_NEEDED: A user needs an account, and `account_id` does not name one.
   API_CERTIFICATE: The certificate of the API has expired, is for another name, or is not trusted.
   APP_NEEDED: The credential is that of a user, and only apps can encrypt, decrypt, sign and verify.
   CANARY_KEY_MISSING: A key of the canary is not there.
   CANARY_NEVER_WRITTEN: The keys of the canary exist, and no canary was ever written.
   CANARY_NOT_PROVED: The canary does not show that keys decrypt, or cannot be checked.
   CANARY_NOT_WRITTEN: The canary cannot be written.
-  CANARY_OTHER_WRITING: The canary is not the expected one, because another cluster responded or it was written again.
+  CANARY_OTHER_WRITING: The canary is not the expected one, because another cluster responded or it was overwritten.
   CANARY_TOO_OLD: The canary is older than expected.
   CANARY_UNREADABLE: The marker of the canary cannot be used.
   CA_UNREADABLE: The file of certification authorities cannot be used.
   CREDENTIAL_NEEDED: Some objects of the probe can only be deleted with another credential.
-  HEALTH_UNKNOWN: The health check gives an answer that is not one of DSM.
+  HEALTH_UNKNOWN: The health check gets an answer that does not come from DSM.
   LEFT_BEHIND: Some objects of the probe are still there.
   NOT_READ_ONLY: The cluster has its global quorum, so it is not in read-only mode.
   NO_QUORUM: The cluster has lost its global quorum, so nothing can be written.
@@ -445,43 +445,43 @@ The API, the canary and the probe:
   UNREACHABLE: The host or the API does not respond.
 
 Readiness and evidence:
-  DATA_LOSS: Tells how much data a recovery would lose, against the target.
-  DRILL_FAILED: The last rehearsal did not pass.
-  EVIDENCE_DAMAGED: A signature was changed.
+  DATA_LOSS: Reports how much data a recovery would lose, against the target.
+  DRILL_FAILED: The last rehearsal or recovery did not pass.
+  EVIDENCE_DAMAGED: A signature was altered.
   EVIDENCE_FOREIGN: A signature does not belong to the event log of this cluster.
   EVIDENCE_KEY_LOCKED: The key for signatures needs a passphrase.
   EVIDENCE_KEY_MISSING: The key for signatures does not exist.
   EVIDENCE_KEY_OPEN: Other users can read the key for signatures.
-  EVIDENCE_KEY_UNREADABLE: The key for signatures is no SSH private key that can sign.
+  EVIDENCE_KEY_UNREADABLE: The key for signatures is not an SSH private key that can sign.
   LOG_EXCHANGED: The event log is not the one that this run began with.
-  MASTER_KEY: Tells whether a DR node opens the backups that DSM makes on its schedule.
-  NODE_MACHINE: Tells whether a DR node is still the machine for which the master key was sealed.
+  MASTER_KEY: Reports whether a DR node opens the backups that DSM makes on its schedule.
+  NODE_MACHINE: Reports whether a DR node is still the machine for which the master key was sealed.
   NODE_OCCUPIED: A DR node is not empty.
-  NODE_RELEASE: Tells whether a DR node still runs the release for which the master key was sealed.
+  NODE_RELEASE: Reports whether a DR node still runs the release for which the master key was sealed.
   NODE_SILENT: A DR node does not respond, so the report relies on the event log.
-  NOT_A_REPORT: The file is no report, or cannot be read.
+  NOT_A_REPORT: The file is not a report, or cannot be read.
   NO_DR_NODE: Production runs on the DR node, and no other one has taken its place.
   NO_RECOVERY: No DR node can restore a backup.
   NO_RECOVERY_KIT: There is no recovery kit, so a recovery needs AWX or this controller.
   PAGE_NOT_WRITTEN: The page of a report cannot be written.
-  PRODUCTION: Tells whether production responds, and with which nodes.
+  PRODUCTION: Reports whether production responds, and with which nodes.
   RECOVERY_KIT_OLD: The recovery kit is out of date.
-  RECOVERY_TIME: Tells how long a recovery takes, against the target.
+  RECOVERY_TIME: Reports how long a recovery takes, against the target.
   REPORT_MISSING: The report that is to be signed does not exist.
-  STALE_SOON: A DR node has to be prepared again, or it may not open the next backup.
+  STALE_SOON: A DR node has to be prepared again, or it might not be able to decrypt the next backup.
 
 Protection after production has changed:
-  BACKUP_DESTINATION: Tells whether the destination of backups was set for the new nodes.
-  DR_NODE: Tells whether a DR node can take over.
-  INVENTORY: Tells whether the inventory has the members of production.
-  LABELS: Tells whether the nodes have the data centre labels that read-only mode needs.
+  BACKUP_DESTINATION: Reports whether the destination of backups was set for the new nodes.
+  DR_NODE: Reports whether a DR node can take over.
+  INVENTORY: Reports whether the inventory has the members of production.
+  LABELS: Reports whether the nodes have the data centre labels that read-only mode needs.
   LAST_BACKUP: The former production has no last backup, so only its nodes have what clients wrote there last.
-  RECOVERY_KIT: Tells whether a recovery kit has to be built again.
-  REHEARSAL: Tells whether a rehearsal has passed since production changed.
-  SAME_DATACENTER: Tells whether one disaster would hit both production and the store or a DR node.
-  SHIPPING: Tells whether backups of the new production reach the store.
+  RECOVERY_KIT: Reports whether a recovery kit has to be built again.
+  REHEARSAL: Reports whether a rehearsal has passed since production changed.
+  SAME_DATACENTER: Reports whether one disaster would hit both production and the store or a DR node.
+  SHIPPING: Reports whether backups of the new production reach the store.
   TOO_FEW_NODES: Production has too few nodes to survive the loss of one.
-  WATCHER: Tells whether the quorum watcher asks the members of production.
+  WATCHER: Reports whether the quorum watcher checks the members of production.
 
 Inventory and variables:
   API_KEY_MISSING: The variable `dsm_api_key` is not set, which a rehearsal needs.
@@ -498,7 +498,7 @@ Inventory and variables:
   BROKEN_NODE_MISSING: The node to replace is not named.
   CA_MISSING: The file with the CA of the API does not exist.
   CLUSTER_SILENT: The node shows no cluster, because its control plane does not respond.
-  COMMAND_NAMES_OTHER_HOST: A command of the inventory names another host than the one that this run is for.
+  COMMAND_NAMES_OTHER_HOST: A command of the inventory names a host other than the one that this run is for.
   CONTROL_HOST_MISSING: Variables lead to the execution environment, which ends with the job.
   COPIES_NOT_SHOWN: Playbook `check_setup` cannot see whether every node has all data. Accepting this only hides the finding.
   DIRECTORY_REUSED: A restored cluster would deliver to the directory of production. Accepting this only hides the finding.
@@ -512,9 +512,9 @@ Inventory and variables:
   HOST_UNKNOWN: The inventory has no such host.
   HOST_UNREACHABLE: Ansible cannot run a command on the host.
   INVENTORY_OUTDATED: The inventory still has the former production.
-  NAME_IS_PLACEHOLDER: The name that was given is a placeholder, and no person.
+  NAME_IS_PLACEHOLDER: The name that was given is a placeholder, not a person.
   NOT_READ: The state of a host could not be read.
-  NO_MEMBER: No host that was named is a node of the present production.
+  NO_MEMBER: No host that was named is a node of the current production.
   PLACEHOLDER_UNKNOWN: A command of the inventory has a placeholder that does not exist.
   REHEARSAL_NOT_ALLOWED: The inventory does not allow rehearsals with `dsm_rehearsal_allowed`.
   ROTATION_TIME_INVALID: The variable `dsm_master_key_rotated_at` is not a time with a time zone.
@@ -525,10 +525,10 @@ Inventory and variables:
   SEVERAL_CLUSTERS: The hosts that were named are members of different clusters.
   STORE_TOO_SMALL: The store has too little room for the backups that retention keeps.
   TAGS_LEAVE_NOTHING: No task has the tag that was given, so nothing would be done.
-  TEMPLATE_MISSING: A command that only the vendor knows is not set in the inventory.
+  TEMPLATE_MISSING: A command, a setting or a file that the run needs is missing.
   TEMPLATE_PLACEHOLDER: The placeholders of a command do not fit the step that runs it.
   TIME_INVALID: A value is not a time with a time zone.
-  TOO_FEW_SPARES: The DR nodes and the spare nodes are fewer than the three that a restored cluster needs.
+  TOO_FEW_SPARES: DR nodes and spare nodes together are fewer than the three that a restored cluster needs.
   VARIABLE_INVALID: A variable of `awx_setup` has a value that is not allowed.
   VARIABLE_MISSING: A variable that the playbook needs is not set.
   VARIABLE_TYPE: A variable has the wrong type, or YAML has read it as something else.
@@ -540,9 +540,9 @@ Setting up the store, AWX and the recovery kit:
   COLLECTION_MISSING: The collection `awx.awx` is not installed.
   CREDENTIAL_MISSING: AWX has no credential with which jobs log in to hosts.
   DROP_KEY_BAD: The variable `dsm_drop_keys` has no public key in the format of a `.pub` file.
-  DROP_PATH_BAD: The path cannot be used for the drop box.
-  DROP_USER_BAD: The user of the drop box has no valid account name.
-  DROP_USER_TAKEN: The user of the drop box is an existing account of somebody else.
+  DROP_PATH_BAD: The path cannot be used for the delivery account.
+  DROP_USER_BAD: The name of the delivery account is not valid.
+  DROP_USER_TAKEN: The delivery account already exists, and belongs to someone else.
   DR_HOST_UNCLEAR: AWX needs exactly one DR node for failovers and rehearsals.
   ENVIRONMENT_MISSING: The address or the token of AWX is not in the environment.
   FILE_UNUSABLE: A file that the recovery kit needs cannot be read or written.
@@ -557,7 +557,7 @@ Setting up the store, AWX and the recovery kit:
   RECIPIENT_INVALID: A file cannot be used as the certificate of a recipient.
   SSHD_BROKEN: The SSH server does not understand its configuration.
   SSHD_INCLUDES_NOTHING: The configuration of the SSH server does not include `/etc/ssh/sshd_config.d`.
-  SSHD_REFUSES: The SSH server would not restrict the user of the drop box to its directory.
+  SSHD_REFUSES: The SSH server would not restrict the delivery account to its directory.
   STEP_MISSING: The report of a workflow in AWX does not know with which step the workflow ended.
   TIMER_BAD_TIME: A timer has a time that systemd does not accept, or that never comes.
   TIMER_NOT_HERE: A timer belongs on the other kind of store.
@@ -571,8 +571,8 @@ Any module:
   ARGV_NOT_ASCII: An argument is not one line of plain ASCII, for example because of a typographic dash.
   BAD_ARGUMENT: One argument of the module is not valid.
   BAD_ARGUMENTS: The arguments of the module are not valid, and nothing was done.
-  BAD_NUMBER: An option that cannot be negative is.
-  BAD_OPTION: An option has a value that is not allowed, or does not go with another.
+  BAD_NUMBER: An option is negative, which is not allowed.
+  BAD_OPTION: An option has a value that is not allowed, or conflicts with another option.
   BAD_PATH: A path is not absolute.
   BAD_SCHEDULE: A schedule is not understood.
   BAD_SLICE: Option `slice` is not valid.
@@ -581,7 +581,7 @@ Any module:
   COMMAND_NOT_STARTED: A command could not be started.
   COMMAND_TIMED_OUT: A command did not finish in time, and was stopped.
   DSM_TOO_OLD: The DSM release is older than 3.15, and does not support disaster recovery.
-  INTERNAL: The module met an error that it does not expect.
+  INTERNAL: The module hit an unexpected error.
   NOT_PERMITTED: The user lacks a permission, for example because commands do not run as root.
   OPERATION_CONFLICT: Another operation is running on the host.
   OPERATION_LOCKED: Another process is starting the same operation.

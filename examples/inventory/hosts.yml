@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A real cluster over three sites, with its recovery out of region. For example, run:
+# A real cluster over three sites, with its DR site out of region (oor). For example, run:
 #   ansible-playbook -i examples/inventory -e dsm_confirm=oor-dsm1 kmsops.fortanix_dsm.prepare_dr_node
 all:
   children:

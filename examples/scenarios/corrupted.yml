@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The data of production is corrupted, and so are the newest backups. Name the last time at which it was good, on the command line:
+# Production's data is corrupted, and so are the newest backups. Give the last good time on the command line:
 # ansible-playbook ... -e @examples/scenarios/corrupted.yml -e dsm_backup_id=before:2026-11-22T12:00:00Z
 dsm_scenario: corrupted
 dsm_target_data_loss: 86400

@@ -140,7 +140,7 @@ def test_the_runbook_recovers_from_a_disaster(prepared: Site) -> None:
 @pytest.mark.nightly
 def test_the_runbook_ends_a_false_alarm(recovered: Site) -> None:
     recovered.bring_production_back()
-    succeeded(recovered, commands("docs/failover.md", "It was a false alarm"))
+    succeeded(recovered, commands("docs/way-back.md", "It was a false alarm"))
     assert recovered.cluster_on("dr1") == ""
 
 

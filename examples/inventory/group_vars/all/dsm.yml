@@ -60,7 +60,7 @@ dsm_api_key: "{{ vault_dsm_canary_api_key }}"  # the app that owns the canary ke
 # dsm_restore_steps:                           # the vendor's restore procedure; {archive} is the copied backup
 #   - name: restore
 #     argv: [/path/of/the/vendor's/script, "{archive}"]
-dsm_isolate_host: localhost                    # host that runs the next three
+dsm_isolate_host: localhost                    # host that runs the next two
 # dsm_isolate_argv: [/usr/local/sbin/isolate, "{{ inventory_hostname }}"]   # isolates this DR node from clients and production
 # dsm_unisolate_argv: [/usr/local/sbin/unisolate, "{{ inventory_hostname }}"]  # lifts the isolation, also before clients are redirected
 # dsm_client_host: app1                        # reaches DSM as clients do, and checks that they reach the recovery
