@@ -173,3 +173,8 @@ def test_every_link_leads_to_a_page_and_its_heading() -> None:
             if not target.exists() or anchor not in ("", *anchors):
                 broken.append(f"{page.relative_to(ROOT)}: {path}#{anchor}")
     assert broken == []
+
+
+def test_the_sidebar_of_the_site_has_every_guide() -> None:
+    contents = (ROOT / ".ci/docs").read_text("utf-8").partition("\nCONTENTS = {")[2].partition("}")[0]
+    assert set(re.findall(r'"([a-z-]+)"', contents)) == {page.stem for page in (ROOT / "docs").glob("*.md")}

@@ -88,7 +88,10 @@ VARIABLES = (
         "production",
     ),
     Variable(
-        "dsm_confirm", "str", None, "Host that may be wiped in this run. For a move, all that leave. Set it with `-e`."
+        "dsm_confirm",
+        "str",
+        None,
+        "Host that may be wiped in this run. For a move, all hosts that leave. Set it with `-e`.",
     ),
     # The cluster.
     Variable(
@@ -179,9 +182,7 @@ VARIABLES = (
         "dsm_spare_nodes",
         "Group of the empty nodes that can join a restored cluster.",
     ),
-    Variable(
-        "dsm_backup_sources_group", "str", "dsm_backup_sources", "Group of the hosts that DSM delivers backups to."
-    ),
+    Variable("dsm_backup_sources_group", "str", "dsm_backup_sources", "Group of the delivery hosts."),
     Variable("dsm_home_nodes_group", "str", "dsm_home_nodes", "Group of the hosts that production returns to."),
     Variable("dsm_store_group", "str", "dsm_store", "Group of the backup store."),
     Variable("dsm_second_store_group", "str", "dsm_second_store", "Group of the second backup store."),
@@ -333,9 +334,7 @@ VARIABLES = (
         scope=Scope.STORE,
     ),
     Variable("dsm_keep", "int", 3, "Number of newest verified copies that are always kept."),
-    Variable(
-        "dsm_keep_within", "int", 0, "`dsm_max_copies` deletes no backups that are younger than this, in seconds."
-    ),
+    Variable("dsm_keep_within", "int", 0, "`dsm_max_copies` deletes no backups that are newer than this, in seconds."),
     Variable("dsm_max_age", "int", 0, "Delete backups older than this, in seconds. No age limit when 0."),
     Variable(
         "dsm_max_copies", "int", 0, "Delete a backup once this many newer verified copies exist. No limit when 0."
@@ -478,14 +477,14 @@ VARIABLES = (
         "dsm_target_data_loss",
         "int",
         Derived("`259200`"),
-        "Time whose data a recovery may lose, in seconds. Set it to at least the time between two backups.",
+        "Recovery point objective (RPO), in seconds. Set it to at least the time between two backups.",
     ),
-    Variable("dsm_target_recovery_time", "int", None, "Time that a recovery may take, in seconds."),
+    Variable("dsm_target_recovery_time", "int", None, "Recovery time objective (RTO), in seconds."),
     Variable(
         "dsm_fail_when",
         "str",
         "not_ready",
-        "Verdict from which on `report_readiness` fails: `not_ready`, `at_risk` or `never`.",
+        "Least severe verdict at which `report_readiness` fails: `not_ready`, `at_risk` or `never`.",
     ),
     Variable(
         "dsm_readiness_metrics", "str", None, "OpenMetrics file (`*.prom`) that `report_readiness` writes on the store."
@@ -535,7 +534,7 @@ VARIABLES = (
         "dsm_attested",
         "list",
         None,
-        "Answers of people to questions of `report_readiness`, each with `code`, `subject`, `by` and `at` (in UTC). An "
+        "Your answers to the questions of `report_readiness`, each with `code`, `subject`, `by` and `at` (in UTC). An "
         "answer counts for 90 days.",
     ),
     Variable(
@@ -624,14 +623,14 @@ VARIABLES = (
         "dsm_fence_attested",
         "dict",
         None,
-        "Statement that production is stopped: the person (`by`) and how this person knows (`reason`).",
+        "Statement that production is stopped: who says so (`by`) and how they know (`reason`).",
     ),
     Variable("dsm_disaster_at", "str", None, "Time of the disaster in UTC. Used to compute the recovery point."),
     Variable(
         "dsm_scenario",
         "str",
         None,
-        "What a rehearsal or recovery is for: `region_lost`, `unreachable` or `corrupted`. The report says it.",
+        "What a rehearsal or recovery is for: `region_lost`, `unreachable` or `corrupted`. The report shows it.",
     ),
     Variable(
         "dsm_report_directory",
@@ -714,11 +713,9 @@ VARIABLES = (
         "dsm_awx_notification",
         "dict",
         None,
-        "Where AWX reports failures and approvals that wait: `type`, and the fields that AWX has for it.",
+        "Where AWX reports failures and pending approvals: `type`, and the fields that AWX has for it.",
     ),
-    Variable(
-        "dsm_awx_approval_timeout", "int", 14400, "Time that people have to answer an approval in AWX, in seconds."
-    ),
+    Variable("dsm_awx_approval_timeout", "int", 14400, "Time after which an approval in AWX expires, in seconds."),
     Variable("dsm_failover_ended", "str", None, "How the workflow ended. Set by the workflow in AWX."),
     Variable("dsm_failover_complete", "bool", False, "Whether clients were redirected. Set by the workflow in AWX."),
     # Set by playbooks for check_inventory.
@@ -750,9 +747,9 @@ Set them in the inventory, or for one run with `-e`. `check_setup` finds mistype
 
 - A `command` is a list of arguments. `steps` are a list of commands, each with `name` and `argv`.
 - A variable that is empty or null is not set. `0` and `false` are values.
-- Put names in quotes that YAML reads as something else, such as `"ON"`, `"NO"` and `"0012345"`.
-- Lists of names and codes may be one text with commas, blanks or line ends: `-e "dsm_accept='STALE, LATE'"`.
-- Relative paths on the controller start beside the inventory, else in the working directory.
+- Quote names that YAML would read as something else, such as `"ON"`, `"NO"` and `"0012345"`.
+- Lists of names and codes may be one string with commas, spaces or line breaks: `-e "dsm_accept='STALE, LATE'"`.
+- Relative paths on the controller are looked up next to the inventory, then in the working directory.
 - Variables of the store, such as `dsm_store_path`, can be set for the store alone. All playbooks read them there.
 - Options of roles that are "taken from" one of these variables have its meaning and its default. An option wins over
   its variable, also over `-e`, and counts only while its role runs.
