@@ -35,6 +35,7 @@ action_groups:
     - kmsops.fortanix_dsm.plan
     - kmsops.fortanix_dsm.report_page
     - kmsops.fortanix_dsm.report_readiness
+    - kmsops.fortanix_dsm.show
     - kmsops.fortanix_dsm.source_clean
     - kmsops.fortanix_dsm.source_hash
   # Modules that speak to the REST API, from anywhere.
@@ -43,7 +44,7 @@ action_groups:
     - kmsops.fortanix_dsm.health_info
     - kmsops.fortanix_dsm.read_only_probe
 
-# All modules but plan share one action, plugins/plugin_utils/_module_action.py. It must have the name of a module.
+# All modules but plan and show share one action, plugins/plugin_utils/_module_action.py. It must have the name of a module.
 plugin_routing:
   modules:
     backup_config: &plain

@@ -68,9 +68,9 @@
           ansible.builtin.import_tasks: private/write_answers.yml
 
         - name: Show the result
-          ansible.builtin.debug:
+          kmsops.fortanix_dsm.show:
             msg: "{{ __dsm_appliance_report.summary }}"
 
         - name: Show the settings
-          ansible.builtin.debug:
+          kmsops.fortanix_dsm.show:
             msg: "{{ __dsm_appliance_report.to_paste + __dsm_answers_told }}"

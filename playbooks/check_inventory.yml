@@ -145,7 +145,7 @@
       run_once: true
 
     - name: Show which hosts are production
-      ansible.builtin.debug:
+      kmsops.fortanix_dsm.show:
         msg: "{{ hostvars.localhost.__dsm_production.told }}"
       when:
         - hostvars.localhost.__dsm_production.told | length > 0

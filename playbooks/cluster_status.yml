@@ -35,7 +35,7 @@
       delegate_facts: true
 
     - name: Show which hosts are production
-      ansible.builtin.debug:
+      kmsops.fortanix_dsm.show:
         msg: "{{ hostvars.localhost.__dsm_advice.told }}"
       when: hostvars.localhost.__dsm_advice.told | length > 0
 
@@ -59,11 +59,11 @@
           register: node_state_planned
 
         - name: Show what the node is used for
-          ansible.builtin.debug:
+          kmsops.fortanix_dsm.show:
             msg: "{{ node_state_planned.state.lines | first }}"
 
         - name: Show details of what each playbook would do with a DR node
-          ansible.builtin.debug:
+          kmsops.fortanix_dsm.show:
             msg: "{{ node_state_planned.state.lines }}"
           when: __dsm_dr_nodes_group in group_names
 
@@ -82,7 +82,7 @@
             readiness_output: ''
 
         - name: Show the verdict
-          ansible.builtin.debug:
+          kmsops.fortanix_dsm.show:
             msg: "{{ readiness_found.line }} Details: ansible-playbook -i inventory kmsops.fortanix_dsm.report_readiness"
 
 # This comes last, because its queries of single nodes replace those of all endpoints, which plans need.

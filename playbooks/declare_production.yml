@@ -22,6 +22,7 @@
     - name: Record the cluster, its nodes and who decided this
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.carry_out
+        rolespec_validate: false
       vars:
         carry_out_goal: {goal: declare, host: '', hosts: "{{ __dsm_nodes }}"}
         carry_out_preflight:
@@ -32,6 +33,6 @@
               remedy: add -e "dsm_attested_by='YOUR-NAME'"
 
     - name: Show the result
-      ansible.builtin.debug:
+      kmsops.fortanix_dsm.show:
         msg: >-
           Production is {{ carry_out_plan.members | join(', ') }}. Now run ship_backups. Then run prepare_dr_node for each DR node.

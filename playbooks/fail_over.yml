@@ -55,7 +55,7 @@
             - not ansible_check_mode
 
     - name: Show what to do next
-      ansible.builtin.debug:
+      kmsops.fortanix_dsm.show:
         msg: >-
           {{ inventory_hostname }} has the restored cluster, which clients cannot reach yet. Add nodes:
           ansible-playbook -i inventory kmsops.fortanix_dsm.expand_cluster. Then switch the old production off, and redirect clients:
@@ -69,7 +69,7 @@
         - awx_workflow_job_id is not defined
 
     - name: Show what to do with the data of a former production
-      ansible.builtin.debug:
+      kmsops.fortanix_dsm.show:
         msg: "{{ carry_out_plan.answer }}"
       when: carry_out_plan.answer | length > 0
 
@@ -91,7 +91,7 @@
       register: __dsm_event_log
 
     - name: Show the result of the redirection
-      ansible.builtin.debug:
+      kmsops.fortanix_dsm.show:
         msg: "{{ ['Clients reach ' ~ inventory_hostname ~ '.'] + __dsm_now.regrouping }}"
       when: __dsm_opens | bool and not ansible_check_mode
       vars:

@@ -43,6 +43,7 @@
     - name: Let nodes join, redirect clients, and let the other nodes leave
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.carry_out
+        rolespec_validate: false
       vars:
         carry_out_hosts: "{{ __dsm_destination.hosts }}"
         carry_out_goal:
@@ -56,7 +57,7 @@
             leaving: "{{ 'dsm_confirm' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_items(' ,\n') }}"
 
     - name: Show the result
-      ansible.builtin.debug:
+      kmsops.fortanix_dsm.show:
         msg: "{{ carry_out_plan.answer }}"
 
     - name: List what is done, and what is left until production is protected again

@@ -46,7 +46,7 @@
       register: __dsm_probed
 
     - name: Show the result
-      ansible.builtin.debug:
+      kmsops.fortanix_dsm.show:
         msg: "{{ __dsm_probed.report }}"
 
     - name: Save the result as JSON

@@ -32,7 +32,7 @@
       register: __dsm_answer
 
     - name: Show how the failover ended
-      ansible.builtin.debug:
+      kmsops.fortanix_dsm.show:
         msg: "{{ ['dsm_failover_ended' | kmsops.fortanix_dsm._setting | default(__dsm_no_step, true)] + __dsm_steps }}"
       vars: &unknown
         __dsm_steps: "{{ (__dsm_answer.json | default({}, true)).results | default([], true) | kmsops.fortanix_dsm.dsm_awx_steps }}"

@@ -68,6 +68,6 @@
               kmsops_readiness: "{{ readiness_found.report.verdict | default('not_ready') }}"
 
         - name: Show the result
-          ansible.builtin.debug:
+          kmsops.fortanix_dsm.show:
             msg: "{{ readiness_found.lines }}"
           failed_when: readiness_found.fails

@@ -22,10 +22,11 @@
     - name: Take, ship and pin a last backup
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.carry_out
+        rolespec_validate: false
       vars:
         carry_out_goal: {goal: save_former, host: ''}
 
     - name: Show the result
-      ansible.builtin.debug:
+      kmsops.fortanix_dsm.show:
         msg: "{{ carry_out_plan.answer }}"
       when: carry_out_plan.answer | length > 0

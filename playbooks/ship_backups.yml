@@ -44,7 +44,7 @@
       when: __dsm_planned.refusals | length > 0
 
     - name: Show the steps
-      ansible.builtin.debug:
+      kmsops.fortanix_dsm.show:
         msg: "{{ __dsm_planned.lines }}"
       when: ansible_check_mode and __dsm_planned.steps | length > 0
 

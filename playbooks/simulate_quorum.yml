@@ -26,5 +26,5 @@
       when: __dsm_simulation.reasons | length > 0
 
     - name: Show the result
-      ansible.builtin.debug:
+      kmsops.fortanix_dsm.show:
         msg: "{{ __dsm_simulation.report }}"

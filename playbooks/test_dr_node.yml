@@ -32,6 +32,7 @@
         - name: Isolate the node, create a cluster, look at it and wipe the node
           ansible.builtin.include_role:
             name: kmsops.fortanix_dsm.carry_out
+            rolespec_validate: false
       rescue:
         - name: Save why the test failed
           ansible.builtin.set_fact:
@@ -43,6 +44,7 @@
             - name: Wipe the node and lift its isolation
               ansible.builtin.include_role:
                 name: kmsops.fortanix_dsm.carry_out
+                rolespec_validate: false
           rescue:
             - name: Save that the node stays isolated
               ansible.builtin.set_fact:
@@ -79,7 +81,7 @@
               run this again.
 
         - name: Show the result
-          ansible.builtin.debug:
+          kmsops.fortanix_dsm.show:
             msg: >-
               {{ ['Passed on ' ~ inventory_hostname ~ ': create and reset work, and the node is empty again.']
                  + __dsm_appliance_report.summary + __dsm_answers_told }}

@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Prints a summary at the end of each playbook of this collection. Ansible loads it with them.
+"""Prints a summary at the end of each playbook of this collection, and a sign of life during long tasks.
 
-It is no task, because Ansible ends a playbook without running another one when all hosts of a play have failed.
+Ansible loads it with them. It is no task, because Ansible ends a playbook without running another one when all hosts
+of a play have failed.
 """
 
 from __future__ import annotations
@@ -19,7 +20,8 @@ from ansible import context
 from ansible.parsing.splitter import parse_kv
 from ansible.plugins.callback import CallbackBase
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import summary
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import summary, terminal
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._sign_of_life import SignOfLife
 
 DOCUMENTATION = """
     name: dsm_summary
@@ -44,8 +46,11 @@ ON_CONTROLLER = (
     "plan",
     "set_fact",
     "set_stats",
+    "show",
     "validate_argument_spec",
 )
+#: Actions whose message the summary repeats
+SHOWING = ("kmsops.fortanix_dsm.show", "ansible.builtin.debug", "debug")
 #: Options of this run that the next one needs to reach the hosts and to open vaults
 REPEATED = {
     "remote_user": "-u",
@@ -80,6 +85,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
             self._run.own_file = _word(file)
         self._began = False
         self._task = "the start"
+        self._sign_of_life = SignOfLife(self._display.display)
         self._recoveries: set[str] = set()
         self._selection: t.Mapping[str, t.Any] = {}
         process, usual = os.getpid(), signal.getsignal(signal.SIGINT)
@@ -114,6 +120,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
     def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
         """A task begins."""
         self._task = str(task.name)
+        self._sign_of_life.begin(self._task)
 
     def v2_runner_on_unreachable(self, result: t.Any) -> None:
         """A host could not be reached, even if that is ignored."""
@@ -136,13 +143,16 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         """A task succeeded."""
         found, host = _part(result, "result"), _host(result)
         task = _part(result, "task")
-        name = str(task.name)
-        if task.action in ("debug", "ansible.builtin.debug"):
-            message = found.get("msg")
-            key = f"{name} {task.get_path()} {host}"
-            self._run.shown[key] = message if isinstance(message, list) else str(message).split("\n")
+        name = terminal.without_time_limit(str(task.name))
+        if task.action in SHOWING:
+            of_task = self._run.shown.setdefault(summary.Task(name, task.get_path()), {})
+            of_task[host] = terminal.as_text(found.get("msg")).split("\n")
             return
         self._note_response(result)
+        if "page" in found and task.action.endswith(".report_page") and not self._run.check:
+            self._run.pages.append(found["page"] if host == "localhost" else f"{found['page']} on {host}")
+            self._run.touched = self._run.touched or bool(found.get("changed"))
+            return
         if task.action.endswith(".plan") and not self._run.check:
             self._run.alarm = str(found.get("alarm") or "")
             members = found.get("around", {}).get("facts", {}).get("members", ())
@@ -159,6 +169,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
 
     def v2_playbook_on_stats(self, stats: t.Any) -> None:
         """The end of the run."""
+        self._sign_of_life.end()
         failed = [host for host in sorted(stats.processed) if stats.failures.get(host) or stats.dark.get(host)]
         self._display.display("\nSUMMARY " + "*" * 71)
         for line in summary.lines(self._run, failed):

@@ -3,7 +3,7 @@
 ---
 # Tasks for the report in __dsm_appliance_report.
 - name: Show details of each guess
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ __dsm_appliance_report.details }}"
 
 - name: Write the file with the answers

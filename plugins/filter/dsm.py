@@ -27,6 +27,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle imp
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import advice, preflight, released
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import scenarios
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import formatting
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import (
     awx,
     backup_size,
@@ -200,6 +201,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_appliance_tested": _appliance_check.tested,
     "_audit_told_apart": backup_job_rules.told_apart,
     "_by_variable": _role_options.by_variable,
+    "_duration": formatting.duration,
     "_named_endpoints": _inventory.named_endpoints,
     "_scenario": scenarios.understood,
     "_scenario_problems": scenario_problems,

@@ -205,6 +205,7 @@ next:
 ask:
   description:
     - Whom to ask after the first step. C(hosts), and whether to query the C(api) and to read the C(store) again.
+    - C(spoken_for) names the member that can answer for a host.
   returned: success
   type: dict
 tries:
@@ -273,6 +274,10 @@ alarm:
   type: str
 around:
   description: Private data for the quorum watcher, and for the list of what is left after a failover or a move.
+  returned: success
+  type: dict
+round:
+  description: Private data for the role C(carry_out).
   returned: success
   type: dict
 reached:

@@ -49,6 +49,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+page:
+  description: The absolute path of the page.
+  returned: success
+  type: str
+  version_added: 0.3.0
 sha256:
   description: SHA-256 of the page.
   returned: success
@@ -60,6 +65,7 @@ checksums:
 """
 
 import hashlib
+import os
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import disk, documents
@@ -108,7 +114,12 @@ def body(shell: Shell) -> Outcome:
             ) from None
     checksums = {report_name(data, path): after}
     return Outcome(
-        before != after, before={"sha256": before}, after={"sha256": after}, sha256=after, checksums=checksums
+        before != after,
+        before={"sha256": before},
+        after={"sha256": after},
+        sha256=after,
+        checksums=checksums,
+        page=os.path.abspath(path),
     )
 
 

@@ -7,7 +7,7 @@
 """Runs a module, and keeps its result for plans and safety checks, as its row in ``_module_table.py`` says.
 
 A module gets the arguments of its task. Only two things are added, for every task alike: the observations of this run,
-and the contents of ``dsm_api_ca``. A task asks for anything else with the three variables below.
+and the contents of ``dsm_api_ca``. A task asks for anything else with the four variables below.
 """
 
 from __future__ import annotations
@@ -31,6 +31,8 @@ Data = t.Dict[str, t.Any]
 REUSE = "__dsm_reuse_seconds"
 #: With REUSE: skip the host if one of these hosts has already described a healthy cluster.
 ONE_OF = "__dsm_one_of"
+#: Skip the host if this other one, which the same task has just asked, is still a healthy member of their cluster.
+SPOKEN_FOR_BY = "__dsm_spoken_for_by"
 #: Report a host that does not respond as skipped. Silence is expected in a disaster, and should not look like an error.
 SKIP_SILENT = "__dsm_skip_if_silent"
 #: Keys that Ansible adds to the result of a module
@@ -38,7 +40,7 @@ _OF_ANSIBLE = ("deprecations", "diff", "exception", "invocation", "warnings")
 
 
 class ModuleAction(FastPipelining):
-    """The action of all modules but ``plan``."""
+    """The action of all modules but ``plan`` and ``show``."""
 
     TRANSFERS_FILES = False
     _supports_check_mode = True
@@ -87,6 +89,9 @@ class ModuleAction(FastPipelining):
 
     def _known_report(self, question: str) -> Data:
         """Return a result from what this run already knows, if the task allows that. Otherwise it is empty."""
+        speaker = self._variable(SPOKEN_FOR_BY)
+        if speaker and _reuse.speaks_for(self._cache, speaker, self._host):
+            return self._not_queried(speaker)
         max_age = float(self._variable(REUSE) or 0)
         if not max_age:
             return {}
@@ -96,8 +101,11 @@ class ModuleAction(FastPipelining):
         if (why := self._cache.silence(self._host, max_age)) is not None:
             return self._silence(why)
         if other := _reuse.healthy_member(self._cache, self._variable(ONE_OF) or (), max_age):
-            return {"skipped": True, "msg": f"{self._host} was not queried, because {other} has responded"}
+            return self._not_queried(other)
         return {}
+
+    def _not_queried(self, other: str) -> Data:
+        return {"skipped": True, "msg": f"{self._host} was not queried, because {other} has responded"}
 
     def _silence(self, why: str) -> Data:
         return {"skipped": True, "no_response": self._host, "msg": f"no response ({why})"}

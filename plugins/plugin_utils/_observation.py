@@ -78,7 +78,7 @@ def seen(task_vars: Variables, settings: Settings, params: Variables) -> dict[st
     at_home = _is_at_home(params, inventory["home_nodes"], EventLog(reports["ledger"].get(store, {}).get("folded")))
     # The option of a role is about this very run.
     leads_home = at_home and not settings.has_option(AWAY_STEPS)
-    command_problems = {host: _command_problems(host, known, task_vars["hostvars"], leads_home) for host in hosts}
+    command_problems = {host: _command_problems(host, known, leads_home) for host in hosts}
     if leads_home:
         known = {host: _with_home_steps(given) for host, given in known.items()}
 
@@ -131,9 +131,7 @@ def _with_home_steps(given: Variables) -> dict[str, t.Any]:
     return {**given, AWAY_STEPS: given.get(HOME_STEPS) or given.get(AWAY_STEPS)}
 
 
-def _command_problems(
-    host: str, known: t.Mapping[str, Variables], hostvars: Variables, leads_home: bool
-) -> list[Problem]:
+def _command_problems(host: str, known: t.Mapping[str, Variables], leads_home: bool) -> list[Problem]:
     """Return why commands of a host would act on another one.
 
     :param known: the variables of all observed hosts
@@ -145,12 +143,12 @@ def _command_problems(
         problems += [(AWAY_STEPS, reason.as_dict()) for reason in against_away_steps(host, away_steps)]
     if leads_home:
         given = _with_home_steps(given)
-    in_inventory = sorted(known.keys() & hostvars.keys())
+    in_inventory = sorted(other for other in known if known[other])
     for name in _COMMANDS:
         if not given.get(name):
             continue
         shown_as = HOME_STEPS if leads_home and name == AWAY_STEPS else name
-        reasons = command_reasons({shown_as: given[name]}, host, in_inventory, hostvars)
+        reasons = command_reasons({shown_as: given[name]}, host, in_inventory, known)
         problems += [(name, reason.as_dict()) for reason in reasons]
     return problems
 

@@ -54,3 +54,10 @@ def healthy_member(cache: ObservationCache, hosts: t.Iterable[str], max_age: flo
         if responses.is_healthy_member(cache.recall("cluster_info", host, None, max_age) or {}):
             return host
     return None
+
+
+def speaks_for(cache: ObservationCache, speaker: str, host: str) -> bool:
+    """Return whether two hosts were healthy members of one cluster when they were last asked."""
+    reports = cache.for_plans(going_on=True)["cluster_info"]
+    both = [reports.get(speaker, {}), reports.get(host, {})]
+    return all(map(responses.is_healthy_member, both)) and both[0]["fingerprint"] == both[1]["fingerprint"]

@@ -22,8 +22,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import v
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.variables import SameAs, Scope
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _variables
 
-#: The variable in which tasks find the options that were given, by the names of the variables that they stand for
-OPTIONS = "__dsm_options"
+#: The fact with the options that the calling role got, by the names of the variables that they stand for
+OPTIONS = "__carry_out_options"
+#: The variable that names this role. Facts outlive a role, so the options only count for tasks that have it.
+CALLING_ROLE = "carry_out_entry"
 #: The fact of localhost with the names of groups and hosts, wherever the inventory sets them (see _selection.py)
 SELECTION = "__dsm_selection"
 #: Types for which 0 and false are values
@@ -44,7 +46,8 @@ class Settings:
         self._task_vars = task_vars
         self._evaluate = evaluate
         self._evaluate_of_host = evaluate_of_host
-        self._options: t.Mapping[str, t.Any] = self._of_task(OPTIONS) or {}
+        options = self._of_task(OPTIONS) if self._of_task(CALLING_ROLE) else None
+        self._options: t.Mapping[str, t.Any] = options or {}
         self._hosts: dict[str, t.Mapping[str, t.Any]] = {}
 
     def value(self, name: str, host: str | None = None, anywhere: bool = False) -> t.Any:

@@ -39,7 +39,7 @@ def test_an_interrupted_recovery_goes_on_with_its_record(prepared: Site) -> None
     assert (played.code, modules(played)) == (0, ["restore"]), played.output
     (record,) = (json.loads(path.read_text()) for path in prepared.file("store1", STORE).glob("*/drills/*.json"))
     assert record["result"] == "passed" and "create" in [one["name"] for one in record["steps"]]
-    assert f"Restore backup {record['backup']['id']} on dr1" in played.output
+    assert f"Step 3 of 4: restore backup {record['backup']['id']} on dr1" in played.output
 
 
 def test_secrets_that_a_restore_step_needs_are_looked_for_before_anything_changes(prepared: Site) -> None:
@@ -301,7 +301,7 @@ def test_a_limit_without_the_confirmed_node_is_refused(prepared: Site) -> None:
 def test_the_plan_begins_with_what_is_still_alive(prepared: Site) -> None:
     played = prepared.play("fail_over", "--check", dsm_confirm="dr1")
     assert (played.code, modules(played)) == (0, []), played.output
-    plan = played.output.split("Show the plan]")[1]
+    plan = played.output.split("Show the steps]")[1]
     assert plan.index("dc1-n1") < plan.index("restore")
 
 

@@ -781,6 +781,14 @@ class Plan(World):
         }
 
 
+class Show(World):
+    module = "show"
+    refused = {"var": "plan"}
+
+    def make(self) -> None:
+        self.params = {"msg": ["1. isolate dr1", "2. create a cluster on dr1"]}
+
+
 class ReportPage(World):
     """A report of a drill, and no page yet."""
 
@@ -812,5 +820,5 @@ WORLDS: list[type[World]] = [
     CanaryPresent, CanaryWritten, ClusterCreate, ClusterInfo, ClusterJoin, ClusterRemove, ClusterReset, ClusterWaitFor,
     DatacenterLabel, DrillRecord, EvidenceKept, EvidenceRead, EvidenceSigned, GenerationLabel, HealthInfo, JoinToken,
     JoinTokenAbsent, LedgerAppended, LedgerRead, LedgerRepaired, Plan, ReadOnlyProbe, ReportPage, ReportReadiness,
-    Restore, SourceClean, SourceHash,
+    Restore, Show, SourceClean, SourceHash,
 ]  # fmt: skip

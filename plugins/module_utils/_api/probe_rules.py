@@ -28,7 +28,7 @@ RESULTS = (LAXER, STRICTER, AS_DOCUMENTED, READY, NOT_PROBED)
 THERE = "there"
 LOST = "lost"
 UNKNOWN = "unknown"
-#: With the quotes and the indentation that ansible.builtin.debug adds, lines have at most 100 columns.
+#: Leaves room for the quotes and the indentation of ansible.builtin.debug, with which people may print the report
 WIDTH = 88
 _NAME = re.compile(rf"^{PREFIX}-([0-9a-f]{{8}})-")
 _MARK = re.compile(r"^kmsops probe ([0-9a-f]{8})\b")

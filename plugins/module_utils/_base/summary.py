@@ -24,6 +24,8 @@ COLUMNS = 100
 ANSWER = "Show the result"
 #: How the name of a task begins whose message is left out
 DETAILS = "Show details"
+#: How the name of a task begins whose message is left out once the run has an answer
+PLAN = "Show the plan"
 #: Next steps after playbooks that have changed something
 _NEXT = {
     "configure_backup": f"test the DR node, unless it is prepared: {command('test_dr_node', dsm_confirm=HOST)}",
@@ -58,7 +60,15 @@ _COPIED = re.compile(
 _ALARM = re.compile(r"([A-Z]+ ){2,}[A-Z]+[:,]")
 #: Lines of a plan, which the answer replaces once it was carried out
 _PLANNED = re.compile(r"\d+\. |Nothing to do|With Secure Node Join")
+_NO_RESPONSE = re.compile(r"No response from (.+): nothing changes there\.")
 _PREFIX = re.compile(r"^(Task failed: |Action failed: |Module failed: |Failed to connect to the host via ssh: )+")
+
+
+class Task(t.NamedTuple):
+    """A task that shows a message. Tasks in different files may have the same name."""
+
+    name: str
+    place: str
 
 
 @dataclass
@@ -81,8 +91,10 @@ class Run(Start):
     failures: dict[str, str] = field(default_factory=dict)
     #: host -> names of the tasks that changed something
     changes: dict[str, list[str]] = field(default_factory=dict)
-    #: task and host -> lines that the task showed last
-    shown: dict[str, list[str]] = field(default_factory=dict)
+    #: task -> host -> lines that the task showed last
+    shown: dict[Task, dict[str, list[str]]] = field(default_factory=dict)
+    #: where the HTML pages of this run are
+    pages: list[str] = field(default_factory=list)
 
     def note_response(self, host: str) -> None:
         """Note that a host has responded."""
@@ -117,12 +129,15 @@ def lines(run: Run, failed: t.Collection[str]) -> list[str]:
 
     :param failed: hosts on which the run has failed
     """
-    alarms = [texts for texts in run.shown.values() if texts and _ALARM.match(texts[0])]
-    answers = [texts for name, texts in reversed(run.shown.items()) if name.startswith(ANSWER)]
-    others = [] if failed else [texts for name, texts in run.shown.items() if not name.startswith(DETAILS)]
+    alarms = [texts for texts in _messages(run, run.shown) if texts and _ALARM.match(texts[0])]
+    # The task that ran last has the answer of the whole run.
+    answers = _messages(run, [task for task in reversed(run.shown) if task.name.startswith(ANSWER)])
     summary = []
     # The answer of a run that has reached its goal replaces the headline and the plan.
     has_reached_goal = bool(answers) and not failed and not run.check
+    left_out_tasks = (DETAILS, PLAN) if has_reached_goal else (DETAILS,)
+    other_tasks = [task for task in run.shown if not task.name.startswith(left_out_tasks)]
+    others = [] if failed else _messages(run, other_tasks)
     if has_reached_goal:
         alarms = list(map(_without_plan, alarms))
         others = list(map(_without_plan, others))
@@ -133,10 +148,22 @@ def lines(run: Run, failed: t.Collection[str]) -> list[str]:
     said = list(summary)
     summary += with_remedy_commands(_new_lines(_causes(run, failed), said))
     summary += _new_lines((*alarms, *answers, *others), said)
+    summary += [f"Report: {page}" for page in dict.fromkeys(run.pages)]
     summary += _changes(run)
     summary += _silence(run, failed)
     summary += _what_comes_next(run, has_failed=bool(failed))
     return _for_the_screen(run, summary)
+
+
+def _messages(run: Run, tasks: t.Iterable[Task]) -> list[list[str]]:
+    """Return what these tasks showed on each host, without the hosts that the summary lists as silent anyway."""
+    messages = [texts for task in tasks for texts in run.shown[task].values()]
+    return [[text for text in texts if not _is_about_silent_hosts(run, text)] for texts in messages]
+
+
+def _is_about_silent_hosts(run: Run, text: str) -> bool:
+    found = _NO_RESPONSE.fullmatch(text)
+    return found is not None and set(found[1].split(", ")) <= run.silent.keys()
 
 
 def _without_plan(texts: list[str]) -> list[str]:
@@ -216,7 +243,7 @@ def _causes(run: Run, failed: t.Collection[str]) -> t.Iterator[list[str]]:
 def _silence(run: Run, failed: t.Collection[str]) -> t.Iterator[str]:
     """Yield a line with the unreachable hosts for each reason, and what to do."""
     offline = len(run.silent) > 1 and not run.heard and "SSH login denied" not in run.silent.values()
-    for why, hosts in grouped((why, host) for host, why in run.silent.items()).items():
+    for why, hosts in grouped((why, host) for host, why in sorted(run.silent.items())).items():
         yield f"No response from {', '.join(hosts)}: {why}"
         lost = [host for host in hosts if host in failed and host not in run.failures]
         if lost and not offline:

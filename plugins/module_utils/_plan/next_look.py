@@ -11,7 +11,7 @@ import typing as t
 from .goal_facts import is_given_up
 from .plan_types import Observe, Plan, Step, StepKind
 from .run_facts import Run
-from .site import Cluster
+from .site import Cluster, Site
 from .steps.host_steps import LIFT_ISOLATION, RESET
 from .steps.member_steps import JOIN, JOIN_AS_GUEST, REMOVE
 from .steps.recovery_steps import AWAIT_START, CHECK_KEYS, CREATE, RESTORE
@@ -26,22 +26,41 @@ class Ask(t.TypedDict):
     """The result ``ask`` of module ``plan``."""
 
     hosts: list[str]
+    #: host -> an earlier one of ``hosts``. If that one is still a healthy member of their cluster, it answers for both.
+    spoken_for: dict[str, str]
     api: bool
     store: bool
 
 
 def asked_next(run: Run, steps: t.Sequence[Step]) -> Ask:
     """Return whom to ask after the first step: those that it changes, and what the next one wants observed."""
-    about = [steps[0]]
-    if len(steps) > 1 and steps[1].kind.observe_before is not Observe.NOTHING:
-        about.append(steps[1])
+    next_step_observes = len(steps) > 1 and steps[1].kind.observe_before is not Observe.NOTHING
+    about = steps[:2] if next_step_observes else steps[:1]
     clusters = {run.site.production().cluster, *map(run.cluster_of, about)} - {""}
     named = set(map(run.host_of, about))
+    hosts = sorted(host for host, node in run.site.nodes.items() if host in named or node.cluster in clusters)
+    # A move counts the hosts that respond at each site.
+    everybody_answers = next_step_observes or run.goal.kind == "move"
     return Ask(
-        hosts=sorted(host for host, node in run.site.nodes.items() if host in named or node.cluster in clusters),
+        hosts=hosts,
+        spoken_for={} if everybody_answers else _spoken_for(run.site, [host for host in hosts if host not in named]),
         api=any(step.kind.observe_before is Observe.NODES_AND_CLIENTS for step in about),
         store=steps[0].kind.changes_backups,
     )
+
+
+def _spoken_for(site: Site, hosts: t.Sequence[str]) -> dict[str, str]:
+    """Return the first running member of its cluster for each other one. A plan takes the members from the first."""
+    first_of: dict[str, str] = {}
+    found = {}
+    for host in hosts:
+        node = site.nodes[host]
+        if node.name not in site.clusters[node.cluster].up:
+            continue
+        first = first_of.setdefault(node.cluster, host)
+        if first != host:
+            found[host] = first
+    return found
 
 
 def tries(run: Run, planned: Plan) -> list[Try]:

@@ -11,6 +11,7 @@ import typing as t
 from .._base.reasons import Reason
 from . import move_wording, next_look, plan_options, plan_wording
 from .identities import Host
+from .next_round import After, Chores, next_round
 from .observed import observed
 from .observed_backups import Times
 from .overview import overview
@@ -46,6 +47,13 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
     shown = params["after"].get("shown") or []
     surroundings = Surroundings(site, hosts, seen["reports"]["cluster_info"], run.log)
     around = surroundings.as_result(Inventory(**seen["inventory"]), params["after"].get("watched"))
+    news = [note for note in planned.notes if note not in shown]
+    attended = {"shown": [*shown, *planned.notes], "watched": around["watched"]}
+    after = After(
+        tries=params["after"],
+        chores={**params["after"], **attended},
+        step={**plan_options.progress(goal, planned, site), **attended},
+    )
     return {
         "steps": [as_released(step) for step in planned.steps],
         "refusals": [_refusal(refusal, seen["today"]) for refusal in planned.refusals],
@@ -54,13 +62,10 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
         "members": sorted(_members_after(planned, goal, site)),
         "state": _state(run, hosts) if goal.kind == "status" else {},
         "around": around,
-        "previous": params["after"],
-        "progress": {
-            **plan_options.progress(goal, planned, site),
-            "shown": [*shown, *planned.notes],
-            "watched": around["watched"],
-        },
-        "news": [note for note in planned.notes if note not in shown],
+        "previous": after.tries,
+        "progress": after.step,
+        "news": news,
+        "round": next_round(run, planned, Chores(around["watcher_is_behind"], bool(news)), after),
         **_for_people(goal, planned, site, params["move"].get("target", "")),
         **_for_tasks(run, planned),
     }

@@ -273,6 +273,8 @@ def _summarised(drill: dict[str, t.Any]) -> dict[str, t.Any]:
         seconds = drill["recovery_time"]["seconds"]
         took = "an unknown time" if seconds is None else duration(seconds)
         sentence = f"Passed on {where}: the backup of {taken} was restored in {took}, and its keys work."
+        if drill["scenario"] == "failover" or drill["id"].startswith("recovery-"):
+            sentence = f"Restored on {where}: the backup of {taken}, in {took}. Its keys work."
     elif drill["result"] == FAILED:
         why = "; ".join(drill["differences"]) or ("nothing was proved" if drill["steps"] else "it could not begin")
         sentence = f"Failed on {where}: {STEPS[failed['name']][1] if failed else why}."

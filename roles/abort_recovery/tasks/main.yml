@@ -4,6 +4,7 @@
 - name: Wipe the restored cluster and return its nodes to standby
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out
+    rolespec_validate: false
   vars:
     carry_out_entry: abort_recovery
     carry_out_goal: {goal: abort}
@@ -14,7 +15,7 @@
     carry_out_preflight: {confirm: true, hosts: "{{ abort_recovery_hosts }}"}
 
 - name: Show the result
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: >-
       No host that responds has a recovery or a rehearsal now.
       {{- (carry_out_plan.production.hosts | length > 0) | ternary(' Production is ' ~ carry_out_plan.production.hosts | join(', ') ~ '.', '') }}

@@ -26,6 +26,6 @@
   register: __backup_config_set
 
 - name: Show the result
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "The backup settings are {{ (__backup_config_set is changed) | ternary('now', 'already') }} in force."
   when: backup_config_apply | bool and not ansible_check_mode

@@ -35,7 +35,7 @@
     preflight_checks: "{{ __backup_parts_checks }}"
 
 - name: Show the plan
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ backup_parts_store }}: store {{ __backup_parts_plan | join(' and ') }}"
 
 - name: Encrypt config.yaml on the member

@@ -23,11 +23,11 @@
   register: __backup_prune_result
 
 - name: Show details of every backup
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ __backup_prune_result.table }}"
 
 - name: Show the result
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ __backup_prune_result.summary }}"
 
 - name: Return the deleted backups

@@ -28,7 +28,7 @@
   register: __backup_replicate_result
 
 - name: Show the replicated backups and the newest backup of each site
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ __backup_replicate_result | kmsops.fortanix_dsm.dsm_replicate_report }}"
   when: __backup_replicate_result is not skipped
 

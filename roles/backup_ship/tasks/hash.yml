@@ -44,6 +44,6 @@
     backup_ship_unhashed: "{{ __backup_ship_hashing.reasons | kmsops.fortanix_dsm.dsm_sentences }}"
 
 - name: Show the delivery hosts that could not compute checksums
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ backup_ship_unhashed }}"
   when: backup_ship_unhashed | length > 0

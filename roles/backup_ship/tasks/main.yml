@@ -47,7 +47,7 @@
   when: __backup_ship_from.reasons | length > 0
 
 - name: Show the plan
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: >-
       {{ (backup_ship_now | bool) | ternary('A backup is started. ', '') }}{{ backup_ship_store }} copies new backups from
       {{ __backup_ship_from.places | join(', ') }} and verifies them.
@@ -129,7 +129,7 @@
         - __backup_ship_report.published | length > 0
 
 - name: Show the result
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ __backup_ship_report.lines }}"
   when: not (__backup_ship_ahead | bool)
 

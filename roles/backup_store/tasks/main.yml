@@ -38,7 +38,7 @@
     preflight_reasons: "{{ __backup_store_reasons }}"
 
 - name: Show the plan
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: >-
       {{ inventory_hostname }}: {{ (backup_store_plan | length > 0) | ternary(backup_store_plan | join(' -> '),
       'the store is already set up, nothing to do') }}

@@ -24,11 +24,11 @@
   register: __backup_verify_result
 
 - name: Show details of every backup
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ __backup_verify_result.table }}"
 
 - name: Show the result
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ __backup_verify_result.summary }}"
 
 - name: Return the verification results

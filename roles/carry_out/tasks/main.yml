@@ -18,11 +18,11 @@
 # Results of nodes from the last minute count, unless a cluster was changed since.
 - name: Ask all hosts that this may be about, and plan the steps to the goal
   ansible.builtin.include_tasks: "{{ __carry_out_part }}.yml"
-  loop: "{{ __carry_out_asking + ['plan'] }}"
+  loop: [ask_hosts, ask_api, ask_store, plan]
   loop_control:
     loop_var: __carry_out_part
   vars:
-    __carry_out_ask: {hosts: "{{ __carry_out_nodes }}", api: true, store: true, reuse: 60}
+    __carry_out_ask: {hosts: "{{ __carry_out_nodes }}", spoken_for: {}, reuse: 60}
 
 - name: Try what later steps need, and plan again
   ansible.builtin.include_tasks: try.yml
@@ -57,8 +57,8 @@
     preflight_reasons: "{{ carry_out_plan.refusals }}"
   when: carry_out_goal.goal != 'status'
 
-- name: Show the plan
-  ansible.builtin.debug:
+- name: Show the steps
+  kmsops.fortanix_dsm.show:
     msg: "{{ carry_out_plan.lines }}"
   when:
     - carry_out_goal.goal != 'status'
@@ -67,16 +67,6 @@
 - name: Carry out the plan
   when: carry_out_goal.goal != 'status' and not ansible_check_mode
   block:
-    - name: Begin the record of the recovery
-      ansible.builtin.include_tasks: report.yml
-      when:
-        - not __carry_out_cleans_up
-        - carry_out_plan.steps | map(attribute='do') | intersect(['restore', 'prove']) | length > 0
-
-    - name: Note which backup was requested
-      ansible.builtin.include_tasks: request.yml
-      when: carry_out_plan.host.requested | length > 0 and carry_out_plan.restores | length > 0
-
     # A condition of the block would count for every task in it, and skip the refusal of a later plan that has no steps.
     - name: Carry out the first step
       ansible.builtin.include_tasks: next.yml
@@ -85,7 +75,7 @@
     - name: Record the failure
       # A rehearsal ends when the host is clean again.
       ansible.builtin.include_tasks:
-        file: "{{ __carry_out_cleans_up | ternary('record_phase', 'report') }}.yml"
+        file: "{{ __carry_out_cleans_up | ternary('record_phase', 'end_report') }}.yml"
       when: __carry_out_report | length > 0
       vars:
         __carry_out_problem: "{{ __carry_out_failure }}"

@@ -58,33 +58,7 @@
   register: carry_out_reported
 
 - name: Show that the run is not recorded
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ __carry_out_not_recorded }}"
   when: carry_out_reported.drill is not defined
   register: __carry_out_unrecorded
-
-- name: Show the result
-  ansible.builtin.debug:
-    msg: "{{ [carry_out_reported.drill.sentence] + carry_out_plan.notes }}"
-  when: carry_out_reported.drill.ended | default('', true) | length > 0
-
-- name: Write the page of the drill or recovery
-  when:
-    - __carry_out_report_directory | length > 0
-    - carry_out_reported.drill.ended | default('', true) | length > 0
-  delegate_to: "{{ carry_out_report_host }}"
-  become: false
-  block:
-    - name: Create the directory for reports
-      ansible.builtin.file:
-        path: "{{ __carry_out_report_directory }}"
-        state: directory
-        mode: '0755'
-
-    - name: Write the page
-      kmsops.fortanix_dsm.report_page:
-        document: "{{ carry_out_reported.drill }}"
-        path: "{{ __carry_out_report_directory }}/{{ carry_out_reported.drill.id }}.html"
-        # The playbook signs the page at the end of the run.
-        log: {signed_by: "{{ 'dsm_evidence_key' | kmsops.fortanix_dsm._setting | basename }}"}
-      register: carry_out_page

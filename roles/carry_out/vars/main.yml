@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The options that the calling role got, by the names of the variables that they stand for. They win over these variables,
-# also in the roles and modules that this role calls, and nowhere else.
+# The options that the calling role got, by the names of the variables that they stand for. The filter _setting prefers
+# them to these variables, also in the roles and modules that this role calls, and nowhere else.
 __dsm_options: "{{ __carry_out_options | default({}) if carry_out_entry else {} }}"  # noqa: var-naming[no-role-prefix]
 
 # -- settings. tasks/settings.yml has those that most tasks need.
@@ -48,11 +48,6 @@ __carry_out_known: >-
 __carry_out_step: "{{ carry_out_plan.next }}"
 # People accept a reason for one host and day, which only the planner can compare. Modules know bare codes.
 __carry_out_accept_in_step: "{{ carry_out_accept + __carry_out_step.waived }}"
-# The files of tasks that ask whom __carry_out_ask names
-__carry_out_asking: >-
-  {{ __carry_out_ask.hosts | ternary(['ask_hosts'], [])
-     + __carry_out_ask.api | ternary(['ask_api'], [])
-     + __carry_out_ask.store | ternary(['ask_store'], []) }}
 __carry_out_rehearses: "{{ carry_out_goal.goal == 'rehearse' }}"
 __carry_out_cleans_up: "{{ __carry_out_rehearses and not carry_out_goal.keep | default(false) }}"
 __carry_out_checks: >-

@@ -47,6 +47,6 @@
   run_once: true
 
 - name: Show the result
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ cluster_status_found.report }}"
   run_once: true

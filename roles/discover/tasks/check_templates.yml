@@ -34,5 +34,5 @@
   when: __discover_commands.reasons | length > 0
 
 - name: Show the result
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ inventory_hostname }}: all programs exist, and all placeholders are valid."

@@ -159,6 +159,6 @@
   when: not ansible_check_mode or __discover_directories is not changed
 
 - name: Show the result
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ __discover_found.told }}"
   run_once: true

@@ -4,6 +4,7 @@
 - name: Join the node, take a golden backup, remove and wipe the node
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out
+    rolespec_validate: false
   vars:
     carry_out_entry: dr_node
     carry_out_goal: {goal: prepare, again: "{{ dr_node_rejoin }}", also_dead: "{{ dr_node_also_dead }}"}
@@ -19,6 +20,6 @@
     dr_node_plan: "{{ carry_out_plan.done + carry_out_plan.steps | map(attribute='do') | list }}"
 
 - name: Show the result
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ inventory_hostname }} is {{ dr_node_plan | ternary('now', 'already') }} prepared: the store has a backup that it can open."
   when: not ansible_check_mode

@@ -4,6 +4,7 @@
 - name: Create a new cluster, restore the backup and check the canary keys
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out
+    rolespec_validate: false
   vars:
     carry_out_entry: dr_restore
     carry_out_goal:

@@ -4,6 +4,7 @@
 - name: Join the node to the restored cluster, unless that is large enough
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out
+    rolespec_validate: false
   vars:
     carry_out_entry: expand_cluster
     carry_out_goal: {goal: expand, size: "{{ expand_cluster_target }}"}
@@ -18,6 +19,6 @@
       nodes: "{{ carry_out_plan.members }}"
 
 - name: Show the result
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ inventory_hostname }} has joined. The cluster has {{ expand_cluster_plan.nodes | length }} nodes."
   when: not ansible_check_mode and expand_cluster_plan.join | bool

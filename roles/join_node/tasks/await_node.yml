@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Only a member sees the node appear, and only the node sees its command fail. So they are asked in turn.
-- name: Wait until the node appears in Kubernetes
+- name: Wait until the node appears in Kubernetes (at most {{ join_node_object_timeout | kmsops.fortanix_dsm._duration }})
   kmsops.fortanix_dsm.cluster_wait_for:
     kubeconfig: "{{ join_node_kubeconfig }}"
     api_address: "{{ join_node_peer }}"

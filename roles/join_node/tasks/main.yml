@@ -36,7 +36,7 @@
       delegate_to: "{{ join_node_member }}"
       when: join_node_datacenter | length > 0
 
-    - name: Wait until the node reports that it has joined
+    - name: Wait until the node reports that it has joined (at most {{ join_node_timeout | kmsops.fortanix_dsm._duration }})
       kmsops.fortanix_dsm.cluster_join:
         peer: "{{ join_node_peer }}"
         token: "{{ __join_node_token.token }}"
@@ -62,7 +62,7 @@
       retries: "{{ (join_node_timeout | int) // join_node_approval_interval | int }}"
       delay: "{{ join_node_approval_interval }}"
 
-    - name: Wait until the cluster reports the node as healthy
+    - name: Wait until the cluster reports the node as healthy (at most {{ join_node_timeout | kmsops.fortanix_dsm._duration }})
       kmsops.fortanix_dsm.cluster_wait_for:
         kubeconfig: "{{ join_node_kubeconfig }}"
         api_address: "{{ join_node_peer }}"

@@ -32,7 +32,7 @@
     label_datacenters_plan: "{{ __label_datacenters_now }}"
 
 - name: Show the plan
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ label_datacenters_plan.report }}"
   # Check mode skips the moves, so it reports them as changes here.
   changed_when: ansible_check_mode and label_datacenters_plan.move | length > 0

@@ -4,6 +4,7 @@
 - name: Ask all hosts, and plan what each playbook would do with the node
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out
+    rolespec_validate: false
   vars:
     carry_out_entry: node_state
     carry_out_goal: {goal: status}

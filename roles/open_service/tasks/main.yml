@@ -4,6 +4,7 @@
 - name: Redirect clients, record the acceptance and enable backups
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out
+    rolespec_validate: false
   vars:
     carry_out_entry: open_service
     carry_out_goal:

@@ -23,7 +23,7 @@
   register: __preflight_config
 
 - name: Show warnings
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ __preflight_warnings }}"
   when: __preflight_warnings | length > 0
 

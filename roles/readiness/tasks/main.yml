@@ -97,6 +97,6 @@
          else __readiness_unknown | combine({'lines': [__readiness_unknown.line]}) }}
 
 - name: Show details of a failover if production were lost now
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ __readiness_takeovers | flatten }}"
   when: __readiness_takeovers | length > 0

@@ -23,6 +23,6 @@
   register: __readiness_protection
 
 - name: Show what is done, and what is left
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ __readiness_protection.protection }}"
   when: __readiness_protection.protection | default([]) | length > 0

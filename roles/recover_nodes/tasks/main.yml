@@ -70,7 +70,7 @@
   run_once: true
 
 - name: Show the result
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "All {{ cluster_status_found.nodes | length }} nodes have rejoined. Their pods and databases are healthy."
   run_once: true
   when: recover_nodes_missing | length == 0

@@ -65,7 +65,7 @@
         - not ansible_check_mode
 
     - name: Show the result
-      ansible.builtin.debug:
+      kmsops.fortanix_dsm.show:
         msg: "{{ __recovery_kit_built.lines }}"
 
   always:

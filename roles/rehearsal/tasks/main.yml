@@ -6,6 +6,7 @@
     - name: Restore on the isolated node, check the canary keys and wipe the node
       ansible.builtin.include_role: &rehearse
         name: kmsops.fortanix_dsm.carry_out
+        rolespec_validate: false
       vars: &options
         __rehearsal_backup: "{{ dr_restore_backup | default('dsm_backup_id' | kmsops.fortanix_dsm._setting, true) | string }}"
         __rehearsal_corrupted: "{{ 'dsm_scenario' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._scenario == 'corrupted' }}"
@@ -55,7 +56,7 @@
 - name: Record the result
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out
-    tasks_from: report.yml
+    tasks_from: end_report.yml
   vars:
     carry_out_entry: rehearsal
     carry_out_goal: {goal: rehearse}

@@ -4,6 +4,7 @@
 - name: Remove the broken node and join the new one
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out
+    rolespec_validate: false
   vars:
     carry_out_entry: replace_node
     carry_out_goal: {goal: replace, broken: "{{ replace_node_broken }}", also_dead: "{{ replace_node_also_dead }}"}
@@ -22,7 +23,7 @@
     replace_node_plan: {steps: "{{ carry_out_plan.steps | map(attribute='do') | list }}", reasons: "{{ carry_out_plan.refusals }}"}
 
 - name: Show the result, and what is left to do by hand
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: >-
       {{ replace_node_broken }} is replaced. If the old machine is down, wipe it before it gets power again, or it rejoins the cluster.
       {{ (inventory_hostname == replace_node_broken) | ternary('', 'Remove ' ~ replace_node_broken ~ ' from the inventory.') }}

@@ -33,7 +33,7 @@
   register: __source_clean_planned
 
 - name: Show the plan
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ __source_clean_plan }}"
 
 - name: Carry out the plan
@@ -87,7 +87,7 @@
       register: __source_clean_done
 
 - name: Show planned backups that were kept
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ __source_clean_outcome.stays }}"
   when: __source_clean_outcome.stays | length > 0
 

@@ -10,6 +10,11 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import p
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.summary import Run
 
 
+def showing(messages: dict[str, list[str]]) -> dict[summary.Task, dict[str, list[str]]]:
+    """What tasks with these names have shown on one host."""
+    return {summary.Task(name, "main.yml"): {"dr1": lines} for name, lines in messages.items()}
+
+
 @pytest.mark.parametrize(
     ("said", "why"),
     [
@@ -47,7 +52,11 @@ def test_a_login_that_fails_names_the_option_that_helps() -> None:
 
 def test_a_cause_is_told_once_in_its_own_order_and_findings_follow() -> None:
     cause = "- one\nsee there\n- two\nsee there"
-    run = Run("x", failures={"a": cause, "b": f"Task failed: {cause}"}, shown={"Show the result": ["soft"], "y": ["z"]})
+    run = Run(
+        "x",
+        failures={"a": cause, "b": f"Task failed: {cause}"},
+        shown=showing({"Show the result": ["soft"], "y": ["z"]}),
+    )
     assert summary.lines(run, ["a", "b"])[1:] == [*cause.split("\n"), "soft"]
 
 
@@ -58,7 +67,7 @@ def test_only_an_alarm_comes_before_the_answer() -> None:
         "Show the result": ["Done."],
         "x": ["TWO CLUSTERS RUN: a"],
     }
-    run = Run("prepare_dr_node", changes={"a": ["Join", "Join"], "b": ["Join"]}, shown=shown, dr_node="dr1")
+    run = Run("prepare_dr_node", changes={"a": ["Join", "Join"], "b": ["Join"]}, shown=showing(shown), dr_node="dr1")
     told = summary.lines(run, [])
     assert told[:4] == ["TWO CLUSTERS RUN: a", "Done.", "a note", "Changed on a, b: Join"]
     assert told[-1].endswith(".rehearse -e dsm_rehearsal_host=dr1")
@@ -70,7 +79,7 @@ def test_only_an_alarm_comes_before_the_answer() -> None:
 def test_nothing_is_cut_and_what_people_copy_stays_on_one_line(copied: str) -> None:
     for words in range(60):
         text = f"{'a ' * words}{copied} and so on."
-        told = summary.lines(Run("x", shown={"plan": [text]}), [])[1:]
+        told = summary.lines(Run("x", shown=showing({"plan": [text]})), [])[1:]
         assert " ".join(told).split() == text.split() and any(copied in line for line in told)
 
 
@@ -91,7 +100,9 @@ def test_a_long_table_says_how_much_is_left_out() -> None:
     ],
 )
 def test_a_command_is_started_as_this_run_was(run: Run, command: str) -> None:
-    run.shown = {"plan": [f"What to do: {playbooks.command('fail_over', dsm_confirm='dr1.example')}. Or wait."]}
+    run.shown = showing(
+        {"plan": [f"What to do: {playbooks.command('fail_over', dsm_confirm='dr1.example')}. Or wait."]}
+    )
     assert summary.lines(run, [])[1:] == ["What to do:", f"    {command}", "  Or wait."]
 
 
@@ -103,7 +114,7 @@ def test_a_command_is_started_as_this_run_was(run: Run, command: str) -> None:
     ],
 )
 def test_a_sentence_that_names_a_playbook_is_followed_by_its_command(text: str, command: str) -> None:
-    told = summary.lines(Run("x", shown={"plan": [text]}, dr_node="dr1", options=" -K"), [])[1:]
+    told = summary.lines(Run("x", shown=showing({"plan": [text]}), dr_node="dr1", options=" -K"), [])[1:]
     assert told == [text[:-6], f"    ansible-playbook -i inventory kmsops.fortanix_dsm.{command} -K", "  Wait."]
 
 
@@ -116,4 +127,29 @@ def test_no_command_is_added_for_another_host_or_a_module(text: str) -> None:
 
 def test_a_plan_that_was_carried_out_is_left_out_after_an_alarm() -> None:
     shown = {"plan": ["PRODUCTION IS ALIVE: a", "1. isolate dr1"], "Show the result": ["Done."]}
-    assert summary.lines(Run("fail_over", shown=shown), []) == ["PRODUCTION IS ALIVE: a", "Done."]
+    assert summary.lines(Run("fail_over", shown=showing(shown)), []) == ["PRODUCTION IS ALIVE: a", "Done."]
+
+
+def test_the_last_answer_comes_first_and_the_hosts_of_one_task_keep_their_order() -> None:
+    joined = {"spare1": ["2 nodes."], "spare2": ["3 nodes."]}
+    shown = {summary.Task("Show the result", "role"): joined, summary.Task("Show the result", "play"): {"a": ["Done."]}}
+    assert summary.lines(Run("x", shown=shown), []) == ["Done.", "2 nodes.", "3 nodes."]
+
+
+def test_the_plan_of_a_role_is_left_out_once_there_is_an_answer() -> None:
+    shown = showing({"Show the plan": ["A backup is started."], "Show the result": ["Intact."]})
+    assert summary.lines(Run("x", shown=shown), []) == ["Intact."]
+    assert summary.lines(Run("x", shown=shown, check=True), [])[1:] == ["Intact.", "A backup is started."]
+
+
+def test_silent_hosts_are_named_once() -> None:
+    shown = showing({"Show the steps": ["No response from a, b: nothing changes there."]})
+    both = Run("x", shown=shown, silent={"b": "no route", "a": "no route"}, heard={"c"})
+    assert summary.lines(both, [])[1:] == ["No response from a, b: no route"]
+    assert "No response from a, b: nothing changes there." in summary.lines(
+        Run("x", shown=shown, silent={"a": "x"}), []
+    )
+
+
+def test_the_path_of_a_page_is_named() -> None:
+    assert summary.lines(Run("x", pages=["/srv/a.html", "/srv/a.html"]), [])[1:] == ["Report: /srv/a.html"]

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Wait until DSM has started
+- name: Wait until DSM has started (at most {{ __carry_out_start_timeout | kmsops.fortanix_dsm._duration }})
   kmsops.fortanix_dsm.cluster_wait_for:
     condition: started
     timeout: "{{ __carry_out_start_timeout }}"

@@ -6,7 +6,7 @@
   vars:
     __carry_out_phase: start
 
-- name: Wait until every replica of the restored cluster responds
+- name: Wait until every replica of the restored cluster responds (at most {{ carry_out_prove_timeout | kmsops.fortanix_dsm._duration }})
   kmsops.fortanix_dsm.cluster_wait_for:
     condition: health_all
     timeout: "{{ carry_out_prove_timeout }}"
@@ -49,7 +49,7 @@
           data: "{{ __carry_out_step.proved | combine({'canary': carry_out_proof.sequence}) }}"
 
 - name: Record the result of the recovery
-  ansible.builtin.include_tasks: report.yml
+  ansible.builtin.include_tasks: end_report.yml
   when: __carry_out_report | length > 0 and not __carry_out_cleans_up
   vars:
     __carry_out_problem: "{{ '' if carry_out_proof.sequence is defined else carry_out_proof.msg }}"

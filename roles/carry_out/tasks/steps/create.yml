@@ -6,12 +6,13 @@
   vars:
     __carry_out_phase: create
 
-- name: Bootstrap a new cluster
+- name: Bootstrap a new cluster (at most 30 min)
   kmsops.fortanix_dsm.cluster_create:
     self_address: "{{ __carry_out_step.address }}{{ (__carry_out_prefix | int > 0) | ternary('/' ~ __carry_out_prefix, '') }}"
     config: "{{ __carry_out_config_path }}"
     confirm: "{{ __carry_out_step.node }}"
     host_role: dr
+    timeout: 1800
     expected_addresses: ["{{ __carry_out_step.address }}"]
     isolation: "{{ __carry_out_isolation }}"
     forbidden_paths: "{{ carry_out_forbidden_paths }}"

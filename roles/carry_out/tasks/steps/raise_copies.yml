@@ -4,7 +4,7 @@
 - name: Raise the number of copies
   ansible.builtin.import_tasks: lower_copies.yml
 
-- name: Wait until the node serves its data
+- name: Wait until the node serves its data (at most {{ carry_out_join_timeout | kmsops.fortanix_dsm._duration }})
   kmsops.fortanix_dsm.cluster_wait_for:
     condition: member_ready
     node: "{{ __carry_out_step.node }}"

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Remove the node from the cluster
+- name: Remove the node from the cluster (at most {{ carry_out_remove_timeout | kmsops.fortanix_dsm._duration }})
   kmsops.fortanix_dsm.cluster_remove:
     node: "{{ __carry_out_step.listed_node }}"
     also_dead: "{{ carry_out_goal.also_dead | default([]) }}"

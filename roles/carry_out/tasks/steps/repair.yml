@@ -1,9 +1,10 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Repair all copies of the data
+- name: Repair all copies of the data (at most 4 h)
   kmsops.fortanix_dsm.cluster_copies:
     repair: true
+    timeout: 14400
     kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.member) }}"
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_step.member) }}"
   delegate_to: "{{ __carry_out_step.member }}"

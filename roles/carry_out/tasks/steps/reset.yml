@@ -11,11 +11,12 @@
   vars:
     __carry_out_event: "{{ __carry_out_step.before }}"
 
-- name: Wipe the host
+- name: Wipe the host (at most 15 min)
   kmsops.fortanix_dsm.cluster_reset:
     because: planned
     confirm: "{{ __carry_out_step.node }}"
     host_role: dr
+    timeout: 900
     accept: "{{ __carry_out_accept_in_step }}"
     expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | default(omit, true) }}"
     kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
@@ -34,6 +35,16 @@
   vars:
     __carry_out_event: "{{ __carry_out_step.after }}"
 
+# Ansible warns if it is to search a directory that does not exist.
+- name: Look for the staging directory
+  ansible.builtin.stat:
+    path: "{{ carry_out_staging }}"
+    get_checksum: false
+    get_attributes: false
+    get_mime: false
+  delegate_to: "{{ __carry_out_step.host }}"
+  register: __carry_out_staged
+
 - name: Find backups that were copied to the host
   ansible.builtin.find:
     paths: "{{ carry_out_staging }}"
@@ -42,6 +53,7 @@
     file_type: any
     hidden: true
   delegate_to: "{{ __carry_out_step.host }}"
+  when: __carry_out_staged.stat.exists
   register: __carry_out_copies
 
 - name: Delete the copied backups from the host
@@ -49,6 +61,6 @@
     path: "{{ __carry_out_old_copy }}"
     state: absent
   delegate_to: "{{ __carry_out_step.host }}"
-  loop: "{{ __carry_out_copies.files | map(attribute='path') | list }}"
+  loop: "{{ __carry_out_copies.files | default([]) | map(attribute='path') | list }}"
   loop_control:
     loop_var: __carry_out_old_copy

@@ -15,12 +15,13 @@
 - name: Note on the node whether a person chose the backup
   ansible.builtin.import_tasks: ../note.yml
 
-- name: Restore backup {{ __carry_out_step.backup.id }}
+- name: Restore backup {{ __carry_out_step.backup.id }} (at most 2 h for each command)
   kmsops.fortanix_dsm.restore:
     candidates: ["{{ __carry_out_copy }}"]
     steps: "{{ 'dsm_restore_steps' | kmsops.fortanix_dsm._setting }}"
     confirm: "{{ __carry_out_step.node }}"
     host_role: dr
+    timeout: 7200
     expected_addresses: ["{{ __carry_out_step.address }}"]
     isolation: "{{ __carry_out_isolation }}"
     config: "{{ __carry_out_config_path }}"

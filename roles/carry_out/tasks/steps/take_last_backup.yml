@@ -26,5 +26,5 @@
   rescue:
     # The next plan decides whether the run may go on without it.
     - name: Show why the former production has no last backup
-      ansible.builtin.debug:
+      kmsops.fortanix_dsm.show:
         msg: "NO LAST BACKUP: that of the former production has failed: {{ __carry_out_failure }}"

@@ -1,0 +1,82 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Which files in ``roles/carry_out/tasks/`` a run includes before it plans again. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from . import next_look
+from .plan_types import Plan
+from .run_facts import Run
+from .steps.recovery_steps import CHECK_KEYS, RESTORE
+
+Data = t.Dict[str, t.Any]
+
+
+class Round(t.TypedDict):
+    """The result ``round`` of module ``plan``."""
+
+    title: str
+    #: without ``.yml``; none if the run is over
+    files: list[str]
+    #: the option ``after`` for the plan that ends the round
+    after: Data
+
+
+class Chores(t.NamedTuple):
+    """What has come up since the plan before."""
+
+    watcher_is_behind: bool
+    has_news: bool
+
+
+class After(t.NamedTuple):
+    """The option ``after`` of the next plan, for each thing that a round may do."""
+
+    tries: Data
+    chores: Data
+    step: Data
+
+
+def next_round(run: Run, planned: Plan, chores: Chores, after: After) -> Round:
+    """Return what comes next: tries, else a refusal, else the first step, else the chores that are left."""
+    if tries := [f"try_{name}" for name in next_look.tries(run, planned)]:
+        return Round(title="Try what later steps need", files=[*tries, "plan"], after=after.tries)
+    first = _chores(chores) if run.goal.done else _before_the_first_step(run, planned)
+    if planned.refusals:
+        return Round(title="Stop before the next step", files=[*first, "refuse"], after={})
+    if planned.steps:
+        step = f"steps/{planned.steps[0].kind.name}"
+        asking = _asking(next_look.asked_next(run, planned.steps))
+        return Round(title=_title(run, planned), files=[*first, step, *asking, "plan"], after=after.step)
+    return Round(title="Finish", files=[*first, "plan"] if first else [], after=after.chores)
+
+
+def _title(run: Run, planned: Plan) -> str:
+    """Return the first step with its number. The total changes if a later plan has other steps."""
+    done = len(run.goal.done)
+    return f"Step {done + 1} of {done + len(planned.steps)}: {planned.steps[0].summary(run.site)}"
+
+
+def _chores(chores: Chores) -> list[str]:
+    is_due = {"watcher": chores.watcher_is_behind, "news": chores.has_news}
+    return [file for file, due in is_due.items() if due]
+
+
+def _before_the_first_step(run: Run, planned: Plan) -> list[str]:
+    """Return the files that record a recovery. A rehearsal that cleans up has begun its report before its checks."""
+    kinds = {step.kind for step in planned.steps}
+    cleans_up = run.goal.kind == "rehearse" and not run.goal.keep_cluster
+    is_due = {
+        "report": bool(kinds & {RESTORE, CHECK_KEYS}) and not cleans_up,
+        "request": RESTORE in kinds and bool(run.host()["requested"]),
+    }
+    return [file for file, due in is_due.items() if due]
+
+
+def _asking(ask: next_look.Ask) -> list[str]:
+    is_asked = {"ask_hosts": bool(ask["hosts"]), "ask_api": ask["api"], "ask_store": ask["store"]}
+    return [file for file, asked in is_asked.items() if asked]

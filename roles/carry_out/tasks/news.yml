@@ -1,0 +1,6 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Show what the plan did not say before
+  kmsops.fortanix_dsm.show:
+    msg: "{{ carry_out_plan.news }}"
