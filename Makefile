@@ -54,7 +54,7 @@ export PYTHONDONTWRITEBYTECODE := 1
 export LC_ALL := C.UTF-8
 
 .PHONY: help demo docs venv machine rehearsal test nightly check lint types units contract reuse sanity integration compat compat-ends
-.PHONY: search explore conform outputs payload variables codes guesses bench-test short-stories stories lab lab-build lab-down lab-selftest truth bench bench-store release awx-test lock clean
+.PHONY: search explore conform outputs payload variables codes guesses bench-test short-stories stories lab lab-build lab-down lab-selftest truth bench bench-playbooks bench-store release awx-test lock clean
 
 ##@ Start here
 
@@ -182,6 +182,9 @@ truth: machine venv lab-build ## What report_readiness and simulate_quorum predi
 
 bench: venv ## Shipping against scp, sftp, rsync, lftp and rclone on five links (ONLY=lan: one; root; see bench/README.md)
 	@bench/bench --only "$(ONLY)" $(ARGS)
+
+bench-playbooks: venv ## What the playbooks of a disaster cost on the simulated site, against an earlier commit
+	@$(BIN)/python bench/playbooks $(ARGS)
 
 bench-store: venv ## Shipping from a bucket against rclone, and what plans and shipments cost in a large store
 	@requirements/system rclone

@@ -84,7 +84,7 @@ def test_nothing_is_cut_and_what_people_copy_stays_on_one_line(copied: str) -> N
 
 
 def test_a_long_table_says_how_much_is_left_out() -> None:
-    run = Run("x", shown={"table": list(map(str, range(summary.LINES + 7)))})
+    run = Run("x", shown=showing({"table": list(map(str, range(summary.LINES + 7)))}))
     assert summary.lines(run, [])[-1] == "7 more lines are in the output above."
 
 
