@@ -118,7 +118,7 @@ integration: venv ## Transfers against a real sshd and a real S3 server on this 
 	$(BIN)/python -m pytest -q -n 4 --dist worksteal $(TESTS) tests/integration/transfer
 	$(BIN)/python -m pytest -q $(TESTS) tests/integration/buckets
 
-compat: venv ## The tests without the lab, under the other supported releases of ansible-core
+compat: venv ## The tests without the lab, under each other supported ansible-core whose Python is installed
 	@tests/compat/run $(RELEASE)
 
 compat-ends: venv ## A whole disaster on a simulated site, under the oldest ansible-core and the newest that this Python supports

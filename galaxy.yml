@@ -8,8 +8,8 @@ readme: README.md
 authors:
   - The kmsops.fortanix_dsm contributors
 description: >-
-  Disaster recovery of Fortanix DSM clusters - prepare set-aside nodes, ship and prove backups out of region,
-  restore, expand and rehearse.
+  Disaster recovery of Fortanix DSM clusters - prepare DR nodes, ship and verify backups out of region,
+  rehearse, fail over and fail back.
 license:
   - GPL-3.0-or-later
 tags:

@@ -176,7 +176,7 @@ report:
       type: dict
     facts:
       description:
-        - All facts, the worst first. C(source) is V(observed), V(proved) in a drill, V(attested) by a person, or
+        - All facts, the worst first. C(source) is V(observed), V(proved) by a restore, V(attested) by a person, or
           V(unknown). C(remedy) is the command that solves the problem.
       type: list
       elements: dict

@@ -56,9 +56,9 @@ argument_specs:
         type: dict
         default: {}
   check_templates:
-    short_description: Check the command templates without running them
+    short_description: Check your commands without running them
     description:
-      - Checks that the programs in your command templates exist on the hosts that run them, and that all placeholders
+      - Checks that the programs in your commands exist on the hosts that run them, and that all placeholders
         are valid. Does not run the commands.
     version_added: 0.1.0
     author:

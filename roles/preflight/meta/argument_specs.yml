@@ -57,7 +57,7 @@ argument_specs:
         type: str
         default: ''
       preflight_templates:
-        description: Command templates that must be set.
+        description: Commands that must be set.
         type: list
         elements: dict
         options:
