@@ -19,5 +19,5 @@ options:
       - An option of the module that has the same meaning as a key wins, unless it has its default.
     type: dict
     default: {}
-    version_added: 0.3.0
+    version_added: 0.2.0
 """

@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: appliance_info
 short_description: (Private) Gather what shows how a Fortanix DSM appliance works
-version_added: 0.3.0
+version_added: 0.2.0
 description:
   - Reads names of files, the help of C(sdkms-cluster), pods, the output of C(nodetool), ports and certificates, for the
     playbooks C(check_appliance), C(test_dr_node) and C(discover). It changes nothing, and returns no secrets.

@@ -99,7 +99,7 @@ seconds:
   description: Time until the cluster was complete, in seconds.
   returned: success
   type: float
-  version_added: 0.3.0
+  version_added: 0.2.0
 derived_config:
   description: Path of the derived configuration that the cluster was created with.
   returned: success

@@ -173,20 +173,20 @@ misfits:
   returned: success
   type: list
   elements: dict
-  version_added: 0.3.0
+  version_added: 0.2.0
 state_files:
   description: Some of the files in O(state_paths) that prove a cluster on this host.
   returned: success
   type: list
   elements: str
-  version_added: 0.3.0
+  version_added: 0.2.0
 create_config:
   description:
     - The file from which a cluster would be created on this host, with its C(path), whether it C(is_own) for a recovery
       and C(readable), and the C(addresses) in it that the cluster might take.
   returned: with O(config_path)
   type: dict
-  version_added: 0.3.0
+  version_added: 0.2.0
 schedule:
   description: Scheduled backups in O(config_path). Null if that file cannot be read.
   returned: when O(config_path) is set

@@ -111,7 +111,7 @@ options:
         failed. A join that has ended because it was not approved yet is started again.
     type: bool
     default: false
-    version_added: 0.3.0
+    version_added: 0.2.0
   timeout:
     default: 3600
 """

@@ -20,8 +20,7 @@ options:
     description:
       - V(prepare) - the host opens the backups of production.
       - V(rehearse) - the newest backup has opened on the host, which is empty again.
-      - V(test_node) - a cluster was created and looked at on the isolated host, which is empty again. New in
-        version 0.3.0.
+      - V(test_node) - a cluster was created and looked at on the isolated host, which is empty again.
       - V(fail_over) - the host has the newest data that it can open. Clients do not use it yet.
       - V(open) - the same, and clients use it as production.
       - V(abort) - no host has a recovery or a rehearsal. If the recovery on O(host) was accepted, the cluster that it

@@ -53,7 +53,7 @@ page:
   description: The absolute path of the page.
   returned: success
   type: str
-  version_added: 0.3.0
+  version_added: 0.2.0
 sha256:
   description: SHA-256 of the page.
   returned: success

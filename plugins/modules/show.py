@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: show
 short_description: (Private) Print a plan or a result as text
-version_added: 0.3.0
+version_added: 0.2.0
 description:
   - Prints lines as they are, where M(ansible.builtin.debug) prints JSON. They also appear if Ansible is configured to
     hide tasks that change nothing.
