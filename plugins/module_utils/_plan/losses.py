@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.playbooks import ATTESTED, YOUR_NAME, command
-from .backups import PassedOver, newer_delivery, opens_golden_only, passed_over
+from .backups import PassedOver, newer_delivery, opens_golden_only, passed_over, should_open
 from .plan_types import BackupChoice, Goal
 from .requests import utc
 from .site import Backup, Cluster, Node, Site
@@ -29,7 +29,8 @@ def of_a_restore(site: Site, node: Node, number: int | None, choice: BackupChoic
     chosen = site.backup_number(number)
     if not chosen:
         return
-    yield f"Restores backup {chosen.name or chosen.number}{_taken(chosen)}."
+    verb = "Restores" if should_open(chosen, node) else "Can only try"
+    yield f"{verb} backup {chosen.name or chosen.number}{_taken(chosen)}."
     newer = list(passed_over(site, node, number, choice))
     for code in dict.fromkeys(other.code for other in newer):
         first, *others = [other for other in newer if other.code == code]

@@ -332,3 +332,10 @@ def test_a_production_that_once_was_restored_is_no_recovery() -> None:
     assert Step(JOIN, "s", cluster="new") in plan(Goal("expand", "s"), site).steps
     abandoned = with_production(lost(on_dr=RECOVERED), purpose=RECOVERY, restored="b0", generation=2)
     assert steps(Goal("expand", "s"), abandoned) == []
+
+
+def test_a_node_that_was_never_prepared_is_told_so_and_promised_no_restore() -> None:
+    site = lost(backup(1, sealed_for=frozenset(), may_open_on=frozenset()))
+    lines = " ".join(plan_wording.lines(plan(FAIL_OVER, site), site))
+    assert "the store has no record that this machine was prepared" in lines
+    assert "Can only try backup" in lines and "Restores backup" not in lines

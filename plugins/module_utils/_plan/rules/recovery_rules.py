@@ -100,6 +100,8 @@ def _why_nothing_opens(goal: Goal, step: Step, site: Site) -> tuple[str, Remedy]
     why = f"no backup should open on {host}"
     remedy = Remedy(Action.OTHER_HOST, host)
     sealed_release = _last_sealed_release(node, site)
+    if sealed_release is None and site.backups:
+        why += ", because the store has no record that this machine was prepared"
     if sealed_release and versions.differ(sealed_release, node.release):
         why += f" (VERSION): the key is sealed for DSM {sealed_release}, and {host} now runs {node.release}"
         remedy = Remedy(Action.INSTALL, host, sealed_release)
