@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from .._cluster.quorum import is_majority
 from .plan_types import Goal
 from .site import NONE, RECOVERY, Cluster, Site
 from .site_facts import is_former_production, lacks_last_backup
@@ -53,7 +54,7 @@ class Sides(t.NamedTuple):
 
     @property
     def new_site_has_majority(self) -> bool:
-        return len(self.staying) > len(self.leaving)
+        return is_majority(len(self.staying), len(self.staying) + len(self.leaving))
 
 
 def sides(goal: Goal, site: Site) -> Sides:

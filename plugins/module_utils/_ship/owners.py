@@ -14,6 +14,7 @@ import typing as t
 from .._base.documents import utc_seconds
 from .._base.reasons import Reason
 from .._cluster.event_log import EventLog, names_of
+from .._cluster.quorum import is_majority
 
 Record = t.Mapping[str, t.Any]
 REMEDY = (
@@ -64,7 +65,7 @@ class Place:
             return self.is_used
         present = {name for node in self._log.members() for name in names_of(node)}
         moved = [bool(names_of(node) & present) for node in self._log.generation(cluster).get("members") or ()]
-        return self._log.is_retired(cluster) and 2 * sum(moved) > len(moved)
+        return self._log.is_retired(cluster) and is_majority(sum(moved), len(moved))
 
     def why_not(self, written: float, created: str) -> str:
         """Return why a backup that this run did not request is another cluster's.

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._cluster.quorum import is_majority
+from ..._cluster.quorum import is_majority, survives_removal
 from ..copies import ENOUGH
 from ..plan_types import DATA_LOSS, DELAY, Goal, Refusal, Step, joined
 from ..remedies import Action, Remedy
@@ -23,13 +23,18 @@ def clients_keep_a_node(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusa
 
 
 def majority_stays(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The cluster has a quorum, and a majority of the remaining members is up."""
+    """The cluster has a quorum, and a majority of its members is up before and after the removal."""
     cluster = site.clusters[step.cluster]
     remaining = cluster.members - {step.node}
     up = remaining & cluster.up
-    if not cluster.has_quorum or not is_majority(len(up), len(remaining)):
+    size = len(remaining) + 1
+    if cluster.has_quorum and survives_removal(size, len(up), helps=step.node in cluster.up):
+        return
+    if cluster.has_quorum and is_majority(len(up), len(remaining)):
+        why = f"{len(up)} of {size} members are up, which is no majority that could remove {step.node}"
+    else:
         why = f"without {step.node}, {len(up)} of {len(remaining)} members would be up, which is no majority"
-        yield Refusal("QUORUM_LOST", step.cluster, why, Remedy(Action.START, joined(remaining - up)))
+    yield Refusal("QUORUM_LOST", step.cluster, why, Remedy(Action.START, joined(remaining - up)))
 
 
 def enough_stay(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
