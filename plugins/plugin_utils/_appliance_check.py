@@ -12,6 +12,7 @@ import json
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import summary
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.variables import default_of
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import (
     appliance_answers,
     appliance_report,
@@ -45,7 +46,7 @@ def read(hostvars: t.Mapping[str, Data], hosts: t.Iterable[str]) -> t.Any:
 
 def _is_dr_node(variables: Data) -> bool:
     known = _variables.evaluated(variables, ("group_names", "dsm_dr_nodes_group"))
-    return (known.get("dsm_dr_nodes_group") or "dsm_dr_nodes") in (known.get("group_names") or ())
+    return (known.get("dsm_dr_nodes_group") or default_of("dsm_dr_nodes_group")) in (known.get("group_names") or ())
 
 
 def tested(inspected: t.Sequence[Data], host: str, variables: Data, created_in: float) -> t.Any:

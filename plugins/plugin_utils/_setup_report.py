@@ -15,6 +15,7 @@ from datetime import datetime, timezone
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason, split
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.variables import default_of
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import versions
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import targets, wording
@@ -180,7 +181,7 @@ def _host_problems(setup: _Setup) -> list[Reason]:
     """Return what the results of each host show, and the hosts that have another serial number than expected."""
     reasons = []
     for host in setup.hosts:
-        config_path = str(setup.variables[host].get("dsm_config_path") or "/etc/dsm/config.yaml")
+        config_path = str(setup.variables[host].get("dsm_config_path") or default_of("dsm_config_path"))
         reasons += check.host_problems(host, setup.results[host], config_path, setup.is_prepared(host))
         identity = setup.results[host]["cluster"].get("host")
         serial = setup.variables[host].get("dsm_serial")

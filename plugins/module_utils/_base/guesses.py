@@ -25,6 +25,9 @@ TESTING = "`test_dr_node`"
 JOINING = "`prepare_dr_node`"
 REHEARSING = "`rehearse`"
 
+#: Where the articles of the vendor run its commands
+VENDOR_DIRECTORY = "/opt/fortanix/sdkms/bin"
+
 _INFERRED = "inferred"
 _INTRODUCTION = 'the article "Introduction to Fortanix DSM Backup and Restore" shows no others'
 
@@ -201,7 +204,7 @@ GUESSES = (
     Guess(
         "directory",
         "Vendor commands work in any directory.",
-        "several articles change into `/opt/fortanix/sdkms/bin` first",
+        f"several articles change into `{VENDOR_DIRECTORY}` first",
         f"{TESTING} runs two commands",
         "Working directory of these commands.",
         PATH,

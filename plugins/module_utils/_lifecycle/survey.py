@@ -18,6 +18,7 @@ from .._api.client import Api, Endpoint
 from .._base import certificate, names
 from .._base.appliance import ASSUMED, Appliance
 from .._base.errors import DsmError
+from .._base.guesses import VENDOR_DIRECTORY
 from .._base.module import Shell
 from .._cluster import ca_fingerprint, kubectl, node, pod_roles
 from .._cluster.model import BACKEND, DATABASE, Pod
@@ -76,7 +77,7 @@ class Survey:
             "state": node.files_of(node.cluster_files(paths)),
             "files": sorted({path for top in (*paths, *survey_disk.DATA_ROOTS[:1]) for path in survey_disk.below(top)}),
             "data": survey_disk.data_directories(paths),
-            "vendor_programs": survey_disk.names_in(survey_disk.VENDOR_DIRECTORY),
+            "vendor_programs": survey_disk.names_in(VENDOR_DIRECTORY),
             "login_variables": survey_disk.login_variables(),
             "configs": survey_disk.configs([self._params["config_path"], self._settings.recovery_config_path]),
         }

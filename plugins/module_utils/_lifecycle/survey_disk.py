@@ -22,7 +22,6 @@ from .._cluster import config_yaml
 from .._cluster.config_file import ConfigFile
 from . import backup_job_rules, virtual_address
 
-VENDOR_DIRECTORY = "/opt/fortanix/sdkms/bin"
 #: Where ``config.yaml`` and the data of a cluster are searched
 CONFIG_ROOTS = ("/etc", "/home", "/root", "/opt/fortanix", "/srv", "/data")
 DATA_ROOTS = ("/data", "/var/lib", "/srv", "/mnt")

@@ -17,7 +17,8 @@ _DECLARE = f"{_RUN}declare_production {ATTESTED}"
 _START_OVER = f"-e dsm_start_over=true {ATTESTED}"
 _GIVE_UP = f". Only to wipe the recovery and begin again, add {_START_OVER}"
 _START = "start {hosts}: nodes that are only down rejoin on reboot"
-_PODS = "find out why DSM does not start: ssh {hosts} sudo kubectl --kubeconfig /etc/kubernetes/admin.conf get pods"
+_KUBECONFIG = variables.default_of("dsm_kubeconfig")
+_PODS = f"find out why DSM does not start: ssh {{hosts}} sudo kubectl --kubeconfig {_KUBECONFIG} get pods"
 _LEAD_AWAY = (
     "take clients off the cluster on {hosts} first: point the service name to another address, or take its nodes out "
     "of the load balancer"

@@ -13,6 +13,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.reasons import Reason
+from .._base.variables import default_of
 from .._cluster import versions
 from .copies import Copies
 
@@ -31,7 +32,7 @@ UNKNOWN: t.Final = "unknown"
 
 #: The file that a cluster is created with
 CONFIG = "config.yaml"
-CONFIG_PATH = "/etc/dsm/config.yaml"
+CONFIG_PATH: str = default_of("dsm_config_path")
 #: The variable with the API key that reads and writes the canary
 CANARY = "dsm_api_key"
 #: Later than any time

@@ -12,6 +12,7 @@ import typing as t
 
 from .._base import appliance, names
 from .._base.errors import Unreadable
+from .._base.variables import default_of
 from .._cluster import kubectl, nodetool
 from .._cluster.model import Member, RingNode
 from .._lifecycle.workloads import Workloads
@@ -52,8 +53,8 @@ def document(hosts: t.Mapping[str, Data], unread: t.Mapping[str, str], known: Da
     return {
         "schema": SCHEMA,
         "appliance": appliance.read(known.get("dsm_appliance")).changes(),
-        "config_path": str(known.get("dsm_config_path") or "/etc/dsm/config.yaml"),
-        "store_path": str(known.get("dsm_store_path") or "/srv/dsm-store"),
+        "config_path": str(known.get("dsm_config_path") or default_of("dsm_config_path")),
+        "store_path": str(known.get("dsm_store_path") or default_of("dsm_store_path")),
         "service_address": str(known.get("dsm_service_address") or "").strip(),
         "backup_exclude": names.items(known.get("dsm_backup_exclude") or []),
         "hosts": dict(hosts),

@@ -12,12 +12,12 @@ import typing as t
 
 from .._base import names
 from .._base.appliance import ASSUMED
+from .._base.guesses import VENDOR_DIRECTORY
 from .._cluster import pod_roles
 from .._cluster.model import BACKEND, DATABASE
 from .._lifecycle import vendor_help
 from .appliance_answers import DIFFERS, EXPECTED, UNKNOWN, Answers, Finding
 
-VENDOR_DIRECTORY = "/opt/fortanix/sdkms/bin"
 NO_MEMBER, NO_EMPTY_NODE = "no member of a cluster has answered", "no node without a cluster has answered"
 _NODETOOL_KEYS = ("database_container", "nodetool", "nodetool_login")
 

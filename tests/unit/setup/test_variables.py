@@ -7,8 +7,11 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+import pytest
+
 from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import FILTERS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import DEFAULT_KUBECONFIG
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import discovery
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -34,3 +37,24 @@ def test_every_variable_of_the_playbooks_is_known_and_no_other() -> None:
 def test_the_page_is_current() -> None:
     page = (ROOT / "docs" / "variables.md").read_text("utf-8")
     assert page == variables.page(), "run make variables"
+
+
+@pytest.mark.parametrize(
+    ("module", "option", "variable"),
+    [
+        ("appliance_info", "config_path", "dsm_config_path"),
+        ("appliance_info", "store_path", "dsm_store_path"),
+        ("backup_run", "config", "dsm_config_path"),
+        ("restore", "config", "dsm_config_path"),
+        ("restore", "secrets_path", "dsm_secrets_path"),
+    ],
+)
+def test_a_module_has_the_default_of_its_variable(module: str, option: str, variable: str) -> None:
+    """Modules for DSM nodes repeat it, so that the table of variables does not run there as root."""
+    source = (ROOT / "plugins" / "modules" / f"{module}.py").read_text("utf-8")
+    in_spec = re.findall(rf'\b{option}(?:=|": ){{"type": "path", "default": "([^"]+)"', source)
+    assert in_spec == [variables.default_of(variable)]
+
+
+def test_modules_have_the_default_kubeconfig_of_its_variable() -> None:
+    assert variables.default_of("dsm_kubeconfig") == DEFAULT_KUBECONFIG
