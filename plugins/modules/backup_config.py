@@ -240,37 +240,40 @@ def body(shell: module.Shell) -> module.Outcome:
     config = ConfigFile(params["path"], params["state_dir"])
     old = config.read()
     now, wanted, new, emptied = _plan(old, params)
+    text_changes = new != old
     has_secrets = any(map(backup_job_rules.secrets, now.values()))
     others_have_access = bool(config.mode & (stat.S_IRWXG | stat.S_IRWXO))
     exposed = has_secrets and others_have_access
     pending = bool(config.pending_since())
     inherited = config.is_inherited()
-    apply = params["apply"] and backup_job_rules.has_to_be_applied(new != old, pending, inherited)
+    rewrite = text_changes or exposed
+    apply = params["apply"] and backup_job_rules.has_to_be_applied(text_changes, pending, inherited)
+
     argv, spoiled = _command(params) if apply else ([], [])
     reasons = emptied + backup_job_rules.lint(wanted, params["dsm_version"], exposed) + spoiled
-    if params["backup"] or params["audit_backup"]:
+    sets_a_block = bool(params["backup"] or params["audit_backup"])
+    if sets_a_block:
         reasons += backup_job_rules.mixed_reasons(wanted)
     accepted = errors.refuse_unless_accepted(reasons, params["accept"], f"{params['path']} was not changed.")
-    rewrite = new != old or exposed
+
+    ends_applied = params["apply"] or not pending
     before = _shown(now, None, config.mode, not pending)
-    after = _shown(wanted, now, 0o600 if rewrite else config.mode, params["apply"] or not pending)
+    after = _shown(wanted, now, 0o600 if rewrite else config.mode, ends_applied)
     if not shell.check_mode:
         if apply:
-            config.note_pending(again=new != old)
+            config.note_pending(again=text_changes)
         if rewrite:
             config.replace(old, new)
         if apply:
-            hidden = [
-                secret for block in [*now.values(), *wanted.values()] for secret in backup_job_rules.secrets(block)
-            ]
-            _apply(shell, argv, hidden, config.pending_since())
+            _apply(shell, argv, _secrets(now) + _secrets(wanted), config.pending_since())
             config.note_applied()
+    has_previous = text_changes or os.path.exists(config.previous)
     return module.Outcome(
         bool(rewrite or apply),
         before,
         after,
         config=params["path"],
-        previous=config.previous if os.path.exists(config.previous) or new != old else None,
+        previous=config.previous if has_previous else None,
         applied=bool(apply),
         inherited=inherited,
         accepted=[reason.as_dict() for reason in accepted],
@@ -326,6 +329,11 @@ def _plan(text: str, params: dict[str, t.Any]) -> tuple[Blocks, Blocks, str, lis
             line=error.line,
         ) from error
     return now, wanted, new, emptied
+
+
+def _secrets(blocks: Blocks) -> list[str]:
+    """Return the secrets in all blocks."""
+    return [secret for block in blocks.values() for secret in backup_job_rules.secrets(block)]
 
 
 def _shown(blocks: Blocks, other: Blocks | None, mode: int, applied: bool) -> dict[str, t.Any]:

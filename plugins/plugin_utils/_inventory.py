@@ -115,7 +115,8 @@ def discovered(
     common = _common_connection(hostvars, hosts)
     individual = [name for name in CONNECTION if name not in common]
     seen = [_seen(hostvars[name], name, individual) for name in hosts]
-    successor = _successor(hostvars, seen, groups, production, wanted or {}) if outdated or wanted else None
+    production_has_changed = outdated or bool(wanted)
+    successor = _successor(hostvars, seen, groups, production, wanted or {}) if production_has_changed else None
     reasons = discovery.problems(seen, groups["dsm_nodes"], successor)
     if reasons:
         return {"reasons": [reason.as_dict() for reason in reasons], "others": [], "files": [], "told": []}
@@ -128,16 +129,18 @@ def discovered(
     connection = {**common, "ansible_become": True}
     variables_yaml = discovery.variables_text(found, _set_already(hostvars, hosts), connection, config_path, appliance)
 
+    writes_inventory = not output
     unwritable = ""
-    if successor and not output:
+    if successor and writes_inventory:
         directory, unwritable = _directory_to_change(hostvars[hosts[0]], directory, host)
     existing, modes = _existing_files(present)
-    texts = {output: variables_yaml} if output else discovery.files(found, directory, variables_yaml)
+    texts = discovery.files(found, directory, variables_yaml) if writes_inventory else {output: variables_yaml}
     foreign: dict[str, str] = {}
-    if existing and not output:
+    if existing and writes_inventory:
         texts, foreign = _inventory_file.followed(texts, existing, found, successor)
 
-    if successor and (unwritable or foreign):
+    cannot_change_files = bool(unwritable or foreign)
+    if successor and cannot_change_files:
         lines = discovery.by_hand(found, groups, successor, unwritable or _why_unchanged(foreign))
         return {"reasons": [], "others": unnamed, "files": [], "told": lines}
     return {
@@ -469,20 +472,25 @@ def production(
     :param asked: result of ``health_info``, and ``read`` of ``cluster_info``: see :func:`beside`
     """
     names = [*names, "dsm_home_nodes"][:4]
+    hosts_by_group = [(name, groups.get(name) or ()) for name in names]
     events = EventLog(log.get("folded"))
-    known = identities(hostvars, groups, names) if log.get("known") else {}
-    found = who(log, [(name, groups.get(name) or ()) for name in names], known, then)
-    known = identities(hostvars, groups, ["all"]) if events.others() else {}
-    second = beside(events, known, (asked or {}).get("endpoints") or (), (read or {}).get("results") or ())
+
+    store_knows_cluster = bool(log.get("known"))
+    in_groups = identities(hostvars, groups, names) if store_knows_cluster else {}
+    found = who(log, hosts_by_group, in_groups, then)
+
+    log_has_other_clusters = bool(events.others())
+    in_inventory = identities(hostvars, groups, ["all"]) if log_has_other_clusters else {}
+    health_checks = (asked or {}).get("endpoints") or ()
+    node_reports = (read or {}).get("results") or ()
+    second = beside(events, in_inventory, health_checks, node_reports)
+
     for endpoint in (*found["endpoints"], *second["clusters"]):
         endpoint["port"] = _api_port(hostvars, endpoint["name"])
     # DR nodes may hold the cluster of a rehearsal, which the watcher cannot tell from a replaced production.
-    standby = {host for name in names[1:3] for host in groups.get(name) or ()}
-    watched = [
-        cluster
-        for cluster in second["clusters"]
-        if events.is_retired(cluster["cluster"]) and cluster["name"] not in standby
-    ]
+    standby = {host for _group, hosts in hosts_by_group[1:3] for host in hosts}
+    retired = [endpoint for endpoint in second["clusters"] if events.is_retired(endpoint["cluster"])]
+    watched = [endpoint for endpoint in retired if endpoint["name"] not in standby]
     return {
         **found,
         **second,

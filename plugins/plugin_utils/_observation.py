@@ -66,16 +66,16 @@ def seen(task_vars: Variables, settings: Settings, params: Variables) -> dict[st
 
     :param params: its other options
     """
-    move = params["move"]
+    is_move = bool(params["move"])
     # A move tries so much before its first step that its own observation would expire meanwhile.
-    reports = ObservationCache().for_plans(going_on=bool(params["after"] or move))
-    reports["backup_info"] = {host: unpacked(result) for host, result in reports["backup_info"].items()}
+    reports = _reports(going_on=bool(params["after"]) or is_move)
     store = params["store"] or next(iter(_hosts_of("dsm_store_group", task_vars, settings)), "")
     hosts = sorted((reports["cluster_info"].keys() | reports["silent"].keys()) - {store})
     known = {host: settings.of_host(host, _READ) for host in hosts}
     inventory = _inventory(task_vars, settings)
 
-    at_home = _is_at_home(params, inventory["home_nodes"], EventLog(reports["ledger"].get(store, {}).get("folded")))
+    log = EventLog(reports["ledger"].get(store, {}).get("folded"))
+    at_home = _is_at_home(params, inventory["home_nodes"], log)
     # The option of a role is about this very run.
     leads_home = at_home and not settings.has_option(AWAY_STEPS)
     command_problems = {host: _command_problems(host, known, leads_home) for host in hosts}
@@ -83,25 +83,40 @@ def seen(task_vars: Variables, settings: Settings, params: Variables) -> dict[st
         known = {host: _with_home_steps(given) for host, given in known.items()}
 
     # A move takes the commands for all hosts from the one that it runs on.
-    places = [known.get(task_vars["inventory_hostname"], {})] if move else list(known.values())
-    now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
-    max_age = _first_value(_LOSS if move else _MAX_AGE, known) or _DEFAULT_MAX_AGE
+    command_sources = [known.get(task_vars["inventory_hostname"], {})] if is_move else list(known.values())
+    described = [
+        _host(host, known[host], reports["cluster_info"].get(host) or {}, command_problems[host]) for host in hosts
+    ]
+    restore_needs_secrets = any("{secrets}" in str(given.get("dsm_restore_steps")) for given in known.values())
     return {
-        "hosts": [
-            _host(host, known[host], reports["cluster_info"].get(host) or {}, command_problems[host]) for host in hosts
-        ],
+        "hosts": described,
         "reports": reports,
         "store": store,
         "second_store": _second_store(task_vars, settings),
-        "unset": [name for name in _NEEDED if not _is_set(name, places)],
+        "unset": [name for name in _NEEDED if not _is_set(name, command_sources)],
         "today": str(today()),
         "api_port": appliance.read(settings.of_play(["dsm_appliance"]).get("dsm_appliance")).api_port,
         "people": {**_people(settings), "at_home": at_home, "home_commands": leads_home},
         "inventory": inventory,
-        "has_key": _is_set(CANARY, places),
-        "has_secrets": any("{secrets}" in str(given.get("dsm_restore_steps")) for given in known.values()),
-        "times": (str(_first_value(_ROTATED, known) or ""), now, float(max_age)),
+        "has_key": _is_set(CANARY, command_sources),
+        "has_secrets": restore_needs_secrets,
+        "times": _times(known, is_move),
     }
+
+
+def _reports(going_on: bool) -> dict[str, t.Any]:
+    """Return the results of this run by module and host, with the catalogue of the store unpacked."""
+    reports = ObservationCache().for_plans(going_on=going_on)
+    reports["backup_info"] = {host: unpacked(result) for host, result in reports["backup_info"].items()}
+    return reports
+
+
+def _times(known: t.Mapping[str, Variables], is_move: bool) -> tuple[str, str, float]:
+    """Return when the master key was rotated, the present time, and the age that the newest backup may have."""
+    rotated_at = str(_first_value(_ROTATED, known) or "")
+    now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
+    max_age = _first_value(_LOSS if is_move else _MAX_AGE, known) or _DEFAULT_MAX_AGE
+    return rotated_at, now, float(max_age)
 
 
 def _host(name: str, given: Variables, report: Variables, command_problems: list[Problem]) -> dict[str, t.Any]:

@@ -62,20 +62,16 @@ def problems(
     runs_on = list(runs_on)
     empty = [group for group in needed if not groups.get(group)]
     found = Reasons(_empty_group_reasons(groups, empty))
+    is_plain_name = bool(_PLAIN_HOST.match(host))
     is_in_inventory = host in groups.get("all", ()) or host in groups
-    if _PLAIN_HOST.match(host) and not is_in_inventory:
+    if is_plain_name and not is_in_inventory:
         found.add("HOST_UNKNOWN", f"the inventory has no host {host}", "write dsm_dr_host as the inventory spells it")
-    both = _in_both(groups, production, set_aside, identities or {})
-    if both:
-        found.add(
-            "HOST_IN_BOTH_GROUPS",
-            f"{', '.join(both)} {'is' if len(both) == 1 else 'are'} in both {production} and "
-            f"{' or '.join(set_aside)}: a production node would be removed from production and wiped",
-            "keep each host in one group only, and correct any name, address or serial number that two hosts share",
-        )
+    found += _overlap_reasons(groups, production, list(set_aside), identities or {})
+
     wanted = _hosts_of(groups, runs_on)
     unknown = _unknown_hosts(groups, wanted, host)
     limit_excludes_all = bool(limit and wanted) and wanted.isdisjoint(in_play)
+    # An empty group is the better explanation of a host that is missing.
     if unknown and not empty:
         found.add(
             "HOST_UNKNOWN",
@@ -89,7 +85,8 @@ def problems(
             "omit --limit; name the DR node with -e dsm_dr_host=NAME",
         )
     patterns_match_nothing = matched is not None and set(matched).isdisjoint(in_play)
-    if patterns_match_nothing and not found:
+    is_unexplained = not found
+    if patterns_match_nothing and is_unexplained:
         found.add(
             "HOST_UNKNOWN",
             f"no host matches {', '.join(runs_on)}, so nothing would be done",
@@ -148,6 +145,22 @@ def _missing_variable_reasons(
                 _MEANING.get(variable, "see the README of the role for its meaning"),
             )
     return found
+
+
+def _overlap_reasons(
+    groups: Groups, production: str, set_aside: t.Sequence[str], identities: t.Mapping[str, t.Iterable[str]]
+) -> list[Reason]:
+    """Return a reason if a node of production is also in one of the groups that are set aside."""
+    both = _in_both(groups, production, set_aside, identities)
+    if not both:
+        return []
+    verb = "is" if len(both) == 1 else "are"
+    return Reasons.of(
+        "HOST_IN_BOTH_GROUPS",
+        f"{', '.join(both)} {verb} in both {production} and {' or '.join(set_aside)}: a production node would be "
+        "removed from production and wiped",
+        "keep each host in one group only, and correct any name, address or serial number that two hosts share",
+    )
 
 
 def _in_both(

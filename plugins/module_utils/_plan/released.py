@@ -229,8 +229,11 @@ def replacement_plan(
     :param new: the ``name``, ``datacenter`` and DSM ``version`` of the new node
     :param removal: result of ``cluster_remove`` in check mode, and ``joining`` that of ``cluster_join``
     """
-    if joining and not isinstance(joining, t.Mapping):
-        joining, accept = None, joining  # One release has the accepted codes in this place.
+    # One release has the accepted codes in the place of ``joining``.
+    has_codes_as_joining = bool(joining) and not isinstance(joining, t.Mapping)
+    if has_codes_as_joining:
+        accept = joining
+        joining = None
     name = str(new["name"])
     datacenter = str(new.get("datacenter") or "")
     infos = {responses.host_of(report): report for report in production.get("answers") or ()}
@@ -243,13 +246,23 @@ def replacement_plan(
     goal = Goal("replace", name, broken_node=broken, accept=_accepted(accept) | {"COPIES_UNKNOWN"})
     found = planner.plan(goal, _site(seen))
     steps = [step.kind.name for step in found.steps if step.kind.name in ("remove", "join")]
-    against_removal = [Reason(**fields) for fields in (removal or {}).get("reasons") or () if "remove" in steps]
-    labelled = all(node.get("datacenter") for node in (production.get("cluster") or {}).get("nodes") or ())
+    against_removal = _reasons_in(removal) if "remove" in steps else []
     return {
         "steps": steps,
         "reasons": _reasons(found, against_removal, goal.accept),
-        "datacenter": datacenter if labelled else "",
+        "datacenter": datacenter if _all_have_labels(production) else "",
     }
+
+
+def _reasons_in(result: Result | None) -> list[Reason]:
+    """Return the reasons for which a module has refused."""
+    return [Reason(**fields) for fields in (result or {}).get("reasons") or ()]
+
+
+def _all_have_labels(production: Result) -> bool:
+    """Return whether each node of a cluster has a data centre label."""
+    nodes = (production.get("cluster") or {}).get("nodes") or ()
+    return all(node.get("datacenter") for node in nodes)
 
 
 def abort_reasons(

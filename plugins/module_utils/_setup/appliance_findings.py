@@ -235,15 +235,22 @@ def _virtual_address(answers: Answers) -> t.Iterator[Finding]:
     yield _recovery_config(answers, virtual)
 
 
-def _recovery_config(answers: Answers, virtual: frozenset[str]) -> Finding:
-    key = "recovery_config_path"
-    own = answers.settings.recovery_config_path
-    path = own or answers.config["path"]
+def _files_on_empty_nodes(answers: Answers, path: str) -> dict[str, t.Any]:
+    """Return the ``config.yaml`` at a path by the hosts that have it and no cluster."""
     files = {}
     for node in answers.empty:
         for config in node["configs"]:
             if config["path"] == path:
                 files[node["host"]] = config
+    return files
+
+
+def _recovery_config(answers: Answers, virtual: frozenset[str]) -> Finding:
+    """Return whether each DR node has a file to create a cluster from, without a virtual address of production."""
+    key = "recovery_config_path"
+    own = answers.settings.recovery_config_path
+    path = own or answers.config["path"]
+    files = _files_on_empty_nodes(answers, path)
     if own and not files:
         verdict = DIFFERS if answers.empty else UNKNOWN
         return Finding(key, verdict, f"no node without a cluster has {own}: put it on the DR node")
@@ -251,13 +258,15 @@ def _recovery_config(answers: Answers, virtual: frozenset[str]) -> Finding:
     # Without a file there, the DR node gets a copy of production's.
     used = files or {"the DR node": answers.config}
     taken = {host: virtual & names.spellings(config["addresses"]) for host, config in used.items()}
-    if hosts := [host for host in taken if taken[host]]:
+    would_take_an_address = [host for host, addresses in taken.items() if addresses]
+    if would_take_an_address:
+        hosts = ", ".join(would_take_an_address)
         addresses = ", ".join(sorted(frozenset().union(*taken.values())))
-        seen = (
-            f"{path} would bring {addresses} to {', '.join(hosts)}: write a file without it there (docs/appliance.md)"
-        )
+        seen = f"{path} would bring {addresses} to {hosts}: write a file without it there (docs/appliance.md)"
         return Finding(key, DIFFERS, seen, own or posixpath.join(posixpath.dirname(path), "config-recovery.yaml"))
-    without = [node["host"] for node in answers.empty if node["host"] not in files]
-    if lacking := [host for host in without if own and host in answers.content.get("dr_nodes", ())]:
+
+    empty_dr_nodes = [node["host"] for node in answers.empty if node["host"] in answers.content.get("dr_nodes", ())]
+    lacking = [host for host in empty_dr_nodes if host not in files]
+    if own and lacking:
         return Finding(key, DIFFERS, f"{own} is missing on {', '.join(lacking)}: put it on each DR node")
     return Finding(key, EXPECTED, f"{path} brings no virtual address to {', '.join(used)}")

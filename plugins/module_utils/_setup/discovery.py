@@ -363,10 +363,11 @@ def regrouped(
 
     def named(name: str, given: Result) -> str:
         """Return the name of a host in the existing inventory, or an empty string if it is new."""
-        own = names.spellings(
-            str(given[key]) for key in ("ansible_host", "dsm_address", "dsm_node_name") if key in given
-        )
-        return name if name in known else next((host for host, all_names in known.items() if own & all_names), "")
+        if name in known:
+            return name
+        aliases = [str(given[key]) for key in ("ansible_host", "dsm_address", "dsm_node_name") if key in given]
+        own = names.spellings(aliases)
+        return next((host for host, all_names in known.items() if own & all_names), "")
 
     def keeping_variables(hosts: t.Mapping[str, Result]) -> dict[str, Result | None]:
         """Return the hosts, with None for the variables of those that the inventory has."""
@@ -380,14 +381,20 @@ def regrouped(
 
     # Hosts that became production leave their other groups.
     leaving = set(members) if was_replaced else set()
+
+    def extended(group: str) -> dict[str, Result | None]:
+        """Return the hosts that stay in a group, and those that were found and are in no group yet."""
+        staying = [name for name in there.get(group, ()) if name not in leaving]
+        added = {name: given for name, given in found.hosts[group].items() if not named(name, given)}
+        return {**dict.fromkeys(staying), **added}
+
     wanted: dict[str, dict[str, Result | None]] = {}
     for group, hosts in found.hosts.items():
-        if group not in found.anew:
-            staying = [name for name in there.get(group, ()) if name not in leaving]
-            added = {name: given for name, given in hosts.items() if not named(name, given)}
-            wanted[group] = {**dict.fromkeys(staying), **added}
-        elif group == "dsm_backup_sources":
-            # Delivery hosts get new variables, while nodes keep theirs.
+        keeps_its_hosts = group not in found.anew
+        gets_new_variables = group == "dsm_backup_sources"
+        if keeps_its_hosts:
+            wanted[group] = extended(group)
+        elif gets_new_variables:
             wanted[group] = dict(hosts)
         else:
             wanted[group] = keeping_variables(hosts)

@@ -53,19 +53,37 @@ def fits(value: t.Any, form: t.Any, exact: bool) -> bool:
     # Types are compared exactly, because true and false are instances of int.
     kind = type(value)
     shape = type(form)
-    if shape is dict:
-        if kind is not dict or (exact and value.keys() != form.keys()):
-            return False
-        for key, inner in form.items():
-            item = value.get(key)
-            if item.__class__ is not inner and (exact or item is not None) and not fits(item, inner, exact):
-                return False
-        return True
     if shape is Rule:
         return kind is form.kind and bool(form.test(value))
-    if shape is list and kind is list:
-        return False not in [item.__class__ is form[0] or fits(item, form[0], exact) for item in value]
-    return kind is form or (shape is tuple and (value is None or fits(value, form[0], exact)))
+    if shape is dict:
+        return kind is dict and _object_fits(value, form, exact)
+    if shape is list:
+        return kind is list and _items_fit(value, form[0], exact)
+    if shape is tuple:
+        return value is None or fits(value, form[0], exact)
+    return kind is form
+
+
+def _object_fits(value: dict[str, t.Any], form: dict[str, t.Any], exact: bool) -> bool:
+    if exact and value.keys() != form.keys():
+        return False
+    for key, inner in form.items():
+        item = value.get(key)
+        has_plain_type = item.__class__ is inner
+        if has_plain_type:
+            continue
+        may_be_missing = item is None and not exact
+        if not may_be_missing and not fits(item, inner, exact):
+            return False
+    return True
+
+
+def _items_fit(items: list[t.Any], form: t.Any, exact: bool) -> bool:
+    for item in items:
+        has_plain_type = item.__class__ is form
+        if not has_plain_type and not fits(item, form, exact):
+            return False
+    return True
 
 
 def problems(value: t.Any, form: t.Any, where: str, exact: bool = True) -> list[Problem]:

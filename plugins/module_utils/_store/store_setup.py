@@ -306,10 +306,16 @@ def _has_timers(seen: Result) -> bool:
 
 
 def _timer_reasons(wish: Result, seen: Result, leftovers: t.Container[str]) -> list[Reason]:
+    """Return what is wrong with the times of the timers, and with their jobs."""
+    return _calendar_reasons(wish["timers"], seen["calendars"]) + _job_reasons(wish, leftovers)
+
+
+def _calendar_reasons(timers: t.Sequence[Result], analyses: t.Sequence[Result]) -> list[Reason]:
+    """Return reasons for times that are invalid or never come, by the results of ``systemd-analyze calendar``."""
     found = Reasons()
-    jobs = [timer["job"] for timer in wish["timers"]]
-    second = wish["second"]
-    bad_times = [timer["calendar"] for timer, analysis in zip(wish["timers"], seen["calendars"]) if _failed(analysis)]
+    analysed = [(timer["calendar"], analysis) for timer, analysis in zip(timers, analyses)]
+    bad_times = [calendar for calendar, analysis in analysed if _failed(analysis)]
+    past = [calendar for calendar, analysis in analysed if "Next elapse: never" in (analysis.get("stdout") or "")]
     if bad_times:
         found.add(
             "TIMER_BAD_TIME",
@@ -317,39 +323,49 @@ def _timer_reasons(wish: Result, seen: Result, leftovers: t.Container[str]) -> l
             "write times as in man systemd.time, in UTC and without a time zone, for example '*-*-* 02:30:00' "
             "(check them with systemd-analyze calendar)",
         )
-    ends = [re.search(r"Next elapse: never", analysis.get("stdout") or "") for analysis in seen["calendars"]]
-    if past := [timer["calendar"] for timer, never in zip(wish["timers"], ends) if never]:
+    if past:
         found.add(
             "TIMER_BAD_TIME",
             f"these times never come, so their jobs would never run: {', '.join(past)}",
             "write a time that repeats, for example '*-*-* 02:30:00' (systemd-analyze calendar shows the next one)",
         )
-    if len(jobs) != len(set(jobs)):
+    return found
+
+
+def _job_reasons(wish: Result, leftovers: t.Container[str]) -> list[Reason]:
+    """Return reasons for jobs that have two timers, or that cannot run on this store."""
+    found = Reasons()
+    jobs = [timer["job"] for timer in wish["timers"]]
+    is_second_store = bool(wish["second"])
+    has_job_twice = len(jobs) != len(set(jobs))
+    would_lose_ship_timer = not wish["leave_timers"] and f"{UNITS}/kmsops-store-ship.timer" in leftovers
+    pulls_backups = not set(jobs).isdisjoint(_PULLING)
+    if has_job_twice:
         found.add(
             "TIMER_TWICE",
             "a job has two timers",
             "use one entry for each job; it can have several times, for example '*-*-* 02,14:30:00'",
         )
-    if second and "ship" in jobs:
+    if is_second_store and "ship" in jobs:
         found.add(
             "TIMER_NOT_HERE",
             "a second store replicates from the first one and does not pull backups itself",
             "replace ship with replicate in dsm_second_store_timers",
         )
-    if not second and "replicate" in jobs:
+    if not is_second_store and "replicate" in jobs:
         found.add(
             "TIMER_NOT_HERE",
             "this store pulls backups from the delivery hosts; only a second store replicates from another one",
             "replace replicate with ship in dsm_store_timers",
         )
-    if second and not wish["leave_timers"] and f"{UNITS}/kmsops-store-ship.timer" in leftovers:
+    if is_second_store and would_lose_ship_timer:
         found.add(
             "FIRST_STORE",
             "this host pulls backups itself (kmsops-store-ship.timer), so it is a first store and not a second one",
             "to repair it from the other store, set dsm_replicate_state to repaired; to make it a second store, "
             "remove its timers first (ship_backups with an empty dsm_store_timers)",
         )
-    if not wish["sources"] and not set(jobs).isdisjoint(_PULLING):
+    if pulls_backups and not wish["sources"]:
         found.add(
             "SOURCE_MISSING",
             "a timer pulls backups, but no delivery host is configured",
