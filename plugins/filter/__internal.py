@@ -13,4 +13,4 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.filter.dsm import FILTERS, 
 
 class FilterModule:
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
-        return {name: one for name, one in FILTERS.items() if name not in FOR_USERS}
+        return {name: function for name, function in FILTERS.items() if name not in FOR_USERS}

@@ -91,12 +91,12 @@ def commands_of(
     here = commands.programs(given, where)
     found = [
         {
-            "program": one["__discover_program"],
-            "rc": one.get("rc"),
-            "host": host if one["__discover_program"] in here else "",
+            "program": result["__discover_program"],
+            "rc": result.get("rc"),
+            "host": host if result["__discover_program"] in here else "",
         }
-        for one in looked
-        if "__discover_program" in one
+        for result in looked
+        if "__discover_program" in result
     ]
     return {
         "here": here,
@@ -158,7 +158,7 @@ def scenario_problems(scenario: t.Any) -> list[dict[str, t.Any]]:
 
 def store_plan(seen: dict[str, t.Any], wish: dict[str, t.Any]) -> dict[str, t.Any]:
     """Plan the setup of a store. Delivery hosts print their ``authorized_keys`` after their host keys."""
-    shown = [one["stdout"].partition("authorized:")[2] for one in seen["host_keys"] if "stdout" in one]
+    shown = [result["stdout"].partition("authorized:")[2] for result in seen["host_keys"] if "stdout" in result]
     return store_setup.plan(wish, {**seen, "authorized_keys": [{"content": lets_in} for lets_in in shown]})
 
 
@@ -188,8 +188,10 @@ def witnesses(
     """
     if recovery_of is not None:
         log = EventLog(recovery_of.get("folded"))
-        marked = [one["fingerprint"] for one in results if (one.get("marker") or {}).get("purpose") == "recovery"]
-        clusters = [one for one in marked if one == log.newest or not log.generation(one)] or ["none"]
+        marked = [
+            result["fingerprint"] for result in results if (result.get("marker") or {}).get("purpose") == "recovery"
+        ]
+        clusters = [cluster for cluster in marked if cluster == log.newest or not log.generation(cluster)] or ["none"]
     return responses.summarise(results, clusters)
 
 

@@ -63,7 +63,7 @@ def _report(content: Data) -> t.Any:
     return _variables.never_templated(
         {
             "has_nodes": bool(answers.nodes),
-            "holds": all(one.verdict != appliance_answers.DIFFERS for one in found),
+            "holds": all(finding.verdict != appliance_answers.DIFFERS for finding in found),
             "delivery_paths": site_findings.delivery_paths(answers),
             "settings": appliance_report.settings(content, found),
             "config_path": appliance_report.config_path(found),

@@ -27,7 +27,9 @@ def path(given: t.Any, inventories: t.Iterable[str] = ()) -> str:
     if not name or os.path.isabs(name) or _SEARCHED in name:
         return name
     # Inventories can also be lists of hosts, such as "dsm1,dsm2".
-    beside = [one if os.path.isdir(one) else os.path.dirname(one) for one in map(os.path.abspath, inventories)]
+    beside = [
+        source if os.path.isdir(source) else os.path.dirname(source) for source in map(os.path.abspath, inventories)
+    ]
     places = list(dict.fromkeys([*filter(os.path.isdir, beside), os.getcwd()]))
     for place in places:
         if os.path.exists(os.path.join(place, name)):
@@ -49,5 +51,5 @@ def on(given: t.Any, host: str) -> str:
 def paths(given: t.Any, inventories: t.Iterable[str] = ()) -> t.Any:
     """Apply :func:`path` to one path, or to each path in a list."""
     if isinstance(given, (list, tuple)):
-        return [path(one, inventories) for one in given]
+        return [path(item, inventories) for item in given]
     return path(given, inventories)

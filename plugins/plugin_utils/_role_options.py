@@ -103,5 +103,5 @@ def by_variable(values: t.Iterable[t.Any], given: t.Iterable[t.Mapping[str, str]
 
     :param given: the options in the same order, as :func:`standing_for` returns them
     """
-    found = {one["variable"]: value for one, value in zip(given, values)}
+    found = {option["variable"]: value for option, value in zip(given, values)}
     return _variables.evaluated(found, found)

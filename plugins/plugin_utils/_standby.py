@@ -30,7 +30,7 @@ def standby(
     """
     if planned and isinstance(planned[0], str):
         planned, production = (), planned  # One release has the hosts of production in this place.
-    states = {one["__readiness_node"]: one.get("state") or {} for one in planned}
+    states = {result["__readiness_node"]: result.get("state") or {} for result in planned}
     found: dict[str, dict[str, t.Any]] = {}
     for role, names in hosts.items():
         for host in names:

@@ -77,9 +77,9 @@ def never_templated(value: t.Any) -> t.Any:
 def _plain(value: t.Any) -> t.Any:
     """Convert a value to plain types, which also evaluates templates and decrypts vaults in it."""
     if isinstance(value, t.Mapping):
-        return {key if isinstance(key, bool) else str(key): _plain(one) for key, one in value.items()}
+        return {key if isinstance(key, bool) else str(key): _plain(item) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
-        return [_plain(one) for one in value]
+        return [_plain(item) for item in value]
     if value is None or isinstance(value, (bool, int, float)):
         return value
     text = str(value)

@@ -16,14 +16,14 @@ Result = t.Mapping[str, t.Any]
 
 def installed(results: t.Iterable[Result]) -> list[Result]:
     """Return those results of ``slurp`` that have the configuration of a watcher."""
-    return [one for one in results if _config(one.get("content")).get("endpoints")]
+    return [result for result in results if _config(result.get("content")).get("endpoints")]
 
 
 def watched(results: t.Iterable[Result]) -> dict[str, list[str]]:
     """Return the nodes that the watcher on each host asks, from a loop of ``slurp`` over the hosts."""
     return {
-        str(one[one["ansible_loop_var"]]): [str(node["name"]) for node in _config(one["content"])["endpoints"]]
-        for one in installed(results)
+        str(result[result["ansible_loop_var"]]): [str(node["name"]) for node in _config(result["content"])["endpoints"]]
+        for result in installed(results)
     }
 
 
@@ -31,7 +31,7 @@ def following(content: str, nodes: Result) -> dict[str, t.Any]:
     """Return a configuration with other ``endpoints`` and ``replaced`` nodes. They have the port of the former ones."""
     config = _config(content)
     port = {"port": config["endpoints"][0].get("port", 443)}
-    return {**config, **{key: [{**port, **one} for one in nodes[key]] for key in ("endpoints", "replaced")}}
+    return {**config, **{key: [{**port, **node} for node in nodes[key]] for key in ("endpoints", "replaced")}}
 
 
 def _config(content: str | None) -> dict[str, t.Any]:

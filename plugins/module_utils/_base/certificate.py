@@ -95,7 +95,7 @@ def distrust(found: Certificate | None, of: str, wanted: str, code: int, detail:
     :param now: the time by the clock of this host
     """
     its = f"the certificate of {of}"
-    clock = f"the clock of this host shows {_told(now)}"
+    clock = f"the clock of this host shows {_readable(now)}"
     if found is None:
         remedy = "Inspect it with openssl s_client -connect."
         return Reasons.of("API_CERTIFICATE", f"{its} cannot be verified ({detail})", remedy)
@@ -103,13 +103,13 @@ def distrust(found: Certificate | None, of: str, wanted: str, code: int, detail:
     if now > found.not_after:
         reasons.add(
             "API_CERTIFICATE",
-            f"{its} expired on {_told(found.not_after)}; {clock}",
+            f"{its} expired on {_readable(found.not_after)}; {clock}",
             "Install a new certificate for the DSM API. If the clock is wrong, correct that instead.",
         )
     if now < found.not_before:
         reasons.add(
             "API_CERTIFICATE",
-            f"{its} is not valid before {_told(found.not_before)}, and {clock}",
+            f"{its} is not valid before {_readable(found.not_before)}, and {clock}",
             "Correct the clock of this host (NTP). If it is right, install a certificate that is valid now.",
         )
     if code in _OTHER_NAME:
@@ -182,5 +182,5 @@ def _listed(names: tuple[str, ...], most: int = 5) -> str:
     return ", ".join([*names[:most], *more])
 
 
-def _told(moment: datetime) -> str:
+def _readable(moment: datetime) -> str:
     return moment.strftime("%Y-%m-%d %H:%M UTC")

@@ -16,7 +16,7 @@ from datetime import datetime, timedelta
 
 from .._base import cron
 from .._base.reasons import Reason
-from .._report.formatting import size as told
+from .._report.formatting import size as readable
 from .._store import space
 
 GUIDELINE = {"security_objects": 100_000, "groups": 10_000, "apps": 2_000, "accounts": 1_000}
@@ -73,17 +73,17 @@ def forecast(size: int, kept: int | None, free: int, stored: int, store: str) ->
     """
     if kept is None:
         number = int((free / (1 + HEADROOM)) // size) if size else 0
-        return [f"A backup has about {told(size)}. Retention deletes none; {store} has room for {number} more."], []
+        return [f"A backup has about {readable(size)}. Retention deletes none; {store} has room for {number} more."], []
     need = space.with_headroom(size * kept, HEADROOM)
-    line = f"A backup has about {told(size)}. Retention keeps {kept}, which need {told(need)}; {store} has "
-    line += f"{told(free + stored)}."
+    line = f"A backup has about {readable(size)}. Retention keeps {kept}, which need {readable(need)}; {store} has "
+    line += f"{readable(free + stored)}."
     if need <= free + stored:
         return [line], []
     fitting = int((free + stored) / (1 + HEADROOM) // size)
     reason = Reason(
         "STORE_TOO_SMALL",
         line.rstrip("."),
-        f"give {store} {told(need - free - stored)} more, or keep fewer backups: dsm_max_copies: {fitting}",
+        f"give {store} {readable(need - free - stored)} more, or keep fewer backups: dsm_max_copies: {fitting}",
         hard=False,
     )
     return [], [reason]

@@ -87,7 +87,7 @@ class _Move:
         stage_3_is_next = self._clients_have_moved() and self.members.new_site_has_majority
         if self.members.are_equal or stage_3_is_next:
             return None
-        return self._secure(needs_new_one=self._goal.did(JOIN))
+        return self._secure(needs_new_backup=self._goal.did(JOIN))
 
     # -- stage 2 ------------------------------------------------------------------------------------------------------
     def join_the_others(self) -> Step | None:
@@ -101,7 +101,7 @@ class _Move:
     # -- stage 3 ------------------------------------------------------------------------------------------------------
     def remove_next_node(self) -> Step:
         """Remove an old node, after a backup from the time since clients moved, a repair, and a check."""
-        if self.members.new_site_has_majority and (step := self._secure(needs_new_one=True)):
+        if self.members.new_site_has_majority and (step := self._secure(needs_new_backup=True)):
             return step
         last_name_first = sorted(self.members.leaving, reverse=True)
         node = min(last_name_first, key=self._worth_as_dr_node)
@@ -160,10 +160,10 @@ class _Move:
             return None
         return Step(CHECK_SERVICE, self._goal.first_host)
 
-    def _secure(self, needs_new_one: bool) -> Step | None:
+    def _secure(self, needs_new_backup: bool) -> Step | None:
         """Get a verified backup into the store that each leaving node opens, so that it can be a DR node afterwards.
 
-        :param needs_new_one: whether this run must have taken it since its last join and its redirection
+        :param needs_new_backup: whether this run must have taken it since its last join and its redirection
         """
         was_taken = self._goal.did(BACK_UP, since=(JOIN, REDIRECT))
         if was_taken and any(self._fits(delivery, was_taken) for delivery in self._site.unshipped or ()):
@@ -172,7 +172,7 @@ class _Move:
             backup for backup in self._site.backups if backup.key_rotations >= self._production.key_rotations
         ]
         newest = next((backup for backup in reversed(with_present_key) if self._fits(backup, was_taken)), None)
-        if not newest or (needs_new_one and not was_taken):
+        if not newest or (needs_new_backup and not was_taken):
             return to_repair(self._goal, self._production) or Step(BACK_UP, cluster=self._production.name)
         return None if newest.verified else Step(VERIFY, backup=newest.number)
 
