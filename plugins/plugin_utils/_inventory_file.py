@@ -48,7 +48,8 @@ def followed(
     :param new: the texts for a new inventory
     """
     kinds = {name: any(path.endswith(f"/{name}") for path in there) for name in _KINDS}
-    texts, foreign = {}, {}
+    texts = {}
+    foreign = {}
     for path, text in new.items():
         kind = next(name for name in _KINDS if path.endswith(f"/{name}"))
         try:
@@ -254,7 +255,8 @@ def _above(line: int, start: int, lines: t.Sequence[str]) -> int:
 
 def _last(node: yaml.Node, lines: t.Sequence[str]) -> int:
     """Return the last line of a value. Its end mark may be at the beginning of the next value."""
-    line, column = node.end_mark.line, node.end_mark.column
+    line = node.end_mark.line
+    column = node.end_mark.column
     if line >= len(lines) or not lines[line][:column].strip():
         line = min(line, len(lines)) - 1
         while not lines[line].strip() or lines[line].strip().startswith("#"):

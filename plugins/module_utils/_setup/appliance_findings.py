@@ -87,7 +87,8 @@ def _database_path(answers: Answers) -> Finding:
 
 
 def _pods(answers: Answers) -> t.Iterator[Finding]:
-    workloads, found = answers.workloads, answers.recognised
+    workloads = answers.workloads
+    found = answers.recognised
     if not workloads:
         yield from (Finding(key, UNKNOWN, NO_MEMBER) for key in ("namespace", "database_pods", "backend_label"))
         return
@@ -157,7 +158,8 @@ def _service_port(answers: Answers) -> Finding:
 
 
 def _arguments(answers: Answers, command: str) -> Finding:
-    key, text = f"{command}_args", answers.help(command)
+    key = f"{command}_args"
+    text = answers.help(command)
     if not vendor_help.usage(command, text):
         return Finding(key, UNKNOWN, "its help shows no usage" if answers.empty else NO_EMPTY_NODE)
     given = getattr(answers.settings, key)
@@ -170,7 +172,8 @@ def _arguments(answers: Answers, command: str) -> Finding:
 
 
 def _dead_node(answers: Answers) -> Finding:
-    key, text = "remove_dead_args", answers.help("remove")
+    key = "remove_dead_args"
+    text = answers.help("remove")
     given = [*answers.settings.remove_args, *answers.settings.remove_dead_args]
     if not vendor_help.offers(text, "--force"):
         return Finding(key, UNKNOWN, "no help mentions --force")
@@ -191,7 +194,8 @@ def _umask(answers: Answers) -> Finding:
     found = [int(node["umask"], 8) for node in answers.nodes if re.fullmatch(r"[0-7]{3,4}", node["umask"])]
     if not found:
         return Finding("umask", UNKNOWN, "no node has told it")
-    seen, closed = f"under sudo it is {found[0]:04o}", int(answers.settings.umask, 8)
+    seen = f"under sudo it is {found[0]:04o}"
+    closed = int(answers.settings.umask, 8)
     closes_more = bool(closed & ~found[0])
     return Finding("umask", DIFFERS, seen, f"{found[0]:04o}") if closes_more else Finding("umask", EXPECTED, seen)
 

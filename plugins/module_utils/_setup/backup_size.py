@@ -60,9 +60,11 @@ def _firings(schedule: cron.Schedule, now: datetime, within: timedelta) -> int:
     """Count how often a schedule fires in a period that begins now."""
     if schedule.every:
         return int(within / schedule.every)
-    fired, moment = 0, schedule.next_after(now)
+    fired = 0
+    moment = schedule.next_after(now)
     while moment <= now + within and fired < 100_000:
-        fired, moment = fired + 1, schedule.next_after(moment)
+        fired += 1
+        moment = schedule.next_after(moment)
     return fired
 
 
