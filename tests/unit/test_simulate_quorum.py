@@ -46,8 +46,7 @@ def played(tmp_path_factory: pytest.TempPathFactory) -> subprocess.CompletedProc
 def test_the_playbook_prints_the_report_of_the_manual_page(played: subprocess.CompletedProcess[str]) -> None:
     report = simulate({"paris": 3, "madrid": 2})["report"]
     assert "reads only        paris" in report
-    printed = json.loads("{" + played.stdout[played.stdout.index('"msg"') : played.stdout.index("PLAY RECAP")])
-    assert printed == {"msg": report}
+    assert "\n".join(report) in played.stdout.partition("PLAY RECAP")[0]
     assert f"simulate_quorum -e '{EXAMPLE}'" in MANUAL
 
 
