@@ -1,0 +1,32 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Rehearses the recovery on your own DR node, and checks the result. Copy this directory to molecule/default beside your
+# inventory, and run `molecule test`. See docs/molecule.md of the collection.
+prerun: false
+dependency:
+  name: shell
+  command: >-
+    sh '${MOLECULE_SCENARIO_DIRECTORY}/forget.sh' '${MOLECULE_EPHEMERAL_DIRECTORY}'
+    '${MOLECULE_PROJECT_DIRECTORY}/rehearsal-junit.xml'
+ansible:
+  env:
+    # Your ansible.cfg counts, as in a real recovery. The one that molecule writes does not check host keys.
+    ANSIBLE_CONFIG: ${ANSIBLE_CONFIG:-$MOLECULE_PROJECT_DIRECTORY}
+  executor:
+    backend: ansible-playbook
+    args:
+      ansible_playbook:
+        - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventory
+verifier:
+  name: testinfra
+  options:
+    junit-xml: ${MOLECULE_PROJECT_DIRECTORY}/rehearsal-junit.xml
+    override-ini: junit_suite_name=rehearsal
+    # Longer tracebacks and captured logs show the values of variables.
+    tb: line
+    show-capture: 'no'
+    v: true
+scenario:
+  converge_sequence: [dependency, converge]
+  test_sequence: [dependency, converge, verify]

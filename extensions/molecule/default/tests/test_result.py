@@ -1,0 +1,33 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The store has the record of a rehearsal that has passed in this run."""
+
+from __future__ import annotations
+
+import pytest
+
+
+def test_the_result_is_from_this_run(run, record_of_this_run):
+    assert record_of_this_run, f"{run['store']} has no record of a rehearsal on {run['node']} since {run['began']}"
+
+
+def test_the_rehearsal_passed(record):
+    assert record["result"] == "passed", record["sentence"]
+
+
+def test_the_restored_keys_work(record):
+    assert record["proved"], "no canary key was checked on the restored cluster"
+
+
+def test_production_is_unchanged(record):
+    assert record["nodes_after"], "production could not be compared after the rehearsal"
+    assert not record["differences"], "; ".join(record["differences"])
+
+
+@pytest.mark.parametrize("figure", ["data_loss", "recovery_time"])
+def test_the_target_is_met(record, figure):
+    measured = record[figure]
+    if measured["target"] is None:
+        pytest.skip(f"dsm_target_{figure} is not set")
+    assert measured["seconds"] is not None, f"{figure} could not be measured"
+    assert measured["met"], f"{figure} is {measured['seconds']} s, and the target is {measured['target']} s"
