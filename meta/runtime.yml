@@ -28,6 +28,7 @@ action_groups:
     - kmsops.fortanix_dsm.backup_prune
     - kmsops.fortanix_dsm.backup_replicate
     - kmsops.fortanix_dsm.backup_ship
+    - kmsops.fortanix_dsm.backup_table
     - kmsops.fortanix_dsm.backup_verify
     - kmsops.fortanix_dsm.drill
     - kmsops.fortanix_dsm.evidence
@@ -57,6 +58,7 @@ plugin_routing:
     backup_replicate: *plain
     backup_run: *plain
     backup_ship: *plain
+    backup_table: *plain
     backup_verify: *plain
     canary: *plain
     cluster_copies: *plain

@@ -54,6 +54,7 @@ MODULES = {
     "backup_replicate": Handling(Kind.CHANGES_STORE),
     "backup_run": Handling(Kind.UNRELATED),
     "backup_ship": Handling(Kind.SHIPS),
+    "backup_table": Handling(Kind.CHANGES_STORE),
     "backup_verify": Handling(Kind.CHANGES_STORE),
     "canary": Handling(Kind.USES_CANARY),
     "cluster_copies": Handling(Kind.COUNTS_COPIES),

@@ -583,6 +583,15 @@ class BackupInfo(_WithBackup):
     refused = {"store": "/nonexistent/store"}
 
 
+class BackupTable(_WithBackup):
+    module = "backup_table"
+    refused = {"keep": 0}
+
+    def make(self) -> None:
+        super().make()
+        self.params["keep"] = 3
+
+
 class BackupVerify(_WithBackup):
     module = "backup_verify"
     refused = {"ids": ["no-such-backup"]}
@@ -815,7 +824,7 @@ class DrillRecord(_WithBackup):
 
 
 WORLDS: list[type[World]] = [
-    ApplianceInfo,
+    ApplianceInfo, BackupTable,
     BackupConfig, BackupInfo, BackupPart, BackupPin, BackupPrune, BackupReplicate, BackupRun, BackupShip, BackupVerify,
     CanaryPresent, CanaryWritten, ClusterCreate, ClusterInfo, ClusterJoin, ClusterRemove, ClusterReset, ClusterWaitFor,
     DatacenterLabel, DrillRecord, EvidenceKept, EvidenceRead, EvidenceSigned, GenerationLabel, HealthInfo, JoinToken,

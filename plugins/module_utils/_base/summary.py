@@ -56,6 +56,8 @@ _SSH = (
 _COPIED = re.compile(
     rf"(?<!\S){OPTION}|ssh \S+ sudo \w+|ansible-(?:galaxy|vault)(?: \S+){{3}}|kubectl [^;]* --overwrite"
 )
+#: A line of the table of ``list_backups``, whose columns would be lost if it were broken
+_TABLE_OF_BACKUPS = re.compile(r"(BACKUP|\d{8}-\d{8}T\d{6}Z|\([\d,]+ more\))  ")
 #: A message that begins in capitals comes even before the answer.
 _ALARM = re.compile(r"([A-Z]+ ){2,}[A-Z]+[:,]")
 #: Lines of a plan, which the answer replaces once it was carried out
@@ -257,6 +259,8 @@ def _wrapped(run: Run, text: str, printed: set[str], indent: str = "") -> list[s
 
     :param printed: the sorted words of each command that the summary has; none is repeated, and new ones are added
     """
+    if _TABLE_OF_BACKUPS.match(text):
+        return [text]
     if found := COMMAND.search(text):
         before = text[: found.start()]
         after = text[found.end() :]

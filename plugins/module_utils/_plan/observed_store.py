@@ -30,7 +30,7 @@ def needed(entries: t.Sequence[Entry], state: Folded, rotated_at: str) -> dict[s
 
     :param entries: oldest first; of equal backups, the best copy comes last
     """
-    site = _for_recovery(entries, state, rotated_at)
+    site = for_recovery(entries, state, rotated_at)
     known = {backup.name for backup in newest_first(site)}
     found = {backup.name: [_UNKNOWN] for backup in site.backups if backup.name not in known}
     found.update(_reasons(site))
@@ -38,7 +38,8 @@ def needed(entries: t.Sequence[Entry], state: Folded, rotated_at: str) -> dict[s
     return {**{name: why for name, why in found.items() if name not in released}, **_reasons(as_recorded(entries))}
 
 
-def _for_recovery(entries: t.Sequence[Entry], state: Folded, rotated_at: str) -> Site:
+def for_recovery(entries: t.Sequence[Entry], state: Folded, rotated_at: str) -> Site:
+    """Return the site as a recovery would see it if only the store responded. ``entries``: as for :func:`needed`."""
     log = EventLog(state.as_dict())
     # Equal backups count as one, which arrived with the first of them.
     arrival = {entry.content: entry.first[0] for entry in sorted(entries, key=lambda entry: entry.first, reverse=True)}

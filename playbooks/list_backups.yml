@@ -1,0 +1,24 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Asks the store alone, so it works while production and the DR nodes are down.
+- name: Check the inventory
+  ansible.builtin.import_playbook: check_inventory.yml
+  vars:
+    dsm_needed_groups: "{{ [__dsm_store_group] }}"
+    dsm_runs_on: "{{ [__dsm_store_group] }}"
+
+- name: List the stored backups
+  hosts: "{{ __dsm_store_group }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  vars_files: [vars/hosts.yml]
+  tasks:
+    - name: List each backup with the DR nodes that open it, and why it is kept
+      ansible.builtin.import_role:
+        name: kmsops.fortanix_dsm.backup_prune
+        tasks_from: list.yml
+        rolespec_validate: false
+      vars:
+        __backup_prune_dr_nodes: >-
+          {{ dict(__dsm_dr_nodes | zip(__dsm_dr_nodes | map('extract', hostvars) | map(attribute='dsm_node_name', default=''))) }}

@@ -1,0 +1,191 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Makes the table of ``list_backups``. The planner says which node opens a backup, retention why it stays. Pure."""
+
+from __future__ import annotations
+
+import itertools
+import typing as t
+
+from .._base import tables
+from .._base.documents import utc_text
+from .._base.playbooks import command
+from .._cluster.event_log import EventLog
+from .._plan.backups import certainty
+from .._plan.identities import Identities
+from .._plan.observed_store import for_recovery
+from .._plan.site import Backup, Node, SealTarget
+from .._store.backup_status import Entry
+from .._store.freshness import taken
+from .._store.ledger import Folded
+from .._store.retention import Item, Plan
+from .formatting import UNKNOWN, count, size
+
+HEADING = ("BACKUP", "TAKEN (UTC)", "SIZE", "CLUSTER", "VERIFIED", "OPENS ON", "KEPT BECAUSE")
+#: The newest rows of a store, which the summary never folds. Its clusters share them.
+NEWEST_ROWS = 12
+_VERIFIED = {"ok": "yes", "unverified": "not yet", "failed": "FAILED"}
+#: Reasons of retention in a few words. Any other is shown with its message.
+_KEPT = {
+    "FEW_VERIFIED": "few newer ones",
+    "FLOOR": "among the newest",
+    "FROZEN": "expiry is suspended",
+    "GOLDEN": "golden",
+    "LAST_PAIR": "last one for a node",
+    "NEWEST": "among the newest",
+    "PINNED": "pinned",
+    "PROVED": "last proved",
+    "SUSPECT": "not cleared yet",
+    "UNKNOWN_CLUSTER": "cluster never accepted",
+    "UNVERIFIED": "among the newest",
+    "WANTED": "not expired",
+}
+
+
+class Row(t.NamedTuple):
+    """The cells of one backup."""
+
+    id: str
+    taken: str
+    size: str
+    cluster: str
+    verified: str
+    opens_on: str
+    kept_because: str
+
+    @property
+    def judgement(self) -> tuple[str, ...]:
+        """The cells that are the same for many backups in a row."""
+        return self.cluster, self.verified, self.opens_on, self.kept_because
+
+
+class Listing(t.NamedTuple):
+    """The backups of one cluster of the store, newest first, and the sentences above them."""
+
+    headlines: list[str]
+    rows: list[Row]
+
+
+class Contents(t.NamedTuple):
+    """What was read from the directory of one cluster, and what retention has decided about it."""
+
+    cluster_id: str
+    entries: t.Sequence[Entry]
+    state: Folded
+    log_remedy: str  # "" unless the event log is damaged
+    plan: Plan
+
+
+def listing(contents: Contents, dr_nodes: t.Mapping[str, str], rotated_at: str) -> Listing:
+    """Return the listing of a cluster. No node is asked: each is taken to be as the store has recorded it.
+
+    :param dr_nodes: name in the inventory -> name in Kubernetes, "" if it is the same
+    """
+    by_id = {entry.id: entry for entry in contents.entries}
+    oldest_first = [by_id[item.id] for item in contents.plan.items]
+    site = for_recovery(oldest_first, contents.state, rotated_at)
+    by_digest = {backup.content: backup for backup in site.backups}
+    log = EventLog(contents.state.as_dict())
+    nodes = [Node(host, *_last_known(str(name or host), log, oldest_first)) for host, name in dr_nodes.items()]
+
+    rows = []
+    for item in reversed(contents.plan.items):
+        entry = by_id[item.id]
+        manifest = entry.manifest
+        backup = by_digest.get(manifest.digest) if manifest and entry.usable else None
+        row = Row(
+            id=item.id,
+            taken=utc_text(taken(manifest))[:16].replace("T", " ") if manifest else UNKNOWN,
+            size=size(item.size.bytes),
+            cluster=_cluster(entry, backup, contents.state),
+            verified=_verified(item),
+            opens_on=_opens_on(backup, nodes),
+            kept_because=_kept_because(item, contents.plan),
+        )
+        rows.append(row)
+    return Listing(_headlines(contents), rows)
+
+
+def lines(listings: t.Sequence[Listing], fold: bool) -> list[str]:
+    """Return the headlines and one table for all clusters. ``fold``: shorten runs of older rows that say the same."""
+    headlines = [line for cluster in listings for line in cluster.headlines]
+    if not any(cluster.rows for cluster in listings):
+        return [*headlines, f"The store has no backup. What to do: {command('ship_backups')}"]
+    newest = max(1, NEWEST_ROWS // len(listings))
+    rows: list[Row] = []
+    for cluster in listings:
+        older = cluster.rows[newest:]
+        rows += cluster.rows[:newest]
+        rows += _folded(older) if fold else older
+    return [*headlines, *tables.lines(HEADING, rows)]
+
+
+def _last_known(node: str, log: EventLog, oldest_first: t.Sequence[Entry]) -> SealTarget:
+    """Return the machine and the release of a node: from the event log, else from the last manifest that names it."""
+    known = Identities((), {}, log)
+    if log.joined(node) or log.left(node):
+        return known.seal_target(node)
+    for entry in reversed(oldest_first):
+        for sealed in entry.manifest.sealed_for if entry.manifest else ():
+            if sealed.node == node:
+                return known.seal_target(node, sealed.platform_id, sealed.version)
+    return known.seal_target(node)
+
+
+def _folded(rows: t.Iterable[Row]) -> t.Iterator[Row]:
+    """Yield the rows. A long run with the same judgement becomes its last row, after one that counts the others."""
+    for _judgement, group in itertools.groupby(rows, key=lambda row: row.judgement):
+        run = list(group)
+        if len(run) > tables.FEW:
+            yield run[0]._replace(id=f"({len(run) - 1:,} more)", taken="", size="")
+            yield run[-1]
+        else:
+            yield from run
+
+
+def _headlines(contents: Contents) -> list[str]:
+    """Return how many backups a cluster has, and a warning if its event log cannot be trusted."""
+    items = contents.plan.items
+    total = size(sum(item.size.bytes for item in items))
+    verified = sum(item.verdict == "ok" for item in items)
+    found = [f"Cluster {contents.cluster_id}: {count(len(items), 'backup')} ({total}), {verified:,} verified."]
+    if contents.log_remedy:
+        found.append(
+            f"LEDGER_BROKEN: the event log of {contents.cluster_id} is damaged, so no backup counts as verified. "
+            f"What to do: {contents.log_remedy}"
+        )
+    return found
+
+
+def _cluster(entry: Entry, backup: Backup | None, state: Folded) -> str:
+    """Return the cluster that made a backup, with a remark unless it is production."""
+    if entry.manifest is None:
+        return UNKNOWN
+    maker = backup.cluster if backup else entry.manifest.fingerprint
+    if state.accepted_fingerprint in (None, maker):
+        return maker[:16]
+    was_production = any(record["accepted"] and record["fingerprint"] == maker for record in state.generations)
+    return f"{maker[:16]} ({'replaced' if was_production else 'not accepted'})"
+
+
+def _verified(item: Item) -> str:
+    """Return the result of the last verification, and whether the backup is suspect."""
+    return _VERIFIED[item.verdict] + (", SUSPECT" if item.suspect else "")
+
+
+def _opens_on(backup: Backup | None, nodes: t.Sequence[Node]) -> str:
+    """Return the DR nodes that should open a backup, each with how sure that is."""
+    if backup is None:
+        return "none"
+    answers = {node.name: certainty(backup, node) for node in nodes}
+    return ", ".join(f"{name} ({answer})" for name, answer in answers.items() if answer != "impossible") or "none"
+
+
+def _kept_because(item: Item, plan: Plan) -> str:
+    """Return the reasons of retention in a few words."""
+    if item.id in plan.going:
+        return "expired, and not pruned yet"
+    words = [_KEPT.get(reason.code, reason.message) for reason in plan.reasons[item.id]]
+    return ", ".join(dict.fromkeys(words))

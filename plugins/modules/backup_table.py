@@ -1,0 +1,156 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: backup_table
+short_description: (Private) Make the table of playbook list_backups
+version_added: 0.2.0
+description:
+  - Says of each backup in a store which DR nodes should open it, and why retention keeps it. It takes no lock.
+  - This module is private to the collection. Its options and its result can change at any time. Use
+    M(kmsops.fortanix_dsm.backup_info) in your own playbooks.
+options:
+  cluster_id:
+    description: List only the backups of this cluster. By default, all clusters in the store are listed.
+  dr_nodes:
+    description: The DR nodes of the inventory, each with its name in Kubernetes if that is another one.
+    type: dict
+    default: {}
+  keep:
+    description: As for M(kmsops.fortanix_dsm.backup_prune).
+    type: int
+    required: true
+  max_copies:
+    description: As for M(kmsops.fortanix_dsm.backup_prune).
+    type: int
+  max_age:
+    description: As for M(kmsops.fortanix_dsm.backup_prune).
+    type: float
+  keep_within:
+    description: As for M(kmsops.fortanix_dsm.backup_prune).
+    type: float
+    default: 0
+  failed_grace:
+    description: As for M(kmsops.fortanix_dsm.backup_prune).
+    type: float
+    default: 604800
+  fresh_within:
+    description: As for M(kmsops.fortanix_dsm.backup_prune).
+    type: float
+    default: 259200
+  rotated_at:
+    description: As for M(kmsops.fortanix_dsm.backup_prune).
+    type: str
+    default: ''
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes
+  - kmsops.fortanix_dsm.attributes.store_group
+  - kmsops.fortanix_dsm.store
+  - kmsops.fortanix_dsm.store.cluster
+  - kmsops.fortanix_dsm.store.parts
+attributes:
+  check_mode:
+    details: This module only reads.
+  diff_mode:
+    support: none
+    details: Nothing changes.
+seealso:
+  - module: kmsops.fortanix_dsm.backup_info
+"""
+
+EXAMPLES = r"""
+- name: Make the table of backups
+  kmsops.fortanix_dsm.backup_table:
+    store: /srv/dsm-store
+    keep: 3
+    dr_nodes: {dr1: ''}
+"""
+
+RETURN = r"""
+table:
+  description: A sentence about each cluster and a row for each backup, as lines of text.
+  returned: success
+  type: list
+  elements: str
+summary:
+  description: The same, with runs of older backups that are alike folded into two rows.
+  returned: success
+  type: list
+  elements: str
+"""
+
+import typing as t
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_store import needed
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import rotation_problems
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.backup_table import Contents, lines, listing
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.formats import as_reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import ONE_NAME, chosen, store_spec
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.prune import decide
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.retention import Policy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.space import Room
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore, identities
+
+
+def argument_spec() -> dict[str, t.Any]:
+    """Return the options of the module."""
+    return {
+        **store_spec("cluster", "parts"),
+        "dr_nodes": {"type": "dict", "default": {}},
+        "keep": {"type": "int", "required": True},
+        "max_copies": {"type": "int"},
+        "max_age": {"type": "float"},
+        "keep_within": {"type": "float", "default": 0},
+        "failed_grace": {"type": "float", "default": 604800},
+        "fresh_within": {"type": "float", "default": 259200},
+        "rotated_at": {"type": "str", "default": ""},
+    }
+
+
+def stores(root: str, cluster: t.Mapping[str, str]) -> list[ClusterStore]:
+    """Return the part of the store that ``cluster`` names, or all parts."""
+    if any(cluster.values()):
+        return [ClusterStore.require(root, **cluster)]
+    return [ClusterStore(root, identity) for identity in identities(root).values()]
+
+
+def read(store: ClusterStore, policy: Policy) -> Contents:
+    """Return the backups of a cluster with the plan of retention, which makes no room for a next backup here."""
+    entries = store.entries()
+    return Contents(
+        cluster_id=store.identity.cluster_id,
+        entries=entries,
+        state=store.ledger.state(),
+        log_remedy=store.ledger.remedy if store.ledger.chain().problems else "",
+        plan=decide(store, entries, policy, needed, Room()),
+    )
+
+
+def body(shell: Shell) -> Outcome:
+    """Make the table."""
+    params = shell.params
+    policy = Policy(**{name: params[name] for name in Policy._fields if name in params})
+    remedy = "Correct the variables of retention, such as dsm_keep and dsm_max_copies."
+    wrong = as_reasons(policy.problems(), remedy) + rotation_problems(policy.rotated_at)
+    if wrong:
+        raise Refused("This retention policy is refused.", wrong[0].code, reasons=wrong)
+    listings = [
+        listing(read(store, policy), params["dr_nodes"], policy.rotated_at)
+        for store in stores(params["store"], chosen(params))
+    ]
+    return Outcome(False, table=lines(listings, fold=False), summary=lines(listings, fold=True))
+
+
+def main() -> None:
+    """Entry point."""
+    run_module(argument_spec(), body, mutually_exclusive=ONE_NAME)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,27 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# For playbook list_backups. It is in this role so that the reasons to keep a backup follow from the same settings.
+- name: Read the backups in the store
+  kmsops.fortanix_dsm.backup_table:
+    store: "{{ backup_prune_store_path }}"
+    cluster_id: "{{ backup_prune_cluster_id | default(omit, true) }}"
+    dr_nodes: "{{ __backup_prune_dr_nodes }}"
+    keep: "{{ backup_prune_keep }}"
+    max_copies: "{{ (backup_prune_max_copies | int > 0) | ternary(backup_prune_max_copies, omit) }}"
+    max_age: "{{ (backup_prune_max_age | int > 0) | ternary(backup_prune_max_age, omit) }}"
+    keep_within: "{{ backup_prune_keep_within | default('dsm_keep_within' | kmsops.fortanix_dsm._setting, true) }}"
+    failed_grace: "{{ backup_prune_failed_grace }}"
+    fresh_within: "{{ backup_prune_fresh_within }}"
+    require: "{{ backup_prune_require }}"
+    rotated_at: "{{ backup_prune_rotated_at }}"
+  register: __backup_prune_listed
+
+- name: Show details of every backup
+  ansible.builtin.debug:
+    msg: "{{ __backup_prune_listed.table }}"
+  when: __backup_prune_listed.table != __backup_prune_listed.summary
+
+- name: Show the result
+  ansible.builtin.debug:
+    msg: "{{ __backup_prune_listed.summary }}"

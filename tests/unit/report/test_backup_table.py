@@ -1,0 +1,130 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The table of ``list_backups``, from stores on disk."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import Any
+
+import pytest
+from many_backups import CLUSTER, Filler, fill, golden
+from module_run import run
+from store_runs import module, pin, prune
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import summary
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.backup_table import HEADING, NEWEST_ROWS, Row
+from ansible_collections.kmsops.fortanix_dsm.tests.unit.store.helpers import files
+
+DR_NODES = {"dr1": "", "dr2": ""}
+
+
+def listed(filler: Filler, **options: Any) -> Any:
+    return module("backup_table", filler, **{"keep": 2, "dr_nodes": DR_NODES, **options})
+
+
+def rows(lines: list[str]) -> list[Row]:
+    """Return the rows of a table, cut where its headings begin, so that a cell that is not aligned shows."""
+    heading, *below = lines[[line.startswith("BACKUP ") for line in lines].index(True) :]
+    starts = [heading.index(title) for title in HEADING]
+    columns = list(map(slice, starts, [*starts[1:], None]))
+    return [Row(*(line[column].rstrip() for column in columns)) for line in below]
+
+
+def test_each_backup_has_a_row_and_the_newest_is_first(tmp_path: Path) -> None:
+    filler = Filler(tmp_path, 6)
+    first = filler.publish(sealed=(golden(),))
+    ids = [first, *fill(filler, "ok", "failed", "ok", "ok", "")]
+    pin(filler, ids[1])
+    before = files(tmp_path)
+    result = listed(filler)
+    assert files(tmp_path) == before and not result.changed and result.summary == result.table
+    assert result.table[0] == f"Cluster {CLUSTER}: 6 backups (60 B), 4 verified."
+    found = rows(result.table)
+    assert [row.id for row in found] == ids[::-1]
+    assert found[-1][1:4] == ("2026-11-21 01:00", "10 B", CLUSTER)
+    assert [row[4:] for row in found] == [
+        ("not yet", "dr1 (presumed)", "among the newest"),
+        ("yes", "dr1 (presumed)", "among the newest"),
+        ("yes", "dr1 (presumed)", "among the newest"),
+        ("FAILED", "none", "not expired"),
+        ("yes", "dr1 (presumed)", "pinned"),
+        ("yes", "dr1 (golden)", "golden, last one for a node"),
+    ]
+
+
+def test_the_expired_backups_are_those_that_pruning_deletes(tmp_path: Path) -> None:
+    filler = Filler(tmp_path, 6)
+    fill(filler, "ok", "failed", "ok", "", "ok", "ok")
+    expired = {row.id for row in rows(listed(filler, max_copies=2).table) if row.kept_because.startswith("expired")}
+    assert len(expired) == 4 and expired == set(prune(filler, keep=2, max_copies=2).removed)
+
+
+def test_a_node_is_found_by_its_name_in_kubernetes_and_shown_by_that_of_the_inventory(tmp_path: Path) -> None:
+    filler = Filler(tmp_path, 1)
+    fill(filler, "ok", sealed=(golden(),))
+    assert rows(listed(filler, dr_nodes={"standby": "dr1"}).table)[0].opens_on == "standby (golden)"
+    assert rows(listed(filler, dr_nodes={}).table)[0].opens_on == "none"
+
+
+def test_many_backups_are_folded_in_the_summary_and_whole_in_the_table(tmp_path: Path) -> None:
+    filler = Filler(tmp_path, 1100)
+    ids = fill(filler, *["ok"] * 1100)
+    pin(filler, ids[50])
+    result = listed(filler)
+    assert [row.id for row in rows(result.table)] == ids[::-1]
+    folded = [row.id for row in rows(result.summary)]
+    assert folded == [*ids[::-1][:NEWEST_ROWS], "(1,036 more)", ids[51], ids[50], "(49 more)", ids[0]]
+
+
+def test_the_summary_of_a_run_keeps_the_columns(tmp_path: Path) -> None:
+    filler = Filler(tmp_path, 20)
+    fill(filler, *["ok"] * 20, sealed=(golden(),))
+    table = listed(filler, dr_nodes={"a-long-host-name": "dr1"}).summary
+    assert min(map(len, table[1:])) > summary.COLUMNS and any("more)" in line for line in table)
+    assert summary.lines(summary.Run("list_backups", shown={summary.ANSWER: table}), []) == table
+
+
+def test_each_cluster_of_a_store_has_its_headline_and_its_rows(tmp_path: Path) -> None:
+    ours = Filler(tmp_path, 2)
+    other = Filler(tmp_path, 1, fingerprint="f" * 64)
+    fill(ours, "ok", "ok")
+    fill(other, "")
+    table = listed(ours).table
+    assert table[1] == f"Cluster {other.cluster_id}: 1 backup (10 B), 0 verified."
+    assert [row.cluster for row in rows(table)] == [CLUSTER, CLUSTER, other.cluster_id]
+    assert [row.cluster for row in rows(listed(ours, cluster_id=other.cluster_id).table)] == [other.cluster_id]
+
+
+def test_damage_is_shown_and_does_not_stop_the_list(tmp_path: Path) -> None:
+    filler = Filler(tmp_path, 2)
+    ids = fill(filler, "ok", "ok")
+    (filler.backups / ids[0] / "manifest.json").write_text("{")
+    with open(filler.path / "ledger.jsonl", "a") as log:
+        log.write("no event\nnor this\n")
+    table = listed(filler).table
+    assert re.match(r"LEDGER_BROKEN: .* What to do: \w", table[1])
+    newest, damaged = rows(table)
+    assert newest.verified == "not yet"
+    assert (damaged.taken, damaged.cluster, damaged.verified) == ("unknown", "unknown", "FAILED")
+
+
+@pytest.mark.parametrize("has_cluster", [False, True])
+def test_an_empty_store_says_what_to_do(tmp_path: Path, has_cluster: bool) -> None:
+    if has_cluster:
+        Filler(tmp_path).close()
+    last = run("backup_table", {"store": str(tmp_path), "keep": 3}).result["summary"][-1]
+    assert last.startswith("The store has no backup.") and last.endswith("ship_backups")
+
+
+@pytest.mark.parametrize(
+    ("options", "code"),
+    [
+        ({"store": "/nonexistent"}, "STORE_MISSING"),
+        ({"cluster_id": "0" * 16}, "UNKNOWN_CLUSTER"),
+        ({"keep": 0}, "KEEP_NOTHING"),
+    ],
+)
+def test_wrong_input_is_refused(tmp_path: Path, options: dict[str, Any], code: str) -> None:
+    assert run("backup_table", {"store": str(tmp_path), "keep": 3, **options}).result["error_code"] == code
