@@ -72,7 +72,7 @@ def fixture_record_of_this_run(run: Result, store: testinfra.host.Host) -> Resul
     for began in sorted(by_time, reverse=True):
         content = run_module(store, "ansible.builtin.slurp", src=by_time[began])["content"]
         record = json.loads(base64.b64decode(content))
-        if record["node"] == run["node_name"]:
+        if record["node"].lower() in (run["node"].lower(), run["node_name"].lower()):
             return record
     return None
 
