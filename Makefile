@@ -27,7 +27,7 @@ DOCS := build/docs-venv/.installed-$(shell { cat requirements/docs.txt; pwd; } |
 LINK := build/collections/ansible_collections/kmsops/fortanix_dsm
 LAB := lab/lab
 # Debian packages
-FOR_UNITS := openssh-client openssl gnupg iproute2 chromium
+FOR_UNITS := openssh-client openssl gnupg iproute2 chromium promtool
 FOR_SANITY := git shellcheck
 FOR_INTEGRATION := openssh-server iproute2 procps gcc libc6-dev rclone
 FOR_RULEBOOK := default-jre-headless

@@ -1,8 +1,9 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Prometheus rules for the file that dsm_readiness_metrics names. report_readiness is expected to run every hour.
+# Prometheus rules for the files that a node exporter reads. Delete a group whose variable you have not set.
 groups:
+  # dsm_readiness_metrics. report_readiness is expected to run every hour.
   - name: dsm-readiness
     rules:
       - alert: DsmNotRecoverable
@@ -38,3 +39,114 @@ groups:
         annotations:
           summary: It is not known whether DSM could be recovered
           description: report_readiness has not run for three hours. Check its job.
+
+  # dsm_store_metrics. The limits are for a backup and a shipment every hour: use your schedule and a margin.
+  - name: dsm-store
+    rules:
+      - alert: DsmNoNewBackup
+        expr: time() - kmsops_dsm_store_last_success_timestamp_seconds > 2 * 3600
+        for: 15m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No new backup of DSM cluster {{ $labels.cluster }} was verified for {{ $value | humanizeDuration }}"
+          description: Run ship_backups, which says what is missing.
+      - alert: DsmNewestBackupOld
+        expr: time() - kmsops_dsm_store_last_success_taken_timestamp_seconds > 3 * 3600
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The newest backup of DSM cluster {{ $labels.cluster }} was taken {{ $value | humanizeDuration }} ago"
+          description: Deliveries are late, or only old ones arrive. Check the backup job of production.
+      - alert: DsmNoVerifiedBackup
+        expr: kmsops_dsm_store_verified_copies == 0
+        for: 15m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The store has no verified backup of DSM cluster {{ $labels.cluster }}"
+          description: Run list_backups to see what it has, then ship_backups and verify_backups.
+      - alert: DsmBackupDamaged
+        expr: kmsops_dsm_store_failed_copies > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "The store has damaged backups of DSM cluster {{ $labels.cluster }}"
+          description: Run verify_backups, which names them. A second store can repair them.
+      - alert: DsmBackupSuspect
+        expr: kmsops_dsm_store_suspect_copies > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Backups of DSM cluster {{ $labels.cluster }} are unlike the ones before them"
+          description: Run list_backups. If they are good, rehearse with one, or clear it with module backup_pin.
+      - alert: DsmStoreFull
+        expr: kmsops_dsm_store_missing_bytes > 0 or kmsops_dsm_store_missing_inodes > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "The next backup of DSM cluster {{ $labels.cluster }} will not fit into the store"
+          description: Retention may not make room. Enlarge the disk, or run list_backups to see why each backup is kept.
+      - alert: DsmStoreUnknown
+        expr: >-
+          time() - kmsops_dsm_store_written_timestamp_seconds > 2 * 86400
+          or absent(kmsops_dsm_store_written_timestamp_seconds)
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The state of the DSM backup store is not known
+          description: Verification and retention have not run for two days, or no exporter reads their file.
+
+  # dsm_watch_metrics. quorum_watch observes every minute, and reports a state after two observations that agree.
+  - name: dsm-quorum
+    rules:
+      - alert: DsmQuorumLost
+        expr: kmsops_dsm_quorum_state{state=~"read_only|down"} == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "DSM accepts no writes ({{ $labels.state }})"
+          description: Run cluster_status. Restore power and network first, and do not remove nodes.
+      - alert: DsmTwoClusters
+        expr: kmsops_dsm_quorum_state{state="split_brain"} == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: Two DSM clusters accept writes
+          description: Run cluster_status now, which says what to switch off.
+      - alert: DsmNodeDown
+        expr: kmsops_dsm_quorum_state{state="degraded"} == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: A DSM node is down, and writes still work
+          description: Run cluster_status, and restore the node before another one fails.
+      - alert: DsmQuorumUnknown
+        expr: kmsops_dsm_quorum_state{state="unknown"} == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: The watcher cannot tell whether DSM has a quorum
+          description: Run cluster_status from another host. Do not assume that the cluster is down.
+      - alert: DsmWatcherSilent
+        expr: >-
+          time() - kmsops_dsm_quorum_observed_timestamp_seconds > 10 * 60
+          or absent(kmsops_dsm_quorum_observed_timestamp_seconds)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Nothing watches the quorum of DSM
+          description: See journalctl -u kmsops-quorum-watch on the store, or run quorum_watch again.
+      - alert: DsmReportsUndelivered
+        expr: kmsops_dsm_quorum_undelivered_events > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Reports about the quorum of DSM are not delivered
+          description: dsm_watch_notify_argv fails. See journalctl -u kmsops-quorum-watch on the store.

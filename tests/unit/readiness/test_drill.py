@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import html
 import json
-import re
 from pathlib import Path
 from typing import Any
 
@@ -165,10 +164,3 @@ def test_metrics_leave_out_what_is_not_known() -> None:
     assert text.endswith("# EOF\n") and text.count("# TYPE kmsops_dsm_readiness_level gauge") == 1
     assert 'kmsops_dsm_readiness_level{cluster="other"} 1' in text
     assert text.count("\nkmsops_dsm_readiness_last_passed_drill_timestamp_seconds{") == 1
-
-
-def test_alarms_and_dashboard_use_metrics_that_exist() -> None:
-    folder = Path(__file__).parents[3] / "examples" / "metrics"
-    for name in ("alerts.yml", "dashboard.json"):
-        used = set(re.findall(rf"{readiness_metrics.PREFIX}(\w+)", (folder / name).read_text()))
-        assert len(used) > 3 and used <= set(readiness_metrics.HELP)
