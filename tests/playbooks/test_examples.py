@@ -65,6 +65,17 @@ def test_a_node_joins_leaves_is_wiped_and_gets_a_new_cluster(prepared: Site) -> 
     assert created.code == 0 and prepared.cluster_on("dr1") not in ("", prepared.production), created.output
 
 
+def test_the_page_about_own_playbooks_takes_a_node_through_all_four_modules(prepared: Site) -> None:
+    prepared.rename_groups(declared=False)
+    (example,) = re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "docs" / "interface.md").read_text("utf-8"))
+    played = play(prepared, example)
+    assert played.code == 0, played.output
+    modules = ["cluster_join", "cluster_remove", "cluster_reset", "cluster_create"]
+    assert [module for module, _host in played.ran(*modules)] == modules
+    assert list(prepared.world.clusters[prepared.production].nodes) == [*NODES]
+    assert prepared.cluster_on("dr1") not in ("", prepared.production)
+
+
 def test_a_join_that_is_refused_tells_why_without_the_token(site: Site) -> None:
     site.world.hosts["dr1"].isolated = True
     refused = play(site, of_module("cluster_join"), "-vvv")

@@ -41,14 +41,25 @@ def mark(path: Path) -> str:
     return found[0] if found else ""
 
 
-@pytest.mark.parametrize(("column", "files"), [(1, SPECS), (2, MODULES)], ids=["roles", "modules"])
-def test_the_page_lists_each_with_the_mark_that_ansible_doc_shows(column: int, files: dict[str, Path]) -> None:
+@pytest.mark.parametrize(
+    ("heading", "column", "files"), [("Roles", 1, SPECS), ("Modules and filters", 2, MODULES)], ids=["roles", "modules"]
+)
+def test_the_page_lists_each_with_the_mark_that_ansible_doc_shows(
+    heading: str, column: int, files: dict[str, Path]
+) -> None:
     listed = {}
-    for row in rows("For you"):
-        listed.update(dict.fromkeys(names(row[column]), ""))
+    for row in rows(heading):
+        listed.update(dict.fromkeys(names(row[column - 1]), ""))
     for row in rows("Building blocks and private parts"):
         listed.update(dict.fromkeys(names(row[column]), names(row[0])[0]))
     assert {name: mark(path) for name, path in files.items()} == listed
+
+
+def test_each_role_is_used_by_the_playbooks_that_the_page_names() -> None:
+    for role, _purpose, playbooks in rows("Roles"):
+        for playbook in names(playbooks):
+            text = (ROOT / "playbooks" / f"{playbook}.yml").read_text(encoding="utf-8")
+            assert f"kmsops.fortanix_dsm.{names(role)[0]}\n" in text, (role, playbook)
 
 
 def test_the_deprecated_filters_are_those_that_nothing_calls() -> None:
