@@ -9,6 +9,9 @@ dependency:
   command: >-
     sh '${MOLECULE_SCENARIO_DIRECTORY}/forget.sh' '${MOLECULE_EPHEMERAL_DIRECTORY}'
     '${MOLECULE_PROJECT_DIRECTORY}/rehearsal-junit.xml'
+driver:
+  # After a failed rehearsal molecule deletes its files, and `molecule verify` needs this one.
+  safe_files: ['*/rehearsal.json']
 ansible:
   env:
     # Your ansible.cfg counts, as in a real recovery. The one that molecule writes does not check host keys.
