@@ -18,10 +18,10 @@
   register: __backup_prune_listed
 
 - name: Show details of every backup
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ __backup_prune_listed.table }}"
   when: __backup_prune_listed.table != __backup_prune_listed.summary
 
 - name: Show the result
-  ansible.builtin.debug:
+  kmsops.fortanix_dsm.show:
     msg: "{{ __backup_prune_listed.summary }}"

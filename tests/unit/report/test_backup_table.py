@@ -83,7 +83,8 @@ def test_the_summary_of_a_run_keeps_the_columns(tmp_path: Path) -> None:
     fill(filler, *["ok"] * 20, sealed=(golden(),))
     table = listed(filler, dr_nodes={"a-long-host-name": "dr1"}).summary
     assert min(map(len, table[1:])) > summary.COLUMNS and any("more)" in line for line in table)
-    assert summary.lines(summary.Run("list_backups", shown={summary.ANSWER: table}), []) == table
+    shown = {summary.Task(summary.ANSWER, "list.yml"): {"store": table}}
+    assert summary.lines(summary.Run("list_backups", shown=shown), []) == table
 
 
 def test_each_cluster_of_a_store_has_its_headline_and_its_rows(tmp_path: Path) -> None:
