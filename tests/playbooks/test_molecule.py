@@ -82,6 +82,8 @@ def rehearsal(preparation: tuple[Site, Played], tmp_path_factory: pytest.TempPat
     site = preparation[0].copy(tmp_path_factory.mktemp("molecule"))
     site.rename_groups()
     site.variables.update(dsm_rehearsal_host="dr1", dsm_target_recovery_time=3600)
+    # As discover writes it. Molecule adds an inventory of its own before this one.
+    site.variables["dsm_api_ca"] = "{{ inventory_dir }}/../dsm-ca.pem"
     set_up_project(site)
     return site, molecule(site, "test")
 
