@@ -143,9 +143,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         """A task succeeded."""
         found, host = _part(result, "result"), _host(result)
         task = _part(result, "task")
-        name = terminal.without_time_limit(str(task.name))
         if task.action in SHOWING:
-            of_task = self._run.shown.setdefault(summary.Task(name, task.get_path()), {})
+            of_task = self._run.shown.setdefault(summary.Task(str(task.name), task.get_path()), {})
             of_task[host] = terminal.as_text(found.get("msg")).split("\n")
             return
         self._note_response(result)
@@ -160,12 +159,11 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         self._selection = found.get("ansible_facts", {}).get("__dsm_selection", self._selection)
         if (found.get("marker") or {}).get("purpose") == "recovery" and not self._run.changes:
             self._recoveries.add(host)
-        if found.get("changed") and not task.action.endswith((".ledger", *ON_CONTROLLER)):
-            self._run.touched = True
-            self._run.created = self._run.created or (task.action.endswith(".cluster_create") and not self._run.check)
-            # Changes of a cluster, of backups or of AWX are listed, but not what a run needs for itself.
-            if task.action.startswith(("kmsops.fortanix_dsm.", "awx.awx.")):
-                self._run.changes.setdefault(host, []).append(name)
+        self._note_change(result)
+
+    def v2_runner_item_on_ok(self, result: t.Any) -> None:
+        """An item of a loop succeeded. Only here is its delegate known."""
+        self._note_change(result)
 
     def v2_playbook_on_stats(self, stats: t.Any) -> None:
         """The end of the run."""
@@ -188,6 +186,16 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
                 self._run.note_variables(loader.load_from_file(one[1:]), _relative(one[1:]))
             else:
                 self._run.note_variables(loader.load(one) if one.startswith("{") else parse_kv(one))
+
+    def _note_change(self, result: t.Any) -> None:
+        task = _part(result, "task")
+        if not _part(result, "result").get("changed") or task.action.endswith((".ledger", *ON_CONTROLLER)):
+            return
+        self._run.touched = True
+        self._run.created = self._run.created or (task.action.endswith(".cluster_create") and not self._run.check)
+        # Changes of a cluster, of backups or of AWX are listed, but not what a run needs for itself.
+        if task.action.startswith(("kmsops.fortanix_dsm.", "awx.awx.")) and "{{" not in _host(result):
+            self._run.changes.setdefault(_host(result), []).append(terminal.without_time_limit(str(task.name)))
 
     def _note_response(self, result: t.Any) -> None:
         host, action = _host(result), str(_part(result, "task").action).rsplit(".", 1)[-1]

@@ -25,7 +25,7 @@ ANSWER = "Show the result"
 #: How the name of a task begins whose message is left out
 DETAILS = "Show details"
 #: How the name of a task begins whose message is left out once the run has an answer
-PLAN = "Show the plan"
+PLAN = "Show what will be done"
 #: Next steps after playbooks that have changed something
 _NEXT = {
     "configure_backup": f"test the DR node, unless it is prepared: {command('test_dr_node', dsm_confirm=HOST)}",

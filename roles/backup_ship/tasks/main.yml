@@ -46,7 +46,7 @@
     msg: "{{ __backup_ship_from.reasons | kmsops.fortanix_dsm.dsm_sentences('dsm_accept' | kmsops.fortanix_dsm._setting) | join('\n') }}"
   when: __backup_ship_from.reasons | length > 0
 
-- name: Show the plan
+- name: Show what will be done
   kmsops.fortanix_dsm.show:
     msg: >-
       {{ (backup_ship_now | bool) | ternary('A backup is started. ', '') }}{{ backup_ship_store }} copies new backups from

@@ -37,7 +37,7 @@
     preflight_production_nodes: "{{ backup_store_production_nodes }}"
     preflight_reasons: "{{ __backup_store_reasons }}"
 
-- name: Show the plan
+- name: Show what will be done
   kmsops.fortanix_dsm.show:
     msg: >-
       {{ inventory_hostname }}: {{ (backup_store_plan | length > 0) | ternary(backup_store_plan | join(' -> '),

@@ -137,7 +137,7 @@ def test_the_last_answer_comes_first_and_the_hosts_of_one_task_keep_their_order(
 
 
 def test_the_plan_of_a_role_is_left_out_once_there_is_an_answer() -> None:
-    shown = showing({"Show the plan": ["A backup is started."], "Show the result": ["Intact."]})
+    shown = showing({"Show what will be done": ["A backup is started."], "Show the result": ["Intact."]})
     assert summary.lines(Run("x", shown=shown), []) == ["Intact."]
     assert summary.lines(Run("x", shown=shown, check=True), [])[1:] == ["Intact.", "A backup is started."]
 

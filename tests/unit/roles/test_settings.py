@@ -11,7 +11,12 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import OPTIONS, SELECTION, Settings
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import (
+    CALLING_ROLE,
+    OPTIONS,
+    SELECTION,
+    Settings,
+)
 
 
 def value(name: str, host: str | None, **places: Any) -> Any:
@@ -20,7 +25,7 @@ def value(name: str, host: str | None, **places: Any) -> Any:
     hostvars = {known: given.get(known, {}) for known in ("own", "other")}
     hostvars["localhost"] = {SELECTION: given.get("selection")}
     task_vars = {**hostvars["own"], **given.get("play", {}), OPTIONS: given.get("option")}
-    task_vars.update(inventory_hostname="own", hostvars=hostvars)
+    task_vars.update({"inventory_hostname": "own", "hostvars": hostvars, CALLING_ROLE: "dr_node"})
     return Settings(task_vars, lambda found: found).value(name, host)
 
 
@@ -52,6 +57,11 @@ def value(name: str, host: str | None, **places: Any) -> Any:
 )
 def test_which_value_counts(name: str, host: str | None, places: dict[str, Any], expected: Any) -> None:
     assert value(name, host, **places) == expected
+
+
+def test_the_options_of_a_role_that_has_ended_do_not_count() -> None:
+    settings = Settings({OPTIONS: {"dsm_config_path": "/o"}, "dsm_config_path": "/p"}, lambda found: found)
+    assert settings.value("dsm_config_path") == "/p"
 
 
 def test_a_default_may_be_a_key_of_another_variable() -> None:

@@ -106,7 +106,8 @@ def test_only_what_was_read_again_at_the_store_goes(tmp_path: Path, drop: Path, 
     now = int(time.time())
     filler = deliver(tmp_path, drop, OLD, *range(now - 3598, now - 3570), now)
     told = clean()
-    planned = re.findall(r"delete from the delivery hosts: ([^\"]*)", told)[0]
+    planned = re.findall(r"delete from the delivery hosts: (.*)", told)[0]
     left = set(os.listdir(drop))
     gone = {name for number, name in enumerate(filler.ids, 1) if f"backup_{number}" not in left}
     assert gone == set(planned.split(", ")), told
+    assert "Changed on store1: Delete the verified backups" in told.partition("SUMMARY")[2]
