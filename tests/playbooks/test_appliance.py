@@ -141,12 +141,9 @@ def test_with_the_settings_the_way_leads_to_a_rehearsal_and_a_failover(site: Sit
 
 @pytest.mark.parametrize(
     "key",
-    [
-        key if key in ("directory", "nodetool_login") else pytest.param(key, marks=pytest.mark.nightly)
-        for key in SETTINGS
-        if key != "remove_dead_args"
-    ],
+    [key for key in SETTINGS if key != "remove_dead_args"],
 )
+@pytest.mark.nightly
 def test_without_a_setting_the_first_day_stops_before_production_changes(site: Site, key: str) -> None:
     contrary(site, key)
     played = site.play("test_dr_node", dsm_confirm="dr1")
@@ -175,6 +172,7 @@ def test_a_virtual_address_behind_a_proxy_does_not_reach_the_dr_node(site: Site)
     assert not site.world.hosts["dr1"].operations
 
 
+@pytest.mark.nightly
 def test_a_node_that_was_left_isolated_checks_its_join_once_that_is_lifted(site: Site) -> None:
     site.world.hosts["dr1"].isolated = True
     site.file("dr1", "/var/lib/kmsops").mkdir(parents=True, mode=0o700)
@@ -206,6 +204,7 @@ def test_a_back_end_that_needs_data_has_a_setting(site: Site) -> None:
     assert played.code == 0, played.output
 
 
+@pytest.mark.nightly
 def test_a_join_that_fails_at_once_is_reported_at_once_with_its_words(site: Site) -> None:
     site.world.appliance.join_error = "error: attestation service not reachable"
     played = site.play("prepare_dr_node", dsm_confirm="dr1")

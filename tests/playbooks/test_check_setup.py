@@ -29,6 +29,7 @@ def test_a_good_setup_is_good_and_nothing_is_changed(site: Site) -> None:
     assert {call.module for call in played.calls if not call.check} <= READING
 
 
+@pytest.mark.nightly
 def test_thin_spots_are_told_before_a_disaster_finds_them(site: Site) -> None:
     prepare(site)
     production = site.world.clusters[site.production]
@@ -39,6 +40,7 @@ def test_thin_spots_are_told_before_a_disaster_finds_them(site: Site) -> None:
     assert played.codes == {"FEWER_THAN_THREE_DATACENTERS", "LABELLED_LATE", "SAME_DATACENTER"}
 
 
+@pytest.mark.nightly
 def test_a_dr_node_that_could_not_join_a_labelled_production_is_told(site: Site) -> None:
     prepare(site)
     site.hostvars = {}
@@ -46,6 +48,7 @@ def test_a_dr_node_that_could_not_join_a_labelled_production_is_told(site: Site)
     assert played.code == 0 and played.codes == {"DATACENTER_MISSING"}, played.output
 
 
+@pytest.mark.nightly
 def test_a_site_without_sgx_needs_its_secrets(site: Site) -> None:
     prepare(site)
     site.world.clusters[site.production].server_mode = "Software"

@@ -20,6 +20,7 @@ def test_every_node_out_of_region_is_told_and_none_is_touched(cut_off: Site) -> 
     assert "drill" in told and "At risk: " in told.split("Show the verdict")[1]
 
 
+@pytest.mark.nightly
 def test_what_works_in_production_is_told_while_most_nodes_are_down(site: Site) -> None:
     site.groups.update(dsm_dr_nodes=[], dsm_spare_nodes=[])
     production = site.world.clusters[site.production]
@@ -36,6 +37,7 @@ def test_what_works_in_production_is_told_while_most_nodes_are_down(site: Site) 
 
 
 @pytest.mark.parametrize("labels", [{}, dict.fromkeys(NODES, "madrid")])
+@pytest.mark.nightly
 def test_the_node_that_responds_is_not_down_and_missing_or_late_labels_are_named(
     site: Site, labels: dict[str, str]
 ) -> None:

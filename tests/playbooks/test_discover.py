@@ -93,6 +93,7 @@ def completed(first_day: Path, replaced: Site) -> Site:
     return replaced
 
 
+@pytest.mark.nightly
 def test_the_inventory_follows_a_recovery(completed: Site) -> None:
     played = completed.play("discover", "-v", "--diff")
     assert played.code == 0 and "Do not start: dc1-n1, dc2-n1, dc3-n1" in played.output, played.output
@@ -150,6 +151,7 @@ def test_the_inventory_follows_production_home(completed: Site) -> None:
     assert set(groups["dsm_dr_nodes"]["hosts"]) == {"dr1", "spare1", "spare2"}
 
 
+@pytest.mark.nightly
 def test_the_groups_are_printed_for_an_inventory_of_another_kind(replaced: Site) -> None:
     replaced.groups["dsm_backup_sources"] = ["store1"]
     played = replaced.play("discover")

@@ -184,6 +184,7 @@ def test_every_role_has_its_example_played() -> None:
 
 
 @pytest.mark.parametrize("role", EXAMPLES)
+@pytest.mark.nightly
 def test_the_example_of_a_role_does_its_work(role: str, request: pytest.FixtureRequest) -> None:
     example = EXAMPLES[role]
     site = request.getfixturevalue(example.site)

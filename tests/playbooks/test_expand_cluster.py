@@ -41,6 +41,7 @@ def test_spare_nodes_join_the_recovery_and_no_old_drill(cut_off: Site) -> None:
     assert drill and cut_off.cluster_on("dr1") == drill
 
 
+@pytest.mark.nightly
 def test_a_node_that_cannot_join_does_not_keep_the_others_from_it(recovered: Site) -> None:
     recovered.groups["dsm_dr_nodes"] = ["dr1", "dr2"]
     recovered.world.hosts["spare1"].alive = False

@@ -42,6 +42,7 @@ def test_an_interrupted_recovery_goes_on_with_its_record(prepared: Site) -> None
     assert f"Step 3 of 4: restore backup {record['backup']['id']} on dr1" in played.output
 
 
+@pytest.mark.nightly
 def test_secrets_that_a_restore_step_needs_are_looked_for_before_anything_changes(prepared: Site) -> None:
     prepared.variables["dsm_restore_steps"] = [{"name": "restore", "argv": ["restore", "{archive}", "{secrets}"]}]
     prepared.lose_production()
@@ -75,6 +76,7 @@ def test_clients_are_led_to_the_recovery_once_and_backups_begin_again(recovered:
     assert (again.code, again.ran(*CHANGES, "lead", "backup_run")) == (0, []), again.output
 
 
+@pytest.mark.nightly
 def test_backups_begin_again_although_the_lost_production_delivered_one_more(recovered: Site) -> None:
     """The delivery host had it, and the inventory already calls the recovery production."""
     recovered.deliver_scheduled("last hour")

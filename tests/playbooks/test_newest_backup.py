@@ -37,6 +37,7 @@ def test_backups_that_dsm_made_on_its_schedule_are_restored(prepared: Site) -> N
     assert attempts(played) == [newest] and f"Restores backup {newest}" in played.output
 
 
+@pytest.mark.nightly
 def test_a_backup_that_was_never_verified_is_verified_now(prepared: Site) -> None:
     prepared.deliver_scheduled("today")
     prepared.kill_before("backup_verify", "store1")
@@ -126,6 +127,7 @@ def test_what_the_delivery_host_still_has_is_shipped_without_production(prepared
     assert played.code == 0 and "last minute" in restored(prepared), played.output
 
 
+@pytest.mark.nightly
 def test_only_production_was_upgraded(prepared: Site) -> None:
     """Backups that dr1 cannot open are skipped without an attempt. The output says why, and what is lost.
 

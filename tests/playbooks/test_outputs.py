@@ -55,6 +55,9 @@ PLAYBOOKS: dict[str, dict[str, Any]] = {
     "test_dr_node": CONFIRMED,
     "verify_backups": {},
 }
+#: What people run in a disaster. With the others, only the healthy site is part of ``make test``.
+OF_THE_RUNBOOK = ("cluster_status", "ship_backups", "fail_over", "expand_cluster")
+RUNBOOK_ALWAYS = [pytest.param(name, marks=() if name in OF_THE_RUNBOOK else pytest.mark.nightly) for name in PLAYBOOKS]
 #: Patterns of text that differs in each run, with a fixed replacement.
 VARYING = (
     (r"\d{8}T\d{6}Z", "20300101T000000Z"),
@@ -111,7 +114,7 @@ def compare(site: Site, name: str, playbook: str, **variables: Any) -> None:
     assert text == file.read_text("utf-8"), "look at the difference; make outputs writes the file again"
 
 
-@pytest.mark.parametrize("playbook", PLAYBOOKS)
+@pytest.mark.parametrize("playbook", RUNBOOK_ALWAYS)
 def test_where_nothing_responds(printing: Site, playbook: str) -> None:
     for name, host in printing.world.hosts.items():
         host.alive = name == "localhost"
@@ -124,6 +127,6 @@ def test_on_a_healthy_site(printing: Site, playbook: str) -> None:
     compare(printing, "healthy", playbook)
 
 
-@pytest.mark.parametrize("playbook", PLAYBOOKS)
+@pytest.mark.parametrize("playbook", RUNBOOK_ALWAYS)
 def test_with_a_wrong_value(printing: Site, playbook: str) -> None:
     compare(printing, "wrong_value", playbook, dsm_confirm="dr-1", dsm_datacenter=True)

@@ -35,6 +35,7 @@ def test_a_drill_that_was_cut_off_before_its_proof_is_not_continued(prepared: Si
     assert "1. wipe dr1 2. create a cluster on dr1 for a rehearsal" in planned.summary, planned.output
 
 
+@pytest.mark.nightly
 def test_after_a_drill_that_was_cut_off_the_next_one_is_whole(cut_off: Site) -> None:
     drill = cut_off.cluster_on("dr1")
     played = cut_off.play("rehearse", dsm_rehearsal_host="dr1")
@@ -120,6 +121,7 @@ def test_a_drill_that_dies_and_one_that_is_refused_are_recorded_too(cut_off: Sit
     assert drill["result"] == "failed" and "VERSION" in drill["not_proved"][0], drill
 
 
+@pytest.mark.nightly
 def test_a_drill_that_may_not_begin_is_recorded_with_all_reasons(prepared: Site) -> None:
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1", dsm_rehearsal_allowed=False)
     assert played.code != 0 and drills(prepared) == [], "it was none"
@@ -134,6 +136,7 @@ def test_a_drill_that_may_not_begin_is_recorded_with_all_reasons(prepared: Site)
     assert played.code != 0 and "PRODUCTION_SILENT" in played.codes, played.output
 
 
+@pytest.mark.nightly
 def test_a_rehearsal_that_cannot_be_recorded_says_so_and_fails(prepared: Site) -> None:
     prepared.fail("drill", "store1", "DISK_FULL")
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1")

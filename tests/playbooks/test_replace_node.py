@@ -27,6 +27,7 @@ def test_the_broken_node_stays_until_the_new_one_may_join(broken: Site) -> None:
     assert played.ran("cluster_remove", "cluster_join") == []
 
 
+@pytest.mark.nightly
 def test_a_host_that_replaced_a_node_is_no_longer_being_prepared(site: Site) -> None:
     """The preparation of dr2 is cut off, and dr2 replaces a broken node. Then a schedule continues the preparation."""
     before = {group: list(hosts) for group, hosts in site.groups.items()} | {"dsm_dr_nodes": ["dr1", "dr2"]}

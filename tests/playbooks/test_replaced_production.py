@@ -37,6 +37,7 @@ def test_what_changes_production_is_refused(replaced: Site, playbook: str, varia
     assert {call.module for call in played.calls} == {"ledger"}
 
 
+@pytest.mark.nightly
 def test_the_status_is_that_of_the_accepted_cluster(replaced: Site) -> None:
     told = replaced.play("cluster_status").output
     assert "Production is dr1" in told and "Reads and writes work" in told
@@ -110,6 +111,7 @@ def test_a_second_disaster_is_survived_with_the_old_inventory(replaced: Site) ->
     assert "written since" in replaced.world.clusters[replaced.cluster_on("dr2")].keys
 
 
+@pytest.mark.nightly
 def test_a_node_that_has_left_production_is_used_when_production_is_lost_again(replaced: Site) -> None:
     """Repaired machines at home took over from dr1 by hand, and home is lost again."""
     production = replaced.world.clusters[replaced.cluster_on("dr1")]
@@ -162,6 +164,7 @@ def test_hosts_of_the_old_production_become_dr_nodes_when_a_person_decides_it(re
     assert replaced.events("joined", "set_aside")[-1] == ("set_aside", "dc1-n1")
 
 
+@pytest.mark.nightly
 def test_check_setup_names_the_outdated_inventory(replaced: Site) -> None:
     played = replaced.play("check_setup")
     assert played.code != 0 and "INVENTORY_OUTDATED" in played.codes, played.output

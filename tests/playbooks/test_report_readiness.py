@@ -40,6 +40,7 @@ def test_a_node_that_was_prepared_can_take_over_until_production_is_upgraded(pre
     assert states(found)["STALE"] == "bad" and "5.6.2919" in played.output
 
 
+@pytest.mark.nightly
 def test_without_production_and_without_the_node_the_event_log_tells(prepared: Site) -> None:
     prepared.lose_production()
     prepared.world.hosts["dr1"].alive = False
@@ -50,6 +51,7 @@ def test_without_production_and_without_the_node_the_event_log_tells(prepared: S
     assert report(prepared, dsm_fail_when="at_risk")[0].code != 0
 
 
+@pytest.mark.nightly
 def test_what_would_refuse_a_failover_is_reported(prepared: Site) -> None:
     prepared.hostvars["dr1"] = {"dsm_serial": "SN-other"}
     prepared.world.hosts["spare1"].alive = prepared.world.hosts["spare2"].alive = False
@@ -58,6 +60,7 @@ def test_what_would_refuse_a_failover_is_reported(prepared: Site) -> None:
     assert states(found)["SERIAL_MISMATCH"] == "bad" and states(found)["TOO_FEW_SPARES"] == "at_risk"
 
 
+@pytest.mark.nightly
 def test_an_api_key_that_production_rejects_is_reported(prepared: Site) -> None:
     prepared.variables["dsm_api_key"] = "YXBwOndyb25n"
     played, found = report(prepared)

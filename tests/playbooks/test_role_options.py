@@ -29,6 +29,7 @@ def arguments(played: Played, module: str, name: str) -> list[Any]:
     return [call.args.get(name) for call in played.calls if call.module == module and not call.check]
 
 
+@pytest.mark.nightly
 def test_a_drill_is_a_rehearsal_that_stays_for_own_checks(prepared: Site) -> None:
     played = own(prepared, role("dr_restore", {"drill": True}))
     assert played.code == 0 and arguments(played, "cluster_create", "purpose") == ["drill"], played.output
@@ -138,6 +139,7 @@ def test_a_run_tries_no_more_backups_than_it_may(prepared: Site) -> None:
     assert "TOO_MANY_TRIES" in played.codes and len(played.ran("restore")) == 1, played.output
 
 
+@pytest.mark.nightly
 def test_open_service_opens_the_recovery_that_there_is_and_makes_none(prepared: Site) -> None:
     ((_kind, good),) = prepared.events("shipped")
     prepared.deliver_scheduled("corrupted")
@@ -155,6 +157,7 @@ def test_open_service_opens_the_recovery_that_there_is_and_makes_none(prepared: 
     )
 
 
+@pytest.mark.nightly
 def test_a_drill_keeps_to_the_rules_of_rehearsals_and_a_rehearsal_to_the_options_of_a_restore(prepared: Site) -> None:
     forbidden = own(prepared, role("dr_restore", {"drill": True}), check=True, dsm_rehearsal_allowed=False)
     assert "REHEARSAL_NOT_ALLOWED" in forbidden.codes, forbidden.output

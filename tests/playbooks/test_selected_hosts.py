@@ -21,10 +21,10 @@ def work(played: Played) -> set[tuple[str, str]]:
     ("playbook", "variables"),
     [
         ("verify_backups", {}),
-        ("check_setup", {}),
         *(
             pytest.param(*one, marks=NIGHTLY)
             for one in (
+                ("check_setup", {}),
                 ("ship_backups", {}),
                 ("report_readiness", {}),
                 ("cluster_status", {}),

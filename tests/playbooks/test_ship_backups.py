@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import pytest
 from playbook_site import Site
 
 
@@ -28,6 +29,7 @@ def test_check_mode_shows_the_steps_of_the_planner(prepared: Site) -> None:
     assert len(prepared.events("shipped")) == 1
 
 
+@pytest.mark.nightly
 def test_a_delivery_host_in_fips_mode_has_no_ed25519_key(site: Site) -> None:
     site.groups["dsm_backup_sources"] = ["dr2"]
     drop = {"name": "dr2", "address": "203.0.113.12", "user": "root", "path": "/srv/dsm-drop/*"}

@@ -68,6 +68,7 @@ def test_a_rehearsal_signs_its_events_and_its_report(prepared: Site) -> None:
     assert code == 4 and f"{readiness}: not signed" in told and "NOT SIGNED" in told, told
 
 
+@pytest.mark.nightly
 def test_readiness_is_signed_each_time(prepared: Site) -> None:
     kept = prepared.top / "sent.html"
     for _run in range(2):
@@ -80,13 +81,15 @@ def test_readiness_is_signed_each_time(prepared: Site) -> None:
     assert kept.read_bytes() != report.read_bytes() and f"{kept}: signed 20" in audit(prepared, kept)[1]
 
 
+@pytest.mark.nightly
 def test_readiness_is_told_although_the_key_is_missing(prepared: Site) -> None:
     played = prepared.play("report_readiness", dsm_evidence_key="/no/key", **unsigned(prepared))
     assert played.code != 0 and "EVIDENCE_KEY_MISSING" in played.output
     assert "AT RISK" in played.output.rpartition("TASK [")[2].upper(), played.output
 
 
-@pytest.mark.parametrize("playbook", ["rehearse", pytest.param("fail_over", marks=pytest.mark.nightly)])
+@pytest.mark.parametrize("playbook", ["rehearse", "fail_over"])
+@pytest.mark.nightly
 def test_a_run_that_failed_is_signed_as_well(prepared: Site, playbook: str) -> None:
     if playbook == "fail_over":
         prepared.lose_production()
