@@ -58,12 +58,13 @@
             accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
           register: node_state_planned
 
+        # Several hosts answer at once, and debug prints each answer under the name of its host.
         - name: Show what the node is used for
-          kmsops.fortanix_dsm.show:
+          ansible.builtin.debug:
             msg: "{{ node_state_planned.state.lines | first }}"
 
         - name: Show details of what each playbook would do with a DR node
-          kmsops.fortanix_dsm.show:
+          ansible.builtin.debug:
             msg: "{{ node_state_planned.state.lines }}"
           when: __dsm_dr_nodes_group in group_names
 

@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 from playbook_site import NODES, Site
 
@@ -49,7 +47,7 @@ def test_the_node_that_responds_is_not_down_and_missing_or_late_labels_are_named
     played = site.play("cluster_status")
     assert "Nothing can be written. Whether reads work is unknown." in played.output, played.output
     assert "Cause: 2 of 3 nodes are down. Writes need 2." in played.output
-    assert "likely" not in played.output and "label_datacenters" in " ".join(re.findall('"(.*)"', played.output))
+    assert "likely" not in played.output and "label_datacenters" in played.summary
 
 
 def test_the_status_is_shown_when_nothing_responds_but_the_dr_node(prepared: Site) -> None:

@@ -156,5 +156,5 @@ def test_the_groups_are_printed_for_an_inventory_of_another_kind(replaced: Site)
     replaced.groups["dsm_backup_sources"] = ["store1"]
     played = replaced.play("discover")
     assert played.code == 0 and "inventory.json was not written by discover" in played.output, played.output
-    assert '"dsm_nodes: dr1",' in played.output and "hunter2" not in played.output
+    assert "\ndsm_nodes: dr1\n" in played.output and "hunter2" not in played.output
     assert not (replaced.top / "inventory").exists()

@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 from playbook_site import Site
 
@@ -63,7 +61,7 @@ def test_a_label_without_the_move_is_refused_or_the_database_does_not_start_agai
     site.bring_production_back()
     assert [name for name in site.groups["dsm_nodes"] if not site.world.hosts[name].database] == ["dc2-n1"]
     status = site.play("cluster_status")
-    assert "kubectl label node dc2-n1 datacenter=dc1 --overwrite" in " ".join(re.findall('"(.*)"', status.output))
+    assert "kubectl label node dc2-n1 datacenter=dc1 --overwrite" in status.summary
 
 
 @pytest.mark.nightly

@@ -89,4 +89,5 @@ def test_each_loss_of_quorum_starts_cluster_status_once(site: Site, tmp_path: Pa
     assert [(report["kind"], report["previous"], report["state"]) for report in started] == [
         ("changed", "full", "read_only")
     ] * 2, output
-    assert output.count('"Cause: 2 of 3 nodes are down. Writes need 2.') == 2, output
+    results = output.split("Show the result]")[1:]
+    assert ["Cause: 2 of 3 nodes are down. Writes need 2." in result for result in results] == [True, True], output

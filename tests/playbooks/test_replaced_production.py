@@ -15,7 +15,7 @@ def test_the_groups_of_the_new_inventory_are_printed(replacement: tuple[Site, Pl
     site, played = replacement
     assert played.code == 0, played.output
     assert site.world.clusters[site.cluster_on("dr1")].marks == {"dr1": {"kmsops-generation": "2"}}
-    assert '"dsm_nodes: dr1",' in played.output and "Do not start: dc1-n1" in played.output
+    assert "\ndsm_nodes: dr1\n" in played.output and "Do not start: dc1-n1" in played.output
 
 
 @pytest.mark.parametrize(

@@ -247,7 +247,7 @@ def test_verification_judges_by_all_that_the_inventory_says(tmp_path, play_store
     told = play_store("verify_backups", "-v", dsm_store_path=str(tmp_path / "store"), dsm_accept=codes, **wrong)
     assert [code for code in codes if f'"code": "{code}"' not in told] == [], told
     assert "failed=0" in told and "changed=0" in told, told
-    assert re.search(r'"0000000[12]-\w+ +\d+ +(whole|a part|nothing) +ok', told), told
+    assert re.search(r"(?m)^0000000[12]-\w+ +\d+ +(whole|a part|nothing) +ok", told), told
     assert "kmsops_dsm_store_verified_copies" in metrics.read_text(encoding="utf-8")
 
 
