@@ -15,7 +15,7 @@
 - name: Note on the node whether a person chose the backup
   ansible.builtin.import_tasks: ../note.yml
 
-- name: Restore backup {{ __carry_out_step.backup.id }} (at most 2 h for each command)
+- name: Restore the backup (at most 2 h for each command)
   kmsops.fortanix_dsm.restore:
     candidates: ["{{ __carry_out_copy }}"]
     steps: "{{ 'dsm_restore_steps' | kmsops.fortanix_dsm._setting }}"
