@@ -67,7 +67,7 @@ def seen(task_vars: Variables, settings: Settings, params: Variables) -> dict[st
     :param params: its other options
     """
     is_move = bool(params["move"])
-    # A move tries so much before its first step that its own observation would expire meanwhile.
+    # The observation would expire during slow tries and steps. A move even takes long to make it.
     reports = _reports(going_on=bool(params["after"]) or is_move)
     store = params["store"] or next(iter(_hosts_of("dsm_store_group", task_vars, settings)), "")
     hosts = sorted((reports["cluster_info"].keys() | reports["silent"].keys()) - {store})

@@ -321,3 +321,15 @@ def test_a_host_that_falls_silent_between_two_steps_fails_the_run(cut_off: Site)
     played = cut_off.play("fail_over", dsm_confirm="dr1")
     assert played.ran("cluster_reset", "restore") == [("cluster_reset", "dr1")]
     assert played.code != 0 and "NODE_UNREADABLE" in played.codes, played.output
+
+
+def test_the_event_log_is_read_again_after_the_copy_which_may_take_long(recovery: tuple[Site, Played]) -> None:
+    """Modules get no old one, and without it the new cluster would not note which production it replaces."""
+    order = [call.module for call in recovery[1].calls]
+    assert "ledger" in order[order.index("isolate") : order.index("cluster_create")]
+
+
+@pytest.mark.nightly
+def test_the_service_may_have_the_address_of_the_dr_node(recovered: Site) -> None:
+    played = recovered.play("fail_over", dsm_service_address=recovered.world.hosts["dr1"].address, **OPENING)
+    assert played.code == 0 and recovered.events("accepted"), played.output

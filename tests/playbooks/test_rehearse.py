@@ -142,3 +142,17 @@ def test_a_rehearsal_that_cannot_be_recorded_says_so_and_fails(prepared: Site) -
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1")
     assert played.code != 0 and "NOT_RECORDED" in played.summary and "DISK_FULL" in played.summary, played.output
     assert prepared.events("proved") and prepared.cluster_on("dr1") == ""
+
+
+@pytest.mark.nightly
+def test_a_clean_up_that_is_refused_says_that_the_node_stays_isolated(prepared: Site) -> None:
+    prepared.world.hosts["dr1"].operations.clear()
+    prepared.world.fragile = ["dr1"]
+    played = prepared.play("rehearse", dsm_rehearsal_host="dr1")
+    assert played.code != 0 and prepared.world.hosts["dr1"].isolated, played.output
+    assert "ISOLATION_STAYS" in played.summary
+
+
+def test_a_rehearsal_that_nobody_confirmed_needs_no_clean_up(prepared: Site) -> None:
+    played = prepared.play("rehearse")
+    assert "CONFIRM_MISSING" in played.summary and "ISOLATION_STAYS" not in played.output

@@ -56,3 +56,12 @@ def test_the_quiet_settings_keep_the_plan_the_steps_and_the_path_of_the_report(p
     assert "skipping" not in played.output
     (page,) = (prepared.top / "reports").glob("*.html")
     assert f"Report: {page}" in played.summary
+
+
+@pytest.mark.nightly
+def test_a_running_member_that_has_missed_its_first_question_is_asked_again(site: Site) -> None:
+    for _question in range(2):
+        site.fail("cluster_info", "dc3-n1", "BUSY")
+    played = site.play("prepare_dr_node", dsm_confirm="dr1")
+    assert played.code == 0, played.output
+    assert played.ran("cluster_info").count(("cluster_info", "dc3-n1")) > 2

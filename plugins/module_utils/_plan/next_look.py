@@ -11,7 +11,7 @@ import typing as t
 from .goal_facts import is_given_up
 from .plan_types import Observe, Plan, Step, StepKind
 from .run_facts import Run
-from .site import Cluster, Site
+from .site import NONE, Cluster, Site
 from .steps.host_steps import LIFT_ISOLATION, RESET
 from .steps.member_steps import JOIN, JOIN_AS_GUEST, REMOVE
 from .steps.recovery_steps import AWAIT_START, CHECK_KEYS, CREATE, RESTORE
@@ -39,13 +39,17 @@ def asked_next(run: Run, steps: t.Sequence[Step]) -> Ask:
     clusters = {run.site.production().cluster, *map(run.cluster_of, about)} - {""}
     named = set(map(run.host_of, about))
     hosts = sorted(host for host, node in run.site.nodes.items() if host in named or node.cluster in clusters)
+    # A busy member may have missed one question, although its cluster lists it as running.
+    running = NONE.union(*(run.site.clusters[name].up for name in clusters if name in run.site.clusters))
+    # A new cluster notes which production it replaces, and modules get no event log that is older than two minutes.
+    creates_next = len(steps) > 1 and steps[1].kind is CREATE
     # A move counts the hosts that respond at each site.
     everybody_answers = next_step_observes or run.goal.kind == "move"
     return Ask(
-        hosts=hosts,
+        hosts=sorted({*hosts, *(run.site.silent & running)}),
         spoken_for={} if everybody_answers else _spoken_for(run.site, [host for host in hosts if host not in named]),
         api=any(step.kind.observe_before is Observe.NODES_AND_CLIENTS for step in about),
-        store=steps[0].kind.changes_backups,
+        store=steps[0].kind.changes_backups or creates_next,
     )
 
 
@@ -114,7 +118,8 @@ def _secrets_are_needed(run: Run, planned: Plan) -> bool:
 def _clients_have_to_be_found(run: Run, planned: Plan) -> bool:
     """Return whether a canary value is written on a cluster and read as clients do, to see whether they reach it."""
     was_written = any(result.get("wrote") for result in run.reports.get("canary", {}).values())
-    if was_written or not run.given.has_api_key:
+    # If the service has the address of the node, the result of the read has replaced that of the write.
+    if was_written or "service" in run.given.tried or not run.given.has_api_key:
         return False
     cluster = run.site.cluster_on(run.subject())
     gives_up_a_production = (

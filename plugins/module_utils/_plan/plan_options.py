@@ -78,7 +78,7 @@ def goal_of(params: Result, site: Site, check_mode: bool) -> Goal:
 
 
 def _prepared_after(params: Result, site: Site) -> int:
-    if params["after"]:
+    if "since" in params["after"]:
         return int(params["after"]["since"])
     return newest_number(site) if params["again"] else 0
 

@@ -50,7 +50,7 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
     news = [note for note in planned.notes if note not in shown]
     attended = {"shown": [*shown, *planned.notes], "watched": around["watched"]}
     after = After(
-        tries=params["after"],
+        tries={**params["after"], "tried": sorted(run.given.tried.union(next_look.tries(run, planned)))},
         chores={**params["after"], **attended},
         step={**plan_options.progress(goal, planned, site), **attended},
     )
@@ -62,7 +62,7 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
         "members": sorted(_members_after(planned, goal, site)),
         "state": _state(run, hosts) if goal.kind == "status" else {},
         "around": around,
-        "previous": after.tries,
+        "previous": params["after"],
         "progress": after.step,
         "news": news,
         "round": next_round(run, planned, Chores(around["watcher_is_behind"], bool(news)), after),
@@ -163,4 +163,5 @@ def _given(params: Result, check_mode: bool) -> Given:
         has_api_key=seen["has_key"],
         restore_needs_secrets=seen["has_secrets"],
         check_mode=check_mode,
+        tried=frozenset(params["after"].get("tried") or ()),
     )

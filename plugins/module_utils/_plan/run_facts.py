@@ -31,6 +31,7 @@ class Given(t.NamedTuple):
     has_api_key: bool = False
     restore_needs_secrets: bool = False
     check_mode: bool = False
+    tried: frozenset[str] = frozenset()  # since the last step
 
 
 class HostFacts(t.TypedDict):

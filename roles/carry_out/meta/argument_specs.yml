@@ -29,7 +29,7 @@ argument_specs:
       carry_out_accept: {type: list, elements: str, description: Taken from C(dsm_accept).}
       carry_out_run_id: {type: str, description: Taken from C(dsm_run_id).}
       carry_out_staging: {type: path, default: /var/lib/kmsops-staging, description: Directory for backups on the node.}
-      carry_out_host_key_file: {type: path, default: /etc/ssh/ssh_host_ed25519_key.pub, description: Public SSH host key of the store.}
+      carry_out_host_key_file: {type: path, default: /etc/ssh/ssh_host_ed25519_key.pub, description: Public SSH host key of the node.}
       carry_out_forbidden_paths: {type: list, elements: path, description: Directories that backups are never copied to.}
       carry_out_prove_timeout: {type: int, default: 300, description: "Time for the sign-in to the restored cluster, in seconds."}
       carry_out_isolate_become: {type: bool, default: false, description: Whether the commands that isolate a node run as root.}

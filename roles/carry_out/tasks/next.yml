@@ -11,6 +11,11 @@
     __carry_out_ask: "{{ carry_out_plan.ask }}"
     __carry_out_after: "{{ carry_out_plan.round.after }}"
 
+# Not a round of its own, because Ansible gets slower with each level of includes.
+- name: Try what later steps need, and plan again
+  ansible.builtin.include_tasks: try.yml
+  when: carry_out_plan.tries | length > 0
+
 - name: Go on with the new plan
   ansible.builtin.include_tasks: next.yml
   when: carry_out_plan.round.files | length > 0

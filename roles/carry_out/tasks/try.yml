@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# What can fail half-way is tried before the checks, so that all reasons are told at once.
+# What can fail half-way is tried before the step that needs it.
 - name: "{{ carry_out_plan.round.title }}"
   ansible.builtin.include_tasks: "{{ __carry_out_part }}.yml"
   loop: "{{ carry_out_plan.round.files }}"

@@ -36,9 +36,13 @@
     - name: Save why the rehearsal failed
       ansible.builtin.set_fact:
         __rehearsal_problem: "{{ ansible_failed_result.msg | default(ansible_failed_task.name) }}"
+        __rehearsal_has_begun: "{{ carry_out_plan.done | default([]) | length > 0 or carry_out_plan.next | default({}) | length > 0 }}"
 
+    # These conditions count for each task in the block. So it ends after its own first plan if that finds nothing to clean up.
     - name: Clean up after the failure
-      when: carry_out_plan.done | default([]) | length > 0 or carry_out_plan.next | default({}) | length > 0
+      when:
+        - __rehearsal_has_begun | bool
+        - carry_out_plan.done | length > 0 or not carry_out_plan.reached
       block:
         - name: Wipe the node and lift its isolation
           ansible.builtin.include_role: *rehearse
