@@ -8,6 +8,3 @@ scenario:
     - syntax
     - converge
     - verify
-verifier:
-  name: testinfra
-  directory: ../rejoin/tests

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-MEMBERS = ("dc1-n1", "dc1-n2", "dc2-n1", "dc3-n1")
+MEMBERS = ("dc1-n1", "dc1-n2", "dc2-n1")
 
 
 def test_every_node_is_healthy(host, of):
