@@ -34,7 +34,8 @@ FOR_RULEBOOK := default-jre-headless
 # Two at a time, the longest first
 CHECKS := 'sanity lab-build compat-ends lint types reuse search contract'
 STORIES := $(patsubst molecule/%/molecule.yml,story-%,$(wildcard molecule/*/molecule.yml))
-NIGHTLY := lint types reuse docs sanity contract units integration compat bench-test lab-selftest truth $(STORIES) \
+# make nightly
+PARTS ?= lint types reuse docs sanity contract units integration compat bench-test lab-selftest truth $(STORIES) \
   rehearsal rehearsal-read-only rehearsal-way-home search explore conform
 # make nightly runs all tests.
 TESTS ?= -m "not nightly"
@@ -81,9 +82,10 @@ test: machine venv ## Everything that CI runs
 	@requirements/system $(sort $(FOR_UNITS) $(FOR_SANITY) $(FOR_INTEGRATION))
 	@SEED=$(TEST_SEED) tests/all $(CHECKS) short-stories units integration
 
-nightly: machine venv $(RULEBOOK) ## All tests, stories and searches, with a table; run again, it repeats only what has not passed on this commit
+nightly: machine venv $(RULEBOOK) ## All tests, stories and searches, with a table; run again, it repeats only what has not passed on this commit (PARTS="lint truth": only these)
 	@requirements/system $(sort $(FOR_UNITS) $(FOR_SANITY) $(FOR_INTEGRATION) $(FOR_RULEBOOK))
-	@NEW_EXAMPLES=1 TESTS= SEARCH_MINUTES=60 tests/nightly $(NIGHTLY)
+	@molecule/run --forget
+	@trap 'molecule/run --forget' EXIT; KEEP_SITES=1 NEW_EXAMPLES=1 TESTS= SEARCH_MINUTES=60 tests/nightly $(PARTS)
 
 ##@ Tests without the lab
 

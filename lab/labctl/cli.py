@@ -99,6 +99,7 @@ def parser() -> argparse.ArgumentParser:
     up.add_argument("--purpose", default="by hand", help="purpose of the lab; shown if another one is started")
     add("down", _down, "stop the lab; leaves no process, container, namespace, route or mount behind")
     add("save", _save, "take the lab down, and keep its site for `up --from NAME`").add_argument("name")
+    add("saved", _saved, "print the names of the saved sites")
     add("forget", _forget, "remove a saved site").add_argument("name")
     status = add("status", _status, "a table of hosts and what is broken at present")
     status.add_argument("--json", action="store_true", help="the same for programs")
@@ -212,6 +213,12 @@ def _down(_: argparse.Namespace) -> int:
 
 def _save(arguments: argparse.Namespace) -> int:
     site.save(arguments.name, Progress())
+    return 0
+
+
+def _saved(_: argparse.Namespace) -> int:
+    for name in saved.names():
+        print(name)
     return 0
 
 

@@ -363,32 +363,60 @@ def test_wrong_use_an_environment_that_is_a_link_is_not_emptied(checkout: Path) 
 # -- the stories -------------------------------------------------------------------------------------------------------
 
 
-def stories(checkout: Path, up: int, *named: str) -> tuple[subprocess.CompletedProcess[str], list[str]]:
+def stories(
+    checkout: Path, up: int, *named: str, keep_sites: str = ""
+) -> tuple[subprocess.CompletedProcess[str], list[str]]:
     """Run molecule/run with a fake lab command that records its calls. ``up``: the exit code of `lab up`."""
     notes = checkout / "notes"
-    lab = checkout / "lab" / "lab"
-    lab.write_text(f'#!/bin/sh\necho "$1" >>{notes}\n[ "$1" = up ] && exit {up}\nexit 0\n')
-    binaries = checkout / ".venv" / "bin"
-    binaries.mkdir(parents=True)
-    for name in ("python", "molecule"):
-        (binaries / name).write_text("#!/bin/sh\necho /wheels\n")
-    (checkout / "molecule" / "default").mkdir()
-    (checkout / "molecule" / "default" / "molecule.yml").touch()
-    for path in (lab, *binaries.iterdir()):
-        path.chmod(0o755)
-    done = run("/bin/bash", checkout / "molecule" / "run", *named)
-    return done, notes.read_text().split() if notes.exists() else []
+    notes.write_text("")
+    sites = checkout / "sites"
+    programs = {
+        "lab/lab": f"""echo "$1" >>{notes}
+            case $1 in
+              up) exit {up} ;;
+              save) touch {sites}/$2 ;;
+              saved) ls {sites} ;;
+              forget) rm -f {sites}/$2 ;;
+            esac""",
+        ".venv/bin/python": "echo /wheels",
+        ".venv/bin/molecule": "true",
+        "molecule/secrets": "true",
+    }
+    for directory in (".venv/bin", "sites", "molecule/default", "molecule/second", "molecule/third"):
+        (checkout / directory).mkdir(parents=True, exist_ok=True)
+    for name, script in programs.items():
+        (checkout / name).write_text(f"#!/bin/sh\n{script}\n")
+        (checkout / name).chmod(0o755)
+    for story in ("default", "second", "third"):
+        (checkout / "molecule" / story / "molecule.yml").touch()
+    for story in ("second", "third"):
+        (checkout / "molecule" / story / "begins-after").write_text("default\n")
+    done = run("env", f"KEEP_SITES={keep_sites}", "/bin/bash", checkout / "molecule" / "run", *named)
+    return done, notes.read_text().split()
+
+
+def test_a_story_runs_after_the_one_whose_site_it_needs_and_leaves_no_site(checkout: Path) -> None:
+    done, asked = stories(checkout, 0, "second")
+    assert (done.returncode, asked) == (0, ["up", "load", "exec", "save", "up", "load", "exec", "down", "forget"])
+    assert not list((checkout / "sites").iterdir())
+
+
+def test_a_kept_site_serves_the_stories_of_several_runs(checkout: Path) -> None:
+    runs = [stories(checkout, 0, story, keep_sites="1")[1] for story in ("second", "default", "third")]
+    assert [asked.count("exec") for asked in runs] == [2, 0, 1]
+    stories(checkout, 0, "--forget")
+    assert not list((checkout / "sites").iterdir())
 
 
 @pytest.mark.parametrize("code", [3, 5, 7])
 def test_wrong_use_lab_already_running_for_a_story(checkout: Path, code: int) -> None:
     """`lab down` is not called if `up` was refused: another user's lab (3), not root (5), something missing (7)."""
-    done, asked = stories(checkout, code)
+    done, asked = stories(checkout, code, "default")
     assert (done.returncode, asked) == (code, ["up"])
 
 
 def test_wrong_use_half_made_lab_of_a_story_is_taken_down(checkout: Path) -> None:
-    done, asked = stories(checkout, 1)
+    done, asked = stories(checkout, 1, "default")
     assert (done.returncode, asked) == (1, ["up", "down"])
 
 
