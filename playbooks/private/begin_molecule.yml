@@ -18,7 +18,7 @@
     __dsm_ephemeral: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}"
     __dsm_sources: "{{ ansible_inventory_sources | reject('eq', __dsm_ephemeral ~ '/inventory') | list }}"
   tasks:
-    - name: Fail if there is no inventory, or if nobody has named the node
+    - name: Fail if the inventory or the name of the node is missing
       ansible.builtin.fail:
         msg: "{{ __dsm_problems[:1] | kmsops.fortanix_dsm.dsm_sentences | join }}"
       when: __dsm_problems | length > 0
@@ -31,7 +31,7 @@
             remedy: run molecule in the directory that has your inventory, or correct --inventory in molecule.yml
           - refuse: "{{ __dsm_rehearsal_host | length == 0 }}"
             code: CONFIRM_MISSING
-            message: a rehearsal wipes a DR node, and nobody has named it
+            message: a rehearsal wipes a DR node, and no node was named
             remedy: >-
               set dsm_rehearsal_host in the inventory, or run: molecule test -- -e dsm_confirm={{ __dsm_dr_nodes | first | default('HOST') }}
 

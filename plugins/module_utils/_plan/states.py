@@ -134,7 +134,7 @@ def _why(kind: str, host: str, site: Site) -> str:
     if is_left_behind(cluster, site):
         return "an abandoned recovery, made for a production that was replaced since"
     if kind == RECOVERY and is_led:
-        return "a recovery that the service name leads to, and that nobody has accepted"
+        return "a recovery that the service name leads to, not yet accepted as production"
     if kind == "retired" and is_led:
         return f"{_KINDS[kind]}, which the service name leads to"
     if kind == "serving" and site.nodes[host].isolated:

@@ -121,7 +121,7 @@ def _against_wiping_a_recovery(goal: Goal, host: str, recovery: Cluster, site: S
         # No client can have written to a host that is still isolated.
         if refusal.is_hard or site.nodes[host].isolated:
             return
-    why = f"clients may have written to the recovery on {host}, and nobody has confirmed that they did not"
+    why = f"clients may have written to the recovery on {host}, and you have not confirmed that it is unused"
     yield Refusal("NOT_ATTESTED", host, why, Remedy(Action.ATTEST, host), DATA_LOSS)
 
 
