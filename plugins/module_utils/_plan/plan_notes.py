@@ -88,7 +88,7 @@ def _no_backups_are_made(goal: Goal, site: Site) -> str:
         return ""
     again = Remedy(Action.OPEN, goal.host).text
     if not goal.accepted_by_person:
-        return f"NO BACKUPS ARE MADE: the cluster on {goal.host} is not yet accepted as production. To accept it: {again}"
+        return f"NO BACKUPS ARE MADE: the cluster on {goal.host} is not accepted as production. To accept it: {again}"
     if store_takes_backups(site):
         return ""
     why = "does not respond" if site.store is None else f"cannot be used ({site.store.problem or 'it is empty'})"
