@@ -20,6 +20,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation i
     accepted_now,
     seen,
     today,
+    window_of,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import ObservationCache
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import Settings
@@ -50,11 +51,14 @@ class ActionModule(ActionBase):
             params = _checked(self._task.args)
             known = task_vars or {}
             settings = Settings(known, self._templar.template)
-            observations = seen(known, settings, params)
+            window = window_of(params)
+            observations = seen(known, settings, params, window)
             accepted = accepted_now(codes(params["accept"]), today()) + accepted_by_name(settings)
             params.update(accept=accepted, seen=observations)
             shell = Shell(params, self._task.check_mode)
             result.update(result_of(plan.body(shell), shell))
+            for after in (result["progress"], result["round"]["after"]):
+                after["window"] = list(window)
             # A module that wipes a host because that was planned asks for this.
             ObservationCache().put("plan", "", result["next"])
         except DsmError as error:

@@ -28,7 +28,11 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.st
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import derived
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.brief import unpacked
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _variables
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import ObservationCache
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import (
+    WHOLE_RUN,
+    ObservationCache,
+    Window,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import Settings
 
 Variables = t.Mapping[str, t.Any]
@@ -61,14 +65,21 @@ def today() -> datetime.date:
     return datetime.datetime.now(datetime.timezone.utc).date()
 
 
-def seen(task_vars: Variables, settings: Settings, params: Variables) -> dict[str, t.Any]:
+def window_of(params: Variables) -> Window:
+    """Return which results count for a plan with these options of module ``plan``."""
+    if params["after"]:
+        return Window(*params["after"].get("window", WHOLE_RUN))
+    # A move takes long to make its first observation.
+    return ObservationCache().window(expires=not params["move"])
+
+
+def seen(task_vars: Variables, settings: Settings, params: Variables, window: Window) -> dict[str, t.Any]:
     """Return the option ``seen`` of module ``plan``. Without an observation, it has no hosts.
 
     :param params: its other options
     """
     is_move = bool(params["move"])
-    # The observation would expire during slow tries and steps. A move even takes long to make it.
-    reports = _reports(going_on=bool(params["after"]) or is_move)
+    reports = _reports(window)
     store = params["store"] or next(iter(_hosts_of("dsm_store_group", task_vars, settings)), "")
     hosts = sorted((reports["cluster_info"].keys() | reports["silent"].keys()) - {store})
     known = {host: settings.of_host(host, _READ) for host in hosts}
@@ -104,9 +115,9 @@ def seen(task_vars: Variables, settings: Settings, params: Variables) -> dict[st
     }
 
 
-def _reports(going_on: bool) -> dict[str, t.Any]:
+def _reports(window: Window) -> dict[str, t.Any]:
     """Return the results of this run by module and host, with the catalogue of the store unpacked."""
-    reports = ObservationCache().for_plans(going_on=going_on)
+    reports = ObservationCache().for_plans(window)
     reports["backup_info"] = {host: unpacked(result) for host, result in reports["backup_info"].items()}
     return reports
 
@@ -216,7 +227,7 @@ def accepted_by_name(settings: Settings) -> list[str]:
     named = settings.of_play((*ACCEPTED_BY_NAME, "dsm_open_service"))
     found = [code for name, codes in ACCEPTED_BY_NAME.items() if named.get(name) for code in codes]
     # Without a name, production counts as stopped if it responds to none of two hosts.
-    silent = bool(named.get("dsm_open_service")) and len(ObservationCache().for_plans(going_on=True)["health_info"]) > 1
+    silent = bool(named.get("dsm_open_service")) and len(ObservationCache().for_plans(WHOLE_RUN)["health_info"]) > 1
     return [*found, "IS_IT_OFF"] if silent else found
 
 

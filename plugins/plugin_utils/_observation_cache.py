@@ -40,6 +40,20 @@ _FOR_PLANS = (
 )
 
 
+class Window(t.NamedTuple):
+    """The times after which results count for a plan.
+
+    All plans on the way to one goal have the window of the first. Slow steps make nothing expire, and what an earlier
+    playbook of the same run has seen does not come back.
+    """
+
+    results: float = 0.0
+    silences: float = 0.0
+
+
+WHOLE_RUN = Window()
+
+
 class ObservationCache:
     """The stored results, which all workers of an Ansible process share. Ages are measured with the monotonic clock."""
 
@@ -124,19 +138,23 @@ class ObservationCache:
                 found["witnesses"][entry["host"]] = dict(entry["result"], outdated=changed >= entry["at"])
         return found
 
-    def for_plans(self, going_on: bool = False) -> dict[str, dict[str, t.Any]]:
-        """Return the last results by module and host, if they are newer than the last change of a cluster.
+    def window(self, expires: bool = True) -> Window:
+        """Return the window for the first plan of a goal. It begins after the last change of a cluster.
+
+        :param expires: whether only the results of the last :data:`MAX_AGE` seconds count
+        """
+        oldest = self._clock() - MAX_AGE if expires else 0.0
+        # No change of a cluster starts a host.
+        return Window(results=max(oldest, self._changed()), silences=oldest)
+
+    def for_plans(self, window: Window) -> dict[str, dict[str, t.Any]]:
+        """Return the last results by module and host.
 
         ``silent`` has the hosts that did not respond or could not run ``cluster_info``, each with the ``msg`` if known.
-
-        :param going_on: whether the run has asked all hosts again that its last step was about
         """
-        since = 0.0 if going_on else max(self._clock() - MAX_AGE, self._changed())
         found: dict[str, dict[str, t.Any]] = {kind: {} for kind in (*_FOR_PLANS, "silent")}
-        # No change of a cluster starts a host.
-        still_silent = 0.0 if going_on else self._clock() - MAX_AGE
         for entry in self._entries():
-            if entry["at"] <= (still_silent if entry["kind"] == "silent" else since):
+            if entry["at"] <= (window.silences if entry["kind"] == "silent" else window.results):
                 # A host that has responded since is not silent any more.
                 if entry["kind"] == "cluster_info":
                     found["silent"].pop(entry["host"], None)

@@ -13,7 +13,7 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import responses
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import ObservationCache
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import WHOLE_RUN, ObservationCache
 
 Data = t.Dict[str, t.Any]
 #: Options that at most add to a result
@@ -58,6 +58,6 @@ def healthy_member(cache: ObservationCache, hosts: t.Iterable[str], max_age: flo
 
 def speaks_for(cache: ObservationCache, speaker: str, host: str) -> bool:
     """Return whether two hosts were healthy members of one cluster when they were last asked."""
-    reports = cache.for_plans(going_on=True)["cluster_info"]
+    reports = cache.for_plans(WHOLE_RUN)["cluster_info"]
     both = [reports.get(speaker, {}), reports.get(host, {})]
     return all(map(responses.is_healthy_member, both)) and both[0]["fingerprint"] == both[1]["fingerprint"]

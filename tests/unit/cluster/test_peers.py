@@ -90,9 +90,22 @@ def test_a_plan_gets_the_last_word_of_each_host_since_the_last_change(cache, clo
     cache.note_silence("n1", "timed out")
     cache.put("failed", "n2", {"msg": "no Python"})
     cache.put("cluster_info", "n3", {"membership": "none"})
-    observations = cache.for_plans()
+    observations = cache.for_plans(cache.window())
     assert observations["silent"] == {"n1": {}, "n2": {"msg": "no Python"}}
     assert (observations["cluster_info"], observations["backup_info"]) == ({"n3": {"membership": "none"}}, {})
+
+
+def test_later_plans_keep_what_the_first_has_seen_and_get_nothing_from_an_earlier_goal(cache, clock):
+    cache.put("canary", "service", {"writing": "before production was lost"})
+    clock[0] += 1
+    cache.note_change()
+    clock[0] += 1
+    cache.put("cluster_info", "n1", {"membership": "member"})
+    window = cache.window()
+    clock[0] += 3600
+    cache.note_change()
+    observations = cache.for_plans(window)
+    assert (list(observations["cluster_info"]), observations["canary"]) == (["n1"], {})
 
 
 def test_objects_of_ansible_in_a_result_do_not_stop_a_run(cache):
