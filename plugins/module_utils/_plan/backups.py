@@ -275,8 +275,16 @@ def needed_backups(site: Site) -> t.Iterator[tuple[Backup, SealTarget | None]]:
         with_copy = (backup for backup in known if target in backup.may_open_on)
         may_open = [backup for backup in with_copy if set(_answer(backup, node).against) <= {Against.DAMAGED}]
         sure = (backup for backup in known if surely_opens(backup, node))
-        for backup in _dependable(may_open) + _dependable(sure) + _around_upgrade(may_open, target):
+        for backup in _of_each_master_key(may_open) + _dependable(sure) + _around_upgrade(may_open, target):
             yield backup, target
+
+
+def _of_each_master_key(newest: t.Sequence[Backup]) -> list[Backup]:
+    """Return the newest dependable backup, and the last one from before each rotation of the master key."""
+    found = []
+    for rotations in dict.fromkeys(backup.key_rotations for backup in newest):
+        found += _dependable(backup for backup in newest if backup.key_rotations == rotations)
+    return found
 
 
 def _around_upgrade(may_open: t.Sequence[Backup], target: SealTarget) -> list[Backup]:

@@ -112,11 +112,12 @@ class Folded:
         )
 
     def is_member(self, node: str) -> bool:
-        """Return whether a node is a member of production.
+        """Return whether a node is a member of production. One of a recovery is not, until that is accepted.
 
         A removal outweighs a list of members, which may have been queried before it and recorded after it.
         """
-        return node in self._members and not self.removed.get(node, {}).get("out")
+        is_listed = node in self._members and self.production_fingerprint == self.accepted_fingerprint
+        return is_listed and not self.removed.get(node, {}).get("out")
 
     def rank(self, fingerprint: str | None, sequence: int) -> int:
         """Return OWN, EARLIER or STRAY for a backup, by its cluster and the number of the event that recorded it."""

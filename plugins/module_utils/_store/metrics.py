@@ -17,7 +17,7 @@ from .bundles import PARTS
 from .metrics_text import gauges
 from .prune import Needed, decide
 from .retention import Policy
-from .space import Room
+from .space import Room, with_headroom
 from .store import ClusterStore
 
 PREFIX = "kmsops_dsm_store_"
@@ -59,7 +59,8 @@ def write(store: ClusterStore, path: str, needed: Needed) -> None:
     entries = store.entries()
     free = Room(*store.free())
     policy = _last_policy(store)
-    plan = decide(store, entries, policy or Policy(keep=1), needed, free)
+    assumed = policy or Policy(keep=1)
+    plan = decide(store, entries, assumed, needed, free)
     good = {item.content for item in plan.items if item.counts}
     failed = sum(item.verdict == "failed" for item in plan.items)
     suspect = sum(item.suspect and item.verdict != "failed" for item in plan.items)
@@ -77,6 +78,9 @@ def write(store: ClusterStore, path: str, needed: Needed) -> None:
         found["last_success_timestamp_seconds"] = utc_seconds(last.published_at)
         found["last_success_age_seconds"] = max(0.0, now - utc_seconds(last.published_at))
         found["last_success_taken_timestamp_seconds"] = freshness.taken(last)
+        # Until retention has run, nothing is known to make room for another backup like this one.
+        found["missing_bytes"] = max(0, with_headroom(last.bytes, assumed.headroom) - free.bytes)
+        found["missing_inodes"] = max(0, len(last.files) - free.files)
     if policy:
         found["missing_bytes"], found["missing_inodes"] = plan.missing
         found["expiry_frozen"] = bool(plan.frozen)

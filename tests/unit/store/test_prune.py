@@ -101,6 +101,13 @@ def test_it_removes_what_the_plan_says_and_records_it(filler: Filler) -> None:
     assert told[ids[0]] == ["delete", "COUNT:"] and told[ids[5]][0] == "keep"
 
 
+def test_metrics_report_a_full_store_that_was_never_pruned(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
+    fill(filler, "ok", "ok")
+    assert metrics(filler)["missing_bytes"] == 0
+    monkeypatch.setattr(ClusterStore, "free", lambda _store: (5, 100))
+    assert metrics(filler)["missing_bytes"] == 6
+
+
 def test_metrics_forecast_with_the_policy_of_the_last_run(filler: Filler, tmp_path: Path) -> None:
     fill(filler, "ok", "ok", "ok", "failed", "")
     path, policy = tmp_path / "dsm.prom", {"keep": 1, "max_copies": 2, "max_age": 10.0**8}
@@ -866,6 +873,25 @@ def test_the_last_backup_before_a_key_rotation_stays_for_a_node_that_had_left(fi
     assert run(filler, check=True).removed == ids[:4]
     done = run(filler, rotated_at=utc_text(filler.start + 2.5 * 3600))
     assert done.removed == [ids[0], *ids[2:4]] and reasons(done)[ids[1]] == ["LAST_PAIR"]
+
+
+def test_the_last_backup_before_a_key_rotation_stays_after_the_node_was_prepared_again(filler: Filler) -> None:
+    filler.event("set_aside", "dr1", {}, filler.start)
+    before = fill(filler, *["ok"] * 3, sealed=(SEALED,))
+    again = dataclasses.replace(SEALED, joined_at=utc_text(filler.start + 3.6 * 3600))
+    as_member = dataclasses.replace(again, member=True)
+    after = fill(filler, "ok", sealed=(as_member,), snapshot_started=utc_text(filler.start + 3.7 * 3600))
+    after += fill(filler, *["ok"] * 3, sealed=(again,))
+    done = run(filler, rotated_at=utc_text(filler.start + 3.5 * 3600))
+    assert done.removed == [*before[:2], after[1]] and reasons(done)[before[2]] == ["LAST_PAIR"]
+
+
+def test_a_golden_backup_stays_during_a_recovery_that_is_not_accepted(filler: Filler) -> None:
+    filler.event("observed_members", CLUSTER, {"fingerprint": filler.fingerprint, "members": [{"name": "n1"}]}, 0)
+    ids = fill(filler, "ok", "ok", sealed=(golden(),)) + fill(filler, *["ok"] * 3, sealed=(SEALED,))
+    filler.event("restored", "dr1", {"fingerprint": "f" * 64, "backup": ids[-1], "drill": False}, filler.start)
+    filler.close()
+    assert reasons(run(filler))[ids[0]] == ["GOLDEN"]
 
 
 def test_the_last_backup_of_an_earlier_release_stays_until_it_is_released(filler: Filler) -> None:
