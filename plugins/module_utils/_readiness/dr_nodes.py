@@ -50,8 +50,8 @@ class Candidate(t.NamedTuple):
 
     @property
     def unfit(self) -> list[PassedOver]:
-        """Newer intact backups that the node does not open."""
-        return [skipped for skipped in self.skipped if skipped.code != "DAMAGED"]
+        """Newer good backups that the node does not open. A damaged or suspect one says nothing about the node."""
+        return [skipped for skipped in self.skipped if skipped.code != "DAMAGED" and not skipped.backup.suspect]
 
     @property
     def can_recover(self) -> bool:

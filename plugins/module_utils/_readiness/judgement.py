@@ -103,6 +103,7 @@ def _facts(
         *_clock_facts(known),
         *dr_nodes.refusal_facts(candidates),
         *no_recovery,
+        *_suspect_facts(opening),
         *_backup_facts(known, best, lost),
     ]
     for dr_node in candidates:
@@ -178,6 +179,20 @@ def _backup_facts(known: Situation, best: dr_nodes.Candidate | None, lost: int |
         remedy = prepare(best.host.name) if best.unfit else ship
         loss = Fact("DATA_LOSS", name, state, OBSERVED, message, remedy, utc_text(taken), None, then)
     return [loss, *found]
+
+
+def _suspect_facts(dr_node: dr_nodes.Candidate | None) -> list[Fact]:
+    """Return a fact if a recovery would skip newer backups because they are suspect."""
+    if dr_node is None:
+        return []
+    suspects = [skipped.backup for skipped in dr_node.skipped if skipped.backup.suspect]
+    if not suspects:
+        return []
+    newest = suspects[0]
+    message = f"a recovery would skip {count(len(suspects), 'suspect backup')}: {newest.name}, because {newest.suspect}"
+    prove = f"{rehearse(dr_node.host.name)} {option('dsm_backup_id', newest.name)}"
+    remedy = f"Check the delivery host for an intruder. If the backup is good, rehearse it: {prove}"
+    return [Fact("SUSPECT", newest.name, AT_RISK, OBSERVED, message, remedy, newest.taken or None)]
 
 
 def _integrity_facts(backup: Result) -> list[Fact]:

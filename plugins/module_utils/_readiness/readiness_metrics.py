@@ -12,6 +12,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.documents import utc_seconds
+from .._report.heading import DEFAULT_DATA_LOSS
 from .._store import metrics_text
 
 Report = t.Mapping[str, t.Any]
@@ -20,7 +21,7 @@ PREFIX = "kmsops_dsm_readiness_"
 HELP = {
     "level": "Whether production could be recovered now: 0 ready, 1 at risk, 2 not ready.",
     "backup_taken_timestamp_seconds": "Time of the backup that a recovery would use. Later writes would be lost.",
-    "data_loss_target_seconds": "Recovery point objective (RPO).",
+    "data_loss_target_seconds": "Recovery point objective (RPO), three days unless it is set.",
     "recovery_time_low_seconds": "Lower estimate of the recovery time, from passed rehearsals and recoveries.",
     "recovery_time_high_seconds": "Upper estimate of the recovery time.",
     "recovery_time_target_seconds": "Recovery time objective (RTO).",
@@ -46,7 +47,7 @@ def _values(report: Report) -> dict[str, float]:
         "written_timestamp_seconds": report["made_at"],
     }
     numbers = {
-        "data_loss_target_seconds": report["data_loss"]["target"],
+        "data_loss_target_seconds": report["data_loss"]["target"] or DEFAULT_DATA_LOSS,
         "recovery_time_low_seconds": report["recovery_time"]["low"],
         "recovery_time_high_seconds": report["recovery_time"]["high"],
         "recovery_time_target_seconds": report["recovery_time"]["target"],

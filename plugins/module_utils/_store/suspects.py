@@ -16,7 +16,7 @@ import typing as t
 from collections import Counter
 
 from .._base.documents import Problem
-from .._base.playbooks import YOUR_NAME, command
+from .._base.playbooks import YOUR_NAME, option, rehearse
 from .ad_hoc import on_store
 
 Record = t.Mapping[str, t.Any]
@@ -146,5 +146,5 @@ def remedy(root: str, cluster_id: str, backup_id: str) -> str:
     )
     return (
         "Check the delivery host for an intruder, and the backup settings of DSM for a change. If the backup is good, "
-        f"rehearse it: {command('rehearse', dsm_backup_id=backup_id)}. Or clear it and all that are like it: {clear}"
+        f"rehearse it: {rehearse()} {option('dsm_backup_id', backup_id)}. Or clear it and all that are like it: {clear}"
     )

@@ -125,6 +125,11 @@ CASES: dict[str, tuple[dict[str, Any], str, set[str]]] = {
     "all is well": ({}, "ready", set()),
     "no backup": ({"backups": ()}, "not_ready", {"NO_BACKUP", "STALE"}),
     "only damaged ones": ({"backups": (backup(1, JOINED, verdict="failed"),)}, "not_ready", {"NO_BACKUP", "STALE"}),
+    "the newest is suspect": (
+        {"backups": (GOLDEN, SCHEDULED, backup(3, "2026-12-22T01:33:00Z", suspect=[{"message": "it is locked"}]))},
+        "at_risk",
+        {"SUSPECT"},
+    ),
     "no DR node": ({"standby": SPARES}, "not_ready", {"NO_DR_NODE", "TOO_FEW_SPARES"}),
     "production was upgraded, a backup came": (
         {"backups": (GOLDEN, backup(2, "2026-12-22T01:13:00Z", NEW)), "production": {"version": NEW}},
