@@ -131,6 +131,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         """A task failed. If the run goes on with this host, this is not told."""
         self._run.failures[_part(result, "host").name] = _message(_part(result, "result"))
         self._note_response(result)
+        # It is not listed among the changes, because it has not done what its name says.
+        self._run.touched = self._run.touched or bool(_part(result, "result").get("changed"))
 
     def v2_runner_on_skipped(self, result: t.Any) -> None:
         """Modules of this collection skip hosts that do not respond."""

@@ -273,7 +273,11 @@ def body(shell: Shell) -> Outcome:
     codes = {failure.code for failure in run.failures}
     if codes:
         message = f"Pruning is not complete ({deleted} deleted, {len(run.failures)} failed)."
-        raise Refused(message, codes.pop() if len(codes) == 1 else "PRUNE_INCOMPLETE", reasons=run.failures, **results)
+        error = Refused(
+            message, codes.pop() if len(codes) == 1 else "PRUNE_INCOMPLETE", reasons=run.failures, **results
+        )
+        error.changed = any(run.before.values())
+        raise error
     summary = f"{'Would delete' if shell.check_mode else 'Deleted'} {deleted} of {len(results['plan'])} backups."
     results.update(summary=summary, cluster_id=store.identity.cluster_id)
     return Outcome(any(run.before.values()), run.before, {name: [] for name in run.before}, **results)

@@ -24,6 +24,8 @@ class DsmError(Exception):
     default_code = "FAILED"
     #: Codes of soft reasons that this run has already accepted.
     accepted: t.Sequence[str] = ()
+    #: Whether the module has changed files before it failed. Its commands are counted anyway.
+    changed = False
     #: The remedy if neither the error nor its reasons have one.
     default_remedy = "Fix the problem shown in the details, then run the task again."
 

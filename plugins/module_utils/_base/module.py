@@ -300,7 +300,8 @@ def run_module(
     else:
         module.exit_json(**result)
         return
-    module.fail_json(changed=bool(shell.runner.actions), actions=shell.runner.actions, **failure.as_result())
+    changed = failure.changed or bool(shell.runner.actions)
+    module.fail_json(changed=changed, actions=shell.runner.actions, **failure.as_result())
 
 
 def result_of(outcome: Outcome, shell: Shell) -> dict[str, t.Any]:

@@ -20,6 +20,7 @@ from .._base import disk
 from .._base.documents import Invalid, load
 from .._base.errors import DsmError, Refused, reasons_of
 from .._base.reasons import Reason, Reasons, split
+from .._report.formatting import count
 from .._sftp.endpoint import Item, Link
 from .._sftp.meter import Meter
 from .._sftp.transfer import Transfer
@@ -170,7 +171,9 @@ class Intake:
         reasons = list(dict.fromkeys(self.reasons))
         if reasons:
             codes = {reason.code for reason in reasons}
-            done = sum(item["published"] for item in self.backups)
-            what = f"{what} is not complete ({len(reasons)} refused, {done} published)."
-            raise Refused(what, codes.pop() if len(codes) == 1 else code, reasons=reasons, **returns)
+            new = sum(item["published"] and not item.get("already") for item in self.backups)
+            what = f"{what} is not complete ({new} published, {count(len(reasons), 'problem')})."
+            error = Refused(what, codes.pop() if len(codes) == 1 else code, reasons=reasons, **returns)
+            error.changed = new > 0
+            raise error
         return returns

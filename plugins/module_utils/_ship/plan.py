@@ -292,7 +292,7 @@ def report(result: Result, node: str = "") -> dict[str, t.Any]:
     backups = returns.get("backups", ())
     new = [backup for backup in backups if not backup["already"]]
     moved = f", {result['bytes']} bytes transferred in {result['seconds']:.1f} s" if result.get("bytes") else ""
-    lines = [f"{len(new)} of {len(backups)} backups at the sources are new{moved}", *map(_line, new)]
+    lines = [f"New backups at the sources: {len(new)} of {len(backups)}{moved}", *map(_line, new)]
     lines += [note for note in returns.get("notes", ()) if note.startswith(("SOURCE_SKIPPED", "SUSPECT"))]
     trusted = [backup for backup in backups if not backup.get("suspect")]
     kinds = {backup["id"]: pair["kind"] for backup in trusted for pair in backup["pairs"] if pair["node"] == node}

@@ -244,12 +244,12 @@ def test_what_is_new_is_verified_also_where_the_module_refused_something():
 def test_a_report_has_a_line_for_each_new_backup_and_names_the_golden_ones():
     found = plan.report({"backups": BACKUPS, "bytes": 14, "seconds": 1.26}, "dr1")
     assert found["lines"] == [
-        "2 of 3 backups at the sources are new, 14 bytes transferred in 1.3 s",
+        "New backups at the sources: 2 of 3, 14 bytes transferred in 1.3 s",
         "2, 7 bytes, published, dr1 has opened it",
         "3, 7 bytes, to be published, dr1 cannot open it",
     ]
     assert found["golden"] == ["1", "2"] and plan.report({"backups": BACKUPS}, "dr2")["golden"] == []
-    assert plan.report({"backups": [], "bytes": 0}, "")["lines"] == ["0 of 0 backups at the sources are new"]
+    assert plan.report({"backups": [], "bytes": 0}, "")["lines"] == ["New backups at the sources: 0 of 0"]
 
 
 def test_what_a_former_production_delivers_is_left_where_it_is():
