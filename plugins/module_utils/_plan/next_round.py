@@ -41,7 +41,19 @@ class After(t.NamedTuple):
     step: Data
 
 
-def next_round(run: Run, planned: Plan, chores: Chores, after: After) -> Round:
+class Position(t.NamedTuple):
+    """Where a run is, as in "Step 3 of 7"."""
+
+    number: int = 0
+    total: int = 0
+
+    def following(self, steps_left: int) -> Position:
+        """Return the position of the next step. Numbers are skipped if a step has made later ones unnecessary."""
+        total = max(self.total, self.number + steps_left)
+        return Position(total - steps_left + 1, total)
+
+
+def next_round(run: Run, planned: Plan, chores: Chores, after: After, last: Position) -> Round:
     """Return what comes next: tries, else a refusal, else the first step, else the chores that are left."""
     if tries := [f"try_{name}" for name in next_look.tries(run, planned)]:
         return Round(title="Try what later steps need", files=[*tries, "plan"], after=after.tries)
@@ -51,14 +63,11 @@ def next_round(run: Run, planned: Plan, chores: Chores, after: After) -> Round:
     if planned.steps:
         step = f"steps/{planned.steps[0].kind.name}"
         asking = _asking(next_look.asked_next(run, planned.steps))
-        return Round(title=_title(run, planned), files=[*first, step, *asking, "plan"], after=after.step)
+        position = last.following(len(planned.steps))
+        title = f"Step {position.number} of {position.total}: {planned.steps[0].summary(run.site)}"
+        after_step = {**after.step, "position": list(position)}
+        return Round(title=title, files=[*first, step, *asking, "plan"], after=after_step)
     return Round(title="Finish", files=[*first, "plan"] if first else [], after=after.chores)
-
-
-def _title(run: Run, planned: Plan) -> str:
-    """Return the first step with its number. The total changes if a later plan has other steps."""
-    done = len(run.goal.done)
-    return f"Step {done + 1} of {done + len(planned.steps)}: {planned.steps[0].summary(run.site)}"
 
 
 def _chores(chores: Chores) -> list[str]:

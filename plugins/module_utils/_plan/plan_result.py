@@ -11,7 +11,7 @@ import typing as t
 from .._base.reasons import Reason
 from . import move_wording, next_look, plan_options, plan_wording
 from .identities import Host
-from .next_round import After, Chores, next_round
+from .next_round import After, Chores, Position, next_round
 from .observed import observed
 from .observed_backups import Times
 from .overview import overview
@@ -54,6 +54,7 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
         chores={**params["after"], **attended},
         step={**plan_options.progress(goal, planned, site), **attended},
     )
+    position = Position(*params["after"].get("position") or ())
     return {
         "steps": [as_released(step) for step in planned.steps],
         "refusals": [_refusal(refusal, seen["today"]) for refusal in planned.refusals],
@@ -65,7 +66,7 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
         "previous": params["after"],
         "progress": after.step,
         "news": news,
-        "round": next_round(run, planned, Chores(around["watcher_is_behind"], bool(news)), after),
+        "round": next_round(run, planned, Chores(around["watcher_is_behind"], bool(news)), after, position),
         **_for_people(goal, planned, site, params["move"].get("target", "")),
         **_for_tasks(run, planned),
     }
