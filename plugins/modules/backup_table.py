@@ -85,7 +85,6 @@ summary:
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_store import needed
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import rotation_problems
@@ -120,7 +119,7 @@ def stores(root: str, cluster: t.Mapping[str, str]) -> list[ClusterStore]:
     return [ClusterStore(root, identity) for identity in identities(root).values()]
 
 
-def read(store: ClusterStore, policy: Policy) -> Contents:
+def read(store: ClusterStore, policy: Policy | None) -> Contents:
     """Return the backups of a cluster with the plan of retention, which makes no room for a next backup here."""
     entries = store.entries()
     return Contents(
@@ -128,7 +127,9 @@ def read(store: ClusterStore, policy: Policy) -> Contents:
         entries=entries,
         state=store.ledger.state(),
         log_remedy=store.ledger.remedy if store.ledger.chain().problems else "",
-        plan=decide(store, entries, policy, needed, Room()),
+        plan=decide(store, entries, policy or Policy(keep=1), needed, Room()),
+        truncated={entry.id for entry in entries if entry.usable and store.lacking(entry)},
+        has_policy=policy is not None,
     )
 
 
@@ -136,15 +137,18 @@ def body(shell: Shell) -> Outcome:
     """Make the table."""
     params = shell.params
     policy = Policy(**{name: params[name] for name in Policy._fields if name in params})
-    remedy = "Correct the variables of retention, such as dsm_keep and dsm_max_copies."
-    wrong = as_reasons(policy.problems(), remedy) + rotation_problems(policy.rotated_at)
-    if wrong:
-        raise Refused("This retention policy is refused.", wrong[0].code, reasons=wrong)
+    # In a disaster people need the IDs, so wrong variables only cost the column that depends on them.
+    wrong_time = rotation_problems(policy.rotated_at)
+    wrong = [*as_reasons(policy.problems(), ""), *wrong_time]
+    remarks = [f"{reason.code}: {reason.message.rstrip('.')}. prune_backups would refuse." for reason in wrong]
+    if not params["dr_nodes"]:
+        remarks.append("The inventory has no DR node, so there is none that could open a backup.")
+    rotated_at = "" if wrong_time else policy.rotated_at
     listings = [
-        listing(read(store, policy), params["dr_nodes"], policy.rotated_at)
+        listing(read(store, None if wrong else policy), params["dr_nodes"], rotated_at)
         for store in stores(params["store"], chosen(params))
     ]
-    return Outcome(False, table=lines(listings, fold=False), summary=lines(listings, fold=True))
+    return Outcome(False, table=remarks + lines(listings, fold=False), summary=remarks + lines(listings, fold=True))
 
 
 def main() -> None:

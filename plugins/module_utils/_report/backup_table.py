@@ -32,8 +32,8 @@ _KEPT = {
     "FEW_VERIFIED": "few newer ones",
     "FLOOR": "among the newest",
     "FROZEN": "expiry is suspended",
-    "GOLDEN": "golden",
-    "LAST_PAIR": "last one for a node",
+    "GOLDEN": "known to open",
+    "LAST_PAIR": "a node may need it",
     "NEWEST": "among the newest",
     "PINNED": "pinned",
     "PROVED": "last proved",
@@ -76,6 +76,10 @@ class Contents(t.NamedTuple):
     state: Folded
     log_remedy: str  # "" unless the event log is damaged
     plan: Plan
+    #: IDs of the backups of which a file is missing or has another size now
+    truncated: t.Collection[str]
+    #: whether the plan follows from the variables of retention, which it does not if they are wrong
+    has_policy: bool
 
 
 def listing(contents: Contents, dr_nodes: t.Mapping[str, str], rotated_at: str) -> Listing:
@@ -94,15 +98,16 @@ def listing(contents: Contents, dr_nodes: t.Mapping[str, str], rotated_at: str) 
     for item in reversed(contents.plan.items):
         entry = by_id[item.id]
         manifest = entry.manifest
-        backup = by_digest.get(manifest.digest) if manifest and entry.usable else None
+        is_whole = item.id not in contents.truncated
+        backup = by_digest.get(manifest.digest) if manifest and entry.usable and is_whole else None
         row = Row(
             id=item.id,
             taken=utc_text(taken(manifest))[:16].replace("T", " ") if manifest else UNKNOWN,
             size=size(item.size.bytes),
             cluster=_cluster(entry, backup, contents.state),
-            verified=_verified(item),
+            verified=_verified(item) if is_whole else "DATA MISSING",
             opens_on=_opens_on(backup, nodes),
-            kept_because=_kept_because(item, contents.plan),
+            kept_because=_kept_because(item, contents.plan) if contents.has_policy else UNKNOWN,
         )
         rows.append(row)
     return Listing(_headlines(contents), rows)
@@ -149,12 +154,17 @@ def _headlines(contents: Contents) -> list[str]:
     """Return how many backups a cluster has, and a warning if its event log cannot be trusted."""
     items = contents.plan.items
     total = size(sum(item.size.bytes for item in items))
-    verified = sum(item.verdict == "ok" for item in items)
+    verified = sum(item.verdict == "ok" and item.id not in contents.truncated for item in items)
     found = [f"Cluster {contents.cluster_id}: {count(len(items), 'backup')} ({total}), {verified:,} verified."]
     if contents.log_remedy:
         found.append(
             f"LEDGER_BROKEN: the event log of {contents.cluster_id} is damaged, so no backup counts as verified. "
             f"What to do: {contents.log_remedy}"
+        )
+    if contents.truncated:
+        found.append(
+            f"Data has gone missing from {count(len(contents.truncated), 'backup')} since the last verification. "
+            f"What to do: {command('verify_backups')}"
         )
     return found
 
@@ -171,8 +181,13 @@ def _cluster(entry: Entry, backup: Backup | None, state: Folded) -> str:
 
 
 def _verified(item: Item) -> str:
-    """Return the result of the last verification, and whether the backup is suspect."""
-    return _VERIFIED[item.verdict] + (", SUSPECT" if item.suspect else "")
+    """Return the result of the last verification, and whether the backup is suspect or lacks a required part."""
+    words = [_VERIFIED[item.verdict]]
+    if item.suspect:
+        words.append("SUSPECT")
+    if not item.complete:
+        words.append("INCOMPLETE")
+    return ", ".join(words)
 
 
 def _opens_on(backup: Backup | None, nodes: t.Sequence[Node]) -> str:

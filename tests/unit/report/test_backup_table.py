@@ -50,7 +50,7 @@ def test_each_backup_has_a_row_and_the_newest_is_first(tmp_path: Path) -> None:
         ("yes", "dr1 (presumed)", "among the newest"),
         ("FAILED", "none", "not expired"),
         ("yes", "dr1 (presumed)", "pinned"),
-        ("yes", "dr1 (golden)", "golden, last one for a node"),
+        ("yes", "dr1 (golden)", "known to open, a node may need it"),
     ]
 
 
@@ -65,7 +65,8 @@ def test_a_node_is_found_by_its_name_in_kubernetes_and_shown_by_that_of_the_inve
     filler = Filler(tmp_path, 1)
     fill(filler, "ok", sealed=(golden(),))
     assert rows(listed(filler, dr_nodes={"standby": "dr1"}).table)[0].opens_on == "standby (golden)"
-    assert rows(listed(filler, dr_nodes={}).table)[0].opens_on == "none"
+    without = listed(filler, dr_nodes={}).table
+    assert rows(without)[0].opens_on == "none" and without[0].startswith("The inventory has no DR node")
 
 
 def test_many_backups_are_folded_in_the_summary_and_whole_in_the_table(tmp_path: Path) -> None:
@@ -111,6 +112,34 @@ def test_damage_is_shown_and_does_not_stop_the_list(tmp_path: Path) -> None:
     assert (damaged.taken, damaged.cluster, damaged.verified) == ("unknown", "unknown", "FAILED")
 
 
+@pytest.mark.parametrize("damage", [Path.unlink, lambda file: file.write_text("x")])
+def test_data_that_was_lost_since_the_last_verification_is_shown(tmp_path: Path, damage: Any) -> None:
+    filler = Filler(tmp_path, 2)
+    ids = fill(filler, "ok", "ok", sealed=(golden(),))
+    (file,) = (filler.backups / ids[1] / "data").iterdir()
+    damage(file)
+    table = listed(filler).table
+    assert table[0].endswith("1 verified.") and table[1].endswith("verify_backups")
+    assert [(row.verified, row.opens_on) for row in rows(table)] == [("DATA MISSING", "none"), ("yes", "dr1 (golden)")]
+
+
+def test_a_backup_without_a_required_part_is_marked(tmp_path: Path) -> None:
+    filler = Filler(tmp_path, 1)
+    fill(filler, "ok")
+    assert rows(listed(filler, require=["config"]).table)[0].verified == "yes, INCOMPLETE"
+
+
+@pytest.mark.parametrize(
+    ("options", "code"), [({"max_copies": 1}, "BAD_POLICY"), ({"rotated_at": "yesterday"}, "ROTATION_TIME_INVALID")]
+)
+def test_wrong_variables_of_retention_do_not_hide_the_backups(tmp_path: Path, options: Any, code: str) -> None:
+    filler = Filler(tmp_path, 1)
+    ids = fill(filler, "ok")
+    table = listed(filler, **options).table
+    assert table[0].startswith(f"{code}: ")
+    assert [(row.id, row.kept_because) for row in rows(table)] == [(ids[0], "unknown")]
+
+
 @pytest.mark.parametrize("has_cluster", [False, True])
 def test_an_empty_store_says_what_to_do(tmp_path: Path, has_cluster: bool) -> None:
     if has_cluster:
@@ -124,7 +153,6 @@ def test_an_empty_store_says_what_to_do(tmp_path: Path, has_cluster: bool) -> No
     [
         ({"store": "/nonexistent"}, "STORE_MISSING"),
         ({"cluster_id": "0" * 16}, "UNKNOWN_CLUSTER"),
-        ({"keep": 0}, "KEEP_NOTHING"),
     ],
 )
 def test_wrong_input_is_refused(tmp_path: Path, options: dict[str, Any], code: str) -> None:
