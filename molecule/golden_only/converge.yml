@@ -38,7 +38,7 @@
   vars:
     asked:
       - {playbook: cluster_status, rc: 0, says: [&only dr1 can only open golden backups, &advice Run prepare_dr_node every 3 days]}
-      - {playbook: prepare_dr_node, rc: 0, says: [*only, *advice, Nothing to do]}
+      - {playbook: prepare_dr_node, rc: 0, says: [*only, *advice, 1. join dr1 to production]}
 
 - name: Wait for another scheduled backup, which was never tried
   ansible.builtin.import_playbook: ../../lab/rehearsal/scheduled_backup.yml

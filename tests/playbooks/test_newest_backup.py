@@ -88,7 +88,7 @@ def test_whatever_else_goes_wrong_wipes_nothing_and_is_continued(prepared: Site,
 
 
 @pytest.mark.nightly
-def test_where_removal_deletes_the_key_the_golden_backup_follows_after_one_attempt(site: Site) -> None:
+def test_where_removal_deletes_the_key_the_golden_backup_follows_and_then_comes_first(site: Site) -> None:
     site.world.purges = True
     assert site.play("prepare_dr_node", dsm_confirm="dr1").code == 0
     golden, *_others, newest = ship(site, "monday", "tuesday", "wednesday")
@@ -97,14 +97,14 @@ def test_where_removal_deletes_the_key_the_golden_backup_follows_after_one_attem
     advice = f"the master key in {newest} could not be opened. Run prepare_dr_node every 3 days"
     assert advice in rehearsed.output
     assert advice in site.play("cluster_status").output
-    told = site.play("prepare_dr_node", "--check", dsm_confirm="dr1")
-    assert advice in told.output and "nothing to do" in told.output, told.output
+    checked = site.play("prepare_dr_node", "--check", dsm_confirm="dr1")
+    assert advice in checked.summary and "1. join dr1 to production" in checked.summary, checked.output
 
     newest = ship(site, "thursday")[-1]
     site.lose_production()
     played = site.play("fail_over", dsm_confirm="dr1", dsm_tries=1)
-    assert played.code == 0 and attempts(played) == [newest, golden], played.output
-    assert "is lost" in played.output
+    assert played.code == 0 and attempts(played) == [golden], played.output
+    assert newest in played.summary and "is lost" in played.output
     assert site.events("restored")[-1] == ("restored", "dr1")
 
 
@@ -114,6 +114,10 @@ def test_a_node_that_opens_only_golden_backups_is_prepared_again_in_time(site: S
     assert site.play("prepare_dr_node", dsm_confirm="dr1").code == 0
     ship(site, "monday")
     assert site.play("rehearse", dsm_rehearsal_host="dr1").code == 0
+    # At once, because a newer backup has not opened. From then on, whenever the golden backup is too old.
+    assert site.play("prepare_dr_node", dsm_confirm="dr1").ran("cluster_join")
+    played = site.play("prepare_dr_node", dsm_confirm="dr1")
+    assert played.code == 0 and not played.ran("cluster_join"), played.output
     played = site.play("prepare_dr_node", dsm_confirm="dr1", dsm_backup_max_age=1)
     assert played.code == 0 and played.ran("cluster_join"), played.output
 

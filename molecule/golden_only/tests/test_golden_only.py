@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Each scheduled backup is tried once, and then the golden backup is restored."""
+"""A rehearsal tries a scheduled backup in vain. From then on the golden backup comes first."""
 
 from __future__ import annotations
 
@@ -11,15 +11,15 @@ def test_the_recovery_serves(host, of):
     assert done.stdout == "204"
 
 
-def test_the_golden_backup_followed_each_scheduled_one(events):
-    golden, first, second = (event["subject"] for event in events if event["kind"] == "shipped")
+def test_only_the_rehearsal_has_tried_a_scheduled_backup(events):
+    golden, first, _second = (event["subject"] for event in events if event["kind"] == "shipped")
     told = [
         (event["kind"], event["data"].get("did_not_open", event["data"].get("backup")))
         for event in events
         if event["kind"] in ("restored", "proved", "trial_reset")
     ]
     rehearsed = [("trial_reset", first), ("restored", golden), ("proved", golden), ("trial_reset", "")]
-    assert told == [*rehearsed, ("trial_reset", second), ("restored", golden), ("proved", golden)]
+    assert told == [*rehearsed, ("restored", golden), ("proved", golden)]
 
 
 def test_the_loss_is_recorded(events):
@@ -30,4 +30,4 @@ def test_the_loss_is_recorded(events):
 
 def test_every_command_ran_as_often_as_it_had_to_and_no_more(commands):
     attempt = ["create", "restore-all"]
-    assert commands("dr1") == ["join", "reset", *attempt, "reset", *attempt, "reset", *attempt, "reset", *attempt]
+    assert commands("dr1") == ["join", "reset", *attempt, "reset", *attempt, "reset", *attempt]

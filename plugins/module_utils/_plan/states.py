@@ -13,6 +13,7 @@ from . import plan_wording
 from .backups import best
 from .goals.standby_goals import why_unprepared
 from .identities import reported_release
+from .losses import how_often_to_prepare
 from .overview import is_led_to, is_left_behind
 from .plan_types import Goal, GoalKind, Plan, Refusal
 from .planner import expected_after, plan
@@ -74,7 +75,7 @@ def state(goal: Goal, site: Site, reports: Reports) -> Data:
         "lost": _takeover(goal, site, name),
         "actions": {wanted: _action(kind, bool(cluster), planned) for wanted, planned in plans.items()},
         "reasons": {wanted: _reasons_about_the_host(planned) for wanted, planned in plans.items()},
-        "lines": [f"{name}: {why}", *outcomes],
+        "lines": [f"{name}: {why}", *outcomes, *how_often_to_prepare(site, goal.host)],
     }
 
 

@@ -64,6 +64,8 @@ def why_unprepared(goal: Goal, site: Site) -> str:
     node = site.nodes[goal.host]
     production = site.production_cluster()
     backup = golden(site.backups, node, site.production().cluster)
+    if not backup and opens_golden_only(site, node):
+        return f"a backup from after the last visit of {goal.host} has not opened there"
     if not backup:
         return f"no good backup is from a time when {goal.host} was a member with its present machine and release"
     if backup.number <= goal.prepared_after:
