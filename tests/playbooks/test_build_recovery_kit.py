@@ -153,8 +153,9 @@ def test_the_same_content_is_one_kit_and_the_last_three_are_kept(
 ) -> None:
     site = preparation[0].copy(tmp_path)
     site.share_wheels()
-    site.variables.update(dsm_api_key=None, dsm_recovery_backup=None)
-    assert site.play("build_recovery_kit").code == 0
+    site.variables.update(dsm_api_key=None, dsm_backup=None, dsm_recovery_backup=None)
+    built = site.play("build_recovery_kit")
+    assert built.code == 0, built.summary
     (first,) = archives(site)
     again = site.play("build_recovery_kit", "--check")
     assert again.code == 0 and "would be built" in again.output
