@@ -27,7 +27,7 @@ _MEANING = {
 _HOSTS = {
     "dsm_nodes": "the nodes of production",
     "dsm_dr_nodes": "your DR node",
-    "dsm_backup_sources": "the host that DSM delivers backups to",
+    "dsm_backup_sources": "the host that receives the backups of DSM",
     "dsm_store": "your backup store",
 }
 _PLAIN_HOST = re.compile(r"^[A-Za-z0-9_.-]+\Z")
