@@ -115,7 +115,7 @@
     - name: Install the release
       ansible.builtin.command:
         argv: ["{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}/lab/lab", release, "{{ item }}", 5.5.2207-standin]
-      loop: "{{ groups.dsm_nodes + groups.dsm_dr_nodes }}"
+      loop: "{{ groups.dsm_nodes + groups.dsm_dr_nodes + groups.dsm_spare_nodes }}"
       changed_when: true
 
 - name: Report that the DR node opens no backup any more
