@@ -171,8 +171,8 @@
         refusals:
           - {name: reset while its own control plane lists it, answer: "{{ own_control_plane }}", codes: [STILL_MEMBER]}
           - {name: reset while its own service answers, answer: "{{ own_service }}", codes: [STILL_MEMBER]}
-          - {name: reset while one member lists it, answer: "{{ first_member }}", codes: [STILL_LISTED]}
-          - {name: reset while the other member lists it, answer: "{{ second_member }}", codes: [STILL_LISTED]}
+          - {name: reset while one member lists it, answer: "{{ first_member }}", codes: [MEMBERSHIP_UNKNOWN, STILL_LISTED]}
+          - {name: reset while the other member lists it, answer: "{{ second_member }}", codes: [MEMBERSHIP_UNKNOWN, STILL_LISTED]}
 
 - name: Try to join and to create a cluster with invalid options
   hosts: dr1
@@ -538,3 +538,13 @@
           - {name: no paramiko, answer: "{{ no_paramiko }}", codes: [NO_PARAMIKO]}
           - {name: store full, answer: "{{ full }}", codes: [STORE_FULL], as: SHIP_INCOMPLETE}
           - {name: host key changed, answer: "{{ changed_key }}", codes: [HOST_KEY_CHANGED], as: SHIP_INCOMPLETE}
+
+- name: Fail if an error was not as expected
+  hosts: all
+  gather_facts: false
+  tasks:
+    - name: Check the list of wrong answers
+      ansible.builtin.assert:
+        that: wrong_answers | default([]) | length == 0
+        fail_msg: "{{ wrong_answers | default([]) }}"
+        quiet: true

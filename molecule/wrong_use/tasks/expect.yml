@@ -18,3 +18,10 @@
   loop: "{{ refusals }}"
   loop_control:
     label: "{{ item.name }}"
+  # The story goes on, so that one run shows all wrong answers. Its last play fails.
+  ignore_errors: true
+  register: checked
+
+- name: Note the wrong answers
+  ansible.builtin.set_fact:
+    wrong_answers: "{{ wrong_answers | default([]) + checked.results | select('failed') | map(attribute='item.name') | list }}"
