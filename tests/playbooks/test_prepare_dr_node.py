@@ -125,6 +125,19 @@ def test_a_removed_node_that_has_to_join_again_is_wiped_first(site: Site) -> Non
     assert site.events("set_aside")[-1:] == [("set_aside", "dr1")] and site.cluster_on("dr1") == ""
 
 
+def test_after_an_upgrade_a_node_that_cannot_tell_its_release_is_prepared_again(prepared: Site) -> None:
+    """Without dsm_version_argv, the event log only has the release of the last join."""
+    prepared.upgrade("5.5.1", *NODES, "dr1")
+    played = prepared.play("prepare_dr_node", dsm_confirm="dr1")
+    assert played.code == 0 and joined_and_left(played) == ["join dr1", "remove dr1"], played.output
+    prepared.deliver_scheduled("after the upgrade")
+    assert prepared.play("ship_backups").code == 0
+    prepared.lose_production()
+    played = prepared.play("fail_over", dsm_confirm="dr1")
+    assert played.code == 0, played.output
+    assert "after the upgrade" in prepared.world.clusters[prepared.cluster_on("dr1")].keys
+
+
 def joined_and_left(played: Played) -> list[str]:
     """Return which nodes joined production and were removed from it, in this order."""
     calls = [call for call in played.calls if call.module in ("cluster_join", "cluster_remove") and not call.check]
@@ -142,7 +155,9 @@ def test_after_a_rotation_of_the_master_key_all_nodes_are_prepared_again_one_at_
     prepared.wait(60)
     rotated = {"dsm_master_key_rotated_at": utc_text(prepared.world.now())}
     prepared.wait(60)
-    prepared.fail("cluster_join", "dr1", "OUT_OF_ORDER")
+    # The module runs in check mode first.
+    for _run in range(2):
+        prepared.fail("cluster_join", "dr1", "OUT_OF_ORDER")
     played = prepared.play("prepare_dr_node", **rotated)
     assert played.code != 0 and joined_and_left(played) == ["join dr1"], played.output
     played = prepared.play("prepare_dr_node", **rotated)

@@ -15,7 +15,7 @@ import typing as t
 from .._base.reasons import Reason, passed_on
 from .._cluster.event_log import EventLog
 from . import observed_appliance
-from .identities import Host, Identities
+from .identities import Host, Identities, reported_release
 from .observed_backups import NO_TIMES, Times, delivery_problems, stored, unshipped
 from .observed_cluster import ObservedCluster, Sources
 from .observed_service import ServiceName
@@ -133,6 +133,7 @@ class _Observer:
                 host, self._sources.reports, self._sources.endpoints, self._known
             ),
             state_files=tuple(report.get("state_files") or ()),
+            reports_release=bool(reported_release(report)),
         )
 
     def _cluster(self, name: str) -> Cluster:

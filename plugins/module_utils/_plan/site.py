@@ -79,6 +79,7 @@ class Node(t.NamedTuple):
     confused_with: str = ""  # the member whose name the inventory gives it, if that is another node
     config_problems: tuple[Reason, ...] = ()  # what speaks against the file that a cluster would be created from
     state_files: tuple[str, ...] = ()  # some files that prove its cluster
+    reports_release: bool = True  # otherwise ``release`` is that of its last join, and it may have been upgraded since
 
     @property
     def seal_target(self) -> SealTarget:

@@ -128,10 +128,11 @@ def host_can_join(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 def same_release(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The host has the DSM release of the cluster. A copy of the master key is sealed for one release."""
     cluster = site.clusters.get(step.cluster)
-    release = site.nodes[step.host].release
+    node = site.nodes[step.host]
+    release = node.release
     if not cluster or not cluster.release or versions.same(cluster.release, release):
         return
-    if release:
+    if release and node.reports_release:
         why = f"{step.host} has DSM {release}, and the cluster has {cluster.release}"
         yield Refusal("VERSION", step.host, why, Remedy(Action.INSTALL, step.host, cluster.release))
     elif goal.broken_node:

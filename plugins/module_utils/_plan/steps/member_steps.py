@@ -26,7 +26,9 @@ def _joined(step: Step, site: Site) -> Site:
         # DSM is expected to adapt the keyspaces. The observation after the step shows whether it did.
         copies=cluster.copies and cluster.copies.with_member(node.name, node.datacenter),
     )
-    return with_cluster(with_node(site, node._replace(cluster=cluster.name)), grown)
+    # A join only succeeds with the release of the cluster.
+    release = node.release if node.reports_release else cluster.release or node.release
+    return with_cluster(with_node(site, node._replace(cluster=cluster.name, release=release)), grown)
 
 
 JOIN = StepKind(
