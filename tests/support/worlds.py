@@ -585,7 +585,7 @@ class BackupInfo(_WithBackup):
 
 class BackupTable(_WithBackup):
     module = "backup_table"
-    refused = {"keep": 0}
+    refused = {"store": "/nonexistent/store"}
 
     def make(self) -> None:
         super().make()
