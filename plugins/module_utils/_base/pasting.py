@@ -115,7 +115,9 @@ def left_out(start: Start) -> str:
         return ""
     # Ansible splits a value at its blanks, so an unknown name may be a piece of a secret.
     named = [name for name in hidden if name in variables.BY_NAME or name.startswith("ansible_")]
-    listed = ", ".join(named + ["others"] * (named != hidden)) if named else "some"
+    if not named:
+        return "Add your other -e options again, which commands omit because they may be secret."
+    listed = ", ".join(named + ["others"] * (named != hidden))
     return f"Add these -e options again, which commands omit because they may be secret: {listed}."
 
 
