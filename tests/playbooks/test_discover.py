@@ -132,7 +132,8 @@ def test_the_inventory_follows_production_home(completed: Site) -> None:
     assert 'prepare_dr_node -e dsm_confirm=dc2-n1 -e "dsm_attested_by' in told and "fail_back --check" in told
     head, group, rest = hosts.read_text().partition("    dsm_dr_nodes:")
     hosts.write_text(head + group + rest.replace("hosts: {}", "hosts: {dc2-n1: {}}", 1))
-    played = completed.play("prepare_dr_node", dsm_confirm="dc2-n1", dsm_attested_by="Ada")
+    # One node alone cannot take a last backup of the former production.
+    played = completed.play("prepare_dr_node", dsm_confirm="dc2-n1", dsm_attested_by="Ada", dsm_accept="WRITES_MISSING")
     assert played.code == 0, played.output
 
     completed.bring_production_back()

@@ -93,7 +93,7 @@ def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(site: Site) -
 @pytest.mark.nightly
 def test_the_commands_of_summaries_lead_through_a_rehearsal_and_a_disaster(prepared: Site) -> None:
     told = succeeded(prepared, commands("docs/readiness.md")[:1])
-    assert succeeded(prepared, printed(told)).startswith("Restored on dr1")
+    assert succeeded(prepared, printed(told)).startswith("Passed on dr1")
     prepared.lose_production()
     wait, plan, *_others = printed(succeeded(prepared, commands("docs/disaster-runbook.md", "1. Decide")))
     assert wait[-1].endswith(".recover_nodes")

@@ -158,7 +158,11 @@ def test_hosts_of_the_old_production_become_dr_nodes_when_a_person_decides_it(re
     replaced.world.hosts["dc1-n1"].alive = True
     refused = replaced.play("prepare_dr_node", dsm_confirm="dc1-n1")
     assert refused.code != 0 and "RETIRED_MEMBER" in refused.codes and refused.ran("cluster_reset") == []
-    played = replaced.play("prepare_dr_node", dsm_confirm="dc1-n1", dsm_attested_by="Ada")
+    decided = {"dsm_confirm": "dc1-n1", "dsm_attested_by": "Ada"}
+    # One node alone cannot take a last backup of the former production.
+    refused = replaced.play("prepare_dr_node", **decided)
+    assert refused.code != 0 and "WRITES_MISSING" in refused.codes and refused.ran("cluster_reset") == []
+    played = replaced.play("prepare_dr_node", **decided, dsm_accept="WRITES_MISSING")
     assert played.code == 0, played.output
     assert played.ran("cluster_reset")[0] == ("cluster_reset", "dc1-n1") and replaced.cluster_on("dc1-n1") == ""
     assert replaced.events("joined", "set_aside")[-1] == ("set_aside", "dc1-n1")
