@@ -237,7 +237,8 @@ def _causes(run: Run, failed: t.Collection[str]) -> t.Iterator[list[str]]:
     found = grouped((plain(run.failures[host]), host) for host in failed if host in run.failures)
     for text, hosts in found.items():
         where = f"{', '.join(hosts)}: " if len(found) > 1 and hosts != ["localhost"] else ""
-        yield f"{where}{text}".split("\n")
+        cause = "\n".join(line for line in text.split("\n") if not _is_about_silent_hosts(run, line))
+        yield f"{where}{cause}".split("\n")
         if "sudo password" in text and " -K " not in text:
             yield [f"What to do: {access(text, hosts)}."]
 

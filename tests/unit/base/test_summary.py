@@ -151,5 +151,11 @@ def test_silent_hosts_are_named_once() -> None:
     )
 
 
+def test_silent_hosts_are_named_once_in_a_refusal() -> None:
+    refusal = "No response from a: nothing changes there.\nNO_QUORUM: no majority."
+    run = Run("x", failures={"c": refusal}, silent={"a": "no route"}, heard={"c"})
+    assert summary.lines(run, ["c"])[1:] == ["NO_QUORUM: no majority.", "No response from a: no route"]
+
+
 def test_the_path_of_a_page_is_named() -> None:
     assert summary.lines(Run("x", pages=["/srv/a.html", "/srv/a.html"]), [])[1:] == ["Report: /srv/a.html"]
