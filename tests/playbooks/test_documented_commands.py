@@ -101,7 +101,8 @@ def test_the_commands_of_summaries_lead_through_a_rehearsal_and_a_disaster(prepa
     assert printed(succeeded(prepared, [expand])) == [redirect]
     told = succeeded(prepared, [redirect])
     assert told.startswith("Clients reach dr1.\nProduction is dr1, spare1, spare2")
-    assert "dsm_home_nodes: dc1-n1" in succeeded(prepared, printed(told)[:1])
+    discover = [words for words in printed(told) if words[-1].endswith(".discover")]
+    assert "dsm_home_nodes: dc1-n1" in succeeded(prepared, discover)
 
 
 @pytest.mark.nightly
