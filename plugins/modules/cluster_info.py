@@ -201,6 +201,13 @@ schedule:
     applied:
       description: Whether the last change by M(kmsops.fortanix_dsm.backup_config) was applied to the cluster.
       type: bool
+joining:
+  description:
+    - Whether a join that M(kmsops.fortanix_dsm.cluster_join) began on this host is unfinished. Its command still runs,
+      or has made the host a member while no task waited for it.
+  returned: success
+  type: bool
+  version_added: 0.2.0
 isolated:
   description: Whether a playbook has isolated this host from clients and has not lifted that yet.
   returned: success
@@ -261,6 +268,7 @@ def body(shell: module.Shell) -> module.Outcome:
         marker=node.read_marker(),
         restore=node.read_restore(),
         requested=node.read_request(),
+        joining=_is_joining(shell, membership),
         isolated=bool(node.present_state([node.ISOLATED_MARKER])),
         release=release or printed.result(),
         generation=described["generation"] if described is not None else None,
@@ -269,6 +277,17 @@ def body(shell: module.Shell) -> module.Outcome:
         state_files=node.files_of(node.cluster_files(shell.params["state_paths"])),
         **(_of_config(shell, config, membership) if config else {}),
     )
+
+
+def _is_joining(shell: module.Shell, membership: str) -> bool:
+    """Return whether a join runs on this host, or has succeeded after the task that began it was interrupted."""
+    try:
+        join = shell.operations.status("join")
+    except PermissionError:
+        return False
+    if join is None:
+        return False
+    return join.running or (join.has_succeeded_unreported and membership == MEMBER)
 
 
 def _of_config(shell: module.Shell, config: str, membership: str) -> dict[str, t.Any]:

@@ -47,6 +47,22 @@ def test_a_preparation_that_was_cut_off_goes_on_where_it_stopped(site: Site) -> 
     assert [module for module, _host in played.ran(*CHANGES)] == ["backup_run", "cluster_remove", "cluster_reset"]
 
 
+@pytest.mark.nightly
+def test_a_join_whose_controller_was_lost_is_finished(site: Site) -> None:
+    """The node gets its label, and the event log its join."""
+    production = site.world.clusters[site.production]
+    production.labels = dict.fromkeys(site.groups["dsm_nodes"], "dc1")
+    site.hostvars["dr1"] = {"dsm_datacenter": "oor"}
+    site.kill_before("datacenter_label", "dc1-n1")
+    assert site.play("prepare_dr_node", dsm_confirm="dr1").code != 0
+    assert site.cluster_on("dr1") == site.production and site.events("joined") == []
+
+    played = site.play("prepare_dr_node", dsm_confirm="dr1")
+    assert played.code == 0, played.output
+    assert played.ran("datacenter_label") and site.events("joined") == [("joined", "dr1")]
+    assert site.cluster_on("dr1") == ""
+
+
 def test_a_certificate_that_cannot_be_verified_is_no_disaster(site: Site) -> None:
     site.variables.update(dsm_node_api_ca="", dsm_api_ca="")
     played = site.play("prepare_dr_node", dsm_confirm="dr1")

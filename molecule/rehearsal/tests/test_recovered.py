@@ -36,7 +36,8 @@ def test_every_node_answers_healthy(host, of, question):
 def test_the_ledger_says_what_was_restored_and_proved(events):
     kinds = [event["kind"] for event in events]
     story = ["joined", "set_aside", "trial_created", "restored", "proved", "expanded"]
-    places = [kinds.index(kind) for kind in story]
+    # An earlier set_aside marks the beginning of the preparation.
+    places = [kinds.index(kind, kinds.index("joined")) for kind in story]
     assert places == sorted(places), kinds
     restored = [event for event in events if event["kind"] == "restored"]
     assert len(restored) == 1, "restored twice"

@@ -244,6 +244,11 @@ class OperationResult:
     reported: bool = False
     note: t.Mapping[str, t.Any] | None = None
 
+    @property
+    def has_succeeded_unreported(self) -> bool:
+        """Whether it has ended well, and no call has reported that yet."""
+        return self.rc == 0 and not self.reported
+
 
 class Surroundings(t.NamedTuple):
     """What a detached command finds when it starts."""

@@ -54,8 +54,10 @@ class Joining:
         """Start the join or attach to a running one, and return how far it has come."""
         begun = self._shell.operations.status(OPERATION)
         command_runs = begun is not None and begun.running
-        under_way = command_runs or _has_succeeded_unreported(begun)
         standing, why, cluster = self._reader.own_standing(self._me, self._params["state_paths"])
+        ended_unseen = begun is not None and begun.has_succeeded_unreported
+        # On an empty host, such a join was wiped since.
+        under_way = command_runs or (ended_unseen and standing != NONE)
         if standing == MEMBER:
             self._before = "member"
         elif under_way:
@@ -76,6 +78,8 @@ class Joining:
         if self._shell.check_mode:
             return self._outcome("member")
         if not under_way:
+            if ended_unseen:
+                self._shell.operations.acknowledge(OPERATION)
             self._prepare_marker()
         if not under_way or command_runs:
             self._start_or_attach()
@@ -295,11 +299,6 @@ class Joining:
             host=self._host.as_dict(),
             accepted=[reason.as_dict() for reason in self._accepted],
         )
-
-
-def _has_succeeded_unreported(status: OperationResult | None) -> bool:
-    """Whether the vendor's command has ended well, and no run has reported that yet."""
-    return status is not None and status.rc == 0 and not status.reported
 
 
 def _has_failed(status: OperationResult) -> bool:

@@ -21,7 +21,7 @@ from .observed_cluster import ObservedCluster, Sources
 from .observed_service import ServiceName
 from .reports import NodeReport, Reports, Result, endpoints_in, marker_of
 from .requests import contents
-from .site import CONFIG, NEVER, Accepted, Cluster, Node, Site, Store
+from .site import CONFIG, NEVER, UNKNOWN_CLUSTER, Accepted, Cluster, Node, Site, Store
 
 
 def observed(
@@ -134,6 +134,7 @@ class _Observer:
             ),
             state_files=tuple(report.get("state_files") or ()),
             reports_release=bool(reported_release(report)),
+            is_joining=bool(report.get("joining")),
         )
 
     def _cluster(self, name: str) -> Cluster:
@@ -203,7 +204,7 @@ def _cluster_on(host: str, report: NodeReport) -> str:
     """Return the cluster whose state is on a host. Data of an unknown one does not make an empty host."""
     if fingerprint := report.get("fingerprint"):
         return str(fingerprint)
-    return "" if report["membership"] == "none" else f"unknown, on {host}"
+    return "" if report["membership"] == "none" else f"{UNKNOWN_CLUSTER}{host}"
 
 
 def _reasons(result: Result) -> tuple[Reason, ...]:

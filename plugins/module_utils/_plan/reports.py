@@ -90,6 +90,7 @@ class NodeReport(t.TypedDict, total=False):
     schedule: Schedule | None  # None if the host has no config.yaml
     create_config: Result | None
     misfits: list[Result]
+    joining: bool
     isolated: bool
     requested: str | None
     free: int | None

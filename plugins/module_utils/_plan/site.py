@@ -37,6 +37,8 @@ CONFIG_PATH: str = default_of("dsm_config_path")
 CANARY = "dsm_api_key"
 #: Later than any time
 NEVER = "never"
+#: How the name of a cluster begins whose state is on a host without a fingerprint. The name of that host follows.
+UNKNOWN_CLUSTER = "unknown, on "
 #: Why the last backup of a former production is pinned
 LAST_BACKUP = "last backup of a replaced production"
 
@@ -80,6 +82,7 @@ class Node(t.NamedTuple):
     config_problems: tuple[Reason, ...] = ()  # what speaks against the file that a cluster would be created from
     state_files: tuple[str, ...] = ()  # some files that prove its cluster
     reports_release: bool = True  # otherwise ``release`` is that of its last join, and it may have been upgraded since
+    is_joining: bool = False  # a run has begun its join, and none has seen the end
 
     @property
     def seal_target(self) -> SealTarget:
@@ -153,6 +156,11 @@ class Cluster(t.NamedTuple):
         """Whether it is a restored recovery without a quorum, which may get one by itself soon."""
         is_restored_recovery = self.purpose == RECOVERY and bool(self.restored)
         return is_restored_recovery and self.state in (STARTING, UNKNOWN)
+
+    def is_joined_by(self, node: Node) -> bool:
+        """Return whether the join of a node is unfinished, and nothing says that it leads to another cluster."""
+        is_elsewhere = node.cluster not in ("", self.name) and not node.cluster.startswith(UNKNOWN_CLUSTER)
+        return node.is_joining and not is_elsewhere
 
     def lists_wiped(self, node: Node) -> bool:
         """Return whether a majority lists a node that has lost the state of this cluster since."""

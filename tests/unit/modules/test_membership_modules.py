@@ -106,6 +106,19 @@ def test_info_of_a_member(make):
     assert [spot["code"] for spot in result["cluster"]["thin_spots"]] == ["UNLABELLED"]
 
 
+def test_info_tells_whether_a_join_is_unfinished(make):
+    world = make(ClusterInfo)
+    assert world.call().result["joining"] is False
+    for join, is_unfinished in (
+        (ended(None, running=True), True),
+        (ended(0), True),
+        (ended(0, reported=True), False),
+        (ended(1), False),
+    ):
+        world.operations.records["join"] = join
+        assert world.call().result["joining"] is is_unfinished
+
+
 def test_info_tells_the_marks_of_the_nodes_and_none_where_there_are_none(make):
     world = make(ClusterInfo)
     assert world.call().result["generation"] is None
@@ -554,6 +567,13 @@ def test_a_second_run_attaches_to_the_running_join(make):
     second = world.call(wait=False).result
     assert (second["state"], second["changed"], second["before"]) == ("joining", False, {"state": "joining"})
     assert len(world.operations.started) == 1
+
+
+def test_a_host_that_was_wiped_after_a_join_that_nobody_saw_joins_again(make):
+    world = make(ClusterJoin)
+    world.operations.records["join"] = ended(0)
+    result = world.call().result
+    assert (result["state"], result["changed"], len(world.operations.started)) == ("member", True, 1)
 
 
 def test_a_join_that_ended_while_nobody_looked_is_waited_for_and_not_repeated(make):

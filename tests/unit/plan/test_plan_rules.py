@@ -42,6 +42,44 @@ def test_a_node_without_a_label_does_not_join_nodes_that_have_one() -> None:
     assert codes(Goal("prepare", "d1"), labelled._replace(nodes=named)) == []
 
 
+def while_joining(site: Site, host: str, state: str, listed: str, guest: bool = False) -> Site:
+    """Return the site with a join on a host, which has this state on its disk. ``listed``: "", "down" or "up"."""
+    node = site.nodes[host]._replace(is_joining=True, cluster=state)
+    cluster = site.clusters["c1"]
+    if listed:
+        cluster = cluster._replace(
+            members=cluster.members | {node.name},
+            up=cluster.up | ({node.name} if listed == "up" else set()),
+            changing=frozenset({node.name} if listed == "down" else ()),
+            guests=frozenset({node.name} if guest else ()),
+        )
+    return site._replace(nodes=site.nodes | {host: node}, clusters={"c1": cluster})
+
+
+STAGES_OF_A_JOIN = [("", ""), ("unknown, on d1", ""), ("unknown, on d1", "down"), ("c1", "down"), ("c1", "up")]
+
+
+@pytest.mark.parametrize(("state", "listed"), STAGES_OF_A_JOIN)
+@pytest.mark.parametrize(
+    ("goal", "steps"),
+    [
+        (Goal("prepare", "d1"), ["join_as_guest", "back_up", "ship", "verify", "remove", "reset"]),
+        (Goal("expand", "d1", peer="a1"), ["join"]),
+    ],
+    ids=["prepare", "expand"],
+)
+def test_an_unfinished_join_is_finished_first(goal: Goal, steps: list[str], state: str, listed: str) -> None:
+    planned = plan(goal, while_joining(after(""), "d1", state, listed, guest=goal.kind == "prepare"))
+    assert planned.refusals == ()
+    assert [step.kind.name for step in planned.steps if step.kind.name in steps] == steps
+    assert planned.steps[0].kind.name == steps[0]
+
+
+def test_a_node_that_joins_to_stay_does_not_become_a_guest() -> None:
+    planned = plan(Goal("prepare", "d1"), while_joining(after(""), "d1", "c1", "up"))
+    assert planned.refusals and "join_as_guest" not in [step.kind.name for step in planned.steps[:1]]
+
+
 def test_a_backup_that_does_not_fit_is_refused_before_anything_changes() -> None:
     site = after("prepare d1; power lost at A")
     assert site.store

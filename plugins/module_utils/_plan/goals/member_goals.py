@@ -77,6 +77,8 @@ def to_be_member(host: str, cluster: Cluster, site: Site) -> Step | None:
     node = site.nodes[host]
     if not cluster.has_quorum:
         return Step(AWAIT_QUORUM, cluster=cluster.name)
+    if cluster.is_joined_by(node):
+        return Step(JOIN, host, cluster=cluster.name)
     if cluster.lists_wiped(node):
         return Step(REMOVE, node=node.name, cluster=cluster.name)
     if node.name in cluster.members:

@@ -29,6 +29,8 @@ def prepare(goal: Goal, site: Site) -> Step | None:
     production = site.production_cluster()
     backup = None if why_unprepared(goal, site) else golden(site.backups, node, site.production().cluster)
 
+    if production and production.is_joined_by(node) and node.name not in production.permanent_members:
+        return Step(JOIN_AS_GUEST, goal.host, cluster=production.name)
     if production and node.cluster == production.name and node.name in production.guests:
         return _as_a_guest(goal, production, backup, site)
     if node.cluster:

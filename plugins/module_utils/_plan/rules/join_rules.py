@@ -85,7 +85,14 @@ def _awaited_members(goal: Goal, step: Step, site: Site) -> frozenset[str]:
         return NONE
     if goal.kind == "expand" and not goal.peer:
         return NONE  # A recovery that has lost a node needs another one all the more.
-    return cluster.members - cluster.up - goal.dead_nodes
+    return _down(cluster, step, site) - goal.dead_nodes
+
+
+def _down(cluster: Cluster, step: Step, site: Site) -> frozenset[str]:
+    """Return the members that are down. The host of a step that finishes its join is not up yet."""
+    node = site.nodes.get(step.host)
+    arriving = {node.name} if node and node.is_joining else NONE
+    return cluster.members - cluster.up - arriving
 
 
 def majority_needs_no_guest(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -93,8 +100,9 @@ def majority_needs_no_guest(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
     cluster = site.clusters.get(step.cluster)
     if not cluster or not cluster.has_quorum or cluster.certificate_problem or _awaited_members(goal, step, site):
         return
-    dead = joined(cluster.members - cluster.up)
-    if dead and not is_majority(len(cluster.up), len(cluster.members) + 1):
+    dead = joined(_down(cluster, step, site))
+    guest = {site.nodes[step.host].name}
+    if dead and not is_majority(len(cluster.up - guest), len(cluster.members | guest)):
         why = f"{dead}: down in production, which would depend on {step.host}, and could not remove it again"
         yield Refusal("OTHER_NODE_DOWN", step.cluster, why, Remedy(Action.REPLACE, dead))
 

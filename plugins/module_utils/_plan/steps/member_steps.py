@@ -23,12 +23,14 @@ def _joined(step: Step, site: Site) -> Site:
     grown = cluster._replace(
         members=cluster.members | {node.name},
         up=cluster.up | {node.name},
+        changing=cluster.changing - {node.name},
         # DSM is expected to adapt the keyspaces. The observation after the step shows whether it did.
         copies=cluster.copies and cluster.copies.with_member(node.name, node.datacenter),
     )
     # A join only succeeds with the release of the cluster.
     release = node.release if node.reports_release else cluster.release or node.release
-    return with_cluster(with_node(site, node._replace(cluster=cluster.name, release=release)), grown)
+    member = node._replace(cluster=cluster.name, release=release, is_joining=False)
+    return with_cluster(with_node(site, member), grown)
 
 
 JOIN = StepKind(
