@@ -1,6 +1,27 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Configure backups
+  ansible.builtin.import_playbook: kmsops.fortanix_dsm.configure_backup
+
+- name: Let the first join fail half-way
+  hosts: localhost
+  gather_facts: false
+  module_defaults:
+    ansible.builtin.command:
+      chdir: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}"
+  tasks:
+    - name: Make the next join fail before the database starts
+      ansible.builtin.command: lab/lab fault set dies-half-way --node dr1 command=join step=database times=1
+      changed_when: true
+
+    - name: Run prepare_dr_node, which must fail, and then say how to begin again
+      ansible.builtin.command: molecule/play kmsops.fortanix_dsm.prepare_dr_node
+      loop: [JOIN_HALF_DONE, -e dsm_also_dead=dr1]
+      changed_when: true
+      register: half_joined
+      failed_when: half_joined.rc == 0 or item not in half_joined.stdout
+
 - name: Require approval for joins to production
   hosts: localhost
   gather_facts: false
@@ -25,20 +46,19 @@
           - seconds=180
       changed_when: true
 
-- name: Configure backups
-  ansible.builtin.import_playbook: kmsops.fortanix_dsm.configure_backup
-
 - name: Lose the controller while the join waits for approval
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Start to prepare the DR node and kill the controller while the join is pending
+    - name: Begin the preparation again and kill the controller while the join is pending
       ansible.builtin.command:
         argv:
           - "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}/molecule/interrupted"
           - --host=dr1
           - --command=join
           - --until=lab/lab secure-join list | grep -qw dr1
+          - --timeout=900
+          - --extra-vars=dsm_also_dead=dr1
           - kmsops.fortanix_dsm.prepare_dr_node
       changed_when: true
 

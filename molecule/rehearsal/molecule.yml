@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The whole disaster plan with failures: joins need approval, the controller is lost, production is lost, and a create and a
+# The whole disaster plan with failures: joins need approval, the controller is lost, production is lost, and a join, a create and a
 # restore fail half-way. Then the backup is restored, the cluster is expanded and clients are redirected. A second run changes
 # nothing. `make rehearsal` runs the plan without failures, on the default profile of the lab.
 scenario:

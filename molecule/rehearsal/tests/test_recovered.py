@@ -83,11 +83,11 @@ def test_no_settings_of_any_member_name_where_production_delivered_to(host, of):
 
 
 def test_every_command_ran_as_often_as_it_had_to_and_no_more(commands):
-    """The join finished without its controller and was not repeated. create and load-database failed once each."""
+    """join, create and load-database failed once each. The join that lost its controller was not repeated."""
     started = commands("dr1")
-    assert started.count("join") == 1
+    assert started.count("join") == 2
     assert started.count("create") == 3, "died, restore died, recovered"
-    assert started.count("reset") == 3, "removed, two trials that were half done"
+    assert started.count("reset") == 4, "removed twice, two trials that were half done"
     assert started.count("load-database") == 2
     assert started.count("start-backend") == 1
 

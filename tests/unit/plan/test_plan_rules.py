@@ -75,6 +75,23 @@ def test_an_unfinished_join_is_finished_first(goal: Goal, steps: list[str], stat
     assert planned.steps[0].kind.name == steps[0]
 
 
+def test_a_guest_that_stays_down_joins_again_when_a_person_gives_it_up() -> None:
+    site = while_joining(after(""), "d1", "c1", "down", guest=True)
+    site = site._replace(nodes=site.nodes | {"d1": site.nodes["d1"]._replace(is_joining=False)})
+    assert codes(Goal("prepare", "d1"), site) == ["OTHER_NODE_DOWN"]
+    planned = plan(Goal("prepare", "d1", dead_nodes=frozenset({"d1"})), site)
+    names = [step.kind.name for step in planned.steps if step.kind.name != "record_members"]
+    assert names == ["remove", "reset", "join_as_guest", "back_up", "ship", "verify", "remove", "reset"]
+    assert planned.refusals == ()
+
+
+@pytest.mark.parametrize(
+    "goal", [Goal("prepare", "d1"), Goal("replace", "d1", broken_node="a3")], ids=lambda goal: goal.kind
+)
+def test_the_host_of_a_goal_has_to_respond_even_if_it_was_given_up(goal: Goal) -> None:
+    assert codes(goal._replace(dead_nodes=frozenset({"d1"})), after("d1 dies")) == ["NODE_UNREADABLE"]
+
+
 def test_a_node_that_joins_to_stay_does_not_become_a_guest() -> None:
     planned = plan(Goal("prepare", "d1"), while_joining(after(""), "d1", "c1", "up"))
     assert planned.refusals and "join_as_guest" not in [step.kind.name for step in planned.steps[:1]]

@@ -52,7 +52,9 @@ def prepare(goal: Goal, site: Site) -> Step | None:
 def _as_a_guest(goal: Goal, production: Cluster, backup: Backup | None, site: Site) -> Step | None:
     """Return the next step of a guest: its golden backup is taken, shipped and verified, and then it leaves."""
     node = site.nodes[goal.host]
-    if backup and backup.verified:
+    # No backup is golden for a guest that stays down, as after a join that has failed half-way.
+    is_given_up = node.name in goal.dead_nodes - production.up
+    if is_given_up or (backup and backup.verified):
         return Step(REMOVE, node=node.name, cluster=production.name)
     if backup:
         return Step(VERIFY, backup=backup.number)

@@ -39,8 +39,8 @@ def against_the_goal(goal: Goal, site: Site) -> list[Refusal]:
 
 
 def hosts_respond(goal: Goal, site: Site) -> t.Iterator[Refusal]:
-    """Each host that the goal names responds."""
-    named = {goal.host, goal.peer, *goal.hosts} - goal.dead_nodes - {""}
+    """Each host that the goal names responds. Only a move goes on without those that people have given up."""
+    named = {goal.host, goal.peer, *(set(goal.hosts) - goal.dead_nodes)} - {""}
     for host in sorted(named - site.nodes.keys()):
         yield Refusal("NODE_UNREADABLE", host, f"{host} does not respond", _without_host(host, goal, site))
 
