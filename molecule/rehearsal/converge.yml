@@ -15,12 +15,12 @@
       ansible.builtin.command: lab/lab fault set dies-half-way --node dr1 command=join step=database times=1
       changed_when: true
 
-    - name: Run prepare_dr_node, which must fail, and then say how to begin again
+    - name: Run prepare_dr_node twice, which must fail and say how to begin again
       ansible.builtin.command: molecule/play kmsops.fortanix_dsm.prepare_dr_node
-      loop: [JOIN_HALF_DONE, -e dsm_also_dead=dr1]
+      loop: [sdkms-cluster join ended, OTHER_NODE_DOWN]
       changed_when: true
       register: half_joined
-      failed_when: half_joined.rc == 0 or item not in half_joined.stdout
+      failed_when: half_joined.rc == 0 or item not in half_joined.stdout or '-e dsm_also_dead=dr1' not in half_joined.stdout
 
 - name: Require approval for joins to production
   hosts: localhost

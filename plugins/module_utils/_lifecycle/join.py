@@ -241,13 +241,18 @@ class Joining:
         if now - self._half_done_since < HALF_DONE_AFTER:
             return
         self._shell.operations.acknowledge(OPERATION)
+        remedy = (
+            "Remove this node on another member (cluster_remove), wipe it (cluster_reset with because: removed), and "
+            "join again."
+        )
+        if self._params["guest"]:
+            remedy += f" The playbook prepare_dr_node does all that if you add -e dsm_also_dead={member.name}"
         raise vendor.failed(
             OPERATION,
             status,
             f"and {member.name} is in the cluster, but did not become a full member within {HALF_DONE_AFTER:g} s",
             "JOIN_HALF_DONE",
-            "Remove this node on another member (cluster_remove), wipe it (cluster_reset with because: removed), and "
-            "join again.",
+            remedy,
             node=member.as_dict(),
         )
 
