@@ -8,7 +8,7 @@ scenario:
   test_sequence:
     - syntax
     - converge
-    - side_effect lose_production.yml
+    - side_effect ../lose_production.yml
     - side_effect half_done.yml
     - side_effect fail_over.yml
     - side_effect fail_over_again.yml

@@ -189,6 +189,16 @@ def test_wrong_input_is_explained_and_no_earlier_success_is_left(rehearsed: Site
     assert rehearsed.events("trial_created") == [("trial_created", "dr1")]
 
 
+def test_the_side_effects_that_stories_name_exist() -> None:
+    """The syntax check of molecule only reads converge.yml."""
+    named = [
+        settings.parent / name
+        for settings in ROOT.glob("molecule/*/molecule.yml")
+        for name in re.findall(r"- side_effect (\S+)", settings.read_text())
+    ]
+    assert named and [path for path in named if not path.is_file()] == []
+
+
 def test_in_a_checkout_molecule_names_the_command_that_works(tmp_path: Path) -> None:
     environment = {"PATH": f"{BIN}:/usr/bin:/bin", "HOME": str(tmp_path), "LC_ALL": "C.UTF-8"}
     environment["ANSIBLE_HOME"] = str(tmp_path)

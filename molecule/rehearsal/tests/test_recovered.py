@@ -49,7 +49,7 @@ def test_the_service_was_fenced_opened_accepted_and_is_backed_up_again(host, eve
         old, new = json.loads(host.run(f"cat {STORE}/*/store.json").stdout)["generations"]
     about = {kind: [event for event in events if event["kind"] == kind] for kind in ("fenced", "accepted", "shipped")}
     assert [event["data"]["fingerprint"] for event in about["fenced"]] == [old["fingerprint"]]
-    assert about["fenced"][0]["data"]["probed"] == ["10.66.1.11", "10.66.2.11", "10.66.3.11"]
+    assert about["fenced"][0]["data"]["probed"] == ["dc1-n1", "dc2-n1", "dc3-n1"]
     assert [(event["data"]["fingerprint"], event["data"]["by"]) for event in about["accepted"]] == [
         (new["fingerprint"], "the story")
     ]
