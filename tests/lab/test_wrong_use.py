@@ -49,7 +49,7 @@ NEEDS_A_LAB = {
 }
 NEEDS_NONE = {
     "forget": ["forget", "prepared"],
-    **{name: [name] for name in ("prerequisites", "build", "up", "down", "selftest")},
+    **{name: [name] for name in ("prerequisites", "build", "up", "down", "saved", "selftest")},
 }
 COMMANDS = {name for action in cli.parser()._subparsers._group_actions for name in action.choices}
 
