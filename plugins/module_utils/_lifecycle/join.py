@@ -68,25 +68,36 @@ class Joining:
         member = self._mine(cluster)
         self._label(member)
         if standing == MEMBER and member is not None and not command_runs:
-            if self._has_joined(member):
-                if not self._shell.check_mode:
-                    self._shell.operations.acknowledge(OPERATION)
-                return self._outcome("member", member, cluster)
-            # The cluster lists this node already, so it is only waited for.
-            under_way = True
+            return self._finish(member, cluster)
         self._changed = not under_way
         if self._shell.check_mode:
             return self._outcome("member")
         if not under_way:
-            if ended_unseen:
-                self._shell.operations.acknowledge(OPERATION)
-            self._prepare_marker()
-        if not under_way or command_runs:
+            self._begin(after_unseen_join=ended_unseen)
+        elif command_runs:
             self._start_or_attach()
-        if not self._params["wait"]:
-            self._report_early_failure()
-            return self._outcome("joining")
-        return self._await()
+        return self._follow()
+
+    def _begin(self, after_unseen_join: bool) -> None:
+        if after_unseen_join:
+            self._shell.operations.acknowledge(OPERATION)
+        self._prepare_marker()
+        self._start_or_attach()
+
+    def _finish(self, member: Member, cluster: Cluster | None) -> Outcome:
+        """The cluster lists this node already, so it is at most waited for."""
+        if not self._has_joined(member):
+            return self._outcome("member") if self._shell.check_mode else self._follow()
+        if not self._shell.check_mode:
+            self._shell.operations.acknowledge(OPERATION)
+        return self._outcome("member", member, cluster)
+
+    def _follow(self) -> Outcome:
+        """Wait for the end of the join, unless the caller watches it itself."""
+        if self._params["wait"]:
+            return self._await()
+        self._report_early_failure()
+        return self._outcome("joining")
 
     def _has_to_begin_again(self, begun: OperationResult | None, standing: str) -> bool:
         """Whether a join has ended because it was not approved yet. Raises an error if it has failed otherwise."""

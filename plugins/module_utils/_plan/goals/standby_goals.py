@@ -9,7 +9,7 @@ from __future__ import annotations
 from ..._cluster import versions
 from ..backups import golden, opens_golden_only
 from ..plan_types import Goal, Step
-from ..site import REHEARSAL, Backup, Cluster, Site
+from ..site import REHEARSAL, Backup, Cluster, Node, Site
 from ..site_facts import store_knows_members
 from ..steps.host_steps import INSPECT, LIFT_ISOLATION, RESET
 from ..steps.member_steps import JOIN_AS_GUEST, REMOVE
@@ -29,14 +29,12 @@ def prepare(goal: Goal, site: Site) -> Step | None:
     production = site.production_cluster()
     backup = None if why_unprepared(goal, site) else golden(site.backups, node, site.production().cluster)
 
-    if production and production.is_joined_by(node) and node.name not in production.permanent_members:
+    if production and _is_arriving_as_a_guest(node, production):
         return Step(JOIN_AS_GUEST, goal.host, cluster=production.name)
-    if production and node.cluster == production.name and node.name in production.guests:
+    if production and _is_a_guest(node, production):
         return _as_a_guest(goal, production, backup, site)
-    if node.cluster:
-        return Step(RESET, goal.host, cluster=node.cluster)
-    if node.isolated:
-        return Step(LIFT_ISOLATION, goal.host)
+    if step := _to_clean_up(goal, site):
+        return step
     if production and production.lists_wiped(node):
         return Step(REMOVE, node=node.name, cluster=production.name)
 
@@ -47,6 +45,14 @@ def prepare(goal: Goal, site: Site) -> Step | None:
     if production and not store_knows_members(site):
         return Step(RECORD_MEMBERS, cluster=production.name)
     return Step(JOIN_AS_GUEST, goal.host, cluster=site.production().cluster)
+
+
+def _is_arriving_as_a_guest(node: Node, production: Cluster) -> bool:
+    return production.is_joined_by(node) and node.name not in production.permanent_members
+
+
+def _is_a_guest(node: Node, production: Cluster) -> bool:
+    return node.cluster == production.name and node.name in production.guests
 
 
 def _as_a_guest(goal: Goal, production: Cluster, backup: Backup | None, site: Site) -> Step | None:
