@@ -571,7 +571,9 @@ VARIABLES = (
         "dsm_also_dead",
         "list",
         None,
-        "Names of other nodes that are permanently lost. `replace_node` and `prepare_dr_node` do not wait for them.",
+        "Names of other nodes that are permanently lost. `replace_node` and `prepare_dr_node` do not wait for them. "
+        "If it names the DR node, and that is down after its join, `prepare_dr_node` removes and wipes it, and begins "
+        "again.",
     ),
     Variable(
         "dsm_version_argv",
