@@ -123,7 +123,7 @@ def test_lost_rows_are_noticed(load: Any, state: Path, store: Any, capsys: Any) 
     assert load("--keys", "3") == 0
     capsys.readouterr()
     for key in [key for key in store.rows if key[0] == "security_objects"]:
-        del store.rows[key]
+        store.delete(*key)
     assert load("--prove", "n1") == 1
     proved = json.loads(capsys.readouterr().out)
     assert proved["decrypted"] == 0

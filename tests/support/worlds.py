@@ -262,7 +262,7 @@ class HealthInfo(World):
 
     def observe(self) -> Any:
         """Include the keys in the database, but not its audit log and sessions, which every login changes."""
-        rows = {key: row for key, row in self.site.store.rows.copy().items() if key[0] == "security_objects"}
+        rows = {key: row for key, row in self.site.store.rows.items() if key[0] == "security_objects"}
         return super().observe(), rows
 
     def close(self) -> None:
