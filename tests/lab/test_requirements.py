@@ -5,10 +5,13 @@
 from __future__ import annotations
 
 import fcntl
+import hashlib
 import os
 import re
 import shutil
 import subprocess
+import sys
+import zipfile
 from collections.abc import Callable
 from pathlib import Path
 
@@ -205,3 +208,43 @@ def test_parts_named_in_one_argument_are_made_together(machine: Machine) -> None
         "making --jobs=2 --output-sync=line two three",
     ]
     assert re.match(r"== one \d+:\d\d, two three \d+:\d\d, ", done.stdout.splitlines()[-1])
+
+
+def publish(index: Path, name: str, version: str, *metadata: str) -> str:
+    """Write an empty wheel to a directory, and return the line that locks it."""
+    wheel = index / f"{name}-{version}-py3-none-any.whl"
+    files = {
+        "METADATA": ["Metadata-Version: 2.1", f"Name: {name}", f"Version: {version}", *metadata],
+        "WHEEL": ["Wheel-Version: 1.0", "Root-Is-Purelib: true", "Tag: py3-none-any"],
+        "RECORD": [],
+    }
+    with zipfile.ZipFile(wheel, "w") as archive:
+        for file, lines in files.items():
+            archive.writestr(f"{name}-{version}.dist-info/{file}", "\n".join(lines))
+    return f"{name}=={version} --hash=sha256:{hashlib.sha256(wheel.read_bytes()).hexdigest()}\n"
+
+
+def make_venv(index: Path, lock: str) -> subprocess.CompletedProcess[str]:
+    (index / "lock.txt").write_text(lock, encoding="ascii")
+    return subprocess.run(
+        [CHECKOUT / "requirements" / "make-venv", sys.executable, index / "venv", index / "lock.txt"],
+        capture_output=True,
+        text=True,
+        env={**os.environ, "PIP_NO_INDEX": "1", "PIP_FIND_LINKS": str(index)},
+        check=False,
+    )
+
+
+def test_a_lock_installs_after_a_new_release_of_a_dependency_with_extras(tmp_path: Path) -> None:
+    lock = publish(tmp_path, "tool", "1", "Requires-Dist: driver[binary]")
+    lock += publish(tmp_path, "driver", "1", "Provides-Extra: binary")
+    publish(tmp_path, "driver", "2", "Provides-Extra: binary")
+    done = make_venv(tmp_path, lock)
+    assert done.returncode == 0, done.stderr
+    assert [path.name for path in tmp_path.glob("venv/lib/*/site-packages/driver-*")] == ["driver-1.dist-info"]
+
+
+def test_a_lock_that_lacks_a_dependency_is_refused(tmp_path: Path) -> None:
+    done = make_venv(tmp_path, publish(tmp_path, "tool", "1", "Requires-Dist: driver"))
+    assert done.returncode == 1
+    assert "requires driver" in done.stderr and "make lock" in done.stderr
