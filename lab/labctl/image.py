@@ -13,7 +13,7 @@ import tempfile
 from pathlib import Path
 
 from labctl import cache, paths
-from labctl.podman import BASE_IMAGE, IMAGE, image_exists, podman
+from labctl.podman import BASE_IMAGE, IMAGE, image_exists, images, podman
 from labctl.process import run
 from labctl.progress import Progress
 
@@ -89,7 +89,6 @@ def _build_base(draft: Path, progress: Progress) -> None:
 
 def _forget_older(repository: str, keep: str) -> None:
     """Remove outdated images of the lab, except for those that a container still uses."""
-    listed = podman("images", "--format", "{{.Repository}}:{{.Tag}}", "--filter", f"reference={repository}").stdout
-    for old in listed.split():
+    for old in images(repository):
         if old != keep and old.startswith(f"{repository}:"):
             podman("rmi", old, check=False)

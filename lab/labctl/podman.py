@@ -81,5 +81,13 @@ def containers() -> dict[str, str]:
     return {row["Names"][0]: str(row["State"]) for row in rows}
 
 
+def images(repository: str) -> list[str]:
+    """The images of a repository, each with its tag. Empty if podman is not installed."""
+    if shutil.which("podman") is None:
+        return []
+    listed = podman("images", "--format", "{{.Repository}}:{{.Tag}}", "--filter", f"reference={repository}")
+    return listed.stdout.split()
+
+
 def image_exists(name: str) -> bool:
     return podman("image", "exists", name, check=False).returncode == 0

@@ -16,7 +16,7 @@ from pathlib import Path
 
 from labctl import balancer, cassandra, disks, image, kube, paths
 from labctl.errors import LabError, UsageError
-from labctl.podman import IMAGE, podman
+from labctl.podman import IMAGE, images, podman
 from labctl.process import each, run
 from labctl.state import State
 from labctl.topology import Host, Topology
@@ -75,8 +75,7 @@ def lay_out(name: str, topology: Topology) -> None:
 
 def forget(name: str) -> None:
     shutil.rmtree(_place(name), ignore_errors=True)
-    listed = podman("images", "--format", "{{.Repository}}:{{.Tag}}", "--filter", f"reference={IMAGE}-site/{name}")
-    for disk in listed.stdout.split():
+    for disk in images(f"{IMAGE}-site/{name}"):
         podman("rmi", disk)
 
 

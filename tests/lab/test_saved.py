@@ -38,6 +38,7 @@ def asked(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[list[str]]:
         return Done()
 
     monkeypatch.setattr(saved, "podman", podman)
+    monkeypatch.setattr("labctl.podman.podman", podman)
     return calls
 
 
@@ -72,6 +73,17 @@ def test_what_was_never_saved_or_is_forgotten_is_refused(asked: list[list[str]])
     with pytest.raises(UsageError) as caught:
         saved.read("prepared")
     assert "take one of other" in caught.value.remedy
+
+
+def test_a_site_is_forgotten_on_a_machine_without_podman(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """make nightly forgets old sites before it installs the lab."""
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    monkeypatch.setenv("PATH", str(tmp_path))
+    (paths.cache() / "site-prepared").mkdir(parents=True)
+    saved.forget("never_saved")
+    assert saved.names() == ["prepared"]
+    saved.forget("prepared")
+    assert saved.names() == []
 
 
 @pytest.mark.parametrize("name", ["", "..", "a/../../b", "A", "a-b", "-a"])
