@@ -55,6 +55,10 @@ class EventLog:
         """Return the nodes that had left production at a time (UTC), even if they have joined a recovery since."""
         return [name for name, entry in self._table("removed").items() if str(entry["recorded_at"]) < time]
 
+    def left_since(self, time: str) -> list[str]:
+        """Return the nodes that last left production at a time (UTC) or later."""
+        return [name for name, entry in self._table("removed").items() if str(entry["recorded_at"]) >= time]
+
     def left(self, name: str) -> Entry:
         """Return the record of the last time that a node left production. ``out``: it has not come back."""
         return self._table("removed").get(name, {})

@@ -44,7 +44,7 @@ def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, time
     makers = _makers(published)
     rotated = utc(times.rotated_at)
     now = utc(times.now)
-    seals = _Seals(known, log.left_before(f"{rotated:%Y-%m-%dT%H:%M:%SZ}") if rotated else [])
+    seals = _Seals(known, log, f"{rotated:%Y-%m-%dT%H:%M:%SZ}" if rotated else "")
     found = []
     for entry in published:
         taken = taken_at(entry)
@@ -202,12 +202,14 @@ def _directory(entry: Result) -> tuple[str, str]:
 class _Seals:
     """Goes through backups from the oldest to the newest, and finds whose sealed copies of the master key they have.
 
-    :param left_before_rotation: nodes that have no copy of the rotated key
+    :param rotated_at: when the master key was rotated, "" if never. Only the members of that time got the new one.
     """
 
-    def __init__(self, known: Identities, left_before_rotation: t.Sequence[str]) -> None:
+    def __init__(self, known: Identities, log: EventLog, rotated_at: str) -> None:
         self._known = known
-        self._left_before_rotation = left_before_rotation
+        self._left_before_rotation = log.left_before(rotated_at) if rotated_at else []
+        left_since_rotation = log.left_since(rotated_at) if rotated_at else []
+        self._unprepared_leavers = [node for node in left_since_rotation if not log.joined(node)]
         self._so_far: dict[int, Targets] = {}
         self._last_facts: object = None
         self._sure = NO_TARGETS
@@ -221,9 +223,20 @@ class _Seals:
             self._last_facts = facts
             self._sure = self._recorded(entry, ("golden", "proved")) | self._unrecorded_members(entry)
             presumed = self._recorded(entry, ("presumed",), self._left_before_rotation if key_rotations else ())
+            if key_rotations:
+                presumed |= self._members_at_rotation()
             # Sealed copies stay in the database until the master key is rotated, so later backups have them, too.
             self._so_far[key_rotations] = self._so_far.get(key_rotations, NO_TARGETS) | self._sure | presumed
         return self._sure, self._so_far[key_rotations]
+
+    def _members_at_rotation(self) -> Targets:
+        """Return the nodes that left after the rotation, and were never prepared as DR nodes.
+
+        They got the new key, but a manifest lists them only while they are members.
+        """
+        machines = {self._known.seal_target_as_member(node, "").machine for node in self._unprepared_leavers}
+        with_former_key = self._so_far.get(0, NO_TARGETS)
+        return frozenset(target for target in with_former_key if target.machine in machines)
 
     def _recorded(self, entry: Result, kinds: t.Container[str], without: t.Iterable[str] = ()) -> Targets:
         """Return the nodes that the manifest of a backup names, if their certainty is one of ``kinds``."""
