@@ -80,6 +80,7 @@ class Action(enum.Enum):
 
     # -- start hosts
     START = _START
+    START_APART = _START + ". If clients use another cluster, first make sure that they cannot reach {hosts}"
     START_FORMER = "start {hosts} where no client reaches the old site, then run this again"
     START_OR_GIVE_UP = _START + _GIVE_UP
     START_OR_LOSE = "start {hosts}: it rejoins on reboot. If it never comes back, add -e dsm_also_dead={hosts}"
@@ -124,7 +125,14 @@ class Action(enum.Enum):
     OTHER = "{detail}"
 
 
-_STARTS_HOSTS = (Action.START, Action.START_FORMER, Action.START_OR_GIVE_UP, Action.START_OR_LOSE, Action.START_OR_OPEN)
+_STARTS_HOSTS = (
+    Action.START,
+    Action.START_APART,
+    Action.START_FORMER,
+    Action.START_OR_GIVE_UP,
+    Action.START_OR_LOSE,
+    Action.START_OR_OPEN,
+)
 
 
 class Remedy(t.NamedTuple):

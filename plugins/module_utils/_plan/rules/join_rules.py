@@ -40,9 +40,19 @@ def cluster_has_quorum(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     elif step.cluster == site.production().cluster:
         yield _production_has_no_quorum(cluster, site)
     else:
-        members = joined(cluster.members) if cluster else ""
-        remedy = bring_back(cluster) if cluster else Remedy(Action.ABORT)
-        yield Refusal("NO_HEALTHY_MEMBER", step.cluster, _no_majority("the cluster", members, cluster), remedy)
+        yield _other_cluster_has_no_quorum(step.cluster, cluster)
+
+
+def _other_cluster_has_no_quorum(name: str, cluster: Cluster | None) -> Refusal:
+    """Return the refusal for a cluster that is not production. Once it has started, it may serve beside production."""
+    if not cluster:
+        remedy = Remedy(Action.ABORT)
+    elif cluster.missing:
+        remedy = Remedy(Action.START_APART, joined(cluster.missing))
+    else:
+        remedy = bring_back(cluster)
+    members = joined(cluster.members) if cluster else ""
+    return Refusal("NO_HEALTHY_MEMBER", name, _no_majority("the cluster", members, cluster), remedy)
 
 
 def _production_has_no_quorum(cluster: Cluster | None, site: Site) -> Refusal:
