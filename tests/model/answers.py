@@ -245,7 +245,7 @@ def canary(world: World, address: str) -> Result:
     if not host:
         return {"failed": True, "error_code": "API_UNREACHABLE", "msg": "DSM does not respond"}
     cluster = world.hosts[host].cluster
-    if world.clusters[cluster].api_key != world.api_key or world.clusters[cluster].strange:
+    if world.clusters[cluster].api_key != world.api_key:
         return {"failed": True, "error_code": "API_LOGIN", "msg": "DSM refuses the API key"}
     return {"writing": f"value of {cluster}", "sequence": 2}
 

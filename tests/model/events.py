@@ -175,7 +175,8 @@ def _strange(name: str) -> Event:
         host, new = world.hosts[name], f"c{len(world.clusters) + 1}"
         if not host.up or host.cluster or name in world.service or world.written >= MOST_WRITES:
             return None
-        made = Cluster(frozenset({name}), data=frozenset({world.written + 1}), release=host.release, strange=True)
+        data = frozenset({world.written + 1})
+        made = Cluster(frozenset({name}), data=data, release=host.release, api_key=0, strange=True)
         return world.with_cluster(new, made).with_hosts(host._replace(cluster=new))._replace(written=world.written + 1)
 
     return change

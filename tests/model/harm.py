@@ -187,7 +187,13 @@ def _without_copies(goal: Goal, step: Step, before: World, after: World) -> Iter
         yield Finding(
             "copies", f"{step.kind.name} {step.subject} relies on {', '.join(sorted(lacking))}, which may lack writes"
         )
-    if step.kind.name == "back_up" and len(one.members & staying) == len(one.members - staying):
+
+
+def waits_while_equal(goal: Goal, step: Step, world: World) -> Iterator[Finding]:
+    """A move decides on no backup while the loss of either site would stop writes."""
+    one = world.clusters.get(world.used())
+    staying = {world.inventory.get(name, name) for name in goal.hosts}
+    if one and step.kind.name == "back_up" and len(one.members & staying) == len(one.members - staying):
         yield Finding("equal", "a backup is waited for while both sites are equal")
 
 

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from model.answers import Tried, observation, observe
 from model.events import EVENTS, happen
-from model.harm import Finding, circles, half_done, harmful, is_a_word, misled
+from model.harm import Finding, circles, half_done, harmful, is_a_word, misled, waits_while_equal
 from model.steps import Impossible, Stopped, Tasks
 from model.truths import untrue
 from model.world import BALANCER, PRODUCTION, STANDBY, World
@@ -207,6 +207,9 @@ class _Run:
                 self._tasks.attempt(what, facts)
         else:
             self._findings.append(Finding("circle", f"the run tries {', '.join(due)} for ever"))
+        if planned.steps and not planned.refusals:
+            # This is judged now, because no plan can keep another run from adding a node before or during a backup.
+            self._findings += waits_while_equal(self._goal, planned.steps[0], self._tasks.world)
         self._goal = self._goal._replace(prepared_after=prepared_after(self._goal, planned, site))
         return planned, facts
 

@@ -762,10 +762,59 @@ GROWN_AT_HOME = (
             ),
             "refused NEWER_RECOVERY",
         ),
+        # A recovery has lost its majority, and clients use production again.
+        (
+            (
+                "prepare d1; power lost at A; fail_over d1; expand s1 with d1; power back at A; s1 dies; expand d2 "
+                "with d1"
+            ),
+            "refused NO_HEALTHY_MEMBER",
+        ),
+        # The service name leads to a node that nothing knows, which looks like a load balancer.
+        (
+            (
+                "prepare d1; power lost at A; fail_over d1; store not mounted; open d1 before 2 accepting "
+                "IS_IT_OFF:unknown; power back at A; inventory without d1 and s1; replace a3 by d2"
+            ),
+            "done",
+        ),
+        # A second run makes both sites equal just before a backup.
+        (
+            (
+                "prepare d1; ship; power lost at A; open d1 accepting IS_IT_OFF:c1; expand d2 with d1; power back at "
+                "A; join at a1,a2,a3 accepting RETIRED_MEMBER:a1,RETIRED_MEMBER:a2,RETIRED_MEMBER:a3; lead to "
+                "a1,a2,a3; expand d2 with d1; move to a1,a2,a3 after 1: expand s1 with d1"
+            ),
+            "done",
+        ),
     ],
 )
 def test_what_the_search_once_found_ends_well(line: str, wants: str) -> None:
     assert wrong(Known("", line, [], wants)) == []
+
+
+@pytest.mark.parametrize(
+    ("meanwhile", "restored"),
+    [
+        ("key rotated; replace a3 by s1; backup of a1", 2),
+        ("key rotated; backup of a1; replace a3 by s1", 2),
+        ("replace a3 by s1; key rotated; backup of a1", 1),
+    ],
+)
+def test_a_replaced_node_gets_the_newest_backup_whose_master_key_it_had(meanwhile: str, restored: int) -> None:
+    now = beginning()
+    for text in f"prepare d1; write; {meanwhile}; ship; prune; d2 has the address of a3".split("; "):
+        now = tell(now, text).world
+    outcome = tell(now, "fail_over d2").outcome
+    assert [step.backup for step in outcome.steps if step.kind.name == "restore"] == [restored]
+    assert (outcome.result, outcome.findings) == ("done", ())
+
+
+def test_a_move_that_plans_a_backup_while_both_sites_are_equal_is_found() -> None:
+    never_equal = [mock.patch.object(Sides, "are_equal", False)]
+    known = Known("", f"prepare d1; {AWAY} cut after 4; {AWAY}", never_equal, "done")
+    assert wrong(known) == []
+    assert "a backup is waited for while both sites are equal" in wrong_before(known)
 
 
 def test_home_nodes_with_their_old_file_get_their_destination_applied() -> None:

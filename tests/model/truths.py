@@ -29,14 +29,17 @@ def untrue(goal: Goal, before: World, after: World, store: str, accept: Accept) 
 def is_led_unseen(world: World, store: str) -> bool:
     """Whether no answer could tell a run that clients do not use what it takes for production.
 
-    People have pointed the load balancer elsewhere and have not declared that. Or the inventory only has the cluster of
-    somebody else, and no record names another one.
+    People have pointed the load balancer elsewhere and have not declared that. An address that neither the inventory
+    nor a record knows looks like a load balancer, too. Or the inventory only has the cluster of somebody else, and no
+    record names another one.
     """
     site = observe(world, store)
     production = world.clusters.get(site.production().cluster)
     if production is None or world.service <= production.members:
         return False
-    return BALANCER in world.traits or (production.strange and world.used() not in site.clusters)
+    known = {*site.clusters, *(accepted.cluster for accepted in site.accepted())}
+    leads_to_unknown = site.is_balanced and world.used() not in ("", *known)
+    return BALANCER in world.traits or leads_to_unknown or (production.strange and world.used() not in site.clusters)
 
 
 def _prepared(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
