@@ -30,7 +30,7 @@ def is_led_unseen(world: World, store: str) -> bool:
     """Whether no answer could tell a run that clients do not use what it takes for production.
 
     People have pointed the load balancer elsewhere and have not declared that. An address that neither the inventory
-    nor a record knows looks like a load balancer, too. Or the inventory only has the cluster of somebody else, and no
+    nor a record knows looks like a load balancer, too. Or the inventory lists only somebody else's cluster, and no
     record names another one.
     """
     site = observe(world, store)
