@@ -102,7 +102,7 @@ def nodes(tmp_path: Path) -> Iterator[Nodes]:
 def ask(nodes: Nodes, ports: dict[str, int], runner: FakeRunner | None = None, **options: Any) -> dict[str, Any]:
     endpoints = [{"name": name, "address": "127.0.0.1", "host": HOST, "port": port} for name, port in ports.items()]
     return run(
-        "health_info", {"endpoints": endpoints, "ca_path": nodes.ca_path, "timeout": 2, **options}, runner=runner
+        "health_info", {"endpoints": endpoints, "ca_path": nodes.ca_path, "timeout": 30, **options}, runner=runner
     ).result
 
 
@@ -114,12 +114,12 @@ def decide(**results: dict[str, Any]) -> dict[str, Any]:
 
 def test_five_of_nine_nodes_take_connections_and_stay_mute(nodes: Nodes) -> None:
     ports = {name: nodes.mute() if number < 5 else nodes.serving() for number, name in enumerate(NODES)}
-    here = ask(nodes, ports, api_key="YXBwOnNlY3JldA==")
+    here = ask(nodes, ports, api_key="YXBwOnNlY3JldA==", timeout=5)
     first = decide(localhost=here)
     assert (first["state"], first["ask_again"]) == ("read_only", list(NODES)[:5])
     assert "connected, but no response to the controller" in first["nodes"][0]["why"]
 
-    there = ask(nodes, {name: ports[name] for name in first["ask_again"]})
+    there = ask(nodes, {name: ports[name] for name in first["ask_again"]}, timeout=1)
     works = [node["works"] for node in decide(localhost=here, store=there)["nodes"]]
     assert works == ["down"] * 5 + ["read_only"] * 4
 

@@ -345,7 +345,8 @@ def test_a_certificate_that_is_not_trusted_says_nothing_about_the_master_key(nod
 
 def test_a_service_that_refuses_while_its_database_is_up_cannot_open_the_master_key(node: Restore) -> None:
     node.site.backend.health = lambda consistency: (500, "sealed")  # type: ignore[method-assign]
-    answer = node.call()
+    # The first response must arrive within half of this time, also on a busy machine.
+    answer = node.call(health_timeout=4)
     assert answer.result["error_code"] == "NOT_SERVING" and "master key in backup b1 cannot be opened" in answer.text
     details = answer.result["details"]
     assert details["last_state"]["status"] == 500 and details["key_opens"] is False
