@@ -160,7 +160,7 @@ Creating, joining, removing and restoring:
 Whether a backup opens on a node:
   JOIN_UNKNOWN: Nothing records that the backup has a master key that is sealed for this node.
   KEY_DID_NOT_OPEN: The master key of the backup was tried on this node, and did not open.
-  KEY_ROTATED: The master key was rotated after the node had left production.
+  KEY_ROTATED: The master key was rotated, and nothing shows that the node has the new one.
   NOT_ASKED: The backup was skipped, because an older one was requested.
   NOT_MEMBER: The node may not have been a member when the snapshot started.
   NOT_SEALED: The backup has no copy of the master key for this node.

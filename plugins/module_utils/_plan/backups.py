@@ -36,6 +36,7 @@ class PassedOver(t.NamedTuple):
     backup: Backup
     code: str
     why: str
+    is_untried: bool = False  # nothing but the failure of another backup speaks against it
 
 
 # -- does this node open this backup? ----------------------------------------------------------------------------------
@@ -76,15 +77,21 @@ def why_not_on(backup: Backup, node: Node) -> Obstacle | None:
     if Against.MADE_BY_OTHER_RELEASE in against:
         return Obstacle("VERSION", f"it needs DSM {backup.release}, and {node.name} has {node.release}")
     if Against.DID_NOT_OPEN in against:
-        return Obstacle("KEY_DID_NOT_OPEN", f"its master key did not open on {node.name}")
+        return _did_not_open(node)
     if Against.SEALED_FOR_OTHER_RELEASE in against:
         sealed = max(_sealed_releases(backup, node))
         return Obstacle(
             "VERSION", f"its master key is sealed for DSM {sealed}, and {node.name} now runs {node.release}"
         )
     if backup.key_rotations:
-        return Obstacle("KEY_ROTATED", f"the master key was rotated after {node.name} had left production")
+        return Obstacle(
+            "KEY_ROTATED", f"the master key was rotated, and nothing shows that {node.name} has the new one"
+        )
     return Obstacle("NOT_SEALED", f"it has no copy of the master key for {node.name}")
+
+
+def _did_not_open(node: Node) -> Obstacle:
+    return Obstacle("KEY_DID_NOT_OPEN", f"its master key did not open on {node.name}")
 
 
 def certainty(backup: Backup, node: Node) -> Certainty:
@@ -158,9 +165,13 @@ def _allowed(site: Site, choice: BackupChoice) -> list[Backup]:
 
 
 def _has_failed_since_preparation(newest: t.Iterable[Backup], node: Node, choice: BackupChoice) -> bool:
-    """Return whether a backup did not open on a node, and the node was not a member at any later one."""
+    """Return whether a backup did not open on a node, and the node was not a member at any later one.
+
+    A backup without a copy of the master key for the node, as after a rotation, shows nothing.
+    """
     for backup in newest:
-        if node.seal_target.is_in(backup.failed_on) or backup.number in choice.tried:
+        has_failed = node.seal_target.is_in(backup.failed_on) or backup.number in choice.tried
+        if has_failed and _sealed_releases(backup, node):
             return True
         if node.seal_target.is_in(backup.sealed_for):
             return False
@@ -200,8 +211,11 @@ def passed_over(site: Site, node: Node, chosen: int | None, choice: BackupChoice
         elif backup.suspect:
             why = f"it is suspect: {backup.suspect}. To take it, add -e dsm_backup_id={backup.name}"
             yield PassedOver(backup, "SUSPECT", why)
+        elif backup.number in choice.tried:
+            yield PassedOver(backup, *_did_not_open(node))
         else:
-            yield PassedOver(backup, "KEY_DID_NOT_OPEN", "a newer one did not open, so a sure one comes first")
+            why = "another one did not open, so a sure one comes first"
+            yield PassedOver(backup, "KEY_DID_NOT_OPEN", why, is_untried=True)
 
 
 # -- does a recovery have the right one? -------------------------------------------------------------------------------
@@ -242,6 +256,11 @@ def newer_delivery(backup: Backup, choice: BackupChoice, site: Site) -> Backup |
     if choice.before_time:
         later = [other for other in later if other.delivered < choice.before_time]
     return max(later, key=lambda other: other.delivered, default=None)
+
+
+def opens_nothing(node: Node, site: Site) -> bool:
+    """Return whether the store has backups, and none should open on a node. That is usual for a spare node."""
+    return bool(site.backups) and not any(should_open(backup, node) for backup in site.backups)
 
 
 def can_be_restored_again(recovery: Cluster, node: Node, site: Site) -> bool:
