@@ -9,8 +9,9 @@ from __future__ import annotations
 import typing as t
 
 from .._base.playbooks import ATTESTED, YOUR_NAME, command
-from .backups import PassedOver, newer_delivery, opens_golden_only, passed_over, should_open
+from .backups import PassedOver, newer_delivery, opens_golden_only, opens_nothing, passed_over, should_open
 from .plan_types import BackupChoice, Goal
+from .remedies import Action, Remedy
 from .requests import utc
 from .site import Backup, Cluster, Node, Site
 
@@ -25,17 +26,14 @@ def record(site: Site, node: Node, chosen: Backup, choice: BackupChoice) -> dict
 
 
 def of_a_restore(site: Site, node: Node, number: int | None, choice: BackupChoice) -> t.Iterator[str]:
-    """Yield sentences about the backup of a restore, and what it loses. Backups with the same reason share one."""
+    """Yield sentences about the backup of a restore, and what it loses."""
     chosen = site.backup_number(number)
     if not chosen:
         return
     verb = "Restores" if should_open(chosen, node) else "Can only try"
     yield f"{verb} backup {chosen.name or chosen.number}{_taken(chosen)}."
     newer = list(passed_over(site, node, number, choice))
-    for code in dict.fromkeys(other.code for other in newer):
-        first, *others = [other for other in newer if other.code == code]
-        more = f" and {len(others)} more" if others else ""
-        yield f"Newer backups are skipped ({code}): {first.backup.name}{more}, because {first.why}."
+    yield from _why_skipped(newer)
     if newer:
         yield f"What was written after {chosen.name} is lost: {_time_lost(chosen, newer)}."
     if delivery := newer_delivery(chosen, choice, site):
@@ -45,6 +43,25 @@ def of_a_restore(site: Site, node: Node, number: int | None, choice: BackupChoic
             f"Backup {stray.name} arrived later, and counts as one of a former production. If both clusters "
             "delivered to one directory, that may be wrong: dsm_backup_id restores a backup by its ID."
         )
+
+
+def _why_skipped(newer: t.Sequence[PassedOver]) -> t.Iterator[str]:
+    """Yield why newer backups are not restored. Those with the same reason share a sentence."""
+    ruled_out = [other for other in newer if not other.is_untried]
+    for code in dict.fromkeys(other.code for other in ruled_out):
+        alike = [other for other in ruled_out if other.code == code]
+        yield f"Newer backups are skipped ({code}): {_named(alike)}, because {alike[0].why}."
+    if untried := [other for other in newer if other.is_untried]:
+        yield (
+            f"Newer backups are not tried ({untried[0].code}): {_named(untried)}, because {untried[0].why}. If the "
+            "master key was rotated, set dsm_master_key_rotated_at: those from before should open. To try one anyway, "
+            "name it with dsm_backup_id."
+        )
+
+
+def _named(skipped: t.Sequence[PassedOver]) -> str:
+    first, *others = skipped
+    return f"{first.backup.name} and {len(others)} more" if others else first.backup.name
 
 
 def _later_of_another_cluster(chosen: Backup, choice: BackupChoice, site: Site) -> Backup | None:
@@ -63,7 +80,7 @@ def what_it_has(goal: Goal, recovery: Cluster, site: Site) -> t.Iterator[str]:
     if backup and not goal.start_over and not goal.choice.tried:
         chosen = ", which a person chose" if recovery.backup_was_chosen else ""
         yield f"{goal.host} has backup {backup.name}{_taken(backup)}{chosen}."
-    if not backup and site.backups:
+    if not backup and site.backups and not opens_nothing(site.nodes[goal.host], site):
         yield (
             f"This store does not know the backup that {goal.host} has, so it may have a newer one. To restore that "
             f"instead, add -e dsm_start_over=true {ATTESTED}."
@@ -91,6 +108,9 @@ def how_to_get_newer_data(goal: Goal, site: Site, restored: int | None) -> str:
     delivery = newer_delivery(backup, goal.choice, site) if backup else None
     if not backup or not delivery:
         return ""
+    if restored is None and opens_nothing(site.nodes[goal.host], site):
+        keep = Remedy(Action.SHIP_AND_KEEP, goal.host)
+        return f"NEWER DATA EXISTS: {delivery_waits(delivery, backup)}. What to do: {keep.text}."
     again = command("fail_over", dsm_confirm=goal.host, dsm_start_over="true", dsm_attested_by=YOUR_NAME)
     return (
         f"NEWER DATA EXISTS: {delivery_waits(delivery, backup)}. To restore that instead, copy it to the store: "

@@ -54,6 +54,10 @@ class Action(enum.Enum):
     )
     SAVE_FORMER = _RUN + "save_former_production"
     SHIP = _RUN + "ship_backups"
+    SHIP_AND_KEEP = (
+        "copy it to the store: " + _RUN + "ship_backups. Only a prepared DR node can restore it. Do not start over on "
+        "{hosts}, where no backup should open"
+    )
     SHIP_AND_START_OVER = (
         f"copy it to the store: {_RUN}ship_backups. Then, to wipe the recovery and restore that backup, add "
         + _START_OVER

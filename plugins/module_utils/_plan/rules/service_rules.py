@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .. import losses
-from ..backups import best, is_newer, newer_delivery, newer_in_store
+from ..backups import best, is_newer, newer_delivery, newer_in_store, opens_nothing
 from ..plan_types import OLDER_DATA, Goal, Refusal, Risk, Step, joined
 from ..remedies import Action, Remedy, in_words
 from ..site import Backup, Cluster, Site
@@ -166,7 +166,8 @@ def _newer_than(backup: Backup, was_chosen: bool, goal: Goal, host: str, site: S
     elif delivery := newer_delivery(backup, goal.choice, site):
         about = delivery.delivered.replace(":", "")
         why = losses.delivery_waits(delivery, backup)
-        yield Refusal("NEWER_BACKUP", about, why, Remedy(Action.SHIP_AND_START_OVER), OLDER_DATA)
+        action = Action.SHIP_AND_KEEP if opens_nothing(site.nodes[host], site) else Action.SHIP_AND_START_OVER
+        yield Refusal("NEWER_BACKUP", about, why, Remedy(action, host), OLDER_DATA)
 
 
 def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:

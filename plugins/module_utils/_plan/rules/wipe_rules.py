@@ -10,7 +10,7 @@ import typing as t
 
 from ..._base.playbooks import ATTESTED
 from ..._cluster.quorum import is_majority
-from ..backups import can_be_restored_again, has_another_backup
+from ..backups import can_be_restored_again, has_another_backup, opens_nothing
 from ..goal_facts import holds_last_writes, is_given_up
 from ..plan_types import DATA_LOSS, DELAY, Goal, Refusal, Risk, Step, joined
 from ..remedies import Action, Remedy, in_words
@@ -137,9 +137,14 @@ def _against_losing_its_data(goal: Goal, host: str, recovery: Cluster, site: Sit
     if production and _has_all_data_of(recovery, production, site):
         return
     nodes = [site.nodes[name] for name in site.hosts_with(recovery.name)]
-    if not any(can_be_restored_again(recovery, node, site) for node in nodes):
-        why = f"the recovery on {host} may have data that exists nowhere else"
-        yield Refusal("ONLY_COPY", host, why, Remedy(Action.SHIP), DATA_LOSS)
+    if any(can_be_restored_again(recovery, node, site) for node in nodes):
+        return
+    why = f"the recovery on {host} may have data that exists nowhere else"
+    remedy = Remedy(Action.SHIP)
+    if not production and all(opens_nothing(node, site) for node in nodes):
+        why += ". No backup should open on its remaining hosts, so wiping it may lose all keys"
+        remedy = in_words("keep this recovery until a prepared DR node has restored a backup")
+    yield Refusal("ONLY_COPY", host, why, remedy, DATA_LOSS)
 
 
 def _has_all_data_of(recovery: Cluster, production: Cluster, site: Site) -> bool:
