@@ -116,6 +116,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         named = [*given.values(), *self._selection.values()]
         nodes = sorted(nodes, key=lambda one: (one not in named, one not in self._recoveries))
         self._run.dr_node = next(iter(nodes), self._run.dr_node)
+        self._run.dr_node_lacks_recovery = self._run.dr_node not in self._recoveries
 
     def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
         """A task begins."""
@@ -154,6 +155,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
             self._run.pages.append(found["page"] if host == "localhost" else f"{found['page']} on {host}")
             self._run.touched = self._run.touched or bool(found.get("changed"))
             return
+        if task.action.endswith(".plan") and found.get("restore_notes"):
+            self._run.note_restore(host, list(found["restore_notes"]))
         if task.action.endswith(".plan") and not self._run.check:
             self._run.alarm = str(found.get("alarm") or "")
             members = found.get("around", {}).get("facts", {}).get("members", ())

@@ -275,6 +275,11 @@ around:
   description: Private data for the quorum watcher, and for the list of what is left after a failover or a move.
   returned: success
   type: dict
+restore_notes:
+  description: Private data for the summary of a run.
+  returned: success
+  type: list
+  elements: str
 round:
   description: Private data for the role C(carry_out).
   returned: success

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from playbook_site import Site
+from playbook_site import NODES, Site
 
 
 def test_spare_nodes_join_until_the_recovery_has_three(recovered: Site) -> None:
@@ -13,10 +13,29 @@ def test_spare_nodes_join_until_the_recovery_has_three(recovered: Site) -> None:
     assert played.code == 0, played.output
     assert {recovered.cluster_on(name) for name in ("spare1", "spare2")} == {recovered.cluster_on("dr1")}
     assert recovered.events("expanded") == [("expanded", "spare1"), ("expanded", "spare2")]
+    assert "Next: switch the old production off" in played.summary
 
     again = recovered.play("expand_cluster")
     assert (again.code, again.ran("cluster_join")) == (0, []), again.output
     assert len(recovered.events("expanded")) == 2
+
+
+@pytest.mark.nightly
+def test_nobody_is_told_to_switch_off_a_production_that_is_back(recovered: Site) -> None:
+    for name in NODES:
+        recovered.world.hosts[name].alive = True
+    played = recovered.play("expand_cluster")
+    assert played.code == 0 and played.summary_lines[0].startswith("TWO CLUSTERS RUN"), played.output
+    assert "cluster_status" in played.summary and "dsm_open_service" not in played.summary
+
+
+@pytest.mark.nightly
+def test_the_next_command_does_not_name_a_dr_node_that_is_down(expanded: Site) -> None:
+    expanded.groups["dsm_spare_nodes"] = ["spare1", "spare2", "dr2"]
+    expanded.world.hosts["dr1"].alive = False
+    played = expanded.play("expand_cluster")
+    assert played.code == 0 and played.ran("cluster_join"), played.output
+    assert "cluster_status" in played.summary and "dsm_confirm=dr1" not in played.summary
 
 
 @pytest.mark.nightly

@@ -4,6 +4,9 @@
 
 from __future__ import annotations
 
+import re
+import time
+
 import pytest
 from playbook_site import NODES, RELEASE, Played, Site
 
@@ -61,7 +64,8 @@ def test_a_damaged_backup_is_passed_over_before_anything_changes(prepared: Site)
     prepared.lose_production()
     played = prepared.play("fail_over", dsm_confirm="dr1")
     assert played.code == 0 and damaged not in attempts(played), played.output
-    assert f"skipped (DAMAGED): {damaged}" in played.output and "is lost" in played.output
+    assert f"skipped (DAMAGED): {damaged}" in played.output and "is lost" in played.summary
+    assert f"Restores backup {damaged}" not in played.summary
 
 
 @pytest.mark.nightly
@@ -96,6 +100,7 @@ def test_where_removal_deletes_the_key_the_golden_backup_follows_and_then_comes_
     assert rehearsed.code == 0 and attempts(rehearsed) == [newest, golden], rehearsed.output
     advice = f"the master key in {newest} could not be opened. Run prepare_dr_node every 3 days"
     assert advice in rehearsed.output
+    assert re.findall(r"Restores backup ([\w-]+)", rehearsed.summary) in ([], [golden])
     assert advice in site.play("cluster_status").output
     checked = site.play("prepare_dr_node", "--check", dsm_confirm="dr1")
     assert advice in checked.summary and "1. join dr1 to production" in checked.summary, checked.output
@@ -106,6 +111,47 @@ def test_where_removal_deletes_the_key_the_golden_backup_follows_and_then_comes_
     assert played.code == 0 and attempts(played) == [golden], played.output
     assert newest in played.summary and "is lost" in played.output
     assert site.events("restored")[-1] == ("restored", "dr1")
+
+
+@pytest.mark.nightly
+def test_a_rotation_that_is_recorded_after_a_fallback_brings_back_the_backups_before_it(prepared: Site) -> None:
+    prepared.deliver_scheduled("monday")
+    prepared.wait(3600)
+    production = prepared.world.clusters[prepared.production]
+    production.sealed_for = [prepared.world.hosts[name].machine for name in production.nodes]
+    rotated_at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(prepared.world.now()))
+    prepared.wait(3600)
+    golden, before, after = ship(prepared, "tuesday")
+    prepared.lose_production()
+    played = prepared.play("fail_over", dsm_confirm="dr1")
+    assert played.code == 0 and attempts(played) == [after, golden], played.output
+    assert re.findall(r"Restores backup ([\w-]+)", played.summary) == [golden]
+    assert f"skipped (KEY_DID_NOT_OPEN): {after}, because" in played.summary
+    assert f"not tried (KEY_DID_NOT_OPEN): {before}, because" in played.summary
+    assert f"What was written after {golden} is lost" in played.summary
+
+    prepared.variables["dsm_master_key_rotated_at"] = rotated_at
+    assert "NEWER_BACKUP" in prepared.play("fail_over", dsm_confirm="dr1").codes
+    played = prepared.play("fail_over", dsm_confirm="dr1", dsm_start_over=True, dsm_attested_by="Ada")
+    assert attempts(played) == [before] and "monday" in restored(prepared), played.output
+
+
+@pytest.mark.nightly
+def test_nobody_is_told_to_start_over_on_a_spare_node(expanded: Site) -> None:
+    expanded.wait(3600)
+    expanded.deliver_scheduled("last minute")
+    expanded.world.hosts["dr1"].alive = False
+    on_spare = {"dsm_dr_host": "spare1", "dsm_confirm": "spare1"}
+    refused = expanded.play("fail_over", dsm_open_service=True, dsm_accepted_by="Ada", **on_spare)
+    assert "NEWER_BACKUP" in refused.codes and "Do not start over on spare1" in refused.summary, refused.output
+    assert "dsm_start_over" not in refused.summary
+
+    expanded.groups.update(dsm_dr_nodes=["dr1", "spare1"], dsm_spare_nodes=["spare2"])
+    played = expanded.play("fail_over", dsm_accept="NEWER_BACKUP", **on_spare)
+    assert "NEWER DATA EXISTS" in played.summary and "dsm_start_over" not in played.summary, played.output
+
+    refused = expanded.play("fail_over", dsm_start_over=True, dsm_attested_by="Ada", **on_spare)
+    assert "wiping it may lose all keys" in refused.summary and not refused.ran("cluster_reset"), refused.output
 
 
 @pytest.mark.nightly

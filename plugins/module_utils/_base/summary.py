@@ -36,6 +36,7 @@ _NEXT = {
     "abort_recovery": f"see whether the node has to be prepared again: {command('cluster_status')}",
 }
 _AFTER_GROWTH = f"see what is left until production is protected again: {command('report_readiness')}"
+_AFTER_SURPRISE = f"find out which cluster and which node to go on with: {command('cluster_status')}"
 _STARTED_OVER = (
     f"It has started over. Go on without dsm_start_over, which would wipe the new recovery: {command(THIS_RUN)}"
 )
@@ -83,6 +84,8 @@ class Run(Start):
     touched: bool = False
     #: whether the last plan was about a member of production
     is_in_production: bool = False
+    #: whether the DR node that commands name has reported no recovery
+    dr_node_lacks_recovery: bool = False
     #: what the last plan wants people to know first, however the run ends
     alarm: str = ""
     #: host that does not respond -> reason
@@ -97,6 +100,18 @@ class Run(Start):
     shown: dict[Task, dict[str, list[str]]] = field(default_factory=dict)
     #: where the HTML pages of this run are
     pages: list[str] = field(default_factory=list)
+    #: host -> what the last plan with a restore says about its backup
+    restore_notes: dict[str, list[str]] = field(default_factory=dict)
+
+    def note_restore(self, host: str, notes: list[str]) -> None:
+        """Note which backup a plan restores. This replaces what was shown of an earlier one, which may have failed."""
+        outdated = self.restore_notes.get(host, [])
+        self.restore_notes[host] = notes
+        for of_task in self.shown.values():
+            texts = of_task.get(host, [])
+            kept = [text for text in texts if text not in outdated]
+            if kept != texts and notes != outdated:
+                of_task[host] = [*kept, *notes]
 
     def note_response(self, host: str) -> None:
         """Note that a host has responded."""
@@ -153,7 +168,7 @@ def lines(run: Run, failed: t.Collection[str]) -> list[str]:
     summary += [f"Report: {page}" for page in dict.fromkeys(run.pages)]
     summary += _changes(run)
     summary += _silence(run, failed)
-    summary += _what_comes_next(run, has_failed=bool(failed))
+    summary += _what_comes_next(run, has_failed=bool(failed), has_alarm=bool(alarms))
     return _for_the_screen(run, summary)
 
 
@@ -180,15 +195,19 @@ def _changes(run: Run) -> list[str]:
     return [f"{verb} on {', '.join(hosts)}: {tasks}" for tasks, hosts in by_tasks.items()]
 
 
-def _what_comes_next(run: Run, has_failed: bool) -> list[str]:
+def _what_comes_next(run: Run, has_failed: bool, has_alarm: bool) -> list[str]:
     """Return the line with the operator's next command, if there is one."""
     if has_failed:
         return [_STARTED_OVER] if run.has_started_over else []
     has_changed = bool(run.changes) and not run.check
     if not has_changed or run.goes_on or run.playbook not in _NEXT:
         return []
-    has_grown_production = run.playbook == "expand_cluster" and run.is_in_production
-    return [f"Next: {_AFTER_GROWTH if has_grown_production else _NEXT[run.playbook]}"]
+    has_grown = run.playbook == "expand_cluster"
+    if has_grown and run.is_in_production:
+        return [f"Next: {_AFTER_GROWTH}"]
+    if has_grown and (has_alarm or run.dr_node_lacks_recovery):
+        return [f"Next: {_AFTER_SURPRISE}"]
+    return [f"Next: {_NEXT[run.playbook]}"]
 
 
 def _for_the_screen(run: Run, texts: t.Iterable[str]) -> list[str]:

@@ -6,12 +6,13 @@
 
 from __future__ import annotations
 
+from .._base.playbooks import command
 from . import losses
 from .goal_facts import holds_last_writes
 from .plan_types import Goal, Plan, Step
 from .remedies import Action, Remedy
 from .site import Site
-from .site_facts import store_takes_backups
+from .site_facts import current_recovery, store_takes_backups
 from .steps.host_steps import RESET
 from .steps.member_steps import JOIN, JOIN_AS_GUEST
 from .steps.recovery_steps import CHECK_KEYS, RESTORE
@@ -49,9 +50,11 @@ def about_a_step(goal: Goal, step: Step, site: Site) -> list[str]:
 
 def warning(goal: Goal, planned: Plan, site: Site) -> str:
     """Return the one thing that people should read first, or ""."""
+    if two_clusters := _production_is_alive(goal, site) or _production_works_beside(goal, site):
+        return two_clusters
     if planned.refusals:
-        return _production_is_alive(goal, site) or _former_is_not_saved(goal, site)
-    return _production_is_alive(goal, site) or _no_backups_are_made(goal, site) or _newer_data(goal, planned, site)
+        return _former_is_not_saved(goal, site)
+    return _no_backups_are_made(goal, site) or _newer_data(goal, planned, site)
 
 
 def _production_is_alive(goal: Goal, site: Site) -> str:
@@ -67,6 +70,17 @@ def _production_is_alive(goal: Goal, site: Site) -> str:
     if site.service_answers and not cluster:
         return f"PRODUCTION MAY BE ALIVE: the service name responded. {danger}"
     return ""
+
+
+def _production_works_beside(goal: Goal, site: Site) -> str:
+    """Return the warning for people who add nodes to a recovery while production takes writes."""
+    recovery = current_recovery(site) if goal.kind == "expand" else None
+    if not recovery or not recovery.awaits_acceptance or not site.production_with_quorum():
+        return ""
+    return (
+        "TWO CLUSTERS RUN: production works, and the recovery lacks what clients wrote there since its backup. Before "
+        f"you switch production off, see which cluster clients use: {command('cluster_status')}"
+    )
 
 
 def _former_is_not_saved(goal: Goal, site: Site) -> str:

@@ -77,6 +77,7 @@ def _for_people(goal: Goal, planned: Plan, site: Site, move_to: str) -> Data:
     is_a_move = bool(goal.hosts and planned.steps)
     return {
         "notes": notes,
+        "restore_notes": list(planned.restore_notes),
         "outline": plan_wording.lines(planned._replace(refusals=()), site) if is_a_move else notes,
         "lines": plan_wording.lines(planned, site),
         "answer": move_wording.answer(goal, site, planned, move_to),

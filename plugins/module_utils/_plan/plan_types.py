@@ -228,6 +228,7 @@ class Plan(t.NamedTuple):
     warning: str = ""  # what they should know first
     accepted: tuple[Refusal, ...] = ()  # by a person; the event log keeps them
     later: tuple[Step, ...] = ()  # the rest of a move, which people have not allowed yet
+    restore_notes: tuple[str, ...] = ()  # those of the notes that say which backup is restored, and what is lost
 
 
 def joined(names: t.Iterable[str]) -> str:

@@ -109,6 +109,7 @@ class _Draft:
         self._against_steps: list[Refusal] = []
         self._steps: list[Step] = []
         self._notes = notes
+        self._restore_notes: list[str] = []
 
     def knows_the_hosts(self, goal: Goal) -> bool:
         """Return whether it is known which hosts and which cluster the steps would be about."""
@@ -126,8 +127,12 @@ class _Draft:
             self._steps.append(step)
         for rule in rules:
             self._against_steps += [refusal._replace(step=step) for refusal in rule(goal, step, site)]
-        if not self._has_hard_refusal():
-            self._notes += plan_notes.about_a_step(goal, step, site)
+        if self._has_hard_refusal():
+            return
+        notes = plan_notes.about_a_step(goal, step, site)
+        self._notes += notes
+        if step.kind is RESTORE:
+            self._restore_notes = notes
 
     def as_plan(self, accept: frozenset[str]) -> Plan:
         """Return the plan. A reason that speaks against several steps stands once."""
@@ -140,6 +145,7 @@ class _Draft:
             steps=tuple(self._steps),
             refusals=_each_once([refusal for refusal in refusals if not refusal.is_accepted(accept)]),
             notes=tuple(self._notes),
+            restore_notes=tuple(self._restore_notes),
             accepted=tuple(refusal for refusal in refusals if refusal.is_accepted(accept)),
         )
 
