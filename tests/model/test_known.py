@@ -810,6 +810,19 @@ def test_a_replaced_node_gets_the_newest_backup_whose_master_key_it_had(meanwhil
     assert (outcome.result, outcome.findings) == ("done", ())
 
 
+@pytest.mark.parametrize(
+    ("first", "second", "wants"),
+    [
+        ("open d1 before 2 accepting IS_IT_OFF:c1 cut after 5", "start_over d2", "refused NEWER_RECOVERY"),
+        ("open d1 before 2 accepting IS_IT_OFF:c1 cut after 6", "fail_over d2", "refused NEWER_RECOVERY"),
+        ("open d1 accepting IS_IT_OFF:c1 cut after 5", "fail_over d2", "done"),
+    ],
+)
+def test_an_interrupted_redirection_heeds_a_recovery_that_was_made_since(first: str, second: str, wants: str) -> None:
+    lost = "prepare d1; prepare d2; write; backup of a1; ship; power lost at A"
+    assert wrong(Known("", f"{lost}; {first}; {second}; open d1 accepting IS_IT_OFF:c1", [], wants)) == []
+
+
 def test_a_move_that_plans_a_backup_while_both_sites_are_equal_is_found() -> None:
     never_equal = [mock.patch.object(Sides, "are_equal", False)]
     known = Known("", f"prepare d1; {AWAY} cut after 4; {AWAY}", never_equal, "done")

@@ -179,14 +179,21 @@ def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
         other = site.cluster_on(host)
         if not other or not other.awaits_acceptance or not other.has_quorum or other.restored == cluster.restored:
             continue
-        # Whatever was recovered from this production is older than it.
-        if other.replaces >= cluster.generation:
+        # A recovery that was made for this production is older than it, unless both stem from the one before.
+        is_alternative = goal.is_failover and _has_backup_of_another(other, cluster, site)
+        if other.replaces >= cluster.generation and not is_alternative:
             continue
         store_has_both = bool(site.backup_with(cluster.restored) and site.backup_with(other.restored))
         is_unknown = bool(cluster.restored) and not store_has_both
         if is_unknown or is_newer(other.restored, cluster.restored, site):
             why = f"the recovery on {host} {'may have' if is_unknown else 'has'} newer data"
             yield Refusal("NEWER_RECOVERY", host, why, Remedy(Action.OPEN, host), OLDER_DATA)
+
+
+def _has_backup_of_another(recovery: Cluster, cluster: Cluster, site: Site) -> bool:
+    """Return whether a recovery is known to have a backup that this cluster did not make."""
+    backup = site.backup_with(recovery.restored)
+    return backup is not None and backup.cluster != cluster.name
 
 
 # -- clients arrive ----------------------------------------------------------------------------------------------------
