@@ -48,6 +48,7 @@ Plans:
   RECOVERY_ELSEWHERE: The recovery is not on the node that was named.
   REDIRECTS_AWAY: Production is at home, and the only steps that redirect clients would send them to the DR site.
   REPLACED_DATA: The recovery has the data of a production that was replaced, because no later backup opens there.
+  RESTORED_ELSEWHERE: The keys of a recovery have to be checked on the node that restored the backup.
   RETIRED_MEMBER: The node that would be wiped has data of a former production, which may exist nowhere else.
   SERVICE_ANSWERS: Something serves clients through the service name, and nothing shows which cluster that is.
   SERVICE_LEADS_HERE: The service name points to this node, so clients may use its cluster.

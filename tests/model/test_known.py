@@ -823,6 +823,19 @@ def test_an_interrupted_redirection_heeds_a_recovery_that_was_made_since(first: 
     assert wrong(Known("", f"{lost}; {first}; {second}; open d1 accepting IS_IT_OFF:c1", [], wants)) == []
 
 
+@pytest.mark.parametrize(
+    ("then", "wants"),
+    [
+        ("fail_over d2", "refused RESTORED_ELSEWHERE"),
+        ("store becomes read-only; fail_over d2", "refused RESTORED_ELSEWHERE"),
+        ("store becomes read-only; fail_over d1; fail_over d2", "done"),
+    ],
+)
+def test_keys_are_checked_on_the_host_that_restored_them(then: str, wants: str) -> None:
+    unchecked = "prepare d1; power lost at A; fail_over d1 cut after 3; expand d2 with d1"
+    assert wrong(Known("", f"{unchecked}; {then}", [], wants)) == []
+
+
 def test_a_move_that_plans_a_backup_while_both_sites_are_equal_is_found() -> None:
     never_equal = [mock.patch.object(Sides, "are_equal", False)]
     known = Known("", f"prepare d1; {AWAY} cut after 4; {AWAY}", never_equal, "done")

@@ -88,8 +88,9 @@ class ObservedCluster:
         self._view: ClusterView | None = view_of(healthy[0]) if healthy else None
         self._markers = [report["marker"] or Marker() for report in reports.values() if _has_marker(report, name)]
         self._marker = self._markers[0] if self._markers else Marker()
-        restorers = [report for report in reports.values() if journal_of(report).get("fingerprint") == name]
-        self._restorer = restorers[0] if restorers else NodeReport()
+        restorers = (host for host, report in reports.items() if journal_of(report).get("fingerprint") == name)
+        self._restored_on = next(restorers, "")
+        self._restorer = reports.get(self._restored_on, NodeReport())
         self._journal: Journal = journal_of(self._restorer)
 
     def described(self) -> Cluster:
@@ -102,6 +103,7 @@ class ObservedCluster:
             purpose=self._purpose(),
             restored=self._content(restore.restored),
             restoring=self._content(restore.restoring),
+            restored_on=self._restored_on,
             has_failed=restore.has_failed,
             replaces=self._replaced_generation() or int(self._journal.get("replaces") or 0),
             keys_proved=self._log.is_proved(self._name) or bool(self._journal.get("proved")),

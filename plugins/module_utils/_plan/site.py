@@ -110,6 +110,7 @@ class Cluster(t.NamedTuple):
     certificate_problem: str = ""  # why its API cannot be verified, so that nobody knows whether it has a quorum
     backup_config_problem: str = ""  # the code of the reason why its config.yaml delivers no backup
     restoring: str = ""  # the content of the backup whose restore was interrupted and can go on
+    restored_on: str = ""  # the host with the journal of its restore, if it responds
     has_failed: bool = False  # its creation or its restore has failed, so that no restore can begin here
     changing: frozenset[str] = NONE  # members that are joining or leaving
     unrecorded: frozenset[str] = NONE  # members that the event log lacks

@@ -149,3 +149,15 @@ def host_can_restore(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if backup and node.free_bytes is not None and node.free_bytes < backup.size:
         why = f"{step.host} has {node.free_bytes} bytes free, and the backup has {backup.size}"
         yield Refusal("NO_SPACE", step.host, why, Remedy(Action.FREE_SPACE, step.host))
+
+
+def host_has_restored(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """Keys are checked on the host that restored them, if that is up. Only there do they prove that a backup opens."""
+    cluster = site.cluster_on(step.host)
+    if not cluster or cluster.restored_on not in site.nodes:
+        return
+    restorer = cluster.restored_on
+    other_members = cluster.up - {site.nodes[step.host].name}
+    if site.nodes[restorer].name in other_members:
+        why = f"{step.host} has joined the recovery on {restorer}, whose keys are not checked yet"
+        yield Refusal("RESTORED_ELSEWHERE", step.host, why, Remedy(Action.FAIL_OVER, restorer))

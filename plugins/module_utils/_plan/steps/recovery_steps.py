@@ -127,7 +127,7 @@ def _keys_proved(step: Step, site: Site) -> Site:
 CHECK_KEYS = StepKind(
     name="check_keys",
     summary="check that production's keys decrypt on {host}",
-    rules=(setup_rules.canary_can_be_checked,),
+    rules=(setup_rules.canary_can_be_checked, recovery_rules.host_has_restored),
     needs=(),
     observe_before=Observe.NOTHING,
     effect=_keys_proved,
