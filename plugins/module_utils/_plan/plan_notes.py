@@ -77,6 +77,9 @@ def _production_works_beside(goal: Goal, site: Site) -> str:
     recovery = current_recovery(site) if goal.kind == "expand" else None
     if not recovery or not recovery.awaits_acceptance or not site.production_with_quorum():
         return ""
+    # Whoever chose a backup means to leave later writes behind, for example because they are corrupted.
+    if recovery.backup_was_chosen and not recovery.is_old:
+        return ""
     return (
         "TWO CLUSTERS RUN: production works, and the recovery lacks what clients wrote there since its backup. Before "
         f"you switch production off, see which cluster clients use: {command('cluster_status')}"
