@@ -77,7 +77,7 @@ def _production_works_beside(goal: Goal, site: Site) -> str:
     recovery = current_recovery(site) if goal.kind == "expand" else None
     if not recovery or not recovery.awaits_acceptance or not site.production_with_quorum():
         return ""
-    # Whoever chose a backup means to leave later writes behind, for example because they are corrupted.
+    # The operator chose this backup to discard later writes, for example after data corruption.
     if recovery.backup_was_chosen and not recovery.is_old:
         return ""
     return (
