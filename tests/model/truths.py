@@ -27,11 +27,11 @@ def untrue(goal: Goal, before: World, after: World, store: str, accept: Accept) 
 
 
 def is_led_unseen(world: World, store: str) -> bool:
-    """Whether no answer could tell a run that clients do not use what it takes for production.
+    """Whether clients have left production in a way that a run cannot detect.
 
-    People have pointed the load balancer elsewhere and have not declared that. An address that neither the inventory
-    nor a record knows looks like a load balancer, too. Or the inventory lists only somebody else's cluster, and no
-    record names another one.
+    - The load balancer was pointed elsewhere, and nobody ran declare_production.
+    - The service name points to an unknown address, which a run takes for a load balancer.
+    - The inventory lists only an unrelated cluster, and the event log names no other.
     """
     site = observe(world, store)
     production = world.clusters.get(site.production().cluster)

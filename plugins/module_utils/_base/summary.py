@@ -84,7 +84,7 @@ class Run(Start):
     touched: bool = False
     #: whether the last plan was about a member of production
     is_in_production: bool = False
-    #: whether the DR node that commands name has reported no recovery
+    #: whether ``dr_node`` is down or has no recovery
     dr_node_lacks_recovery: bool = False
     #: what the last plan wants people to know first, however the run ends
     alarm: str = ""
