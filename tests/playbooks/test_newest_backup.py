@@ -100,7 +100,7 @@ def test_where_removal_deletes_the_key_the_golden_backup_follows_and_then_comes_
     assert rehearsed.code == 0 and attempts(rehearsed) == [newest, golden], rehearsed.output
     advice = f"the master key in {newest} could not be opened. Run prepare_dr_node every 3 days"
     assert advice in rehearsed.output
-    assert re.findall(r"Restores backup ([\w-]+)", rehearsed.summary) in ([], [golden])
+    assert re.findall(r"Restores backup ([\w-]+)", rehearsed.summary) == [golden]
     assert advice in site.play("cluster_status").output
     checked = site.play("prepare_dr_node", "--check", dsm_confirm="dr1")
     assert advice in checked.summary and "1. join dr1 to production" in checked.summary, checked.output
