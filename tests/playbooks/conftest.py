@@ -31,6 +31,13 @@ def prepared(preparation: tuple[Site, Played], tmp_path: Path) -> Site:
     return preparation[0].copy(tmp_path)
 
 
+@pytest.fixture
+def just_prepared(prepared: Site) -> Site:
+    """For tests that depend on the age of the golden backup. In ``prepared``, it is as old as the test session."""
+    prepared.rewind_clock()
+    return prepared
+
+
 @pytest.fixture(scope="session")
 def recovery(preparation: tuple[Site, Played], tmp_path_factory: pytest.TempPathFactory) -> tuple[Site, Played]:
     """The first run of ``fail_over`` after production was lost."""

@@ -91,10 +91,10 @@ def shown(site: Site, output: str) -> str:
 
 
 @pytest.fixture
-def printing(prepared: Site) -> Iterator[Site]:
+def printing(just_prepared: Site) -> Iterator[Site]:
     """A prepared site in a directory whose name has the same length in each run, since lines are wrapped."""
     with tempfile.TemporaryDirectory(prefix="site-", dir="/tmp") as top:
-        yield prepared.copy(Path(top))
+        yield just_prepared.copy(Path(top))
 
 
 def compare(site: Site, name: str, playbook: str, **variables: Any) -> None:

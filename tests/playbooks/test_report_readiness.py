@@ -24,18 +24,18 @@ def states(found: dict[str, Any]) -> dict[str, str]:
     return {one["code"]: one["state"] for one in found["facts"] if one["state"] != "good"}
 
 
-def test_a_node_that_was_prepared_can_take_over_until_production_is_upgraded(prepared: Site) -> None:
-    played, found = report(prepared)
+def test_a_node_that_was_prepared_can_take_over_until_production_is_upgraded(just_prepared: Site) -> None:
+    played, found = report(just_prepared)
     assert played.code == 0 and found["verdict"] == "at_risk", played.output
     assert found["recovery"]["node"] == "dr1" and set(states(found)) == {"RECOVERY_TIME", "NODE_RELEASE"}
     assert "AT RISK" in played.output.partition("\nSUMMARY ")[2].split("\n")[1]
 
-    prepared.upgrade("5.6.2919", *prepared.groups["dsm_nodes"])
+    just_prepared.upgrade("5.6.2919", *just_prepared.groups["dsm_nodes"])
     # The first backup may have been made before the upgrade.
     for backup in ("monday", "tuesday"):
-        prepared.deliver_scheduled(backup)
-        assert prepared.play("ship_backups").code == 0
-    played, found = report(prepared)
+        just_prepared.deliver_scheduled(backup)
+        assert just_prepared.play("ship_backups").code == 0
+    played, found = report(just_prepared)
     assert played.code != 0 and found["verdict"] == "not_ready", played.output
     assert states(found)["STALE"] == "bad" and "5.6.2919" in played.output
 

@@ -412,6 +412,8 @@ class Site:
         self.inventory = "inventory.json"
         #: variables of individual hosts
         self.hostvars: dict[str, dict[str, Any]] = {}
+        #: the time of the site at which the last playbook ended
+        self._last_run_ended = self.world.now()
         #: contents of files in snapshots, to hold equal ones in memory only once
         self._contents: dict[bytes, bytes] = {}
 
@@ -538,6 +540,10 @@ class Site:
         self.world.ahead += seconds
         self.world.let_pass(seconds)
 
+    def rewind_clock(self) -> None:
+        """Set the clock of the site back to the end of the last playbook."""
+        self.world.ahead = self._last_run_ended - machine_time()
+
     def exchange(self, name: str) -> None:
         """Replace the hardware of a host by a machine with an empty disk, for which no master key is sealed.
 
@@ -594,6 +600,7 @@ class Site:
         code, output = self.run_ansible(arguments)
         with opened(self.top) as world:
             self.world = world
+        self._last_run_ended = self.world.now()
         calls = [Call(*json.loads(line)) for line in (self.top / "calls").read_text().splitlines()]
         return Played(code, output, calls)
 
