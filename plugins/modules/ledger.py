@@ -243,6 +243,9 @@ folded:
         - Nodes that were removed or recorded as DR nodes and did not join again.
         - C(out) is false if the node was used for a recovery or an expansion since then.
       type: dict
+    exchanged:
+      description: For nodes that left and came back as what may be another machine, the first join of that machine.
+      type: dict
     trials:
       description: Trial clusters on each node, and whether they still exist.
       type: dict

@@ -18,6 +18,7 @@ from model.protection import unprotected
 from model.story import forget, tell
 from model.world import BALANCER, SELF_SIGNED, STANDBY, World, beginning
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import (
     backups,
     copies,
@@ -834,6 +835,21 @@ def test_an_interrupted_redirection_heeds_a_recovery_that_was_made_since(first: 
 def test_keys_are_checked_on_the_host_that_restored_them(then: str, wants: str) -> None:
     unchecked = "prepare d1; power lost at A; fail_over d1 cut after 3; expand d2 with d1"
     assert wrong(Known("", f"{unchecked}; {then}", [], wants)) == []
+
+
+@pytest.mark.parametrize(
+    "meanwhile",
+    [
+        "lead to d1,d2,s1; backup of a1; d1 burns; power back at B",
+        "backup of a1; ship; d1 dies; new machine for d1; prepare d1 cut after 2",
+        "backup of a1; ship; backup of a1; d1 dies; new machine for d1; prepare d1 cut after 2; ship",
+    ],
+)
+def test_a_new_machine_does_not_inherit_the_backups_of_the_member_with_its_name(meanwhile: str) -> None:
+    never_exchanged = [mock.patch.object(EventLog, "exchanged_after", lambda _log, _time: [])]
+    known = Known("", f"replace a3 by d1; {meanwhile}; prepare d1", never_exchanged, "done")
+    assert wrong(known) == []
+    assert "the host opens no backup of the cluster that clients use" in wrong_before(known)
 
 
 def test_a_move_that_plans_a_backup_while_both_sites_are_equal_is_found() -> None:

@@ -184,3 +184,24 @@ def test_after_a_rotation_of_the_master_key_all_nodes_are_prepared_again_one_at_
         "remove dr2",
     ], played.output
     assert joined_and_left(prepared.play("prepare_dr_node", **rotated)) == []
+
+
+@pytest.mark.nightly
+def test_a_new_machine_with_the_name_of_a_former_member_gets_its_own_golden_backup(prepared: Site) -> None:
+    prepared.variables["dsm_version_argv"] = ["dsm-release"]
+    prepared.world.hosts["dc3-n1"].alive = False
+    prepared.groups.update(dsm_nodes=[*prepared.groups["dsm_nodes"], "spare1"], dsm_spare_nodes=["spare2"])
+    played = prepared.play("replace_node", dsm_broken_node="dc3-n1", dsm_new_node="spare1")
+    assert played.code == 0, played.output
+
+    prepared.exchange("dc3-n1")
+    prepared.groups["dsm_nodes"].remove("dc3-n1")
+    prepared.groups["dsm_dr_nodes"].append("dc3-n1")
+    prepared.deliver_scheduled("before the join")
+    played = prepared.play("prepare_dr_node", dsm_confirm="dc3-n1")
+    assert played.code == 0 and played.ran("backup_run"), played.output
+
+    for name in prepared.groups["dsm_nodes"]:
+        prepared.world.hosts[name].alive = False
+    played = prepared.play("fail_over", dsm_confirm="dc3-n1")
+    assert played.code == 0, played.output

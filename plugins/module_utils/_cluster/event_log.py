@@ -67,6 +67,10 @@ class EventLog:
         """Return the record of the last time that a node joined production."""
         return self._table("joins").get(name, {})
 
+    def exchanged_after(self, time: str) -> list[str]:
+        """Return the nodes that may have been another machine at a time (UTC)."""
+        return [name for name, entry in self._table("exchanged").items() if str(entry["recorded_at"]) > time]
+
     # -- generations and rehearsals -----------------------------------------------------------------------------------
     def generation(self, fingerprint: str | None) -> Entry:
         """Return the record of a generation: a production cluster, or a recovery of it, even if never accepted."""

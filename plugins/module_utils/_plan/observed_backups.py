@@ -49,7 +49,8 @@ def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, time
     for entry in published:
         taken = taken_at(entry)
         key_rotations = key_rotations_at(makers[entry["id"]], taken, log, rotated)
-        sealed_for, may_open_on = seals.of_next(entry, key_rotations)
+        taken_text = f"{taken:%Y-%m-%dT%H:%M:%SZ}" if taken else ""
+        sealed_for, may_open_on = seals.of_next(entry, key_rotations, log.exchanged_after(taken_text))
         backup = Backup(
             number=int(entry["sequence"]),
             cluster=makers[entry["id"]],
@@ -62,7 +63,7 @@ def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, time
             content=str(entry["digest"]),
             key_rotations=key_rotations,
             size=int(entry["bytes"]),
-            taken=f"{taken:%Y-%m-%dT%H:%M:%SZ}" if taken else "",
+            taken=taken_text,
             is_old=bool(taken and now and (now - taken).total_seconds() > times.max_age),
             name=str(entry["id"]),
             is_last=(entry.get("pin") or {}).get("why") == LAST_BACKUP,
@@ -214,14 +215,17 @@ class _Seals:
         self._last_facts: object = None
         self._sure = NO_TARGETS
 
-    def of_next(self, entry: Result, key_rotations: int) -> tuple[Targets, Targets]:
-        """Return where the next backup surely opens, and where it may open."""
+    def of_next(self, entry: Result, key_rotations: int, exchanged: t.Sequence[str]) -> tuple[Targets, Targets]:
+        """Return where the next backup surely opens, and where it may open.
+
+        :param exchanged: the nodes whose machine may have been exchanged since the backup was taken
+        """
         kinds = [_certainty(pair, _release(entry)) for pair in entry.get("pairs") or ()]
-        facts = (key_rotations, _release(entry), entry.get("members"), entry.get("sealed_for"), kinds)
+        facts = (key_rotations, _release(entry), entry.get("members"), entry.get("sealed_for"), kinds, exchanged)
         # Thousands of backups in a row have the same answer.
         if facts != self._last_facts:
             self._last_facts = facts
-            self._sure = self._recorded(entry, ("golden", "proved")) | self._unrecorded_members(entry)
+            self._sure = self._recorded(entry, ("golden", "proved")) | self._unrecorded_members(entry, exchanged)
             presumed = self._recorded(entry, ("presumed",), self._left_before_rotation if key_rotations else ())
             if key_rotations:
                 presumed |= self._members_at_rotation()
@@ -245,10 +249,13 @@ class _Seals:
         records = {str(record["node"]): record for record in entry.get("sealed_for") or ()}
         return frozenset(_target(record, entry, self._known) for node, record in records.items() if node in nodes)
 
-    def _unrecorded_members(self, entry: Result) -> Targets:
-        """Return the members that joined without this collection. Nothing records their machine of that time."""
+    def _unrecorded_members(self, entry: Result, exchanged: t.Iterable[str]) -> Targets:
+        """Return the members that joined without this collection. Nothing records their machine of that time.
+
+        A later machine with the name of a member does not have its copy of the master key.
+        """
         recorded = {self._known.name(str(record["node"])) for record in entry.get("sealed_for") or ()}
-        members = self._known.names(entry.get("members") or ()) - recorded
+        members = self._known.names(entry.get("members") or ()) - recorded - set(map(self._known.name, exchanged))
         return frozenset(self._known.seal_target_as_member(name, _release(entry)) for name in members)
 
 

@@ -26,7 +26,7 @@ OWN, EARLIER, STRAY = 1, 0, -1
 #: Failures that reading single files does not show, so that it cannot clear them. "" stands for an unknown one.
 _STRUCTURAL = frozenset(("", "BAD_CONTENTS", "COMPONENT_MISSING", "LEDGER_BROKEN", "TRUNCATED"))
 _RETURNED = """members version observed_at production_fingerprint generations accepted_fingerprint accepted_members
-    guests joins removed trials backups pruned proved unopened clusters since_join started golden"""
+    guests joins removed exchanged trials backups pruned proved unopened clusters since_join started golden"""
 
 Table = Dict[str, Dict[str, Any]]
 
@@ -47,6 +47,7 @@ class Folded:
         self.accepted_fingerprint: str | None = None
         self.joins: Table = {}
         self.removed: Table = {}
+        self.exchanged: Table = {}
         self.trials: Table = {}
         self.backups: Table = {}
         self.pruned: Table = {}
@@ -163,6 +164,7 @@ class Folded:
         self.since_join.pop(name, None)
         if event.replicated and name in self._out_here:
             return
+        self._note_exchange(event)
         self.removed.pop(name, None)
         self._out_here.discard(name)
         for nodes in (self._members, self._home):
@@ -193,6 +195,7 @@ class Folded:
         name = event.subject
         if event.replicated and name in self._out_here:
             return
+        self._note_exchange(event)
         self.removed.get(name, {}).update(out=False)
         if name in self.joins and event.data.get("joined_at"):
             # The machine or its release may be another one than when it was prepared.
@@ -349,6 +352,14 @@ class Folded:
         joined = self.joins.get(member, {})
         if versions.differ(joined.get("version"), event.data.get("version")):
             joined["version"] = ""
+
+    def _note_exchange(self, join: Event) -> None:
+        """Record the join of a node that has left, unless it is known to be the same machine."""
+        name = join.subject
+        machine = join.data.get("platform_id")
+        known_machines = [records.get(name, {}).get("platform_id") for records in (self.removed, self.exchanged)]
+        if name in self.removed and machine and machine not in known_machines:
+            self.exchanged[name] = _stamped(join)
 
     def _vouch(self, backup: str, newest: str) -> None:
         self._vouched[backup] = max(backup, newest, self._vouched.get(backup, ""))

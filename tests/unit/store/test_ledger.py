@@ -511,3 +511,11 @@ def test_the_earlier_of_two_recoveries_can_become_production():
     assert state.accepted_fingerprint == state.production_fingerprint == RECOVERED
     assert [one["name"] for one in state.accepted_members] == ["dr1"]
     assert state.generations[0]["members"] == MEMBERS
+
+
+@pytest.mark.parametrize("join", ["joined", "expanded"])
+@pytest.mark.parametrize(("left_as", "exchanges"), [("S2", {}), ("S1", {"dc3-n1": 3}), ("", {"dc3-n1": 3})])
+def test_the_first_join_of_another_machine_is_remembered(join: str, left_as: str, exchanges: dict[str, int]) -> None:
+    visit = [(kind, "dc3-n1", {"platform_id": "S2"}) for kind in (join, join, "removed")]
+    state = ledger.fold(as_read(observed(), ("removed", "dc3-n1", {"platform_id": left_as}), *visit, *visit))
+    assert {name: record["sequence"] for name, record in state.exchanged.items()} == exchanges
