@@ -24,6 +24,8 @@
       kmsops.fortanix_dsm.plan:
         goal: status
       failed_when: false
+      vars:
+        __dsm_just_observed: true
       register: __dsm_planned
 
     - name: Compare that with the event log and the inventory
@@ -56,6 +58,8 @@
             host: "{{ inventory_hostname }}"
             backup: "{{ 'dsm_backup_id' | kmsops.fortanix_dsm._setting | string }}"
             accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
+          vars:
+            __dsm_just_observed: true
           register: node_state_planned
 
         # Several hosts answer at once, and debug prints each answer under the name of its host.

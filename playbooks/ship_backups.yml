@@ -36,6 +36,8 @@
         goal: ship
         store: "{{ inventory_hostname }}"
         accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
+      vars:
+        __dsm_just_observed: true
       register: __dsm_planned
 
     - name: Fail if something speaks against it

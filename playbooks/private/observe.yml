@@ -28,6 +28,7 @@
       when: inventory_hostname in __dsm_observed
       vars:
         __dsm_skip_if_silent: true
+        __dsm_begins_observation: true
         ansible_ssh_timeout: 5
 
     # Nodes have nothing else to tell, and each skipped task would cost time for each of them.

@@ -51,7 +51,7 @@ class ActionModule(ActionBase):
             params = _checked(self._task.args)
             known = task_vars or {}
             settings = Settings(known, self._templar.template)
-            window = window_of(params)
+            window = window_of(params, known)
             observations = seen(known, settings, params, window)
             accepted = accepted_now(codes(params["accept"]), today()) + accepted_by_name(settings)
             params.update(accept=accepted, seen=observations)

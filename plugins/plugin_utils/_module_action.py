@@ -35,6 +35,8 @@ ONE_OF = "__dsm_one_of"
 SPOKEN_FOR_BY = "__dsm_spoken_for_by"
 #: Report a host that does not respond as skipped. Silence is expected in a disaster, and should not look like an error.
 SKIP_SILENT = "__dsm_skip_if_silent"
+#: The task asks the nodes, as the first part of an observation of the site.
+BEGINS_OBSERVATION = "__dsm_begins_observation"
 #: Keys that Ansible adds to the result of a module
 _OF_ANSIBLE = ("deprecations", "diff", "exception", "invocation", "warnings")
 
@@ -68,6 +70,8 @@ class ModuleAction(FastPipelining):
 
     def _report(self) -> Data:
         """Return the state that a module reports, and keep it unless the module fails or runs in the background."""
+        if self._variable(BEGINS_OBSERVATION):
+            self._cache.note_observation(self._task._uuid)
         question = _reuse.question_of_report(self._module, self._task.args)
         appends = _reuse.appends(self._task.args)
         if question and not appends and (known := self._known_report(question)):

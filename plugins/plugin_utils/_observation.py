@@ -38,6 +38,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings impo
 Variables = t.Mapping[str, t.Any]
 #: The name of a variable, and a reason against its value
 Problem = t.Tuple[str, t.Dict[str, t.Any]]
+#: Variable of a task that plans with the observation that was made for it, however long that has taken
+_JUST_OBSERVED = "__dsm_just_observed"
 _ROTATED = "dsm_master_key_rotated_at"
 _MAX_AGE = "dsm_backup_max_age"
 _LOSS = "dsm_target_data_loss"
@@ -65,12 +67,12 @@ def today() -> datetime.date:
     return datetime.datetime.now(datetime.timezone.utc).date()
 
 
-def window_of(params: Variables) -> Window:
+def window_of(params: Variables, task_vars: Variables) -> Window:
     """Return which results count for a plan with these options of module ``plan``."""
     if params["after"]:
         return Window(*params["after"].get("window", WHOLE_RUN))
     # A move takes long to make its first observation.
-    return ObservationCache().window(expires=not params["move"])
+    return ObservationCache().window(expires=not params["move"], just_observed=bool(task_vars.get(_JUST_OBSERVED)))
 
 
 def seen(task_vars: Variables, settings: Settings, params: Variables, window: Window) -> dict[str, t.Any]:

@@ -93,6 +93,11 @@ class ObservationCache:
     def _changed(self, store: str = "") -> float:
         return float((self._read("changed", store) or {}).get("at", 0.0))
 
+    def note_observation(self, task: str) -> None:
+        """Note that an observation of the site begins. The first host that a task asks sets the time."""
+        if (self._read("observation", "") or {}).get("task") != task:
+            self._write("observation", "", task=task)
+
     def note_silence(self, host: str, why: str) -> None:
         """Note that a host could not be reached."""
         self._write("silent", host, why=why)
@@ -138,12 +143,16 @@ class ObservationCache:
                 found["witnesses"][entry["host"]] = dict(entry["result"], outdated=changed >= entry["at"])
         return found
 
-    def window(self, expires: bool = True) -> Window:
+    def window(self, expires: bool = True, just_observed: bool = False) -> Window:
         """Return the window for the first plan of a goal. It begins after the last change of a cluster.
 
         :param expires: whether only the results of the last :data:`MAX_AGE` seconds count
+        :param just_observed: whether the plan follows its observation. Ages are then taken at the beginning of that
+            observation, so that a slow host does not make the results of the others expire.
         """
-        oldest = self._clock() - MAX_AGE if expires else 0.0
+        observation = self._read("observation", "") if just_observed else None
+        moment = observation["at"] if observation else self._clock()
+        oldest = moment - MAX_AGE if expires else 0.0
         # No change of a cluster starts a host.
         return Window(results=max(oldest, self._changed()), silences=oldest)
 

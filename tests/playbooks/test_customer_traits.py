@@ -122,3 +122,20 @@ def test_a_refusal_repeats_the_command_line_without_its_secrets(site: Site) -> N
     )
     assert again in played.summary_lines, played.output
     assert "canary" not in played.summary and played.summary.endswith("may be secret: dsm_api_key.")
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("playbook", ["cluster_status", "report_readiness", "ship_backups"])
+def test_nodes_stay_known_while_a_slow_store_is_waited_for(shipped: Site, playbook: str) -> None:
+    shipped.world.listing_seconds = 150
+    shipped.deliver_scheduled("later")
+    played = shipped.play(playbook)
+    assert played.code == 0 and "does not respond" not in played.output, played.output
+
+
+@pytest.mark.nightly
+def test_a_failover_works_with_a_slow_store(shipped: Site) -> None:
+    shipped.world.listing_seconds = 150
+    shipped.lose_production()
+    played = shipped.play("fail_over", dsm_confirm="dr1")
+    assert played.code == 0 and shipped.events("restored") == [("restored", "dr1")], played.output

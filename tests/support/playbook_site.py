@@ -211,6 +211,8 @@ class World:
     virtual_address: bool = False
     #: number of requests that the API of a restored cluster refuses before it is up
     slow_start: int = 0
+    #: seconds that the store needs to list the deliveries
+    listing_seconds: int = 0
     #: the host on which a command is currently running
     here: str = ""
     #: permissions of the canary's app; if empty, the API does not show them

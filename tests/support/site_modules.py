@@ -26,6 +26,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, redirect_stdout
 from dataclasses import replace
+from functools import partialmethod
 from itertools import chain
 from pathlib import Path
 from signal import SIGKILL
@@ -70,6 +71,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import p
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import endpoint
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.compatibility import describe
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import ObservationCache
 
 TOP = Path.cwd()
 KUBECONFIG = "/etc/kubernetes/admin.conf"
@@ -668,6 +670,16 @@ def run(world: World, here: Host, name: str, args: dict[str, Any], check: bool) 
         return module_run.call(MODULES[name].main, args, check=check).result
 
 
+def slow_down_listings(seconds: int) -> None:
+    """Let each listing of deliveries advance the clock by which the controller measures the age of observations."""
+
+    def clock() -> float:
+        listings = re.findall(r'(?m)^\["backup_ship", .*, true\]$', (TOP / "calls").read_text("utf-8"))
+        return time.monotonic() + seconds * len(listings)
+
+    mock.patch.object(ObservationCache, "__init__", partialmethod(ObservationCache.__init__, clock=clock)).start()
+
+
 def execute(
     self: ActionBase,
     module_name: str | None = None,
@@ -753,6 +765,8 @@ def take_over() -> None:
     plan_result.plan = remembered(plan_result.plan)
     with opened(TOP) as world:
         site_clock.put_ahead(world.ahead)
+        if world.listing_seconds:
+            slow_down_listings(world.listing_seconds)
     socket.getaddrinfo = resolve
     ActionBase._execute_module = execute
     task_executor.time = SimpleNamespace(sleep=between_retries)

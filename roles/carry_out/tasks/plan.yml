@@ -22,4 +22,6 @@
     store: "{{ __carry_out_store }}"
     accept: "{{ carry_out_accept }}"
     after: "{{ __carry_out_after | default({}) }}"
+  vars:
+    __dsm_just_observed: true
   register: carry_out_plan

@@ -39,12 +39,16 @@
   loop_control:
     loop_var: __readiness_node
   failed_when: false
+  vars:
+    __dsm_just_observed: true
   register: __readiness_states
 
 - name: Determine what is set up around production
   kmsops.fortanix_dsm.plan:
     goal: status
   failed_when: false
+  vars:
+    __dsm_just_observed: true
   register: __readiness_planned
 
 - name: Read the quorum watchers

@@ -108,6 +108,17 @@ def test_later_plans_keep_what_the_first_has_seen_and_get_nothing_from_an_earlie
     assert (list(observations["cluster_info"]), observations["canary"]) == (["n1"], {})
 
 
+def test_a_slow_host_makes_nothing_of_its_observation_expire_but_for_guards(cache, clock):
+    cache.note_observation("earlier task")
+    cache.put("cluster_info", "earlier", {"membership": "none"})
+    for host in ("quick", "slow"):
+        clock[0] += 300
+        cache.note_observation("task")
+        cache.put("cluster_info", host, {"membership": "none"})
+    assert list(cache.for_plans(cache.window(just_observed=True))["cluster_info"]) == ["quick", "slow"]
+    assert list(cache.for_plans(cache.window())["cluster_info"]) == list(cache.for_guards()["witnesses"]) == ["slow"]
+
+
 def test_objects_of_ansible_in_a_result_do_not_stop_a_run(cache):
     """Since ansible-core 2.19, failed tasks have their error as an object."""
     cache.put("backup_ship", "store1", {"failed": True, "error": ValueError("no deliveries")})
