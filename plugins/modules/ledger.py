@@ -244,7 +244,7 @@ folded:
         - C(out) is false if the node was used for a recovery or an expansion since then.
       type: dict
     exchanged:
-      description: For nodes that left and came back as what may be another machine, the first join of that machine.
+      description: Nodes whose hardware may have been replaced after they left, with the first join since then.
       type: dict
     trials:
       description: Trial clusters on each node, and whether they still exist.

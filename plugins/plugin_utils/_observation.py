@@ -38,7 +38,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings impo
 Variables = t.Mapping[str, t.Any]
 #: The name of a variable, and a reason against its value
 Problem = t.Tuple[str, t.Dict[str, t.Any]]
-#: Variable of a task that plans with the observation that was made for it, however long that has taken
+#: Task variable: the plan directly follows an observation, so all results of that observation count.
 _JUST_OBSERVED = "__dsm_just_observed"
 _ROTATED = "dsm_master_key_rotated_at"
 _MAX_AGE = "dsm_backup_max_age"

@@ -29,7 +29,7 @@ def untrue(goal: Goal, before: World, after: World, store: str, accept: Accept) 
 def is_led_unseen(world: World, store: str) -> bool:
     """Whether clients have left production in a way that a run cannot detect.
 
-    - The load balancer was pointed elsewhere, and nobody ran declare_production.
+    - The load balancer forwards to another cluster, which has not been declared production.
     - The service name points to an unknown address, which a run takes for a load balancer.
     - The inventory lists only an unrelated cluster, and the event log names no other.
     """
