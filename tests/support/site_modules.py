@@ -15,6 +15,7 @@ import io
 import json
 import os
 import pickle
+import platform
 import re
 import shutil
 import socket
@@ -73,6 +74,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.compati
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import ObservationCache
 
+HOST_PYTHON = "3.8.10"
 TOP = Path.cwd()
 KUBECONFIG = "/etc/kubernetes/admin.conf"
 #: Paths that every host has for itself, except those below :data:`SHARED`.
@@ -609,7 +611,8 @@ def looked(world: World, args: Mapping[str, Any]) -> str:
         patches.enter_context(mock.patch.object(subprocess, "run", lambda *_argv, **_more: there))
         said = patches.enter_context(redirect_stdout(io.StringIO()))
         exec(args["stdin"], {})
-    return said.getvalue()
+    # On the site, root owns the files of the user who runs the tests.
+    return re.sub(rf'"uid": {os.geteuid()}\b', '"uid": 0', said.getvalue())
 
 
 # -- modules ----------------------------------------------------------------------------------------------------------
@@ -654,6 +657,9 @@ def run(world: World, here: Host, name: str, args: dict[str, Any], check: bool) 
             patches.enter_context(patch)
         patches.enter_context(mock.patch.object(MODULES["backup_ship"], "stage", push(network)))
         if name in OURS:
+            # The hosts have the same Python and the same user on every machine that runs the tests.
+            patches.enter_context(mock.patch.object(platform, "python_version", lambda: HOST_PYTHON))
+            patches.enter_context(mock.patch.object(os, "geteuid", lambda: 0))
             operations = Operations(
                 records=here.operations,
                 effect=lambda operation, argv: operate(world, here, operation, argv),
