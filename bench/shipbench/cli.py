@@ -35,6 +35,7 @@ SYSTEM = {
     "tc": "iproute2",
     "sysctl": "procps",
     "nsenter": "util-linux",
+    "setsid": "util-linux",
     "gcc": "gcc",
     "openssl": "openssl",
 }

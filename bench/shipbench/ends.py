@@ -45,9 +45,8 @@ def start(
         actions.append((os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0))
     else:
         actions.append((os.POSIX_SPAWN_DUP2, stdin, 0))
-    return os.posix_spawnp(
-        argv[0], list(argv), {**_ENVIRONMENT, **(environment or {})}, file_actions=actions, setsid=True
-    )
+    # Not every build of Python can start a session in posix_spawn. setsid becomes the command, with the same ID.
+    return os.posix_spawnp("setsid", ["setsid", *argv], {**_ENVIRONMENT, **(environment or {})}, file_actions=actions)
 
 
 def wait(pid: int, limit: float, every: float, meanwhile: Callable[[], None]) -> bool:
@@ -55,7 +54,7 @@ def wait(pid: int, limit: float, every: float, meanwhile: Callable[[], None]) ->
 
     Return False if it did not end within ``limit`` seconds.
     """
-    handle = os.pidfd_open(pid)
+    handle = system.process_handle(pid)
     end = time.monotonic() + limit
     try:
         while True:

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""System calls that Python 3.9 does not provide, and data about processes and networks from /proc."""
+"""System calls that not every Python provides, and data about processes and networks from /proc."""
 
 from __future__ import annotations
 
@@ -19,14 +19,22 @@ _NEWNS, _NEWIPC, _NEWNET, _NEWPID = 0x00020000, 0x08000000, 0x40000000, 0x200000
 _MS_REC_PRIVATE = 0x4000 | (1 << 18)
 _MS_BIND = 0x1000
 _PDEATHSIG = 1
+_SYS_PIDFD_OPEN = 434
 TICK = os.sysconf("SC_CLK_TCK")
 _libc = ctypes.CDLL(None, use_errno=True)
 
 
 def _check(result: int, what: str) -> None:
-    if result != 0:
+    if result < 0:
         number = ctypes.get_errno()
         raise OSError(number, f"{what}: {os.strerror(number)}")
+
+
+def process_handle(pid: int) -> int:
+    """Return a file descriptor that becomes readable when the process ends."""
+    handle: int = _libc.syscall(_SYS_PIDFD_OPEN, pid, 0)
+    _check(handle, "pidfd_open")
+    return handle
 
 
 def new_process_namespace() -> None:

@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any, Iterator
 
 import pytest
+from shipbench import system
 
 ROOT = Path(__file__).resolve().parents[3]
 COMMAND = [sys.executable, str(ROOT / "bench" / "bench"), "--no-install", "--size", "4", "--rounds", "1"]
@@ -102,7 +103,7 @@ def test_a_bench_that_was_killed_leaves_no_process(bench: subprocess.Popen[str],
     for pid in before:
         # A process may have ended already.
         with contextlib.suppress(ProcessLookupError):
-            handles.append(os.pidfd_open(pid))
+            handles.append(system.process_handle(pid))
     assert len(handles) >= 4
     bench.kill()
     bench.wait()
