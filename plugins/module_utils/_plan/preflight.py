@@ -45,7 +45,10 @@ def _software(given: Result, python: Result) -> t.Iterator[Reason]:
         remedy = f"install Python {needed} or newer there, or set ansible_python_interpreter"
         yield Reason("PYTHON_MISSING", f"no Python was found at {given['python']}", remedy)
     elif is_older(version, needed):
-        remedy = "set ansible_python_interpreter to a newer Python (before ansible-core 2.20, Python 3.8 is enough)"
+        remedy = f"set ansible_python_interpreter to Python {needed} or newer"
+        only_ansible_needs_it = not is_older(version, given["python_minimum"])
+        if only_ansible_needs_it:
+            remedy += ", or run this with an ansible-core before 2.20"
         yield Reason("PYTHON_TOO_OLD", f"Python {version} is older than {needed}", remedy)
 
 

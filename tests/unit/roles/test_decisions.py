@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import pathlib
 
+import pytest
+
 ROLES = pathlib.Path(__file__).resolve().parents[3] / "roles"
 
 GOOD = {
@@ -69,6 +71,25 @@ def test_preflight_knows_which_python_the_controller_needs_on_the_nodes(decide):
     assert decide("preflight", {**newer, "__preflight_python": {"rc": 0, "stdout": "3.9"}}, "__preflight_reasons") == {
         "__preflight_reasons": []
     }
+
+
+@pytest.mark.parametrize(
+    ("ansible", "minimum", "found", "remedy"),
+    [
+        ("2.20.1", "3.8", "3.8", "Python 3.9 or newer, or run this with an ansible-core before 2.20"),
+        ("2.20.1", "3.8", "3.7", "Python 3.9 or newer"),
+        ("2.20.1", "3.9", "3.8", "Python 3.9 or newer"),
+        ("2.19.0", "3.11", "3.10", "Python 3.11 or newer"),
+    ],
+)
+def test_preflight_suggests_an_older_ansible_only_where_that_helps(decide, ansible, minimum, found, remedy):
+    given = {
+        "preflight_ansible_version": ansible,
+        "preflight_python_minimum": minimum,
+        "__preflight_python": {"rc": 0, "stdout": found},
+    }
+    (reason,) = decide("preflight", {**GOOD, **given}, "__preflight_reasons")["__preflight_reasons"]
+    assert reason["remedy"].rstrip(".").endswith(remedy)
 
 
 def test_preflight_misses_a_confirmation_an_interpreter_and_a_configuration(decide):
