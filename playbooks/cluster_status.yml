@@ -62,14 +62,13 @@
             __dsm_just_observed: true
           register: node_state_planned
 
-        # Several hosts answer at once, and debug prints each answer under the name of its host.
         - name: Show what the node is used for
-          ansible.builtin.debug:
+          kmsops.fortanix_dsm.show:
             msg: "{{ node_state_planned.state.lines | first }}"
 
         - name: Show details of what each playbook would do with a DR node
-          ansible.builtin.debug:
-            msg: "{{ node_state_planned.state.lines }}"
+          kmsops.fortanix_dsm.show:
+            msg: "{{ ['On ' ~ inventory_hostname ~ ':'] + node_state_planned.state.lines[1:] }}"
           when: __dsm_dr_nodes_group in group_names
 
     - name: Show whether production could be recovered now

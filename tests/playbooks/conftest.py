@@ -28,7 +28,9 @@ def preparation(tmp_path_factory: pytest.TempPathFactory) -> tuple[Site, Played]
 @pytest.fixture
 def prepared(preparation: tuple[Site, Played], tmp_path: Path) -> Site:
     """dr1 is prepared, and the store has its golden backup."""
-    return preparation[0].copy(tmp_path)
+    site, played = preparation
+    assert played.code == 0, played.output
+    return site.copy(tmp_path)
 
 
 @pytest.fixture

@@ -14,7 +14,7 @@ def test_every_node_out_of_region_is_told_and_none_is_touched(cut_off: Site) -> 
     reading = {"cluster_info", "ledger", "backup_info", "health_info", "report_readiness", "slurp"}
     assert {call.module for call in played.calls if not call.check} <= reading
     told = played.output.split("Show what the node is used for")[1]
-    assert all(f'"{name}: ' in told for name in ("dr1", "spare1", "spare2"))
+    assert all(f"\n{name}: " in told for name in ("dr1", "spare1", "spare2"))
     assert "drill" in told and "At risk: " in told.split("Show the verdict")[1]
 
 

@@ -37,7 +37,7 @@ def test_backups_that_dsm_made_on_its_schedule_are_restored(prepared: Site) -> N
     prepared.lose_production()
     played = prepared.play("fail_over", dsm_confirm="dr1")
     assert played.code == 0 and {"monday", "tuesday", "wednesday"} <= restored(prepared), played.output
-    assert attempts(played) == [newest] and f"Restores backup {newest}" in played.output
+    assert attempts(played) == [newest] and f"Selected backup {newest}" in played.output
 
 
 @pytest.mark.nightly
@@ -65,7 +65,7 @@ def test_a_damaged_backup_is_passed_over_before_anything_changes(prepared: Site)
     played = prepared.play("fail_over", dsm_confirm="dr1")
     assert played.code == 0 and damaged not in attempts(played), played.output
     assert f"skipped (DAMAGED): {damaged}" in played.output and "is lost" in played.summary
-    assert f"Restores backup {damaged}" not in played.summary
+    assert f"Selected backup {damaged}" not in played.summary
 
 
 @pytest.mark.nightly
@@ -100,7 +100,7 @@ def test_where_removal_deletes_the_key_the_golden_backup_follows_and_then_comes_
     assert rehearsed.code == 0 and attempts(rehearsed) == [newest, golden], rehearsed.output
     advice = f"the master key in {newest} could not be opened. Run prepare_dr_node every 3 days"
     assert advice in rehearsed.output
-    assert re.findall(r"Restores backup ([\w-]+)", rehearsed.summary) == [golden]
+    assert re.findall(r"Selected backup ([\w-]+)", rehearsed.summary) == [golden]
     assert advice in site.play("cluster_status").output
     checked = site.play("prepare_dr_node", "--check", dsm_confirm="dr1")
     assert advice in checked.summary and "1. join dr1 to production" in checked.summary, checked.output
@@ -125,7 +125,7 @@ def test_a_rotation_that_is_recorded_after_a_fallback_brings_back_the_backups_be
     prepared.lose_production()
     played = prepared.play("fail_over", dsm_confirm="dr1")
     assert played.code == 0 and attempts(played) == [after, golden], played.output
-    assert re.findall(r"Restores backup ([\w-]+)", played.summary) == [golden]
+    assert re.findall(r"Selected backup ([\w-]+)", played.summary) == [golden]
     assert f"skipped (KEY_DID_NOT_OPEN): {after}, because" in played.summary
     assert f"not tried (KEY_DID_NOT_OPEN): {before}, because" in played.summary
     assert f"What was written after {golden} is lost" in played.summary

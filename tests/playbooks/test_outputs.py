@@ -107,6 +107,11 @@ def compare(site: Site, name: str, playbook: str, **variables: Any) -> None:
             assert re.fullmatch(r"    ansible-playbook -i \S+ \S+( -e \S+=\S*[^\s.,;]| --check)*", line), text
             assert "-i inventory " not in line and not re.search(r"(rehearse|prepare_dr_node|fail_over)$", line), text
     assert "Traceback" not in text and "Unknown error" not in text
+    assert not re.search(r"(?m)^(ok|changed): .* => \{", text), f"a result is printed as JSON: {text}"
+    silent = [
+        host for hosts in re.findall(r"(?m)^No response from (.+?):", "\n".join(summary)) for host in hosts.split(", ")
+    ]
+    assert len(silent) == len(set(silent)), f"the summary calls a host silent twice: {text}"
     file = OUTPUTS / name / f"{playbook}.txt"
     if os.environ.get("WRITE_OUTPUTS"):
         file.parent.mkdir(parents=True, exist_ok=True)

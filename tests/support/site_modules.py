@@ -686,6 +686,32 @@ def slow_down_listings(seconds: int) -> None:
     mock.patch.object(ObservationCache, "__init__", partialmethod(ObservationCache.__init__, clock=clock)).start()
 
 
+def connect(world: World, where: str) -> Host:
+    """Return the host with this name or address, or fail as SSH does if the controller cannot reach it."""
+    # The landing host is a directory on the store host.
+    names = (where, "store1" if where == "landing" else "")
+    here = next(host for host in world.hosts.values() if host.name in names or host.address == where)
+    if not here.alive or (here.production and (world.behind_balancer or world.cut_off)):
+        why = f"ssh: connect to host {here.address} port 22: Connection timed out"
+        raise AnsibleConnectionFailure(f"Failed to connect to the host via ssh: {why}")
+    return here
+
+
+def with_simulated_raw(shell: Callable[..., Any]) -> Callable[..., Any]:
+    """Let the site answer ``raw``, which runs no module. Playbooks use it only to ask for the version of Python."""
+
+    def answer(self: ActionBase, command: str, *rest: Any, **more: Any) -> Any:
+        if self._task.action != "ansible.builtin.raw":
+            return shell(self, command, *rest, **more)
+        assert "sys.version_info" in command, f"the simulated site has no answer to {command}"
+        with opened(TOP) as world:
+            connect(world, self._task.delegate_to or self._play_context.remote_addr)
+        # Enough for every ansible-core, and for the timers of the store.
+        return {"rc": 0, "stdout": "3.11\n", "stdout_lines": ["3.11"], "stderr": "", "stderr_lines": []}
+
+    return answer
+
+
 def execute(
     self: ActionBase,
     module_name: str | None = None,
@@ -704,12 +730,7 @@ def execute(
     where, check = self._task.delegate_to or (task_vars or {})["inventory_hostname"], self._task.check_mode
     called = args["argv"][0] if name == "command" else name
     with opened(TOP) as world:
-        # The landing host is a directory on the store host.
-        names = (where, "store1" if where == "landing" else "")
-        here = next(host for host in world.hosts.values() if host.name in names or host.address == where)
-        if not here.alive or (here.production and (world.behind_balancer or world.cut_off)):
-            why = f"ssh: connect to host {here.address} port 22: Connection timed out"
-            raise AnsibleConnectionFailure(f"Failed to connect to the host via ssh: {why}")
+        here = connect(world, where)
         with open(TOP / "calls", "a", encoding="utf-8") as log:
             log.write(json.dumps([called, where, args, check], default=str) + "\n")
         script = next((one for one in world.scripted if (one.module, one.host) == (called, where)), None)
@@ -775,4 +796,5 @@ def take_over() -> None:
             slow_down_listings(world.listing_seconds)
     socket.getaddrinfo = resolve
     ActionBase._execute_module = execute
+    ActionBase._low_level_execute_command = with_simulated_raw(ActionBase._low_level_execute_command)
     task_executor.time = SimpleNamespace(sleep=between_retries)

@@ -30,7 +30,7 @@ def of_a_restore(site: Site, node: Node, number: int | None, choice: BackupChoic
     chosen = site.backup_number(number)
     if not chosen:
         return
-    verb = "Restores" if should_open(chosen, node) else "Can only try"
+    verb = "Selected" if should_open(chosen, node) else "Can only try"
     yield f"{verb} backup {chosen.name or chosen.number}{_taken(chosen)}."
     newer = list(passed_over(site, node, number, choice))
     yield from _why_skipped(newer)

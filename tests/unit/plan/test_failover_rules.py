@@ -338,4 +338,4 @@ def test_a_node_that_was_never_prepared_is_told_so_and_promised_no_restore() -> 
     site = lost(backup(1, sealed_for=frozenset(), may_open_on=frozenset()))
     lines = " ".join(plan_wording.lines(plan(FAIL_OVER, site), site))
     assert "the store has no record that this machine was prepared" in lines
-    assert "Can only try backup" in lines and "Restores backup" not in lines
+    assert "Can only try backup" in lines and "Selected backup" not in lines
