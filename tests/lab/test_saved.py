@@ -94,7 +94,11 @@ def test_a_name_stays_in_its_place(asked: list[list[str]], name: str) -> None:
     assert asked == []
 
 
-def test_a_saved_site_has_its_own_profile_and_is_as_bare_as_it_was(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_saved_site_has_its_own_profile_and_is_as_bare_as_it_was(
+    capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    monkeypatch.setattr(cli.namespaces, "leave_lab", lambda: None)
     with pytest.raises(SystemExit):
         cli.read(["up", "--from", "prepared", "--profile", "newer"])
     assert "not allowed with" in capsys.readouterr().err

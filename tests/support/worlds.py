@@ -36,6 +36,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store i
 PRODUCTION = hashlib.sha256(b"production").hexdigest()
 MEMBERS = {"dc1-n1": "192.0.2.11", "dc2-n1": "198.51.100.11", "dc3-n1": "203.0.113.31"}
 DR = {"dr1": "203.0.113.11"}
+#: Names of the paths at which the collection notes the state of a node
+NODE_FILES = ("CREATION_MARKER", "OPENED_MARKER", "ISOLATED_MARKER", "RESTORE_JOURNAL", "RESTORE_NOTE", "REQUEST_NOTE")
 SEALED = {"node": "dr1", "platform_id": "SN-1", "version": VERSION, "joined_at": "2026-11-21T00:00:00Z"}
 
 
@@ -86,11 +88,12 @@ class World:
 
     def _redirect(self, monkeypatch: pytest.MonkeyPatch) -> None:
         """Replace paths, host name and connections of this machine by those of the world."""
-        marker = str(self.state / "trial.json")
-        monkeypatch.setattr(node, "CREATION_MARKER", marker)
-        monkeypatch.setattr(node, "OPENED_MARKER", str(self.state / "opened.json"))
-        monkeypatch.setattr(node.read_marker, "__defaults__", (marker,))
-        monkeypatch.setattr(node.write_marker, "__defaults__", (marker,))
+        for name in NODE_FILES:
+            monkeypatch.setattr(node, name, str(self.state / os.path.basename(getattr(node, name))))
+        monkeypatch.setattr(join, "CREATION_MARKER", node.CREATION_MARKER)
+        monkeypatch.setattr(node.read_marker, "__defaults__", (node.CREATION_MARKER,))
+        monkeypatch.setattr(node.write_marker, "__defaults__", (node.CREATION_MARKER,))
+        monkeypatch.setattr(node.read_restore, "__defaults__", (node.RESTORE_JOURNAL,))
         monkeypatch.setattr(create, "RUNS", str(self.state / "runs"))
         monkeypatch.setattr(_module.socket, "gethostname", lambda: self.here)
         for user in (isolation, join):

@@ -115,6 +115,7 @@ def test_a_marker_survives_and_is_private(tmp_path, monkeypatch):
     (tmp_path / "opened.json").touch()
     assert node.read_marker(str(path))["opened"] is True
     monkeypatch.setattr(node, "CREATION_MARKER", str(path))
+    monkeypatch.setattr(node, "RESTORE_NOTE", str(tmp_path / "restore-note.json"))
     node.remove_markers()
     node.remove_markers()
     assert node.read_marker(str(path)) is None
