@@ -7,6 +7,8 @@ from __future__ import annotations
 import re
 import subprocess
 import sys
+import tempfile
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -14,9 +16,16 @@ import pytest
 DEMO = Path(__file__).resolve().parents[1] / "demo"
 
 
+@pytest.fixture
+def build() -> Iterator[Path]:
+    """A directory below one that simulated hosts have for themselves, as that of a checkout in /home is."""
+    with tempfile.TemporaryDirectory(dir="/var/tmp") as directory:
+        yield Path(directory)
+
+
 @pytest.mark.nightly
-def test_the_demo_ends_with_served_clients_and_pages_that_say_they_are_simulated(tmp_path: Path) -> None:
-    done = subprocess.run([sys.executable, DEMO, f"--build={tmp_path}"], capture_output=True, text=True, check=False)
+def test_the_demo_ends_with_served_clients_and_pages_that_say_they_are_simulated(build: Path) -> None:
+    done = subprocess.run([sys.executable, DEMO, f"--build={build}"], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     assert "Clients are served by dr1, spare1, spare2, and payroll-key is there." in done.stdout
     pages = re.findall(r"^  (/.+\.html)$", done.stdout, re.MULTILINE)

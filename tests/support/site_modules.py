@@ -161,6 +161,9 @@ def read_only(top: str) -> Iterator[Any]:
 def files_of(world: World, name: str) -> Iterator[Any]:
     """Yield all patches for the files of a host. Each has to be entered before the next one is asked for."""
     root = TOP / "hosts" / name
+    if OWN.match(str(TOP)):
+        # A module that creates a directory of the site looks for its parents, such as /home, on its own host.
+        Path(f"{root}{TOP.parent}").mkdir(parents=True, exist_ok=True)
     if name == "store1" and world.store_read_only:
         yield from read_only(f"{root}{STORE}")
     yield from disk(root)
