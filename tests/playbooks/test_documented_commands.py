@@ -72,7 +72,7 @@ def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(site: Site) -
     assert "other members may: set dsm_config_path" in succeeded(site, [appliance + reach])
     assert "marked UNKNOWN" in succeeded(site, [discover + reach])
 
-    simulated_page = page.replace("/opt/site/", "").replace("/home/dsmbackup/backup", DROP)
+    simulated_page = page.partition("\n## 7. ")[0].replace("/opt/site/", "").replace("/home/dsmbackup/backup", DROP)
     examples = re.findall(r"(?m)^\| `(dsm_\w+)` \| `(.*?)` \|", simulated_page)
     filled = {name: yaml.safe_load(value) for name, value in examples}
     assert set(filled) == {"dsm_backup", *variables.NEEDED["a DR node"], *variables.NEEDED["a rehearsal"]}

@@ -15,7 +15,8 @@ _PARTS_OF_MANAGE = {"CREATE_SOBJECTS", "UPDATE_SOBJECTS_PROFILE"}
 HOW = (
     "in DSM add a group without a quorum policy, and an app with this group as its default group, interface REST API, "
     f"authentication API key and permissions {', '.join(PERMISSIONS)}. Keep its API key in a vault: "
-    "ansible-vault encrypt_string --stdin-name dsm_api_key"
+    "ansible-vault encrypt_string --stdin-name vault_dsm_api_key >> inventory/group_vars/all/vault.yml, and let "
+    "dsm_api_key refer to it"
 )
 
 

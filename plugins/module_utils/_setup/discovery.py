@@ -52,6 +52,9 @@ _CLUSTER_LINES = re.compile(r"^# \d+ nodes?, fingerprint of the Kubernetes CA: .
 _BACKUP_ARTICLE = "fortanix-dsm-backup-for-audit-log"
 #: Keys of a backup section that say nothing about its destination
 _SCHEDULE = ("cron_schedule", "backup_mode", "exclude_auditlog")
+#: The account and the directory on the store that the guide proposes for the backups of a restored cluster
+_RECOVERY_USER, _RECOVERY_PATH = "dsmbackup", "/home/dsmbackup/recovery"
+_RECOVERY_VARIABLES = ("dsm_recovery_backup", "dsm_recovery_sources")
 _BUCKET_LINES = (
     "# The bucket that DSM delivers to: UNKNOWN, see docs/buckets.md. Its settings in config.yaml stay as they are.",
     "# dsm_backup_source:",
@@ -127,6 +130,7 @@ class Inventory(t.NamedTuple):
     """Hosts of each group with their variables, and values for all hosts.
 
     :param anew: groups whose hosts are all replaced, because production was replaced
+    :param store_address: an IP address of the store, if one is known
     """
 
     hosts: t.Mapping[str, t.Mapping[str, Result]]
@@ -139,6 +143,7 @@ class Inventory(t.NamedTuple):
     leftover: t.Sequence[str] = ()
     anew: t.Sequence[str] = ()
     audit_backup: Result | None = None
+    store_address: str = ""
 
 
 def hosts_to_read(groups: t.Mapping[str, t.Sequence[str]], production: str, others: t.Iterable[str]) -> list[str]:
@@ -209,7 +214,14 @@ def inventory(seen: t.Sequence[Seen], groups: t.Mapping[str, str], successor: Su
         leftover=leftover,
         anew=anew,
         audit_backup=_first_section(with_config, "auditBackup"),
+        store_address=_store_address(hosts["dsm_store"], others),
     )
+
+
+def _store_address(stores: t.Container[str], others: t.Sequence[Seen]) -> str:
+    """Return an IP address of the store, or an empty string."""
+    store = next((host for host in others if _other(host)[0] in stores), None)
+    return _own_address(store) if store else ""
 
 
 def _first_section(with_config: t.Sequence[Seen], key: str) -> Result | None:
@@ -333,8 +345,10 @@ def variables_text(
     for purpose, needed in variables.NEEDED.items():
         lines += ["", f"# For {purpose} (docs/first-day.md has examples):"]
         for name in needed:
-            state = "set already" if name in set_already else f"UNKNOWN, {variables.wanted(name)}"
-            lines.append(f"# {name}: {state}")
+            if name not in _RECOVERY_VARIABLES:
+                state = "set already" if name in set_already else f"UNKNOWN, {variables.wanted(name)}"
+                lines.append(f"# {name}: {state}")
+    lines += ["", *_recovery_lines(found, set_already)]
     return "\n".join(lines) + "\n"
 
 
@@ -567,11 +581,17 @@ def _member(node: Result, ours: t.Sequence[Seen]) -> tuple[str, Result]:
 def _other(other: Seen) -> tuple[str, Result]:
     """Return name and variables of a host that is not a production node."""
     identity = other.cluster.get("host") or {}
-    addresses = list(identity.get("addresses") or ())
-    reached = names.address(other.address)
-    address = reached if reached in names.spellings(addresses) or not addresses else addresses[0]
-    dsm_address = address if other.dsm else ""
-    return _host(other, str(identity.get("name") or other.name), dsm_address or "", None)
+    dsm_address = _own_address(other) if other.dsm else ""
+    return _host(other, str(identity.get("name") or other.name), dsm_address, None)
+
+
+def _own_address(host: Seen) -> str:
+    """Return the IP address by which Ansible reaches a host if the host has it, else its first one, else ""."""
+    addresses = list((host.cluster.get("host") or {}).get("addresses") or ())
+    reached = names.address(host.address)
+    if reached in names.spellings(addresses) or not addresses:
+        return reached or ""
+    return str(addresses[0])
 
 
 def _host(host: Seen, calls_itself: str, address: str, datacenter: str | None) -> tuple[str, Result]:
@@ -695,6 +715,31 @@ def _backup_lines(backup: Result | None) -> list[str]:
             "#     path: /home/dsmbackup/backup",
         ]
     return _section_lines("dsm_backup", backup)
+
+
+def _recovery_lines(found: Inventory, set_already: t.Container[str]) -> list[str]:
+    """Return the YAML that lets a restored cluster deliver to the store, which outlives the site of production."""
+    if any(name in set_already for name in _RECOVERY_VARIABLES):
+        states = {name: "set already" if name in set_already else "UNKNOWN" for name in _RECOVERY_VARIABLES}
+        return [f"# {name}: {state}" for name, state in states.items()]
+    schedule = (found.backup or {}).get("cron_schedule") or "10 * * * *"
+    server = f"server_ip: {scalar(found.store_address)}  # the store"
+    if not found.store_address:
+        server = "# server_ip: UNKNOWN, the address of the store"
+    return [
+        "# Where a restored cluster delivers its backups: out of region, and not into the directory of production.",
+        "# Create this account and this directory on the store.",
+        "dsm_recovery_backup:",
+        f"  cron_schedule: {scalar(schedule)}  # in UTC",
+        "  scp:",
+        f"    {server}",
+        "    authmode: password",
+        f"    username: {_RECOVERY_USER}",
+        '    # password: "{{ vault_dsm_recovery_scp_password }}"  # UNKNOWN: add it to the vault, then uncomment',
+        f"    path: {_RECOVERY_PATH}",
+        "dsm_recovery_sources:  # where the store finds them; without an address, in a directory of its own",
+        f"  - path: {_RECOVERY_PATH}/*",
+    ]
 
 
 def _audit_lines(backup: Result | None, audit: Result) -> list[str]:

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import re
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -107,3 +109,27 @@ def test_only_hosts_without_groups_are_read_whole() -> None:
     assert discovery.hosts_to_read({"all": ["a"], "ungrouped": ["a"]}, "dsm_nodes", []) == ["all"]
     groups = {"all": ["a", "b"], "ungrouped": ["a"], "dsm_node": ["b"]}
     assert discovery.hosts_to_read(groups, "dsm_nodes", ["dsm_store"]) == ["dsm_nodes"]
+
+
+def written(*seen: Seen, set_already: tuple[str, ...] = ()) -> str:
+    return discovery.variables_text(discovery.inventory(seen, GROUPS), set_already, {}, "/etc/dsm/config.yaml")
+
+
+def test_a_restored_cluster_delivers_to_the_store_as_the_guide_says() -> None:
+    backup = {"cron_schedule": "5 */2 * * *", "scp": {"server_ip": "192.0.2.50", "path": "/backup"}}
+    member = MEMBER._replace(config={"config": "/c", "before": {"backup": backup}})
+    store = Seen("safe.example.test", "safe.example.test", cluster=result("safe", "203.0.113.50"))
+    text = written(member, store)
+    assert "password" not in yaml.safe_load(text)["dsm_recovery_backup"]["scp"]
+
+    guide = (Path(__file__).resolve().parents[3] / "docs" / "first-day.md").read_text("utf-8")
+    examples = re.findall(r"(?m)^\| `(dsm_recovery_\w+)` \| `(.*?)` \|", guide.replace("10 * * * *", "5 */2 * * *"))
+    completed = yaml.safe_load(text.replace("# password:", "password:"))
+    assert len(examples) == 2
+    for name, example in examples:
+        assert completed[name] == yaml.safe_load(example)
+
+
+def test_what_is_not_known_about_the_recovery_is_marked() -> None:
+    assert "# server_ip: UNKNOWN" in written(MEMBER)
+    assert "dsm_recovery_backup" not in yaml.safe_load(written(MEMBER, set_already=("dsm_recovery_sources",)))

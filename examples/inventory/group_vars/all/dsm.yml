@@ -51,7 +51,7 @@ dsm_max_age: 2592000                           # delete backups older than a mon
 #   - {job: ship, calendar: '*-*-* *:25:00'}    # in dsm_second_store_timers: replicate
 #   - {job: verify, calendar: '*-*-* 02:30:00'}
 #   - {job: prune, calendar: '*-*-* 05:30:00'}
-dsm_api_key: "{{ vault_dsm_canary_api_key }}"  # the app that owns the canary keys, which verify a restore
+dsm_api_key: "{{ vault_dsm_api_key }}"         # the app that owns the canary keys, which verify a restore
 
 # -- commands from the vendor's articles and for your own network ----------------------------------------------------
 # Playbook discover names the article for each; playbook check_templates checks that the programs exist without running them.
@@ -69,9 +69,16 @@ dsm_isolate_host: localhost                    # host that runs the next two
 #     argv: [/usr/local/sbin/lb-switch, "{{ dsm_address }}"]
 
 # -- after a recovery: production's delivery host may be gone with it --------------------------------------------------
-# dsm_recovery_backup: {...}                   # like dsm_backup, to a host that is still running then; default: dsm_backup
-# dsm_recovery_sources:                        # where the store pulls them from; this is a directory on the store itself
-#   - path: /home/dsmbackup/backup/*
+dsm_recovery_backup:                           # complete, because a restored cluster inherits nothing from dsm_backup
+  cron_schedule: "10 * * * *"
+  scp:
+    server_ip: 203.0.113.50                    # the store; this account and this directory must exist there
+    authmode: password
+    username: dsmbackup
+    password: "{{ vault_dsm_recovery_scp_password }}"
+    path: /home/dsmbackup/recovery
+dsm_recovery_sources:                          # where the store finds them; without an address, in a directory of its own
+  - path: /home/dsmbackup/recovery/*
 
 # -- rehearsals ------------------------------------------------------------------------------------------------------
 dsm_rehearsal_allowed: false                   # true if a working copy of production's keys is allowed on the DR node
