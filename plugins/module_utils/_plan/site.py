@@ -233,6 +233,8 @@ class Site(t.NamedTuple):
     unshipped: tuple[Backup, ...] | None = ()  # deliveries that the store lacks, None if their host is silent
     silent: frozenset[str] = NONE  # names in the inventory that do not respond
     unset: frozenset[str] = NONE  # variables that are not set, and files that a host lacks ("config.yaml on dr1")
+    unreadable: tuple[tuple[str, Reason], ...] = ()  # those of these variables that have a value, and why it is no use
+    recovery_backup_problems: tuple[Reason, ...] = ()  # why the backup settings of a restored cluster would be refused
     delivery_problems: tuple[Reason, ...] = ()  # why the delivery host cannot be read
     canary_problems: tuple[Reason, ...] = ()  # why the canary could not be written or checked
     prepare_every_days: int = 3  # for a node that opens no scheduled backup
