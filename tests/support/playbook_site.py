@@ -6,6 +6,9 @@
 (:mod:`site_modules`): their files, commands, network and DSM API. A join, a restore or a reset changes the site, and
 the next playbook finds it changed.
 
+:class:`Site` is the plainest one: its inventory is one file with secrets in plain text, and all clusters deliver to one
+directory of the store. Tests begin with the site of the first day (:mod:`guide_site`), which is built on it.
+
 The traits that sites of customers have are switches:
 
 ========================================  =====================================================
@@ -42,7 +45,7 @@ from base64 import b64encode
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from fake_node import Tokens, kubeconfig
 from site_appliance import KUBELET_KEEP, Appliance
@@ -51,6 +54,9 @@ from site_clock import machine_time
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import ca_fingerprint
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site as Observation
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
+
+if TYPE_CHECKING:
+    from typing import Self
 
 ROOT = Path(__file__).resolve().parents[2]
 NODES = {"dc1-n1": "192.0.2.11", "dc2-n1": "192.0.2.75", "dc3-n1": "192.0.2.139"}
@@ -133,6 +139,8 @@ class Cluster:
     api_key: str = API_KEY
     #: whether the API shows a certificate that no CA has signed
     self_signed: bool = False
+    #: the backup section of the ``config.yaml`` that it was created with, or that was applied last
+    backup: dict[str, Any] = field(default_factory=dict)
 
     def label(self, argv: list[str]) -> str:
         """``kubectl label node NAME KEY=VALUE``, or ``KEY-`` to remove a label."""
@@ -169,6 +177,12 @@ class Host:
     starts_in: float = 0.0
     #: the virtual address that its cluster has put here
     holds: str = ""
+    #: whether the software of DSM is installed
+    has_dsm: bool = True
+    #: the password of the account that takes DSM's backups; empty if it has no such account
+    scp_password: str = ""
+    #: seconds that its clock is ahead of the clock of the site
+    clock_ahead: float = 0.0
 
     @property
     def machine(self) -> str:
@@ -234,6 +248,10 @@ class World:
     #: the URL of a directory in a real bucket, if DSM uploads the backups that a run starts there
     bucket: str = ""
     appliance: Appliance = field(default_factory=Appliance)
+    #: whether each cluster delivers to where its ``config.yaml`` says; if not, all deliver to :data:`DROP` on the store
+    delivers_as_configured: bool = False
+    #: number of the backups that runs have started, which gives them their names
+    backups_started: int = 0
 
     def let_pass(self, seconds: float) -> None:
         """Let DSM go on starting. Only waiting counts, so that no story depends on the speed of this machine."""
@@ -272,6 +290,27 @@ class World:
     def cluster_of(self, host: Host) -> Cluster | None:
         """The cluster that a host is a node of."""
         return self.clusters[host.cluster] if host in self.members(host.cluster) else None
+
+    def host_at(self, address: str) -> Host | None:
+        """The host with this name or address."""
+        return next((host for host in self.hosts.values() if address in (host.address, host.name)), None)
+
+    def send_backup(self, node: Host, name: str, top: Path) -> bool:
+        """Copy a backup of a node's cluster to where its ``config.yaml`` says, and return whether it has arrived.
+
+        :param top: the directory of the site
+        """
+        cluster = self.clusters[node.cluster]
+        scp = cluster.backup.get("scp") or {}
+        there = self.host_at(scp.get("server_ip", ""))
+        if there is None or not there.alive or scp.get("password") != there.scp_password:
+            return False
+        directory = top / "hosts" / there.name / scp["path"].strip("/")
+        is_walled_off = node.isolated and there.production != node.production
+        if is_walled_off or not directory.is_dir():
+            return False
+        deliver(cluster, node.release, directory / name, self.now() + there.clock_ahead)
+        return True
 
     def found(self) -> str:
         """Create a cluster without nodes, and return its fingerprint."""
@@ -379,6 +418,9 @@ class Saved(NamedTuple):
 class Site:
     """A site with three production nodes and, out of region, two DR nodes, two spare nodes and an empty store."""
 
+    #: the attributes that belong to a snapshot
+    _SAVED: tuple[str, ...] = ("world", "groups", "variables", "inventory", "hostvars")
+
     def __init__(self, top: Path) -> None:
         self.top = top
         hosts = [Host(name, address, name in NODES) for name, address in {**NODES, **OUT_OF_REGION}.items()]
@@ -419,15 +461,19 @@ class Site:
         #: contents of files in snapshots, to hold equal ones in memory only once
         self._contents: dict[bytes, bytes] = {}
 
-    def copy(self, top: Path) -> Site:
+    def copy(self, top: Path) -> Self:
         """Copy the site to another directory, without the backups that wait for shipment."""
+        other = self._copied(top)
+        for delivery in other.deliveries():
+            delivery.unlink()
+        return other
+
+    def _copied(self, top: Path) -> Self:
         # Python 3.13 leaves sockets of worker processes here, which cannot be copied.
         without = shutil.ignore_patterns("pymp-*")
         shutil.copytree(self.top, top, symlinks=True, dirs_exist_ok=True, ignore=without)
         other = copy.deepcopy(self)
         other.top = top
-        for delivery in other.file("store1", DROP).iterdir():
-            delivery.unlink()
         return other
 
     def save(self) -> Saved:
@@ -438,7 +484,7 @@ class Site:
             if content is not None:
                 content = self._contents.setdefault(content, content)
             files[str(path.relative_to(self.top))] = SavedFile(content, stat.S_IMODE(found.st_mode), found.st_mtime_ns)
-        rest = (self.world, self.groups, self.variables, self.inventory, self.hostvars)
+        rest = {name: getattr(self, name) for name in self._SAVED}
         return Saved(files, pickle.dumps(rest), self.world.now())
 
     def go_back(self, saved: Saved) -> None:
@@ -453,7 +499,7 @@ class Site:
         for name, file in reversed(saved.files.items()):
             (self.top / name).chmod(file.mode)
             os.utime(self.top / name, ns=(file.mtime_ns, file.mtime_ns))
-        self.world, self.groups, self.variables, self.inventory, self.hostvars = pickle.loads(saved.rest)
+        vars(self).update(pickle.loads(saved.rest))
         self.world.ahead = saved.now - machine_time()
 
     def file(self, host: str, path: str) -> Path:
@@ -491,6 +537,10 @@ class Site:
         """Kind and subject of the events of these kinds in the store's ledger."""
         store = ClusterStore.require(str(self.file("store1", STORE)))
         return [(event.kind, event.subject) for event in store.ledger.chain().events if event.kind in kinds]
+
+    def deliveries(self) -> list[Path]:
+        """The backups that DSM has delivered, and that are still where they arrived."""
+        return sorted(self.file("store1", DROP).iterdir())
 
     def deliver_scheduled(self, value: str) -> None:
         """Write a value in production, and deliver a scheduled backup that has it."""
@@ -622,7 +672,7 @@ class Site:
         if not collections.exists():
             collections.mkdir(parents=True)
             (collections / "fortanix_dsm").symlink_to(ROOT)
-        (self.top / "inventory.json").write_text(json.dumps(self._inventory()))
+        self._write_inventory()
         (self.top / "world").write_bytes(pickle.dumps(self.world))
         (self.top / "calls").write_text("")
 
@@ -655,6 +705,9 @@ class Site:
             "TMPDIR": str(self.top),
         }
 
+    def _write_inventory(self) -> None:
+        (self.top / "inventory.json").write_text(json.dumps(self._inventory()))
+
     def _inventory(self) -> dict[str, Any]:
         # As ``discover`` writes it for host names: no host has ``ansible_host``, and only DSM nodes have an address.
         nodes = {name: host.address for name, host in self.world.hosts.items() if name != "store1"}
@@ -672,7 +725,7 @@ class Site:
         return {"all": {"vars": known, "children": children}}
 
     def _variables(self) -> dict[str, Any]:
-        """Return what ``discover`` writes and ``docs/first-day.md`` asks for. All others keep their defaults."""
+        """Return the variables without which no failover works. All others keep their defaults."""
         drop = {"path": f"{self.file('store1', DROP)}/*"}
         return {
             "ansible_connection": "local",

@@ -8,9 +8,11 @@ their times from the system clock until :func:`stamp` corrects them.
 
 from __future__ import annotations
 
+import contextlib
 import datetime
 import os
 import time
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -47,14 +49,25 @@ def put_ahead(seconds: float) -> None:
     _ahead[0] = seconds
 
 
-def stamp(top: Path, since: float) -> None:
-    """Correct the times of files below ``top`` that were written after ``since`` (system time)."""
-    if not _ahead[0]:
+@contextlib.contextmanager
+def wrong_by(seconds: float) -> Iterator[None]:
+    """Let this process have the clock of a host that is so far ahead of the site."""
+    right = _ahead[0]
+    put_ahead(right + seconds)
+    try:
+        yield
+    finally:
+        put_ahead(right)
+
+
+def stamp(top: Path, since: float, ahead: float) -> None:
+    """Move the times of files below ``top`` that were written after ``since`` (system time) by ``ahead`` seconds."""
+    if not ahead:
         return
     for directory, _names, files in os.walk(top, topdown=False):
         for path in (*(os.path.join(directory, name) for name in files), directory):
             found = os.lstat(path)
             # If a module has set the time of a file itself, mtime and ctime differ.
             if found.st_ctime >= since and abs(found.st_mtime - found.st_ctime) < 1:
-                moment = found.st_mtime_ns + int(_ahead[0] * 1e9)
+                moment = found.st_mtime_ns + int(ahead * 1e9)
                 os.utime(path, ns=(moment, moment), follow_symlinks=False)

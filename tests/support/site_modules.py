@@ -23,6 +23,7 @@ import ssl
 import subprocess
 import sys
 import time
+from base64 import b64encode
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, redirect_stdout
@@ -38,6 +39,7 @@ from unittest import mock
 import fake_node
 import module_run
 import site_clock
+import yaml
 from ansible.errors import AnsibleConnectionFailure
 from ansible.executor import task_executor
 from ansible.plugins.action import ActionBase
@@ -63,6 +65,7 @@ from playbook_site import (
 from site_appliance import DOCKER0
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import client
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import (
     Completed,
     OperationResult,
@@ -167,6 +170,11 @@ def files_of(world: World, name: str) -> Iterator[Any]:
     if name == "store1" and world.store_read_only:
         yield from read_only(f"{root}{STORE}")
     yield from disk(root)
+    if world.delivers_as_configured:
+        # The real one asks the kernel for the path of an open file, which is not the path that the host knows.
+        yield mock.patch.object(
+            endpoint.LocalSession, "fetch", lambda _session, following: Files(root).fetch(following)
+        )
 
 
 # -- network ----------------------------------------------------------------------------------------------------------
@@ -252,9 +260,15 @@ class Network:
     def _at(self, address: str) -> Host | None:
         if address in (SERVICE, SERVICE_ADDRESS):
             return next(iter(self._world.members(self._world.service)), None)
-        return next((host for host in self._world.hosts.values() if address in (host.address, host.name)), None)
+        return self._world.host_at(address)
 
     def _sftp(self, address: str) -> Files:
+        if self._world.delivers_as_configured:
+            try:
+                return RemoteFiles(TOP / "hosts" / self.reach(address, 22).name)
+            except OSError as error:
+                remedy = "Check the name, the route and the firewall between the store and that host."
+                raise Refused(f"{address!r} cannot be reached: {error}.", "SSH_UNREACHABLE", remedy) from None
         # The landing host is a directory on the store host.
         return Files(
             TOP / "hosts" / ("store1" if address == BACKUP["scp"]["server_ip"] else self.reach(address, 22).name)
@@ -302,6 +316,13 @@ class Files(endpoint.LocalSession):
 
     def _placed(self, path: str) -> str:
         return path if path.startswith(str(self._root)) else f"{self._root}{path}"
+
+
+class RemoteFiles(Files):
+    """Tells only what SFTP does: it has no time of the last change of a file's inode."""
+
+    def lstat(self, path: str) -> Any:
+        return endpoint.Attributes(*super().lstat(path)[:3])
 
 
 class Connection:
@@ -507,6 +528,12 @@ def end_failing_join(here: Host) -> None:
         here.operations["join"] = replace(join, running=False, rc=2)
 
 
+def take_up_config(world: World, here: Host, path: str) -> None:
+    """Let the cluster of a host make its backups as this ``config.yaml`` says."""
+    if world.delivers_as_configured:
+        world.clusters[here.cluster].backup = yaml.safe_load(Path(path).read_text()).get("backup") or {}
+
+
 def operate(world: World, here: Host, name: str, argv: Sequence[str]) -> None:
     """Apply the effect of a detached command to the site."""
     root = TOP / "hosts" / here.name
@@ -516,6 +543,9 @@ def operate(world: World, here: Host, name: str, argv: Sequence[str]) -> None:
         world.clusters[here.cluster].self_signed = world.self_signed
         if world.appliance.contrary and SERVICE_ADDRESS in Path(argv[4]).read_text():
             here.holds = SERVICE_ADDRESS
+        take_up_config(world, here, argv[4])
+    elif name == "apply-config":
+        take_up_config(world, here, argv[-1])
     elif name == "join":
         peer = Network(world, here).reach(argv[2].partition("=")[2], 6443)
         world.join(here, peer.cluster, root)
@@ -547,6 +577,9 @@ def operate(world: World, here: Host, name: str, argv: Sequence[str]) -> None:
         cluster.starting, cluster.has_apps = world.slow_start, True
         cluster.api_key, cluster.self_signed = made.get("api_key", API_KEY), False
         here.starts_in = world.start_seconds
+    elif name.startswith("backup-now") and world.delivers_as_configured:
+        world.backups_started += 1
+        world.send_backup(here, f"backup_{world.backups_started}", TOP)
     elif name.startswith("backup-now"):
         cluster = world.clusters[here.cluster]
         drop = TOP / "hosts" / "store1" / DROP.strip("/")
@@ -580,7 +613,11 @@ def command(world: World, argv: Sequence[str]) -> str:
     if any("ssh_host_" in word for word in words):
         root = TOP / "hosts" / world.here
         named = root / words[3].strip("/")
-        return "".join(path.read_text() for path in (named, *named.parent.glob("ssh_host_*_key.pub")) if path.exists())
+        keys = "".join(path.read_text() for path in (named, *named.parent.glob("ssh_host_*_key.pub")) if path.exists())
+        authorized = root / "home" / words[-1] / ".ssh/authorized_keys"
+        if world.delivers_as_configured and authorized.exists():
+            return f"{keys}\nauthorized:{b64encode(authorized.read_bytes()).decode()}"
+        return keys
     if program == "ssh-keygen":
         return "ssh-ed25519 AAAA"
     if program in ("isolate", "unisolate"):
@@ -590,10 +627,12 @@ def command(world: World, argv: Sequence[str]) -> str:
         next(one for one in world.clusters.values() if node in one.nodes).datacenters[node] = datacenter
         world.hosts[node].database = True
     elif program == "lead":
-        world.service, world.balancer_target = world.hosts[words[0]].cluster, ""
+        node = world.host_at(words[0])
+        assert node, f"clients cannot be led to {words[0]}"
+        world.service, world.balancer_target = node.cluster, ""
         nodes = world.clusters[world.service].nodes
         # The first one is where the service name leads.
-        world.clusters[world.service].nodes = {words[0]: nodes[words[0]], **nodes}
+        world.clusters[world.service].nodes = {node.name: nodes[node.name], **nodes}
     elif not program.endswith("/python3") and program != "sh":
         raise NotImplementedError(f"{program} is no command of the simulated site")
     return ""
@@ -655,7 +694,8 @@ def run(world: World, here: Host, name: str, args: dict[str, Any], check: bool) 
     """Run a module on a host, and return its result."""
     network, began = Network(world, here), site_clock.machine_time()
     with ExitStack() as patches:
-        patches.callback(site_clock.stamp, TOP / "hosts", began)
+        for host in world.hosts.values():
+            patches.callback(site_clock.stamp, TOP / "hosts" / host.name, began, world.ahead + host.clock_ahead)
         for patch in chain(files_of(world, here.name), network.patches(), waiting(world)):
             patches.enter_context(patch)
         patches.enter_context(mock.patch.object(MODULES["backup_ship"], "stage", push(network)))
@@ -691,8 +731,8 @@ def slow_down_listings(seconds: int) -> None:
 
 def connect(world: World, where: str) -> Host:
     """Return the host with this name or address, or fail as SSH does if the controller cannot reach it."""
-    # The landing host is a directory on the store host.
-    names = (where, "store1" if where == "landing" else "")
+    # Unless a site has a host of that name, landing is a directory on the store host.
+    names = (where, "store1" if where == "landing" and where not in world.hosts else "")
     here = next(host for host in world.hosts.values() if host.name in names or host.address == where)
     if not here.alive or (here.production and (world.behind_balancer or world.cut_off)):
         why = f"ssh: connect to host {here.address} port 22: Connection timed out"
@@ -732,8 +772,9 @@ def execute(
         args["_ansible_ignore_unknown_opts"] = True
     where, check = self._task.delegate_to or (task_vars or {})["inventory_hostname"], self._task.check_mode
     called = args["argv"][0] if name == "command" else name
-    with opened(TOP) as world:
+    with opened(TOP) as world, ExitStack() as clock:
         here = connect(world, where)
+        clock.enter_context(site_clock.wrong_by(here.clock_ahead))
         with open(TOP / "calls", "a", encoding="utf-8") as log:
             log.write(json.dumps([called, where, args, check], default=str) + "\n")
         script = next((one for one in world.scripted if (one.module, one.host) == (called, where)), None)
@@ -743,8 +784,9 @@ def execute(
             builds = args["argv"][-1].endswith("/build_kit.py")
             looks = args["argv"][1:2] == ["-"]
             said = built(args) if builds else looked(world, args) if looks else command(world, args["argv"])
+            is_missing = "/missing" in args["argv"][-1] or ("sdkms-cluster" in args["argv"][-1] and not here.has_dsm)
             return {
-                "rc": int("/missing" in args["argv"][-1]),
+                "rc": int(is_missing),
                 "stdout": said,
                 "stdout_lines": said.splitlines(),
                 "stderr": "",
