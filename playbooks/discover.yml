@@ -19,6 +19,10 @@
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.discover
       vars:
+        # It runs no commands. They may refer to dsm_address, which the store and the delivery hosts do not have.
+        discover_isolate_argv: []
+        discover_unisolate_argv: []
+        discover_open_service_steps: []
         discover_production_hosts: "{{ hostvars.localhost.__dsm_production.hosts }}"
         discover_inventory_outdated: "{{ hostvars.localhost.__dsm_production.outdated }}"
         discover_new_groups: "{{ hostvars.localhost.__dsm_production.groups | default({}) }}"

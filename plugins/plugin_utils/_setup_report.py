@@ -15,7 +15,7 @@ from datetime import datetime, timezone
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason, split
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.variables import default_of
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.variables import VARIABLES, default_of
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import versions
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import targets, wording
@@ -31,6 +31,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _invent
 
 Known = t.Mapping[str, t.Any]
 ByHost = t.Mapping[str, Known]
+_COMMANDS = frozenset(one.name for one in VARIABLES if one.runs_on)
 #: Working directory of all execution environments that ansible-builder creates
 EXECUTION_ENVIRONMENT = "/runner"
 #: What role ``setup_check`` registers on each host, besides its searches for programs
@@ -64,8 +65,14 @@ class _Setup:
         self.variables: dict[str, Known] = {}
         self.broken: dict[str, t.Mapping[str, str]] = {}
         self.results: dict[str, Known] = {}
+        without_dsm = set(self.hosts_of("dsm_backup_sources", "dsm_store")).difference(
+            self.hosts_of("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")
+        )
         for host in self.hosts:
-            self.variables[host], self.broken[host] = _variables.ours(hostvars[host])
+            self.variables[host], broken = _variables.ours(hostvars[host])
+            # Commands are about a node, and may refer to what only nodes have, such as dsm_address.
+            unused = _COMMANDS if host in without_dsm else ()
+            self.broken[host] = {name: why for name, why in broken.items() if name not in unused}
             self.results[host] = _results(hostvars[host])
         #: The variables of all hosts, each with its value on the first host that has it
         self.given: dict[str, t.Any] = {}
