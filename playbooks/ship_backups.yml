@@ -57,4 +57,5 @@
         backup_ship_members: "{{ hostvars.localhost.__dsm_production.hosts }}"
         backup_ship_sources: "{{ __dsm_sources }}"
         __backup_ship_former: "{{ __dsm_deliveries }}"
+        __backup_ship_running: "{{ __dsm_planned.around.running }}"
         __backup_ship_listed: "{{ carry_out_delivered | default({}) }}"

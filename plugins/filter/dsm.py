@@ -36,8 +36,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import 
     discovery,
     values,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import clocks, source_cleanup
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import plan as ship_plan
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import source_cleanup
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import replica_rules, store_setup
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import (
     _appliance_check,
@@ -203,6 +203,8 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_appliance_tested": _appliance_check.tested,
     "_audit_told_apart": backup_job_rules.told_apart,
     "_by_variable": _role_options.by_variable,
+    "_clock_hosts": clocks.hosts_to_ask,
+    "_clock_skews": clocks.skews,
     "_duration": formatting.duration,
     "_named_endpoints": _inventory.named_endpoints,
     "_scenario": scenarios.understood,

@@ -34,14 +34,16 @@ description:
   - Deliveries with the word C(audit) in their name are taken for backups of the audit log, and are ignored unless
     O(sources[].path) has that word in the same place.
   - After a recovery, a backup belongs to the cluster that delivers to its directory. In a directory that two clusters
-    share, backups are told apart by their time, with a warning. While the other cluster is known to run, they are
-    refused as V(SHARED_DIRECTORY), unless O(accept) contains that code or O(identify_argv) is set.
+    share, backups are told apart by their time, with a warning. One that the other cluster may have made is published
+    as suspect, or refused as V(SHARED_DIRECTORY), unless O(accept) contains that code or O(identify_argv) is set.
+  - While the other cluster runs, the backup of O(snapshot_started) is suspect, too. The next one that is requested is
+    not, if it arrives alone and no backup was due in between.
   - During a transfer, the progress is written to the system log of the store every ten seconds (C(journalctl -t
     kmsops-backup-ship)).
   - With O(state=staged) it copies one published backup to a node over SFTP. The node only needs C(sshd). Data that
     already exists on the node is read back and hashed before it is used.
   - If there is not enough space for all backups, the newest ones are shipped and the module fails with V(STORE_FULL).
-    The older ones are skipped permanently, because the backup that was shipped last counts as the newest in the store.
+    The older ones are skipped permanently, because they would take the space of newer ones.
     If there is not enough space for the newest backup, none is shipped until M(kmsops.fortanix_dsm.backup_prune) has
     freed space for it.
 options:
@@ -166,7 +168,9 @@ options:
       clock_skew:
         description:
           - Number of seconds that the clock of that host is ahead of the store's.
-          - Only used for O(cron_schedule), and to tell whether a delivery is complete without waiting for O(quiet).
+          - The times of its files are corrected by that. They tell when a backup was taken, and whether a delivery is
+            complete without waiting for O(quiet).
+          - By default, the last known difference counts. Without one, the clock is taken as right.
         type: int
       key_file: &key_file
         description:
@@ -287,6 +291,11 @@ options:
       - Start time (UTC) of the snapshot to ship, from M(kmsops.fortanix_dsm.backup_run).
       - If set, the module waits for that backup and fails if it does not arrive. See O(there_before).
     type: str
+  running_clusters:
+    description: Private data from role C(backup_ship), which can change at any time.
+    type: list
+    elements: str
+    version_added: 0.2.0
   snapshot_clock_skew:
     description: Accepted for compatibility, without effect.
     type: int
@@ -296,7 +305,7 @@ options:
       - A delivery that does not belong to O(snapshot_started) then gets the last scheduled time before its oldest file
         as the start of its snapshot, recorded as attested. It is never golden because of that.
       - The start is not recorded if the file is less than five minutes older than a scheduled time, if a node joined in
-        between, or if the schedule is an C(@every) or not understood.
+        between, if another backup has that start already, or if the schedule is an C(@every) or not understood.
     type: str
     version_added: 0.2.0
   there_before:
@@ -462,7 +471,7 @@ backups:
   elements: dict
   contains:
     id:
-      description: ID in the store. The backup with the higher number is newer.
+      description: ID in the store. Its number counts arrivals, and does not tell which backup is newer.
       type: str
       sample: 00000007-20261122T005300Z
     published:
@@ -672,6 +681,7 @@ def argument_spec() -> dict[str, t.Any]:
         "extend_exclude": {"type": "list", "elements": "str", "default": []},
         "sealed_for": {"type": "list", "elements": "dict", "default": [], "options": sealed},
         "snapshot_started": {"type": "str"},
+        "running_clusters": {"type": "list", "elements": "str"},
         "snapshot_clock_skew": {"type": "int"},
         "cron_schedule": {"type": "str"},
         "there_before": {"type": "list", "elements": "dict", "options": before},

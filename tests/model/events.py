@@ -76,7 +76,8 @@ def _write(world: World) -> World | None:
 def _scheduled(name: str) -> Event:
     def change(world: World) -> World | None:
         host = world.hosts[name]
-        number = len(world.landing) + len(world.unread) + sum(len(one.backups) for one in world.stores.values())
+        waiting = (*world.landing, *world.unread, *world.held_up)
+        number = len(waiting) + sum(len(one.backups) for one in world.stores.values())
         if not host.up or not host.cluster or not world.clusters[host.cluster].delivers or number >= MOST_BACKUPS:
             return None
         return delivered(world, host.cluster) if world.works(host.cluster) and world.landing_up else None
@@ -264,6 +265,17 @@ def _again(world: World) -> World | None:
     return world._replace(landing=(stored[0]._replace(damaged=False, verdict="unverified", pinned=""),))
 
 
+def _held_up(world: World) -> World | None:
+    """The oldest delivery that waits cannot be read, so that later ones reach the store before it."""
+    if not world.landing or world.held_up:
+        return None
+    return world._replace(landing=world.landing[1:], held_up=world.landing[:1])
+
+
+def _readable_again(world: World) -> World:
+    return world._replace(landing=(*world.held_up, *world.landing), held_up=())
+
+
 def _named_by_hand(world: World) -> World | None:
     """People name a copy for each member in the keyspace, and forget that the nodes have to fetch the data."""
     one = world.clusters.get(world.used())
@@ -329,6 +341,8 @@ EVENTS: dict[str, Event] = {
     "store not mounted": _unmounted,
     "store mounted": _mounted,
     "newest backup damaged": _damaged,
+    "a delivery is held up": _held_up,
+    "the delivery can be read again": _readable_again,
     "delivery host dies": lambda world: world._replace(landing_up=False),
     "delivery host returns": lambda world: world._replace(landing_up=True),
     "this DSM deletes the copy of who leaves": _habit_of_dsm(forgets=True),

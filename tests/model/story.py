@@ -57,7 +57,7 @@ COMMANDS: dict[str, Goal] = {
     "lead to d1,d2,s1": Goal("move", hosts=STANDBY, accepted_by_person=False),
     "move to d1,d2,s1": Goal("move", hosts=STANDBY),
     "move to a1,a2,a3,d2,s1": Goal("move", hosts=(*PRODUCTION, "d2", "s1")),
-    "open d1 before 2": Goal("open", "d1", choice=BackupChoice(before_number=2)),
+    "open d1 before 2": Goal("open", "d1", choice=BackupChoice(too_late=frozenset(range(2, 1000)))),
     "fail_over d1 with backup 1": Goal("fail_over", "d1", choice=BackupChoice(content="1")),
     "abort d1": Goal("abort", "d1", accept=ATTESTED),
     "abort": Goal("abort", accept=ATTESTED),

@@ -36,7 +36,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals im
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.goal_table import GOALS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
-    NO_LIMIT,
     Goal,
     Plan,
     Refusal,
@@ -62,6 +61,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.me
     REPAIR,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.step_table import STEP_KINDS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import backup_time
 
 #: Patches that bring an old rule back.
 Old = list[Any]
@@ -167,12 +167,16 @@ def any_release(stored: Any, node: Node, cluster: str) -> Backup | None:
     return next((one for one in stored if any(seat.machine == node.machine for seat in one.sealed_for)), None)
 
 
-def only_golden(site: Site, node: Node, before: int = NO_LIMIT) -> Backup | None:
+def only_golden(site: Site, node: Node, _choice: Any = None) -> Backup | None:
     return next((one for one in backups.newest_first(site) if node.seal_target in one.sealed_for), None)
 
 
 def every_copy_is_new(catalogue: Any) -> list[Any]:
     return [{**one, "ids": [one["id"]]} for one in catalogue]
+
+
+def by_arrival(arrivals: Any) -> dict[int, int]:
+    return {one.number: one.number for one in arrivals}
 
 
 def any_golden_backup(goal: Goal, site: Site) -> str:
@@ -181,7 +185,7 @@ def any_golden_backup(goal: Goal, site: Site) -> str:
 
 
 def rotated_for_ever(cluster: str, moment: Any, log: Any, rotated: Any) -> int:
-    return int(bool(rotated and moment and moment >= rotated))
+    return int(bool(rotated and moment and moment.latest >= rotated.timestamp()))
 
 
 def everything_is_proved(goal: Goal, site: Site) -> Step | None:
@@ -380,6 +384,13 @@ KNOWN = (
         "copies push out the history",
         f"prepare d1; newest backup damaged; {SAVED}; old backup delivered again; ship; power lost at A; fail_over d1",
         instead("_distinct", every_copy_is_new, observed_backups),
+        "done",
+    ),
+    Known(
+        "a backup that arrives late counts as the newest",
+        f"prepare d1; write; backup of a1; a delivery is held up; {SAVED}; the delivery can be read again; "
+        "ship; power lost at A; fail_over d1",
+        instead("positions", by_arrival, backup_time),
         "done",
     ),
     Known(

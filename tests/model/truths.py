@@ -73,7 +73,7 @@ def _recovered(goal: Goal, before: World, after: World, store: str, accept: Acce
     restored = next((one for one in after.stores[store].backups if one.content == here.restored), None)
     if restored is None or not after.stores[store].up:
         return ""  # Nobody can compare its backup with the others, and the plan says so.
-    if restored.number >= goal.choice.before_number or goal.choice.content not in (
+    if restored.number in goal.choice.too_late or goal.choice.content not in (
         "",
         json.loads(restored.manifest)["digest"],
     ):
@@ -103,7 +103,7 @@ def _newer(goal: Goal, host: Host, before: World, after: World, store: str) -> B
     found = (
         one
         for one in reversed(before.stores[store].backups)
-        if one.opens_on(host) and one.data - before.given_up > data and one.number < goal.choice.before_number
+        if one.opens_on(host) and one.data - before.given_up > data and one.number not in goal.choice.too_late
     )
     return next((one for one in found if not tried or one.number in sure), None)
 

@@ -161,6 +161,7 @@ class World(NamedTuple):
     traits: frozenset[str] = NONE
     landing: tuple[Backup, ...] = ()  # deliveries that wait on the delivery host
     landing_up: bool = True
+    held_up: tuple[Backup, ...] = ()  # deliveries that the store cannot read for now, as in an archive tier
     sources: frozenset[str] = frozenset("A")  # the sites whose delivery hosts the store reads
     unread: tuple[Backup, ...] = ()  # deliveries at another one
     store_site: str = "B"

@@ -10,8 +10,11 @@ be. They order the attempts, and in a disaster they forbid none.
 
 from __future__ import annotations
 
+import math
 import typing as t
 
+from .._base.documents import utc_seconds
+from .._store.backup_time import Taken
 from .._store.opening import Against, Answer, Certainty, Evidence, opens
 from .plan_types import NEWEST, BackupChoice
 from .site import NO_TARGETS, Backup, Cluster, Node, SealTarget, Site
@@ -113,11 +116,10 @@ def golden(backups: t.Iterable[Backup], node: Node, cluster: str) -> Backup | No
     """Return the newest backup of a cluster from when a node was a member, unless one failed to open there since."""
     target = node.seal_target
     trusted = [backup for backup in backups if not backup.suspect]
-    last_failure = max((backup.number for backup in trusted if target.is_in(backup.failed_on)), default=0)
     for backup in reversed(trusted):
-        is_golden = backup.cluster == cluster and target.is_in(backup.sealed_for) and not backup.is_damaged
-        # A delivery has no number yet, and is newer than all that have one.
-        if is_golden and (backup.number == 0 or backup.number > last_failure):
+        if target.is_in(backup.failed_on):
+            return None
+        if backup.cluster == cluster and target.is_in(backup.sealed_for) and not backup.is_damaged:
             return backup
     return None
 
@@ -140,7 +142,7 @@ def newest_first(site: Site) -> list[Backup]:
     """Return the backups of all clusters that were production. Those of a later one count as newer."""
     generation = {accepted.cluster: accepted.generation for accepted in site.accepted()}
     known = [backup for backup in site.backups if backup.cluster in generation]
-    return sorted(known, key=lambda backup: (generation[backup.cluster], backup.number), reverse=True)
+    return sorted(known, key=lambda backup: generation[backup.cluster])[::-1]
 
 
 def best(site: Site, node: Node, choice: BackupChoice = NEWEST) -> Backup | None:
@@ -249,13 +251,18 @@ def newer_in_store(backup: Backup, node: Node, choice: BackupChoice, site: Site)
 
 
 def newer_delivery(backup: Backup, choice: BackupChoice, site: Site) -> Backup | None:
-    """Return the last delivery that the store lacks, if it came after a backup and people would want it."""
+    """Return the newest delivery that the store lacks, if it is newer than a backup and people would want it."""
     if choice.content:
         return None
-    later = [other for other in site.unshipped or () if other.delivered > backup.delivered and not other.suspect]
-    if choice.before_time:
-        later = [other for other in later if other.delivered < choice.before_time]
-    return max(later, key=lambda other: other.delivered, default=None)
+    last_good = utc_seconds(choice.before_time) if choice.before_time else math.inf
+    newest = None
+    newest_time = backup.taken or Taken.at(-math.inf)
+    for delivery in site.unshipped or ():
+        if delivery.suspect or not delivery.taken:
+            continue
+        if delivery.taken.is_newer_than(newest_time) and delivery.taken.is_before(last_good):
+            newest, newest_time = delivery, delivery.taken
+    return newest
 
 
 def opens_nothing(node: Node, site: Site) -> bool:
@@ -343,6 +350,6 @@ def as_stored(stored: t.Sequence[Backup], new: t.Iterable[Backup], pruned: t.Con
             continue
         # A sealed copy stays in the database until the key is rotated, so later backups have it, too.
         earlier = [other.may_open_on for other in known if other.key_rotations == backup.key_rotations]
-        number = known[-1].number + 1 if known else 1
+        number = max((other.number for other in known), default=0) + 1
         known.append(backup._replace(number=number, may_open_on=backup.sealed_for.union(*earlier)))
     return known[len(stored) :]

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import typing as t
 
+from .._base.documents import utc_seconds, utc_text
 from .._base.playbooks import ATTESTED, YOUR_NAME, command
 from .backups import PassedOver, newer_delivery, opens_golden_only, opens_nothing, passed_over, should_open
 from .plan_types import BackupChoice, Goal
 from .remedies import Action, Remedy
-from .requests import utc
 from .site import Backup, Cluster, Node, Site
 
 
@@ -34,13 +34,14 @@ def of_a_restore(site: Site, node: Node, number: int | None, choice: BackupChoic
     yield f"{verb} backup {chosen.name or chosen.number}{_taken(chosen)}."
     newer = list(passed_over(site, node, number, choice))
     yield from _why_skipped(newer)
+    yield from _may_be_good(newer, choice)
     if newer:
         yield f"What was written after {chosen.name} is lost: {_time_lost(chosen, newer)}."
     if delivery := newer_delivery(chosen, choice, site):
         yield f"Not shipped yet: {delivery_waits(delivery, chosen)}."
     if stray := _later_of_another_cluster(chosen, choice, site):
         yield (
-            f"Backup {stray.name} arrived later, and counts as one of a former production. If both clusters "
+            f"Backup {stray.name} was taken later, and counts as one of a former production. If both clusters "
             "delivered to one directory, that may be wrong: dsm_backup_id restores a backup by its ID."
         )
 
@@ -59,17 +60,36 @@ def _why_skipped(newer: t.Sequence[PassedOver]) -> t.Iterator[str]:
         )
 
 
+def _may_be_good(newer: t.Sequence[PassedOver], choice: BackupChoice) -> t.Iterator[str]:
+    """Yield the backups that are passed over for the last good time, although they may be from before it.
+
+    The first one after that time is always named, because its snapshot began before its files were written.
+    """
+    if not choice.before_time:
+        return
+    last_good = utc_seconds(choice.before_time)
+    too_late = [other.backup for other in reversed(newer) if other.code == "NOT_ASKED" and not other.backup.is_damaged]
+    for backup in too_late:
+        take_it = f"To restore it instead, add -e dsm_backup_id={backup.name}"
+        if backup.taken and backup.taken.may_be_before(last_good):
+            between = f"between {backup.taken.text} and {utc_text(backup.taken.latest)}"
+            yield f"Backup {backup.name} may be good: it was taken {between}. {take_it}"
+        elif backup is too_late[0]:
+            yield f"The next backup is {backup.name}{_taken(backup)}."
+
+
 def _named(skipped: t.Sequence[PassedOver]) -> str:
     first, *others = skipped
     return f"{first.backup.name} and {len(others)} more" if others else first.backup.name
 
 
 def _later_of_another_cluster(chosen: Backup, choice: BackupChoice, site: Site) -> Backup | None:
-    """Return the last backup that arrived after the chosen one, and does not count because of its cluster."""
+    """Return the last backup that was taken after the chosen one, and does not count because of its cluster."""
     counting = (chosen.cluster, site.production().cluster)
     for backup in reversed(site.backups):
-        is_later = backup.number > chosen.number and choice.allows(backup)
-        if is_later and not backup.is_last and backup.cluster not in counting:
+        if backup.number == chosen.number:
+            break
+        if choice.allows(backup) and not backup.is_last and backup.cluster not in counting:
             return backup
     return None
 
@@ -89,7 +109,7 @@ def what_it_has(goal: Goal, recovery: Cluster, site: Site) -> t.Iterator[str]:
 
 def delivery_waits(delivery: Backup, backup: Backup) -> str:
     """Return a clause that says how much newer a delivery is than a backup."""
-    later = time_between(backup.delivered, delivery.delivered)
+    later = time_between(backup, delivery)
     return f"a backup waits at the delivery host that is {later} newer than {backup.name}"
 
 
@@ -131,22 +151,19 @@ def how_often_to_prepare(site: Site, host: str) -> t.Iterator[str]:
 
 
 def _taken(backup: Backup) -> str:
-    return f", taken {backup.taken}" if backup.taken else ""
+    return f", taken {backup.taken.text}" if backup.taken else ""
 
 
 def _time_lost(chosen: Backup, newer: t.Sequence[PassedOver]) -> str:
     """Return the time between a backup and the newest one."""
-    newest = next((other.backup.taken for other in newer if other.backup.taken), "")
-    return time_between(chosen.taken, newest)
+    return time_between(chosen, next((other.backup for other in newer if other.backup.taken), newer[0].backup))
 
 
-def time_between(earlier: str, later: str) -> str:
-    """Return the time between two moments in UTC, in hours and minutes."""
-    first = utc(earlier)
-    second = utc(later)
-    if not first or not second:
+def time_between(older: Backup, newer: Backup) -> str:
+    """Return the time between two backups, in hours and minutes."""
+    if not older.taken or not newer.taken:
         return "an unknown time"
-    if second < first:
+    if older.taken.is_newer_than(newer.taken):
         return "an unknown time, because a clock was wrong"
-    minutes = int((second - first).total_seconds()) // 60
+    minutes = int(older.taken.age(newer.taken.latest)) // 60
     return f"{minutes // 60} h {minutes % 60} min"

@@ -10,12 +10,14 @@ import datetime
 import posixpath
 import typing as t
 
-from .._base.documents import utc_text
 from .._base.reasons import Reason, passed_on
 from .._cluster.event_log import EventLog
+from .._store import backup_time
+from .._store.backup_time import Taken
+from .._store.suspects import IN_DOUBT
 from .identities import Identities
 from .reports import Result
-from .requests import taken_at, time_in_id, utc
+from .requests import utc
 from .site import LAST_BACKUP, NO_TARGETS, Backup, SealTarget
 
 Targets = t.FrozenSet[SealTarget]
@@ -41,16 +43,15 @@ def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, time
     :param catalogue: ``backups`` as ``backup_info`` returns them
     """
     published = _distinct(catalogue)
-    makers = _makers(published)
+    makers = _makers(sorted(published, key=_sequence))
     rotated = utc(times.rotated_at)
     now = utc(times.now)
     seals = _Seals(known, log, f"{rotated:%Y-%m-%dT%H:%M:%SZ}" if rotated else "")
     found = []
     for entry in published:
-        taken = taken_at(entry)
+        taken = backup_time.of_described(entry)
         key_rotations = key_rotations_at(makers[entry["id"]], taken, log, rotated)
-        taken_text = f"{taken:%Y-%m-%dT%H:%M:%SZ}" if taken else ""
-        sealed_for, may_open_on = seals.of_next(entry, key_rotations, log.exchanged_after(taken_text))
+        sealed_for, may_open_on = seals.of_next(entry, key_rotations, log.exchanged_after(taken.text if taken else ""))
         backup = Backup(
             number=int(entry["sequence"]),
             cluster=makers[entry["id"]],
@@ -63,12 +64,12 @@ def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, time
             content=str(entry["digest"]),
             key_rotations=key_rotations,
             size=int(entry["bytes"]),
-            taken=taken_text,
-            is_old=bool(taken and now and (now - taken).total_seconds() > times.max_age),
+            taken=taken,
+            is_old=bool(taken and now and taken.age(now.timestamp()) > times.max_age),
             name=str(entry["id"]),
             is_last=(entry.get("pin") or {}).get("why") == LAST_BACKUP,
-            delivered=_delivered(entry),
             suspect=_suspect(entry),
+            is_in_doubt=any(why.get("code") == IN_DOUBT for why in entry.get("suspect") or ()),
         )
         found.append(backup)
     return tuple(found)
@@ -92,13 +93,14 @@ def unshipped(result: Result, log: EventLog, known: Identities) -> tuple[Backup,
     for entry in listing.get("backups") or ():
         if entry["already"]:
             continue
-        came_after = since is not None and since.timestamp() <= min(file["mtime"] for file in entry["files"])
+        taken = backup_time.of_described(entry)
+        came_after = bool(since and taken and not taken.may_be_before(since.timestamp()))
         delivery = Backup(
             number=0,
             cluster=str(entry["fingerprint"]),
             sealed_for=members if came_after else NO_TARGETS,
             size=int(entry["bytes"]),
-            delivered=_delivered(entry),
+            taken=taken,
             suspect=_suspect(entry),
         )
         found.append(delivery)
@@ -113,14 +115,12 @@ def delivery_problems(result: Result) -> tuple[Reason, ...]:
     return tuple(reason for reason in reasons if reason.code not in _NO_PROBLEM)
 
 
-def key_rotations_at(
-    cluster: str, moment: datetime.datetime | None, log: EventLog, rotated: datetime.datetime | None
-) -> int:
-    """Return 1 if a cluster had the rotated master key at a moment, else 0.
+def key_rotations_at(cluster: str, taken: Taken | None, log: EventLog, rotated: datetime.datetime | None) -> int:
+    """Return 1 if a cluster had the rotated master key at a time, else 0.
 
     A cluster that became production after the rotation has the master key of the backup that it was restored from.
     """
-    if rotated is None or moment is None or moment < rotated:
+    if rotated is None or taken is None or taken.is_before(rotated.timestamp()):
         return 0
     record = log.generation(cluster)
     accepted = utc(str(record.get("accepted_at") or ""))
@@ -128,14 +128,13 @@ def key_rotations_at(
     if not source or accepted is None or accepted < rotated:
         return 1
     shipped: Result = (log.folded.get("backups") or {}).get(source) or {}
-    made = utc(str(shipped.get("snapshot_started") or "")) or time_in_id(source)
-    return int(made is None or made >= rotated)
+    return int(not backup_time.of_record(source, shipped).is_before(rotated.timestamp()))
 
 
 def _distinct(catalogue: t.Iterable[Result]) -> list[Result]:
-    """Return the published backups in the order of their arrival, each with the ``ids`` of all its copies.
+    """Return the published backups, oldest first, each with the ``ids`` of all its copies.
 
-    A backup that was fetched again keeps the place and the facts of its first copy. Its best copy is used.
+    A backup that was fetched again keeps the time and the facts of its first copy. Its best copy is used.
     """
     by_content: dict[str, list[Result]] = {}
     for entry in sorted((entry for entry in catalogue if entry["published"]), key=_sequence):
@@ -152,7 +151,8 @@ def _distinct(catalogue: t.Iterable[Result]) -> list[Result]:
             "ids": [str(entry["id"]) for entry in copies],
         }
         found.append(merged)
-    return sorted(found, key=_sequence)
+    position = backup_time.positions(map(backup_time.arrival_of, found))
+    return sorted(found, key=lambda entry: position[_sequence(entry)])
 
 
 def _sequence(entry: Result) -> int:
@@ -167,14 +167,8 @@ def _suspect(entry: Result) -> str:
     return ", and ".join(why["message"] for why in entry.get("suspect") or ())
 
 
-def _delivered(entry: Result) -> str:
-    """Return when the last file of a backup was written, by the clock of the delivery host."""
-    times = [file["mtime"] for file in entry.get("files") or ()]
-    return utc_text(max(times)) if times else ""
-
-
 def _makers(published: t.Sequence[Result]) -> dict[str, str]:
-    """Return the cluster that made each backup, by its ID.
+    """Return the cluster that made each backup, by its ID. ``published``: in the order of their arrival.
 
     The store records who was production when a backup was shipped. Until a new production delivers to a directory of
     its own, the backups in the directory of the former production count as made by the former one.

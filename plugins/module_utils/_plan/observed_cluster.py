@@ -6,12 +6,14 @@
 
 from __future__ import annotations
 
+import math
 import typing as t
 
 from .._base.names import spellings
 from .._cluster.event_log import EventLog
 from .._cluster.quorum import is_majority
 from .._lifecycle.responses import is_healthy_member, moving
+from .._store.backup_time import Taken
 from . import observed_appliance
 from .copies import Copies, Keyspace
 from .identities import Identities
@@ -236,7 +238,7 @@ class ObservedCluster:
         if self._name != self._log.production:
             return 0
         rotated = utc(self._sources.times.rotated_at)
-        return key_rotations_at(self._name, rotated, self._log, rotated)
+        return key_rotations_at(self._name, Taken.at(math.inf), self._log, rotated)
 
     def _purpose(self) -> Purpose | None:
         """Return why this collection created it, as its nodes or the event log say."""

@@ -41,14 +41,16 @@ def needed(entries: t.Sequence[Entry], state: Folded, rotated_at: str) -> dict[s
 def for_recovery(entries: t.Sequence[Entry], state: Folded, rotated_at: str) -> Site:
     """Return the site as a recovery would see it if only the store responded. ``entries``: as for :func:`needed`."""
     log = EventLog(state.as_dict())
-    # Equal backups count as one, which arrived with the first of them.
-    arrival = {entry.content: entry.first[0] for entry in sorted(entries, key=lambda entry: entry.first, reverse=True)}
+    # Equal backups count as one, which is as old as the first of them.
+    last_copy_first = sorted(entries, key=lambda entry: (entry.first, entry.id), reverse=True)
+    first = {entry.content: entry for entry in last_copy_first}
     catalogue = [
         dict(
             describe(entry.manifest, entry.pairs),
+            **first[content].arrival,
+            taken=first[content].taken,
             published=True,
             verdict=entry.verdict,
-            sequence=arrival[content],
             suspect=(),
         )
         for content, entry in {entry.content: entry for entry in entries}.items()

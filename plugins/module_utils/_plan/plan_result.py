@@ -23,7 +23,7 @@ from .reports import Result
 from .requests import asked_for
 from .run_facts import Given, Run
 from .site import Site
-from .site_facts import current_recovery
+from .site_facts import current_recovery, running_clusters
 from .states import state
 from .steps.recovery_steps import RESTORE
 from .surroundings import Inventory, Surroundings
@@ -62,7 +62,7 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
         "done": [released_name(step) for step in goal.done],
         "members": sorted(_members_after(planned, goal, site)),
         "state": _state(run, hosts) if goal.kind == "status" else {},
-        "around": around,
+        "around": {**around, "running": running_clusters(site)},
         "previous": params["after"],
         "progress": after.step,
         "news": news,

@@ -37,7 +37,6 @@ OLDER_DATA: t.Final = "older"  # clients do not have the newest data for a while
 DELAY: t.Final = "time"
 
 #: Higher than any number of a backup
-NO_LIMIT = 1 << 30
 #: Characters of the fingerprint of a cluster that people have to type
 TYPED_LENGTH = 32
 
@@ -52,21 +51,21 @@ ACCEPTED_BY_NAME = {
 class BackupChoice(t.NamedTuple):
     """Which backups may be restored. By default, any."""
 
-    before_number: int = NO_LIMIT  # backups from this number on have corrupted data
-    before_time: str = ""  # the time in UTC that people gave for that
+    too_late: frozenset[int] = frozenset()  # backups that may have corrupted data
+    before_time: str = ""  # the last good time in UTC, as people gave it
     content: str = ""  # of the backup that people named, or its ID if the store lacks it
     tried: frozenset[int] = frozenset()  # backups that this run has begun to restore
 
     @property
     def is_given(self) -> bool:
         """Whether people asked for anything but the newest backup."""
-        return self.before_number < NO_LIMIT or bool(self.before_time or self.content)
+        return bool(self.too_late or self.before_time or self.content)
 
     def allows(self, backup: Backup) -> bool:
         """Return whether a backup is what people asked for."""
         if self.content:
             return backup.content == self.content
-        return backup.number < self.before_number
+        return backup.number not in self.too_late
 
 
 NEWEST = BackupChoice()

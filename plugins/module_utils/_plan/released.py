@@ -313,7 +313,7 @@ def hosts_of_cluster(own: Result, hosts: t.Iterable[str], hostvars: t.Mapping[st
 
 
 def ship_clocks(_readings: t.Any = None, _hosts: t.Any = None) -> Answer:
-    """Return no clock differences: the order in which backups arrive decides which one is newer."""
+    """Return no clock differences: role ``backup_ship`` measures them itself."""
     return {"sources": {}, "member": [], "unclear": []}
 
 

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import datetime
+import itertools
 import re
 import typing as t
 
@@ -14,9 +15,9 @@ from .._base.errors import Refused, refuse_unless_accepted
 from .._base.playbooks import YOUR_NAME, is_placeholder, option
 from .._base.reasons import Reason, Reasons
 from .._store.manifest import BACKUP_ID
-from .plan_types import NEWEST, NO_LIMIT, BackupChoice
+from .plan_types import NEWEST, BackupChoice
 from .reports import Result
-from .site import Site
+from .site import Backup, Site
 
 _BEFORE = re.compile(r"^before\s*:\s*(.*)$", re.IGNORECASE | re.DOTALL)
 _TIME = re.compile(r"^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d)(:\d\d(?:\.\d+)?)?\s*([Zz]|[+-]\d\d:?\d\d)$")
@@ -32,9 +33,8 @@ def choice_of(wanted: str, catalogue: t.Iterable[Result], site: Site) -> BackupC
     refuse_unless_accepted(wish_problems(wanted), (), "Nothing was planned.")
     name = wanted.strip()
     if moment := _moment(wanted):
-        until = f"{moment:%Y-%m-%dT%H:%M:%SZ}"
-        later = [backup.number for backup in site.backups if backup.taken >= until]
-        return BackupChoice(before_number=min(later, default=NO_LIMIT), before_time=until)
+        too_late = _from_on(moment.timestamp(), site.backups)
+        return BackupChoice(too_late=too_late, before_time=f"{moment:%Y-%m-%dT%H:%M:%SZ}")
     if name.lower() in ("", "latest"):
         return NEWEST
     if content := contents(catalogue).get(name):
@@ -47,6 +47,12 @@ def choice_of(wanted: str, catalogue: t.Iterable[Result], site: Site) -> BackupC
         "BACKUP_UNKNOWN",
         "Choose one that module backup_info lists, or write latest.",
     )
+
+
+def _from_on(moment: float, oldest_first: t.Sequence[Backup]) -> frozenset[int]:
+    """Return the first backup that may have what was written from a moment on, and all that are newer than it."""
+    later = itertools.dropwhile(lambda backup: not backup.taken or backup.taken.is_before(moment), oldest_first)
+    return frozenset(backup.number for backup in later)
 
 
 def contents(catalogue: t.Iterable[Result]) -> dict[str, str]:
@@ -108,26 +114,6 @@ def rotation_problems(rotated_at: str) -> list[Reason]:
         f"dsm_master_key_rotated_at is '{rotated_at}', which is not a time with a time zone",
         "write the time in UTC, with a Z at its end: 2026-11-22T12:00:00Z",
     )
-
-
-def taken_at(backup: Result) -> datetime.datetime | None:
-    """Return the start of the snapshot; if it was not observed, the earliest time that is known to be later.
-
-    That is the time of the oldest file if the clock of the delivery host was compared, else that of the publication.
-    """
-    if backup.get("snapshot_started") and backup.get("snapshot_source") != "attested":
-        return utc(str(backup["snapshot_started"]))
-    published = utc(str(backup.get("published_at") or ""))
-    skew = (backup.get("source") or {}).get("clock_skew")
-    times = [file["mtime"] for file in backup.get("files") or ()]
-    if published is None or skew is None or not times:
-        return published
-    return min(published, datetime.datetime.fromtimestamp(min(times) - skew, datetime.timezone.utc))
-
-
-def time_in_id(backup: str) -> datetime.datetime | None:
-    """Return the time of the delivery, which is a part of the ID of a backup."""
-    return utc(re.sub(r"^\d+-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$", r"\1-\2-\3T\4:\5:\6Z", backup))
 
 
 def utc(text: str) -> datetime.datetime | None:

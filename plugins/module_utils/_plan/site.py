@@ -15,6 +15,7 @@ import typing as t
 from .._base.reasons import Reason
 from .._base.variables import default_of
 from .._cluster import versions
+from .._store.backup_time import Taken
 from .copies import Copies
 
 NONE: frozenset[str] = frozenset()
@@ -171,7 +172,7 @@ class Cluster(t.NamedTuple):
 class Backup(t.NamedTuple):
     """A backup, and what is known about the nodes that open it."""
 
-    number: int  # in the order of arrival in the store, 0 before that
+    number: int  # the one in its ID, 0 before it is in the store. It is only a name, and tells no age
     cluster: str  # whose directory it was delivered to
     release: str = ""
     sealed_for: frozenset[SealTarget] = NO_TARGETS  # members when it was taken: it surely opens there
@@ -182,13 +183,18 @@ class Backup(t.NamedTuple):
     content: str = ""  # its checksum
     key_rotations: int = 0  # how many rotations of the master key people had noted when it was taken
     size: int = 0  # bytes
-    taken: str = ""  # the time in UTC, for people only: clocks never decide which one is newer
+    taken: Taken | None = None
     is_old: bool = False  # older than people want the newest backup to be
     expired: bool = False  # the retention policy does not need it
     name: str = ""  # its ID in the store
     is_last: bool = False  # taken after its cluster was replaced, so that it has all that clients wrote there
-    delivered: str = ""  # the time in UTC by the clock of the delivery host
     suspect: str = ""  # why it is only restored if a person names it
+    is_in_doubt: bool = False  # it is suspect because another cluster may have made it
+
+    @property
+    def taken_text(self) -> str:
+        """The time that people see, empty if it is unknown."""
+        return self.taken.text if self.taken else ""
 
     @property
     def is_damaged(self) -> bool:
@@ -210,7 +216,7 @@ class Accepted(t.NamedTuple):
 class Store(t.NamedTuple):
     """The backup store."""
 
-    backups: tuple[Backup, ...] = ()
+    backups: tuple[Backup, ...] = ()  # oldest first
     accepted: tuple[Accepted, ...] = ()  # from its event log
     pruned: frozenset[str] = NONE  # contents that were deleted, and are not new if they arrive again
     problem: str = ""  # why nothing can be written, such as a full disk

@@ -83,6 +83,11 @@ def lacks_last_backup(cluster: Cluster, site: Site) -> bool:
 # -- the store ---------------------------------------------------------------------------------------------------------
 
 
+def running_clusters(site: Site) -> list[str]:
+    """Return the clusters that may be delivering backups."""
+    return [cluster.name for cluster in site.clusters.values() if cluster.state != NO_MAJORITY]
+
+
 def store_takes_backups(site: Site) -> bool:
     """Return whether the store can be written, and is no empty directory where its disk should be."""
     return site.store is not None and site.can_record and bool(site.store.accepted or site.store.backups)

@@ -19,6 +19,7 @@ from .._plan.backups import PassedOver, best, passed_over, surely_opens
 from .._plan.requests import utc
 from .._plan.site import Backup, Node, Site
 from .._report.formatting import when
+from .._store.backup_time import Taken
 from .situation import AT_RISK, ATTESTED, BAD, GOOD, OBSERVED, ORDER, PROVED, UNKNOWN, Fact, Result, Situation, StandBy
 
 #: Seconds for which the result of a drill or the statement of a person counts.
@@ -67,10 +68,10 @@ class Candidate(t.NamedTuple):
         """Return a key that is highest for the best node: by data loss, whether it responds and is free, backup age."""
         if self.backup is None or not self.usable:
             return False, 0, False, False, 0.0, False
-        at = taken(self.backup) or 0.0
-        state = -ORDER.index(known.state_of_loss(known.now - at))
+        taken = self.backup.taken or Taken.at(0.0)
+        state = -ORDER.index(known.state_of_loss(taken.age(known.now)))
         is_free = not self.refusals and not self.host.state.get("wipe")
-        return True, state, bool(self.host.state), is_free, at, surely_opens(self.backup, self.node)
+        return True, state, bool(self.host.state), is_free, taken.latest, surely_opens(self.backup, self.node)
 
 
 def candidate(known: Situation, host: StandBy, site: Site) -> Candidate:
@@ -86,11 +87,6 @@ def candidate(known: Situation, host: StandBy, site: Site) -> Candidate:
     node = Node(host.name, machine or host.name, release)
     backup = best(site, node)
     return Candidate(host, node, backup, tuple(passed_over(site, node, backup.number if backup else 0)))
-
-
-def taken(backup: Backup) -> float | None:
-    """Return when a backup was taken, None if that is not known."""
-    return utc_seconds(backup.taken) if backup.taken else None
 
 
 #: Kinds of nodes that ``fail_over`` can use although they need attention -> playbook that helps.
@@ -159,8 +155,8 @@ def _opening_facts(known: Situation, dr_node: Candidate, worst: str) -> list[Fac
         first = skipped[-1] if skipped else None
         message = f"{name} has nothing to restore, because the store has no intact backup"
         if first is not None:
-            message = f"{name} cannot decrypt any backup since {when(first.backup.taken)}: {first.why}"
-        since = first.backup.taken if first else None
+            message = f"{name} cannot decrypt any backup since {when(first.backup.taken_text)}: {first.why}"
+        since = first.backup.taken_text if first else None
         # A node that only opens golden backups can still be used, but has to be prepared again and again.
         state = AT_RISK if dr_node.backup and first and first.code == "KEY_DID_NOT_OPEN" else worst
         return [Fact("STALE", name, state, OBSERVED, message, again, since or None)]

@@ -11,9 +11,8 @@ import re
 import typing as t
 
 from .._base.disk import make_directory, read_bytes, write_to_store
-from .._base.documents import Invalid, canonical, load, utc_text
+from .._base.documents import Invalid, canonical, load
 from .._base.errors import DsmError
-from .._store.freshness import taken
 from .._store.store import ClusterStore
 
 
@@ -29,7 +28,10 @@ def name_of(drill_id: str) -> str:
 def backup(store: ClusterStore, backup_id: str) -> dict[str, t.Any]:
     """Describe the backup that a drill restores. Raises ``Refused`` or ``Unreadable``."""
     manifest = store.published(backup_id)
-    return {"id": manifest.id, "taken_at": utc_text(taken(manifest)), "bytes": manifest.bytes}
+    # A backup that was fetched again is as old as its first copy.
+    first_number = f"{store.entry(backup_id).first[0]:08d}"
+    first_copy = next((name for name in store.backup_names() if name.startswith(first_number)), backup_id)
+    return {"id": manifest.id, "taken_at": store.entry(first_copy).taken.text, "bytes": manifest.bytes}
 
 
 def understood(data: bytes, drill_id: str) -> dict[str, t.Any] | None:

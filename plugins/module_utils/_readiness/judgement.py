@@ -20,7 +20,9 @@ from .._plan.observed_backups import Times
 from .._plan.requests import rotation_problems
 from .._plan.site import Backup
 from .._report.formatting import between, count, duration, when
+from .._store.backup_time import Taken
 from .._store.freshness import age, is_in_the_future
+from .._store.suspects import END_THE_DOUBT
 from . import dr_nodes
 from .duration import against_target, estimate
 from .protection import Protection, changed_at
@@ -41,7 +43,7 @@ def judge(known: Situation) -> dict[str, t.Any]:
     candidates = [dr_nodes.candidate(known, host, site) for host in known.standby if host.role == "dr"]
     best = _best(known, candidates)
     backup = best.backup if best else None
-    taken = dr_nodes.taken(backup) if backup else None
+    taken = backup.taken if backup else None
     lost = _data_loss(known, taken)
     recovery = _recovery_time(known, backup)
     facts, protection = _facts(known, candidates, best, lost, recovery)
@@ -56,7 +58,7 @@ def judge(known: Situation) -> dict[str, t.Any]:
         "recovery": {
             "backup": backup.name if backup else None,
             "node": best.host.name if best else None,
-            "taken_at": utc_text(taken) if taken is not None else None,
+            "taken_at": taken.text if taken else None,
         },
         "data_loss": against_target(lost, known.data_loss_target),
         "recovery_time": recovery,
@@ -76,11 +78,11 @@ def _best(known: Situation, candidates: t.Sequence[dr_nodes.Candidate]) -> dr_no
     return max(able, key=lambda dr_node: dr_node.rank(known), default=None)
 
 
-def _data_loss(known: Situation, taken: float | None) -> int | None:
+def _data_loss(known: Situation, taken: Taken | None) -> int | None:
     """Return the seconds of data that a recovery from a backup of this time loses; None if that is unknown."""
     if taken is None or _from_the_future(known):
         return None
-    return age(taken, known.now)
+    return age(taken.earliest, known.now)
 
 
 def _facts(
@@ -161,7 +163,7 @@ def _backup_facts(known: Situation, best: dr_nodes.Candidate | None, lost: int |
         return found
     name = best.backup.name
     found += _integrity_facts(next(backup for backup in known.backups if backup["id"] == name))
-    taken = dr_nodes.taken(best.backup)
+    taken = best.backup.taken
     if _from_the_future(known):
         return found
     if taken is None or lost is None:
@@ -172,12 +174,12 @@ def _backup_facts(known: Situation, best: dr_nodes.Candidate | None, lost: int |
     message = f"a recovery would lose {duration(lost)} of data: {name} is the newest backup for {best.host.name}"
     then = f"without a new backup, a recovery would lose more than {duration(limit)} of data"
     if state == GOOD:
-        loss = Fact("DATA_LOSS", name, GOOD, OBSERVED, message, "", utc_text(taken), utc_text(taken + limit), then)
+        loss = Fact("DATA_LOSS", name, GOOD, OBSERVED, message, "", taken.text, utc_text(taken.earliest + limit), then)
     else:
         message += f", and the target is {duration(limit)}"
         # A new backup only helps if the node can open it.
         remedy = prepare(best.host.name) if best.unfit else ship
-        loss = Fact("DATA_LOSS", name, state, OBSERVED, message, remedy, utc_text(taken), None, then)
+        loss = Fact("DATA_LOSS", name, state, OBSERVED, message, remedy, taken.text, None, then)
     return [loss, *found]
 
 
@@ -192,7 +194,9 @@ def _suspect_facts(dr_node: dr_nodes.Candidate | None) -> list[Fact]:
     message = f"a recovery would skip {count(len(suspects), 'suspect backup')}: {newest.name}, because {newest.suspect}"
     prove = f"{rehearse(dr_node.host.name)} {option('dsm_backup_id', newest.name)}"
     remedy = f"Check the delivery host for an intruder. If the backup is good, rehearse it: {prove}"
-    return [Fact("SUSPECT", newest.name, AT_RISK, OBSERVED, message, remedy, newest.taken or None)]
+    if newest.is_in_doubt:
+        remedy = END_THE_DOUBT
+    return [Fact("SUSPECT", newest.name, AT_RISK, OBSERVED, message, remedy, newest.taken_text or None)]
 
 
 def _integrity_facts(backup: Result) -> list[Fact]:
@@ -241,7 +245,7 @@ def _listed(backup: Backup, candidates: t.Sequence[dr_nodes.Candidate]) -> dict[
     obstacles = {dr_node.host.name: why_not_on(backup, dr_node.node) for dr_node in candidates}
     return {
         "id": backup.name,
-        "taken_at": backup.taken or None,
+        "taken_at": backup.taken_text or None,
         "bytes": backup.size,
         "verified": backup.verified,
         "pairs": {dr_node.host.name: certainty(backup, dr_node.node) for dr_node in candidates},

@@ -10,15 +10,13 @@ import itertools
 import typing as t
 
 from .._base import tables
-from .._base.documents import utc_text
 from .._base.playbooks import command
 from .._cluster.event_log import EventLog
 from .._plan.backups import certainty
 from .._plan.identities import Identities
 from .._plan.observed_store import for_recovery
 from .._plan.site import Backup, Node, SealTarget
-from .._store.backup_status import Entry
-from .._store.freshness import taken
+from .._store.backup_status import Entry, equals
 from .._store.ledger import Folded
 from .._store.retention import Item, Plan
 from .formatting import UNKNOWN, count, size
@@ -91,6 +89,7 @@ def listing(contents: Contents, dr_nodes: t.Mapping[str, str], rotated_at: str) 
     oldest_first = [by_id[item.id] for item in contents.plan.items]
     site = for_recovery(oldest_first, contents.state, rotated_at)
     by_digest = {backup.content: backup for backup in site.backups}
+    taken = {entry.id: equal[0].taken for equal in equals(oldest_first) for entry in equal}
     log = EventLog(contents.state.as_dict())
     nodes = [Node(host, *_last_known(str(name or host), log, oldest_first)) for host, name in dr_nodes.items()]
 
@@ -102,7 +101,7 @@ def listing(contents: Contents, dr_nodes: t.Mapping[str, str], rotated_at: str) 
         backup = by_digest.get(manifest.digest) if manifest and entry.usable and is_whole else None
         row = Row(
             id=item.id,
-            taken=utc_text(taken(manifest))[:16].replace("T", " ") if manifest else UNKNOWN,
+            taken=taken[item.id].text[:16].replace("T", " ") if manifest else UNKNOWN,
             size=size(item.size.bytes),
             cluster=_cluster(entry, backup, contents.state),
             verified=_verified(item) if is_whole else "DATA MISSING",

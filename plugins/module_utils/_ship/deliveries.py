@@ -16,10 +16,10 @@ from .._base.reasons import split
 from .._cluster.event_log import EventLog
 from .._sftp.ssh import TRANSIENT
 from .._store.archive_check import OVER_LIMIT
+from .._store.backup_time import MAX_SKEW, Taken, of_files
 from .._store.events import ORIGIN
-from .._store.freshness import MAX_SKEW
 from .._store.space import with_headroom
-from . import owners
+from . import clocks, owners
 from .arguments import path_mistake
 from .history import History
 from .intake import Intake
@@ -67,7 +67,9 @@ class Arrivals:
         self.requested: Delivery | None = None
         log = run.store.ledger.chain().events
         mine = self.options["cluster"]["fingerprint"]
-        known = EventLog(run.store.ledger.state().as_dict()), [event.data for event in log if event.kind == "shipped"]
+        state = EventLog(run.store.ledger.state().as_dict())
+        self.production = state.production
+        known = state, [event.data for event in log if event.kind == "shipped"]
         accept = self.options["accept"]
         self.places = {
             source: owners.Place(*known, mine, (source.endpoint.host, source.path), accept) for source in sources
@@ -79,6 +81,7 @@ class Arrivals:
         self.called_off = {
             str(event.data.get("fingerprint")): event.data.get(ORIGIN, {}).get("time", event.time) for event in resets
         }
+        self._last_from = {manifest.source["host"]: manifest for manifest in history.manifests}
         #: bytes of the largest backup, by host and directory
         self.largest: collections.Counter[tuple[str, str]] = collections.Counter()
         for manifest in history.manifests:
@@ -93,10 +96,20 @@ class Arrivals:
         for source in self.listed:
             selected += self._selected(source)
         sound = [delivery for delivery in _merged(self._await_quiet(selected)) if self.run.passes(delivery.reasons)]
-        sound.sort(key=lambda delivery: (delivery.newest, delivery.name))
+        sound.sort(key=lambda delivery: (self.written(delivery).latest, delivery.name))
         if self.options["snapshot_started"]:
             self._find_requested(sound)
         return [delivery for delivery in sound if self._is_known_as_ours(delivery) or self._is_ours(delivery)]
+
+    def clock_skew(self, delivery: Delivery) -> int | None:
+        """Return how far the clock of its source was ahead when a delivery was written, None if that is unknown."""
+        last = self._last_from.get(delivery.source.endpoint.host)
+        return clocks.skew_when_written(delivery.newest, delivery.source.clock_skew, last, time.time())
+
+    def written(self, delivery: Delivery) -> Taken:
+        """Return when the files of a delivery were written. If its source reports no times, that is now."""
+        files = [(item.path, item.attributes.mtime) for item in delivery.core]
+        return of_files(files, self.clock_skew(delivery)) or Taken.at(time.time())
 
     def _is_known_as_ours(self, delivery: Delivery) -> bool:
         """Return whether a delivery is in the store already, or is the one that this run has requested."""
@@ -162,7 +175,7 @@ class Arrivals:
         return self._without_archived([delivery for delivery in found if delivery.key not in self.history.gone])
 
     def _without_archived(self, found: list[Delivery]) -> list[Delivery]:
-        """Return the deliveries without archived ones that are older than another: they would count as the newest."""
+        """Return the deliveries without archived ones that are older than another. Nothing depends on them."""
         newest = max((delivery.newest for delivery in found if not delivery.is_archived), default=0)
         left = {
             delivery
@@ -290,6 +303,8 @@ class Arrivals:
         new = [delivery for delivery in later if delivery.key not in self.history.stored]
         sure = [delivery for delivery in later if not self._doubt(delivery)]
         self.requested = next((delivery for delivery in reversed(new) if delivery in sure), None)
+        if self.requested:
+            self._read_clock(self.requested)
         if new and not sure:
             what = f"The start of the snapshot is not recorded for {new[-1].name}, because {self._doubt(new[-1])}."
             self.run.notes.append(f"{what} Transfer the existing backups, then create another one.")
@@ -301,27 +316,21 @@ class Arrivals:
                 "delivery host. For a large cluster, increase patience.",
             )
 
-    def _is_ours(self, delivery: Delivery) -> bool:
-        """Return whether a new delivery counts as one of this cluster.
+    def _read_clock(self, requested: Delivery) -> None:
+        """Take the time of a backup that has just arrived for the clock of its host, if that is clearly wrong."""
+        now = round(time.time())
+        started = utc_seconds(self.options["snapshot_started"])
+        is_plausible = started - MAX_SKEW <= requested.newest <= now + MAX_SKEW
+        was_seen_to_arrive = self.options["there_before"] is not None
+        if requested.source.clock_skew is None and requested.newest and was_seen_to_arrive and not is_plausible:
+            requested.source.clock_skew = requested.newest - now
 
-        Says so if another cluster delivers there, too.
-        """
+    def _is_ours(self, delivery: Delivery) -> bool:
+        """Return whether a new delivery is shipped for this cluster. See also :mod:`.doubts`."""
         place = self.places[delivery.source]
         if self.options["identify_argv"]:
             return True
-        if why := place.why_not(delivery.oldest - (delivery.source.clock_skew or 0), self.created):
+        if why := place.why_not(self.written(delivery).earliest, self.created):
             self.run.notes.append(f"SHARED_DIRECTORY: {delivery.name} is left at the source: {why}.")
             return False
-        doubts = place.doubt(delivery.name)
-        if place.rival and not doubts:
-            self.run.notes.append(
-                f"SHARED_DIRECTORY: {delivery.name} counts as a backup of this cluster by its time alone. Cluster "
-                f"{place.rival[:16]} has delivered there, too, and must stay switched off. {owners.REMEDY}"
-            )
-        if called_off := place.called_off(delivery.oldest - (delivery.source.clock_skew or 0), self.called_off):
-            self.run.notes.append(
-                f"SHARED_DIRECTORY: {delivery.name} counts as a backup of this cluster, but it was written before the "
-                f"recovery {called_off[:16]} was called off, which has delivered there, too. Take a new backup: "
-                "run ship_backups with -e dsm_backup_now=true."
-            )
-        return self.run.passes(doubts)
+        return self.run.passes(place.doubt(delivery.name))

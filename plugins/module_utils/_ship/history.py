@@ -7,12 +7,15 @@
 from __future__ import annotations
 
 import json
+import math
+import posixpath
+import time
 import typing as t
 from pathlib import Path
 
 from .._base.disk import write_to_store
 from .._store import ledger
-from .._store.backup_status import Entry
+from .._store.backup_status import Entry, positions
 from .._store.manifest import Manifest
 from .._store.store import ClusterStore
 from .intake import read_note
@@ -21,6 +24,8 @@ from .intake import read_note
 _NEWEST = 48
 #: Number of refused deliveries that are remembered
 _MOST_UNFIT = 1000
+#: For each name, the time (s) at which it has ended, or None while it lasts
+Ends = t.Dict[str, t.Optional[int]]
 
 
 class History:
@@ -39,7 +44,10 @@ class History:
         self._repeated = _texts(note.get("deliveries"))
         #: deliveries whose content was refused, each with the code of the reason
         self.unfit = _texts(note.get("unfit"))
-        self._noted = dict(self.unfit)
+        #: schedules of the backups, and clusters that ran beside production, each with the time until which it did
+        self._schedules = _ends(note.get("schedules"))
+        self._running = _ends(note.get("running"))
+        self._noted = self._note()
         names = store.backup_names()
         records = store.ledger.state().backups
         older = names[:-_NEWEST] if lazy else []
@@ -72,8 +80,7 @@ class History:
         """Note what the backups in the store contain."""
         self.manifests: list[Manifest] = []
         self._usable: list[Manifest] = []
-        #: backups that new deliveries are compared with
-        self.trusted: list[Manifest] = []
+        trusted: list[Entry] = []
         self._verified: dict[str, list[Entry]] = {}
         for entry in self._entries:
             if entry.verdict == "ok":
@@ -84,11 +91,13 @@ class History:
             if entry.usable:
                 self._usable.append(entry.manifest)
             if entry.usable and not entry.suspect:
-                self.trusted.append(entry.manifest)
+                trusted.append(entry)
+        position = positions(trusted)
+        trusted.sort(key=lambda entry: position[entry.first[0]])
+        #: backups that new deliveries are compared with, oldest first
+        self.trusted = [entry.manifest for entry in trusted if entry.manifest]
         #: contents of all backups, also of those that this run has published
         self.contents = {manifest.content for manifest in self.manifests}
-        #: the last known difference of each host's clock
-        self.skews = {manifest.source["host"]: manifest.source["clock_skew"] for manifest in self.manifests}
 
     def _index_deleted(self) -> None:
         """Note which contents retention has deleted on purpose."""
@@ -129,23 +138,65 @@ class History:
         """Note a backup that this run has published."""
         self.manifests.append(manifest)
         self.contents.add(manifest.content)
-        self.skews[manifest.source["host"]] = manifest.source["clock_skew"]
+
+    def names_and_sizes(self) -> set[tuple[str, int]]:
+        """Return the file name and the bytes of each good backup that the store has or had."""
+        shipped = [event.data for event in self._log if event.kind == "shipped" and event.data.get("source")]
+        good = [(record["source"]["path"], record.get("bytes", 0)) for record in shipped if not record.get("suspect")]
+        good += [(manifest.source["path"], manifest.bytes) for manifest in self.trusted]
+        return {(posixpath.basename(path), size) for path, size in good}
+
+    def schedules(self) -> dict[str, float]:
+        """Return each schedule that shipments were given, with the time until which it was in force."""
+        return {text: math.inf if until is None else until for text, until in self._schedules.items()}
+
+    def ran_until(self, cluster: str) -> float:
+        """Return until when a cluster may have run beside production, as far as shipments have seen it."""
+        until = self._running.get(cluster, -math.inf)
+        return math.inf if until is None else until
+
+    def note_schedule(self, schedule: str) -> None:
+        self._schedules = _continued(self._schedules, [schedule])
+
+    def note_running(self, clusters: t.Collection[str]) -> None:
+        """Note which clusters run beside production now."""
+        self._running = _continued(self._running, clusters)
 
     def remember(self, key: str, digest: str) -> None:
         """Remember that a delivery is the backup with this digest."""
         self._repeated[key] = digest
         self._save()
 
-    def remember_unfit(self) -> None:
-        """Save :attr:`unfit`, unless the store has no backup yet."""
-        if self.manifests and self.unfit != self._noted:
+    def save(self) -> None:
+        """Save what this run has noted, unless the store has no backup yet."""
+        if self.manifests and self._note() != self._noted:
             self._save()
 
     def _save(self) -> None:
-        self._noted = dict(list(self.unfit.items())[-_MOST_UNFIT:])
-        note = {"deliveries": self._repeated, "unfit": self._noted}
-        write_to_store(str(self._file), json.dumps(note).encode("ascii"))
+        self._noted = self._note()
+        write_to_store(str(self._file), json.dumps(self._noted).encode("ascii"))
+
+    def _note(self) -> dict[str, t.Any]:
+        return {
+            "deliveries": dict(self._repeated),
+            "unfit": dict(list(self.unfit.items())[-_MOST_UNFIT:]),
+            "schedules": self._schedules,
+            "running": self._running,
+        }
 
 
 def _texts(table: object) -> dict[str, str]:
     return {key: str(value) for key, value in table.items()} if isinstance(table, dict) else {}
+
+
+def _ends(table: object) -> Ends:
+    if not isinstance(table, dict):
+        return {}
+    return {name: end for name, end in table.items() if end is None or isinstance(end, int)}
+
+
+def _continued(ends: Ends, lasting: t.Collection[str]) -> Ends:
+    """Return the ends of things, of which these last now. The others have ended now at the latest."""
+    now = math.ceil(time.time())
+    ended = {name: now if end is None else end for name, end in ends.items()}
+    return {**ended, **dict.fromkeys(lasting)}

@@ -113,7 +113,7 @@ class Intake:
         """Return how many backups (key, name, host, size; newest first) fit if ``spare`` more bytes count as free.
 
         If none does, the event log records for pruning what the newest needs. With ``skip``, it records the older ones
-        that are left out for newer ones: they are never shipped later, because the last backup counts as the newest.
+        that are left out for newer ones: they are never shipped later, because they would take the space of newer ones.
         """
         free, inodes = self.store.free()
         headroom = self.options["headroom"]

@@ -44,7 +44,7 @@ class Place:
         earlier_elsewhere = list(itertools.takewhile(lambda record: not is_from(record.get("source"), *at), own))
         marks = [*earlier_elsewhere, *self._takeovers(from_here)]
         #: when this cluster took the place over: the time of its backup after another's, else of its last one elsewhere
-        self._since = marks[-1].get("oldest_mtime", 0) if marks else 0
+        self._since = marks[-1].get("oldest_mtime", 0) - marks[-1].get("clock_skew", 0) if marks else 0
         #: whether the place is the rival's alone
         self.is_foreign = bool(self.rival and earlier_elsewhere) and not self.is_used
 

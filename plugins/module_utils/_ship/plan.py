@@ -15,6 +15,7 @@ import typing as t
 from .._base.names import host_pattern, spellings
 from .._base.reasons import Reason, Reasons
 from .._cluster.event_log import EventLog, names_of
+from .._store.suspects import IN_DOUBT
 from . import bucket_settings
 from .owners import Place
 
@@ -282,21 +283,26 @@ def _returns(result: Result) -> Result:
     return result.get("details") or result
 
 
-def report(result: Result, node: str = "") -> dict[str, t.Any]:
+def report(result: Result, node: str = "", requested_at: str = "") -> dict[str, t.Any]:
     """Return the summary of a result of ``backup_ship``, also of a failed run.
 
-    :returns: the ``cluster_id``, ids that were ``published`` now, ids that are ``golden`` for the node, and ``lines``
-        for people
+    :param requested_at: the start of the snapshot that the run has waited for
+    :returns: the ``cluster_id``, ids that were ``published`` now, ids that are ``golden`` for the node, the id of the
+        ``requested`` backup or else whether it ``is_in_doubt``, and ``lines`` for people
     """
     returns = _returns(result)
     backups = returns.get("backups", ())
     new = [backup for backup in backups if not backup["already"]]
     moved = f", {result['bytes']} bytes transferred in {result['seconds']:.1f} s" if result.get("bytes") else ""
     lines = [f"New backups at the sources: {len(new)} of {len(backups)}{moved}", *map(_line, new)]
-    lines += [note for note in returns.get("notes", ()) if note.startswith(("SOURCE_SKIPPED", "SUSPECT"))]
+    lines += [note for note in returns.get("notes", ()) if note.startswith(("SOURCE_SKIPPED", "SUSPECT", "CLOCK_SKEW"))]
     trusted = [backup for backup in backups if not backup.get("suspect")]
     kinds = {backup["id"]: pair["kind"] for backup in trusted for pair in backup["pairs"] if pair["node"] == node}
+    requested = [backup for backup in new if requested_at and backup.get("snapshot_started") == requested_at]
+    doubts = [why for backup in requested for why in backup.get("suspect") or () if why["code"] == IN_DOUBT]
     return {
+        "requested": requested[-1]["id"] if requested and not doubts else "",
+        "is_in_doubt": bool(doubts),
         "cluster_id": returns.get("cluster_id") or "",
         "published": [backup["id"] for backup in new if backup["published"]],
         "golden": [name for name, kind in kinds.items() if kind in ("golden", "proved")],

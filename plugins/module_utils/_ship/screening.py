@@ -8,26 +8,24 @@ from __future__ import annotations
 
 import contextlib
 import posixpath
-import time
 import typing as t
 from dataclasses import replace
-from datetime import datetime, timezone
 from pathlib import Path
 
-from .._base import cron
-from .._base.documents import Problem, utc_seconds, utc_text
+from .._base.documents import Problem
 from .._base.errors import DsmError
-from .._store import archive_check, sstable, suspects
-from .._store.freshness import taken
+from .._store import archive_check, backup_time, sstable, suspects
+from .._store.freshness import schedule_of
 from .._store.manifest import Manifest
 from .._store.store import ClusterStore
 from .._store.suspects import Shape
 from . import owners
 from .arguments import Options
+from .deliveries import Arrivals
+from .floods import flood, flood_in_the_past
 from .history import History
 from .sources import HEAD, Delivery, Source
 
-_DAY, _HOUR = 86400, 3600
 #: Files of one backup whose format is looked at
 _MOST_READ = 32
 _MAY_BE_AUDIT_LOG = Problem(
@@ -39,8 +37,11 @@ _MAY_BE_AUDIT_LOG = Problem(
 class Screening:
     """The suspicions of one run. ``new``: the deliveries that the store lacks, except one that the run requested."""
 
-    def __init__(self, store: ClusterStore, options: Options, history: History, new: t.Sequence[Delivery]) -> None:
+    def __init__(
+        self, store: ClusterStore, options: Options, history: History, arrivals: Arrivals, new: t.Sequence[Delivery]
+    ) -> None:
         self._store = store
+        self._arrivals = arrivals
         self._options = options
         self._history = history
         self._shapes: dict[str, Shape] = {}
@@ -48,16 +49,22 @@ class Screening:
         self._names = {manifest.source["path"] for manifest in history.trusted}
         self._contents = {manifest.content for manifest in history.trusted}
         self._floods: dict[Delivery, list[Problem]] = {}
-        for source in dict.fromkeys(delivery.source for delivery in new):
-            arrived = [delivery for delivery in new if delivery.source is source]
-            if self._flood(source, arrived):
-                # Files that are suspect anyway may stay at the source for long. They make no good backup suspect.
-                usual = [delivery for delivery in arrived if not self._differences(delivery, _peek(delivery))]
-                self._floods.update(dict.fromkeys(usual, self._flood(source, usual)))
+        #: deliveries with the name and the size of a good backup, which are probably that one with another time
+        self._familiar: set[Delivery] = set()
+        if new and schedule_of(options["cron_schedule"]):
+            known = history.names_and_sizes()
+            self._familiar = {
+                delivery for delivery in new if (posixpath.basename(delivery.name), delivery.size) in known
+            }
+            for source in dict.fromkeys(delivery.source for delivery in new):
+                self._find_floods(source, [delivery for delivery in new if delivery.source is source])
 
     def at_source(self, delivery: Delivery) -> list[Problem]:
         """Return why a delivery is suspect, as far as that shows without transferring it."""
-        return self._judged(delivery, _peek(delivery) if self._before(delivery.source) else [])
+        problems = self._judged(delivery, _peek(delivery) if self._before(delivery.source) else [])
+        if delivery in self._familiar:
+            return [problem for problem in problems if problem.code != "FLOOD"]
+        return problems
 
     def landed(self, delivery: Delivery, manifest: Manifest, data: Path) -> Manifest:
         """Return the manifest of a delivery that was transferred to ``data``, with the reasons why it is suspect.
@@ -77,7 +84,9 @@ class Screening:
 
     def trust(self, source: Source, manifest: Manifest) -> None:
         """Compare later deliveries with a backup that this run has published."""
-        self._of(source).append(manifest)
+        trusted = self._of(source)
+        if not trusted or not backup_time.of_manifest(trusted[-1]).is_newer_than(backup_time.of_manifest(manifest)):
+            trusted.append(manifest)
         self._names.add(manifest.source["path"])
         self._contents.add(manifest.content)
 
@@ -85,7 +94,7 @@ class Screening:
         if any(reason.code == "TOO_SMALL" for reason in delivery.reasons):
             # It was refused for its size, and a person has accepted that.
             return []
-        found = [*self._differences(delivery, heads), *self._floods.get(delivery, ())]
+        found = self._differences(delivery, heads) or list(self._floods.get(delivery, ()))
         are_excluded = bool(self._options["extend_exclude"] or delivery.source.audit_logs)
         if delivery.source.shared_with_audit_log and not are_excluded:
             found.append(_MAY_BE_AUDIT_LOG)
@@ -116,36 +125,34 @@ class Screening:
                 )
         return [self._shapes[manifest.id] for manifest in last]
 
-    def _flood(self, source: Source, arrived: t.Sequence[Delivery]) -> list[Problem]:
-        """Return a problem if far more backups came than the schedule explains: since the last shipment, or in a day.
+    def _find_floods(self, source: Source, arrived: t.Sequence[Delivery]) -> None:
+        """Note which of the new deliveries of a source are one of too many.
 
-        Times of new files are whatever their sender wants, so only those of trusted backups and this clock count.
+        Old files that are touched or copied back do not count against those that continue the series of backups.
         """
         trusted = self._of(source)
-        schedule = _schedule(self._options["cron_schedule"])
-        now = time.time()
-        if not trusted or schedule is None:
+        if not trusted:
+            return
+        oldest, newest = backup_time.of_manifest(trusted[0]), backup_time.of_manifest(trusted[-1])
+        written = {delivery: self._arrivals.written(delivery) for delivery in arrived}
+        # Those that are older than all trusted backups take the place of none.
+        ancient = {delivery: at for delivery, at in written.items() if oldest.is_newer_than(at)}
+        others = [delivery for delivery in arrived if delivery not in ancient]
+        unknown = [delivery for delivery in others if delivery not in self._familiar]
+        continuing = [delivery for delivery in unknown if not newest.is_newer_than(written[delivery])]
+        self._floods.update(dict.fromkeys(ancient, flood_in_the_past([*ancient.values()], self._history.schedules())))
+        self._floods.update(dict.fromkeys(others, self._flood(trusted, others)))
+        self._floods.update(dict.fromkeys(continuing, self._flood(trusted, continuing)))
+
+    def _flood(self, trusted: t.Sequence[Manifest], deliveries: t.Sequence[Delivery]) -> list[Problem]:
+        """Return a problem if these deliveries are too many."""
+        schedules = self._history.schedules()
+        fit = [delivery for delivery in deliveries if delivery.key not in self._history.unfit]
+        if not flood(len(fit), trusted, schedules):
             return []
-        known = {(posixpath.basename(manifest.source["path"]), manifest.bytes) for manifest in trusted}
-        fresh = [delivery for delivery in arrived if (posixpath.basename(delivery.name), delivery.size) not in known]
-        count = sum(delivery.key not in self._history.unfit for delivery in fresh)
-        # The first shipment may have had any backlog.
-        day_begins = max(now - _DAY, utc_seconds(trusted[0].published_at) + _HOUR)
-        earlier = [manifest for manifest in trusted if utc_seconds(manifest.published_at) <= day_begins] or trusted
-        today = [
-            manifest
-            for manifest in trusted[len(earlier) :]
-            if manifest.snapshot_source != "observed" and not manifest.suspect
-        ]
-        for last, number, by_hand in (
-            (trusted[-1], count, suspects.BY_HAND_AT_ONCE),
-            (earlier[-1], count + len(today), suspects.BY_HAND_IN_A_DAY),
-        ):
-            since = max(0.0, taken(last))
-            scheduled = schedule.firings_between(_moment(since), _moment(now), enough=number)
-            if found := suspects.flood(number, scheduled, by_hand, utc_text(since)):
-                return found
-        return []
+        # Files that are suspect anyway may stay at the source for long. They make no good backup suspect.
+        usual = [delivery for delivery in fit if not self._differences(delivery, _peek(delivery))]
+        return flood(len(usual), trusted, schedules)
 
 
 def _of_delivery(delivery: Delivery, heads: t.Sequence[bytes]) -> Shape:
@@ -177,13 +184,3 @@ def _peek(delivery: Delivery) -> list[bytes]:
     except DsmError:
         delivery.source.link.close()
         return []
-
-
-def _schedule(text: str | None) -> cron.Schedule | None:
-    with contextlib.suppress(cron.CronError):
-        return cron.parse(text) if text else None
-    return None
-
-
-def _moment(seconds: float) -> datetime:
-    return datetime.fromtimestamp(seconds, timezone.utc)

@@ -22,22 +22,23 @@ import typing as t
 from dataclasses import replace
 from pathlib import Path
 
-from .._base import cron
 from .._base.disk import landed_bytes, remove_tree
 from .._base.documents import Problem, utc_seconds, utc_text
 from .._base.reasons import Reason, codes
 from .._cluster import versions
 from .._sftp.endpoint import changed
-from .._store import archive_check, events, sidecar_files, suspects
+from .._store import archive_check, backup_time, events, sidecar_files, suspects
+from .._store.backup_time import MAX_SKEW
 from .._store.catalogue import next_id
 from .._store.compatibility import describe
 from .._store.formats import as_reasons
-from .._store.freshness import MAX_SKEW, scheduled_start
+from .._store.freshness import schedule_of, scheduled_start
 from .._store.manifest import BACKUP_ID, FileEntry, Manifest, Sealed
 from .._store.space import Room, fitting, with_headroom
 from .._store.store import ClusterStore, identities
-from . import arguments, owners, skipped, sums
+from . import arguments, clocks, owners, skipped, sums
 from .deliveries import Arrivals, shown
+from .doubts import Doubts
 from .history import History
 from .intake import Intake, Unfit, read_note
 from .screening import Screening
@@ -115,14 +116,16 @@ class Shipment(Intake):
         self.history = History(store, lazy=options["brief"] and not write)
         self.arrivals = Arrivals(self, sources, self.history)
         self.cluster = {**options["cluster"], "members": [_member(node) for node in options["cluster"]["members"]]}
-        self.observed = [event.data for event in store.ledger.chain().events if event.kind == "observed_members"]
+        self.observed = [event for event in store.ledger.chain().events if event.kind == "observed_members"]
 
     def go(self) -> None:
-        """Ship the new backups, oldest first, because the one that arrives last counts as the newest."""
+        """Ship the new backups, oldest first, so that each is compared with those before it."""
+        self._note_circumstances()
         found = self.arrivals.collect()
         new = [delivery for delivery in found if delivery.key not in self.history.stored]
         unasked = [delivery for delivery in new if delivery is not self.arrivals.requested]
-        self.screening = Screening(self.store, self.options, self.history, unasked)
+        self.screening = Screening(self.store, self.options, self.history, self.arrivals, unasked)
+        self.doubts = Doubts(self.options, self.history, self.arrivals, unasked)
         self.suspect: list[Manifest] = []
         ids = self._admit(self._worth_the_room(new))
         for delivery in found:
@@ -134,11 +137,21 @@ class Shipment(Intake):
                     self._report(delivery, self.history.stored[delivery.key], already=True)
                     self._check_late_sums(delivery, self.history.stored[delivery.key])
         self._report_suspects()
+        self._report_clocks()
         if self.write:
             with self.attempt():
-                self.history.remember_unfit()
-        if self.cluster["members"] and self.history.manifests and self.observed[-1:] != [self.cluster]:
+                self.history.save()
+        is_as_observed = bool(self.observed) and self.observed[-1].data == self.cluster
+        if self.cluster["members"] and self.history.manifests and not is_as_observed:
             self.record(("observed_members", self.store.identity.cluster_id, self.cluster))
+
+    def _note_circumstances(self) -> None:
+        """Note the schedule, and the clusters that run beside production. Later deliveries may stem from this time."""
+        if self.options["cron_schedule"]:
+            self.history.note_schedule(self.options["cron_schedule"])
+        running = self.options["running_clusters"]
+        if running is not None and self.arrivals.production:
+            self.history.note_running(set(running) - {self.arrivals.production})
 
     def bring(self, delivery: Delivery, backup_id: str) -> None:
         """Transfer, check, publish and record one backup."""
@@ -149,7 +162,8 @@ class Shipment(Intake):
             return
         self.changed = True
         if not self.write:
-            self._report(delivery, replace(expected, suspect=tuple(self.screening.at_source(delivery))), already=False)
+            expected = replace(expected, suspect=tuple(self.screening.at_source(delivery)))
+            self._report(delivery, self._with_doubts(delivery, expected), already=False)
             return
 
         incoming = Path(self.store.incoming_path, backup_id)
@@ -166,15 +180,27 @@ class Shipment(Intake):
             remove_tree(str(incoming))
             return
 
-        manifest = self.screening.landed(delivery, manifest, incoming / "data")
+        manifest = self._with_doubts(delivery, self.screening.landed(delivery, manifest, incoming / "data"))
         self.store.publish(manifest)
         if not manifest.suspect:
             self.screening.trust(delivery.source, manifest)
         self._report(delivery, manifest, already=False)
-        self._check_clock(delivery)
+        self._check_order(delivery, manifest)
         self.history.add(manifest)
         self.record(("shipped", backup_id, events.shipped_data(manifest)))
         sums.keep(Path(self.store.backups_path, backup_id), beside)
+
+    def _with_doubts(self, delivery: Delivery, manifest: Manifest) -> Manifest:
+        """Return a manifest as suspect if another cluster may have made the backup. Warns if that is switched off."""
+        doubts = self.doubts.about(delivery, manifest.content)
+        rival = self.arrivals.places[delivery.source].rival
+        is_identified = delivery is self.arrivals.requested or self.identify
+        if rival and not doubts and not is_identified:
+            self.notes.append(
+                f"SHARED_DIRECTORY: {delivery.name} counts as a backup of this cluster by its time alone. Cluster "
+                f"{rival[:16]} has delivered there, too, and must stay switched off. {owners.REMEDY}"
+            )
+        return replace(manifest, suspect=(*manifest.suspect, *doubts)) if doubts else manifest
 
     @contextlib.contextmanager
     def _remembering_unfit(self, delivery: Delivery) -> t.Iterator[None]:
@@ -225,13 +251,19 @@ class Shipment(Intake):
         kinds: dict[tuple[str, ...], list[Manifest]] = {}
         for manifest in self.suspect:
             kinds.setdefault(tuple(problem.code for problem in manifest.suspect), []).append(manifest)
-        for alike in kinds.values():
+        for problem_codes, alike in kinds.items():
             last = alike[-1]
             name = _and_others(f"{last.id} ({last.source['path']})", len(alike))
             what = f"{name} is kept, but suspect, so that nothing relies on it: {suspects.explained(last.suspect)}."
-            remedy = suspects.remedy(self.store.root, self.store.identity.cluster_id, last.id)
-            if self.passes([Reason("SUSPECT", what, remedy, hard=False)]):
+            remedy = suspects.remedy(self.store.root, self.store.identity.cluster_id, last.id, last.suspect)
+            # A run that requests backups goes on until one is beyond doubt.
+            is_repeated = problem_codes == (suspects.IN_DOUBT,) and self.arrivals.requested
+            if is_repeated or self.passes([Reason("SUSPECT", what, remedy, hard=False)]):
                 self.notes.append(f"SUSPECT: {what}")
+
+    def _report_clocks(self) -> None:
+        warnings = (clocks.warning(source.endpoint.label, source.clock_skew) for source in self.arrivals.listed)
+        self.notes += filter(None, dict.fromkeys(warnings))
 
     def _admit(self, new: list[Delivery]) -> dict[Delivery, str]:
         """Return the ids for the newest deliveries that fit, and discard unfinished transfers that are of no use."""
@@ -354,18 +386,17 @@ class Shipment(Intake):
         entries = [entry for identity in others for entry in ClusterStore(self.store.root, identity).entries()]
         return {entry.manifest.digest: entry.manifest for entry in reversed(entries) if entry.manifest}
 
-    def _check_clock(self, delivery: Delivery) -> None:
-        """Say if a new backup has an earlier time than the one that came from its source before it."""
+    def _check_order(self, delivery: Delivery, manifest: Manifest) -> None:
+        """Say if a new backup is older than the one that came from its source before it."""
         at = delivery.source.endpoint.host, delivery.source.path
         last = next((other for other in reversed(self.history.manifests) if owners.is_from(other.source, *at)), None)
-        if (
-            last
-            and delivery.key not in self.history.complete
-            and delivery.newest < min(file.mtime for file in last.files) - MAX_SKEW
-        ):
+        if not last or delivery.key in self.history.complete or delivery is self.arrivals.requested:
+            return
+        taken = backup_time.of_manifest(manifest)
+        if taken.is_before(backup_time.of_manifest(last).earliest - MAX_SKEW):
             self.notes.append(
-                f"{delivery.name} arrived after backup {last.id} and counts as newer, but has an earlier time "
-                f"({utc_text(delivery.newest)}). The clock of its host went back, or an old backup was copied there."
+                f"{delivery.name} arrived after backup {last.id}, but counts as older: it was taken {taken.text}. "
+                "An old backup was copied there, or the clock of its host went back."
             )
 
     def _check_late_sums(self, delivery: Delivery, manifest: Manifest) -> None:
@@ -393,8 +424,9 @@ class Shipment(Intake):
         generation = self.store.identity.generation_of(fingerprint)
         head = self.store.ledger.chain().head
         snapshot_source = self._snapshot_source(delivery)
+        written = self.arrivals.written(delivery)
         # After an upgrade, a backup may be older than it. A wrong release would hide the backup to go back with.
-        release_is_unsure = self._release_has_changed() and snapshot_source != "observed"
+        release_is_unsure = self._may_have_another_release(written.earliest) and snapshot_source != "observed"
         accepted = {reason.code for reason in delivery.reasons}
         if suspects.is_audit_log(delivery.name):
             # The path of the source has asked for such names.
@@ -423,8 +455,16 @@ class Shipment(Intake):
         )
         if self.arrivals.is_later(delivery) or manifest.content in self.history.contents:
             return manifest
-        written = delivery.oldest - (manifest.source["clock_skew"] or 0)
-        return _scheduled(manifest, self.options["cron_schedule"], written)
+        return _scheduled(manifest, self._scheduled_start(delivery, written.earliest), written.earliest)
+
+    def _scheduled_start(self, delivery: Delivery, written: float) -> str | None:
+        """Return the last scheduled time before a delivery was written, unless that is the time of another backup."""
+        schedule = schedule_of(self.options["cron_schedule"])
+        if not schedule or not delivery.newest or written > time.time() + MAX_SKEW:
+            return None
+        started = scheduled_start(schedule, written)
+        is_taken = any(other.snapshot_started == started for other in self.history.manifests)
+        return None if is_taken else started
 
     def _snapshot_source(self, delivery: Delivery) -> str:
         """Return how the start of the snapshot is known. That is only so for the backup that this run waited for:
@@ -433,25 +473,23 @@ class Shipment(Intake):
             return "unknown"
         return "attested" if self.options["there_before"] is None else "observed"
 
-    def _release_has_changed(self) -> bool:
-        """Return whether the cluster has another DSM release than when the event log last recorded it."""
-        records = [record for record in self.observed if record.get("fingerprint") == self.cluster["fingerprint"]]
-        if not records:
-            return False
-        return versions.differ(str(records[-1].get("version") or ""), self.cluster["version"])
+    def _may_have_another_release(self, written: float) -> bool:
+        """Return whether the cluster had another DSM release at its last record before a time, or at a later one."""
+        records = [event for event in self.observed if event.data.get("fingerprint") == self.cluster["fingerprint"]]
+        earlier = sum(utc_seconds(event.time) <= written for event in records)
+        releases = [str(event.data.get("version") or "") for event in records[max(0, earlier - 1) :]]
+        return any(versions.differ(release, self.cluster["version"]) for release in releases)
 
     def _origin(self, delivery: Delivery) -> dict[str, t.Any]:
         """Return the field ``source`` of a manifest: where the delivery came from, and what was known of it there."""
-        host = delivery.source.endpoint.host
-        skew = delivery.source.clock_skew
         is_hashed_at_source = all(item.source in delivery.hashes for item in delivery.core)
         return {
-            "host": host,
+            "host": delivery.source.endpoint.host,
             "path": delivery.name,
             "layout": delivery.source.layout,
             "key": delivery.key,
             "hash": "sha256" if is_hashed_at_source else "none",
-            "clock_skew": self.history.skews.get(host) if skew is None else skew,
+            "clock_skew": self.arrivals.clock_skew(delivery),
         }
 
     def _report(self, delivery: Delivery, manifest: Manifest, already: bool) -> None:
@@ -468,16 +506,12 @@ class Shipment(Intake):
         self.backups.append(backup)
 
 
-def _scheduled(manifest: Manifest, schedule: str | None, written: float) -> Manifest:
+def _scheduled(manifest: Manifest, started: str | None, written: float) -> Manifest:
     """Add the scheduled start of the snapshot, unless a node joined since: the backup would seem too old for it.
 
     The schedule does not prove that a node was a member at that time. Only a requested backup can prove it.
     """
-    try:
-        started = scheduled_start(cron.parse(schedule), written) if schedule else None
-    except cron.CronError:
-        return manifest
-    if started is None or written > time.time() + MAX_SKEW:
+    if started is None:
         return manifest
     joins = [utc_seconds(node.joined_at) for node in manifest.sealed_for if node.joined_at]
     if any(utc_seconds(started) - MAX_SKEW <= join <= written + MAX_SKEW for join in joins):

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import contextlib
 
-from .._base.documents import utc_text
 from .._base.errors import DsmError
 from .._base.reasons import Reason
+from .._store.backup_time import of_manifest
 from . import arguments
 from .deliveries import Arrivals
 from .history import History
@@ -29,8 +29,8 @@ def report(run: Intake, history: History, arrivals: Arrivals) -> None:
     if not run.options["skipped_sources"]:
         return
     own = [manifest for manifest in history.manifests if manifest.fingerprint == run.options["cluster"]["fingerprint"]]
-    times = [file.mtime for manifest in own for file in manifest.files]
-    times += [delivery.newest for found in arrivals.listed.values() for delivery in found]
+    times = [of_manifest(manifest).latest for manifest in own]
+    times += [arrivals.written(delivery).latest for found in arrivals.listed.values() for delivery in found]
     timeout = min(run.options["connect_timeout"], _TIMEOUT)
     options = {**run.options, "sources": run.options["skipped_sources"], "connect_timeout": timeout}
     for source in arguments.sources(options):
@@ -40,10 +40,11 @@ def report(run: Intake, history: History, arrivals: Arrivals) -> None:
             new = [delivery for delivery in found if delivery.key not in history.complete]
             if not new:
                 continue
+            last = arrivals.written(new[-1])
             what = (
                 f"{source.label} is skipped, because only another cluster has delivered there. It has {len(new)} "
-                f"deliveries that the store lacks, the last from {utc_text(new[-1].newest)}."
+                f"deliveries that the store lacks, the last from {last.text}."
             )
-            is_newest = new[-1].newest > max(times, default=0) and not run.options["snapshot_started"]
+            is_newest = last.latest > max(times, default=0) and not run.options["snapshot_started"]
             if not is_newest or run.passes([Reason("SOURCE_SKIPPED", what, _REMEDY, hard=False)]):
                 run.notes.append(f"SOURCE_SKIPPED: {what}")

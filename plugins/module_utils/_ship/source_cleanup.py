@@ -11,6 +11,7 @@ import re
 from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence
 
 from .._base.documents import SHA256, Problem
+from .._store import backup_time
 from .._store.manifest import path_problem
 from . import bucket_settings
 
@@ -35,7 +36,7 @@ def plan(options: Data, root: str, now: float) -> Iterator[tuple[Data, list[File
     mine = [backup for backup in options["backups"] if isinstance(backup.get("source"), dict)]
     mine = [backup for backup in mine if backup["source"].get("host") == options["host"]]
     newer = sum(not backup.get("suspect") for backup in mine)
-    for backup in sorted(mine, key=lambda backup: int(backup.get("sequence", 0))):
+    for backup in _oldest_first(mine):
         files, reasons = _files(backup, root)
         if backup.get("suspect"):
             reasons.append(Problem("SUSPECT", "it is suspect"))
@@ -50,6 +51,15 @@ def plan(options: Data, root: str, now: float) -> Iterator[tuple[Data, list[File
             reasons.append(Problem("TOO_YOUNG", f"it is {age:.0f} s old, {options['older_than']:.0f} s are required"))
         if options["only"] is None or str(backup.get("id")) in options["only"]:
             yield {"id": str(backup.get("id")), "name": str(backup["source"].get("path"))}, files, reasons
+
+
+def _oldest_first(backups: Sequence[Data]) -> list[Data]:
+    def arrival(backup: Data) -> backup_time.Arrival:
+        is_whole = "sequence" in backup and all(map(_is_described, backup.get("files") or ()))
+        return backup_time.arrival_of(backup) if is_whole else backup_time.Arrival(int(backup.get("sequence", 0)), None)
+
+    position = backup_time.positions(map(arrival, backups))
+    return sorted(backups, key=lambda backup: position[int(backup.get("sequence", 0))])
 
 
 def _files(backup: Data, root: str) -> tuple[list[File], list[Problem]]:

@@ -4,8 +4,8 @@
 
 """What is known about each backup, from its directory and the event log, and which backup is newer. Pure.
 
-Order of arrival decides, never a clock. Backups with the same content count as one, which is as old as its first
-publication. Backups of production are newer than those of all other clusters.
+Backups with the same content count as one, which is as old as its first copy. Backups of production are newer than
+those of all other clusters. Within a cluster, :mod:`.backup_time` decides.
 """
 
 from __future__ import annotations
@@ -14,6 +14,8 @@ import typing as t
 from dataclasses import dataclass, field
 
 from .._base.documents import Problem
+from . import backup_time
+from .backup_time import Arrival, Position, Taken
 from .compatibility import Pair, copy_of, copy_of_record, pairs_of
 from .events import contradictions
 from .ledger import STRAY, Folded
@@ -46,6 +48,12 @@ class Entry:
     def arrival(self) -> dict[str, t.Any]:
         """The first publication of its content, with the keys of a manifest."""
         return {"sequence": self.first[0], "published_at": self.first[1]}
+
+    @property
+    def taken(self) -> Taken:
+        if self.manifest:
+            return backup_time.of_manifest(self.manifest, self.first[1])
+        return backup_time.of_record(self.id, self.record)
 
     @property
     def usable(self) -> bool:
@@ -101,12 +109,29 @@ def _suspicion(manifest: Manifest, state: Folded) -> t.Sequence[Problem]:
     return () if found and state.is_cleared(manifest.id) else found
 
 
+def positions(entries: t.Iterable[Entry]) -> dict[int, Position]:
+    """Return the position of each backup, by the number of its first copy."""
+    last_copy_first = sorted(entries, key=lambda entry: entry.id, reverse=True)
+    first_copies = {entry.first[0]: entry for entry in last_copy_first}
+    return backup_time.positions(map(_arrival, first_copies.values()))
+
+
+def _arrival(entry: Entry) -> Arrival:
+    manifest = entry.manifest
+    if not manifest:
+        # A directory that the event log does not know keeps the place that its number gives it.
+        return Arrival(entry.first[0], entry.taken if entry.record else None)
+    was_requested = manifest.snapshot_source == "observed"
+    return Arrival(entry.first[0], entry.taken, was_requested, entry.first[1], manifest.ledger["sequence"])
+
+
 def equals(entries: t.Iterable[Entry]) -> list[list[Entry]]:
     """Return the backups in groups of equal content, oldest first. The first copy shows whose backup it is."""
     groups: dict[str, list[Entry]] = {}
     for entry in sorted(entries, key=lambda entry: (entry.first[0], entry.id)):
         groups.setdefault(entry.content or entry.id, []).append(entry)
-    return sorted(groups.values(), key=lambda group: group[0].rank)
+    position = positions(group[0] for group in groups.values())
+    return sorted(groups.values(), key=lambda group: (group[0].rank, position[group[0].first[0]]))
 
 
 def published(entries: t.Iterable[Entry]) -> list[list[Entry]]:

@@ -62,16 +62,15 @@ def _facts(entry: Entry, manifest: Manifest) -> dict[str, t.Any]:
 
 
 def _row(entry: Entry, manifest: Manifest) -> list[t.Any]:
-    times = [file.mtime for file in manifest.files]
-    source = [manifest.source[name] for name in ("host", "path", "clock_skew")]
     own = [entry.id, manifest.digest, manifest.bytes, manifest.published_at, manifest.snapshot_started]
-    return [*own, *entry.first, min(times), max(times), *source]
+    source = [manifest.source["host"], manifest.source["path"]]
+    return [*own, *entry.first, manifest.ledger["sequence"], entry.taken, *source]
 
 
 def unpacked(result: Result) -> Result:
     """Return a result of ``backup_info`` with ``backups`` as far as plans read them, if it has them packed.
 
-    ``files`` only has the times of the oldest and the youngest file.
+    In place of ``files``, each backup has the time that follows from them in ``taken``.
     """
     if not result.get("packed"):
         return result
@@ -85,11 +84,12 @@ def unpacked(result: Result) -> Result:
             "published_at": published,
             "snapshot_started": started,
             "first_published": {"sequence": first, "published_at": first_at},
-            "files": [{"mtime": oldest}, {"mtime": youngest}],
-            "source": {"host": host, "path": path, "clock_skew": skew},
+            "ledger": {"sequence": events},
+            "taken": taken,
+            "source": {"host": host, "path": path},
         }
         for facts, rows in json.loads(result["packed"])
-        for name, digest, size, published, started, first, first_at, oldest, youngest, host, path, skew in rows
+        for name, digest, size, published, started, first, first_at, events, taken, host, path in rows
     ]
     return {**result, "backups": backups, "packed": ""}
 

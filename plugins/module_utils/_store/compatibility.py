@@ -10,6 +10,7 @@ from typing import Any, Container, Iterator, Mapping, NamedTuple, Sequence
 
 from .._base.documents import Problem, utc_seconds
 from .._cluster import versions
+from .backup_time import of_files
 from .manifest import Manifest, Sealed
 from .opening import Against, Evidence, opens
 
@@ -45,7 +46,8 @@ class Pair(NamedTuple):
 
 def copy_of(manifest: Manifest) -> Copy:
     """Return the facts from a manifest."""
-    oldest = min(entry.mtime for entry in manifest.files)
+    written = of_files([(file.path, file.mtime) for file in manifest.files], manifest.source.get("clock_skew"))
+    oldest = int(written.earliest) if written else None
     attested = manifest.snapshot_source == "attested"
     return Copy(manifest.id, manifest.snapshot_started, oldest, manifest.sealed_for, manifest.version or "", attested)
 
@@ -64,7 +66,10 @@ def copy_of_record(backup_id: str, backup: Mapping[str, Any]) -> Copy:
     )
     started = backup.get("snapshot_started") or None
     attested = backup.get("snapshot_source") == "attested"
-    return Copy(backup_id, started, backup.get("oldest_mtime"), sealed_for, backup.get("version") or "", attested)
+    oldest = backup.get("oldest_mtime")
+    if oldest:
+        oldest -= backup.get("clock_skew") or 0
+    return Copy(backup_id, started, oldest, sealed_for, backup.get("version") or "", attested)
 
 
 def classify(

@@ -58,7 +58,9 @@ KINDS = {
     "observed_members": _Kind({**_CLUSTER, "members": _MEMBERS, "version": str}, needs=("members", "fingerprint")),
     "joined": _Kind({**_PLACE, **_SEAL_TARGET, "joined_at": _TIME}, undone_by=("removed", "set_aside")),
     "backup_started": _Kind({}),
-    "shipped": _Kind({"fingerprint": str, "digest": str, "manifest": str, "bytes": COUNT, **_SNAPSHOT}),
+    "shipped": _Kind(
+        {"fingerprint": str, "digest": str, "manifest": str, "bytes": COUNT, "clock_skew": int, **_SNAPSHOT}
+    ),
     "verified": _Kind(_VERDICT, undone_by=("shipped", "pruned")),
     "removed": _Kind({}, undone_by=("joined", "restored", "expanded")),
     "set_aside": _Kind({}, undone_by=("joined", "restored", "expanded", "removed")),
@@ -231,9 +233,11 @@ def shipped_data(manifest: Manifest) -> dict[str, Any]:
     """
     value = manifest.as_dict()
     suspect = {"suspect": sorted(problem.code for problem in manifest.suspect)} if manifest.suspect else {}
+    clock_skew = manifest.source.get("clock_skew")
     return {
         **suspect,
         **({"begins": manifest.begins} if manifest.begins else {}),
+        **({"clock_skew": clock_skew} if clock_skew else {}),
         "fingerprint": manifest.fingerprint,
         "digest": manifest.digest,
         "manifest": digest(value),

@@ -10,13 +10,11 @@ from dataclasses import replace
 from datetime import datetime, timedelta, timezone
 from typing import Iterable, Sequence
 
-from .._base.cron import Schedule
+from .._base.cron import CronError, Schedule, parse
 from .._base.documents import Problem, utc_seconds, utc_text
 from .backup_status import Entry, distinct
+from .backup_time import MAX_SKEW, of_manifest
 from .manifest import Manifest
-
-#: Maximum difference (s) between the clocks of hosts with time synchronisation.
-MAX_SKEW = 300
 
 
 def is_in_the_future(moment: float, now: float) -> bool:
@@ -31,10 +29,24 @@ def age(moment: float, now: float) -> int | None:
     return None if is_in_the_future(moment, now) else max(0, int(now - moment))
 
 
+def schedule_of(text: str | None) -> Schedule | None:
+    """Return the schedule of the backups, or None if there is none that can be understood."""
+    try:
+        return parse(text) if text else None
+    except CronError:
+        return None
+
+
 def last_due(schedule: Schedule, now: float, grace: float) -> float | None:
     """Return the last scheduled time whose ``grace`` (s) ended before ``now``; None if there is none."""
     due = schedule.last_until(datetime.fromtimestamp(now - grace, tz=timezone.utc))
     return due.timestamp() if due is not None else None
+
+
+def times_due(schedule: Schedule, since: float, until: float, enough: int) -> int:
+    """Return how many backups were due between two times (s), or ``enough`` if there were more."""
+    start, end = (datetime.fromtimestamp(moment, tz=timezone.utc) for moment in (since, until))
+    return schedule.firings_between(start, end, enough)
 
 
 def scheduled_start(schedule: Schedule, written: float) -> str | None:
@@ -53,20 +65,6 @@ def scheduled_start(schedule: Schedule, written: float) -> str | None:
     return utc_text(last.timestamp())
 
 
-def taken(manifest: Manifest) -> float:
-    """Return the time (s) when a backup was taken: the start of its snapshot, else its last change (corrected for clock
-    skew), but never after its publication.
-
-    An old backup that is delivered under a new name stays old.
-    """
-    published = utc_seconds(manifest.published_at)
-    if manifest.snapshot_started is not None:
-        return min(published, utc_seconds(manifest.snapshot_started))
-    written = max(entry.mtime for entry in manifest.files)
-    # Some servers report no time, so it is 0.
-    return min(published, float(written - (manifest.source.get("clock_skew") or 0))) if written else published
-
-
 def latest(entries: Iterable[Entry]) -> list[Manifest]:
     """Return the manifests of the two newest backups, oldest first, with the time at which their content first
     arrived."""
@@ -82,18 +80,20 @@ def problems(
     grace: float = 0.0,
     min_ratio: float = 0.0,
 ) -> list[Problem]:
-    """Return the problems of the newest of ``published`` (sorted by sequence): NO_BACKUP, STALE, LATE, CLOCK_SKEW,
+    """Return the problems of the newest of ``published`` (oldest first): NO_BACKUP, STALE, LATE, CLOCK_SKEW,
     SHRUNK.
     """
     if not published:
         return [Problem("NO_BACKUP", "there is no published backup")]
     last = published[-1]
     found = []
-    seconds = now - taken(last)
+    taken = of_manifest(last)
+    seconds = taken.age(now)
     if max_age is not None and seconds > max_age:
-        came = f" and published {last.published_at}" if utc_seconds(last.published_at) - taken(last) > MAX_SKEW else ""
+        arrived_late = taken.age(utc_seconds(last.published_at)) > MAX_SKEW
+        came = f" and published {last.published_at}" if arrived_late else ""
         message = (
-            f"the newest backup {last.id} was taken {utc_text(taken(last))}{came}, so it is {spoken(seconds)} old; "
+            f"the newest backup {last.id} was taken {taken.text}{came}, so it is {spoken(seconds)} old; "
             f"{max_age:.0f} s are allowed"
         )
         found.append(Problem("STALE", message))
@@ -104,10 +104,10 @@ def problems(
         )
         found.append(Problem("CLOCK_SKEW", message))
     due = last_due(schedule, now, grace) if schedule is not None else None
-    if due is not None and taken(last) < due - MAX_SKEW:
+    if due is not None and taken.may_be_before(due - MAX_SKEW):
         message = (
             f"a backup was due {utc_text(due)} and should have arrived within {grace:.0f} s; the newest, {last.id}, "
-            f"was taken {utc_text(taken(last))}"
+            f"was taken {taken.text}"
         )
         found.append(Problem("LATE", message))
     if len(published) > 1 and last.bytes < published[-2].bytes * min_ratio:

@@ -17,7 +17,7 @@ from .compatibility import classify, copy_of_record
 from .events import Event, adds_generation, is_recovery, make, read, understood
 from .manifest import BACKUP_ID
 from .space import Room
-from .suspects import is_cleared_with
+from .suspects import IN_DOUBT, is_cleared_with
 
 __all__ = ("STRAY", "Event", "Folded", "fold", "make", "passed_over", "read", "wanted_room")
 
@@ -293,7 +293,9 @@ class Folded:
     def _on_proved(self, event: Event) -> None:
         self.proved.append(_stamped(event, node=event.subject))
         self.opened.add((event.data["backup"], event.subject))
-        self._vouch(event.data["backup"], self._newest)
+        # Keys that work do not show which of two clusters has made a backup.
+        if IN_DOUBT not in self._suspects.get(event.data["backup"], {}).get("suspect", ()):
+            self._vouch(event.data["backup"], self._newest)
         self._since_join(event.subject)["opened"].append(str(event.data["backup"]))
         if event.data.get("fingerprint"):
             self._cluster(str(event.data["fingerprint"]))["proved"] = True
@@ -395,8 +397,8 @@ class Folded:
 def passed_over(events: Iterable[Event], here: Container[str]) -> set[str]:
     """Return the keys of deliveries that were skipped for lack of space before a newer one was stored.
 
-    They are not transferred later, because the backup that is stored last counts as the newest. ``here``: keys of
-    backups that were stored.
+    They are not transferred later, because they would take the space of newer ones. ``here``: keys of backups that
+    were stored.
     """
     skipped = filter(None, (understood(event) for event in events if event.kind == "no_room"))
     return {event.subject for event in skipped if any(key in here for key in event.data.get("newer") or ())}

@@ -12,7 +12,7 @@ import time
 from .._base.disk import read_bytes, write_to_store
 from .._base.documents import Invalid, canonical, load, utc_seconds
 from .._base.errors import DsmError, Refused
-from . import freshness, leftovers
+from . import backup_time, freshness, leftovers
 from .bundles import PARTS
 from .metrics_text import gauges
 from .prune import Needed, decide
@@ -77,7 +77,7 @@ def write(store: ClusterStore, path: str, needed: Needed) -> None:
         found["last_success_bytes"] = last.bytes
         found["last_success_timestamp_seconds"] = utc_seconds(last.published_at)
         found["last_success_age_seconds"] = max(0.0, now - utc_seconds(last.published_at))
-        found["last_success_taken_timestamp_seconds"] = freshness.taken(last)
+        found["last_success_taken_timestamp_seconds"] = backup_time.of_manifest(last).earliest
         # Until retention has run, nothing is known to make room for another backup like this one.
         found["missing_bytes"] = max(0, with_headroom(last.bytes, assumed.headroom) - free.bytes)
         found["missing_inodes"] = max(0, len(last.files) - free.files)

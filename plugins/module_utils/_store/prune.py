@@ -18,12 +18,13 @@ from dataclasses import replace
 
 from .._base import tables
 from .._base.disk import UNSUPPORTED, remove_tree, unsupported
-from .._base.documents import Problem, utc_seconds, utc_text
+from .._base.documents import Problem, utc_text
 from .._base.errors import DsmError, Refused, reasons_of, refuse_unless_accepted
 from .._base.files import sync_directory
 from .._base.reasons import Reason, Reasons
 from . import bundles, leftovers, retention
-from .backup_status import FOREIGN, Entry, equals
+from .backup_status import FOREIGN, Entry, equals, positions
+from .backup_time import Position
 from .ledger import Event, Folded, wanted_room
 from .manifest import BACKUP_ID
 from .retention import Item, Plan, Policy
@@ -48,12 +49,13 @@ def decide(store: ClusterStore, entries: t.Iterable[Entry], policy: Policy, need
     items: list[Item] = []
     for group in groups:
         items += _items(store, group, state, incomplete)
-    positions = _positions(ours.values(), groups)
-    items.sort(key=lambda item: positions[item.id])
+    order = _order(ours.values(), groups)
+    items.sort(key=lambda item: order[item.id])
 
     trusted = [ours[item.id] for item in items if not item.suspect]
     # If several of these name the same backup, the last reason counts.
     reasons_to_keep = {
+        **_arrived_last(trusted),
         **_written_last(trusted),
         **_proved(trusted, state),
         **needed(trusted, state, policy.rotated_at),
@@ -69,23 +71,20 @@ def _clusters_that_lack_parts(store: ClusterStore, required: t.Sequence[str]) ->
     return {cluster for cluster, parts in bundles.states(store).items() if bundles.missing(parts, required)}
 
 
-def _positions(entries: t.Iterable[Entry], groups: t.Iterable[list[Entry]]) -> dict[str, tuple[int, int]]:
-    """Return the key that sorts each backup of the groups from old to new: the rank of its cluster, and its number.
+def _order(entries: t.Iterable[Entry], groups: t.Sequence[list[Entry]]) -> dict[str, tuple[int, Position]]:
+    """Return the key that sorts each backup of the groups from old to new: the rank of its cluster, and its position.
 
-    Equal backups share the best rank among them, and the number of their first publication. A failed copy has lost
-    that content, so it keeps its own position.
+    Equal backups share the best rank among them, and the position of their first copy.
     """
     by_rank = sorted(entries, key=lambda entry: entry.rank)
     best_rank = {entry.content: entry.rank for entry in by_rank if entry.usable}
-    positions = {}
+    position = positions(group[0] for group in groups)
+    order = {}
     for group in groups:
-        first_number = group[0].first[0]
         for entry in group:
-            if entry.usable:
-                positions[entry.id] = (best_rank[entry.content], first_number)
-            else:
-                positions[entry.id] = (entry.rank, _number(entry))
-    return positions
+            rank = best_rank[entry.content] if entry.usable else entry.rank
+            order[entry.id] = (rank, position[group[0].first[0]])
+    return order
 
 
 def _number(entry: Entry) -> int:
@@ -93,24 +92,29 @@ def _number(entry: Entry) -> int:
     return int(entry.id[:8])
 
 
-def _written_last(oldest_first: t.Sequence[Entry]) -> dict[str, t.Sequence[Problem]]:
-    """Return the reason to keep the backup with the latest file, if old ones were delivered again after it.
+def _verified_of_newest_cluster(oldest_first: t.Sequence[Entry]) -> list[Entry]:
+    return [entry for entry in oldest_first if entry.verdict == "ok" and entry.rank == oldest_first[-1].rank]
 
-    A time after its own arrival comes from a wrong clock, and does not count.
+
+def _arrived_last(oldest_first: t.Sequence[Entry]) -> dict[str, t.Sequence[Problem]]:
+    """Return the reason to keep the last backup that arrived, although others are newer by their times.
+
+    The clock of its source may have gone back, which only shows where it is measured.
     """
-    written_at = {}
-    for entry in oldest_first:
-        is_of_newest_cluster = entry.rank == oldest_first[-1].rank
-        if entry.manifest and entry.verdict == "ok" and is_of_newest_cluster:
-            latest_file = max(file.mtime for file in entry.manifest.files)
-            written_at[entry.id] = min(latest_file, utc_seconds(entry.manifest.published_at))
-    if not written_at:
+    verified = _verified_of_newest_cluster(oldest_first)
+    last = max(reversed(verified), key=lambda entry: entry.first[0], default=None)
+    if last is None or last.content == verified[-1].content:
         return {}
-    written_last = max(written_at, key=written_at.__getitem__)
-    arrived_last = list(written_at)[-1]
-    if written_at[written_last] > written_at[arrived_last] + 86400:
-        return {written_last: [Problem("WRITTEN_LAST", "later deliveries have files that are older by days")]}
-    return {}
+    return {last.id: [Problem("NEWEST", "the last to arrive: it is the newest if the clock of its source went back")]}
+
+
+def _written_last(oldest_first: t.Sequence[Entry]) -> dict[str, t.Sequence[Problem]]:
+    """Return the reason to keep the backup with the latest time, if the clock of the store went back after it."""
+    verified = _verified_of_newest_cluster(oldest_first)
+    last = max(verified, key=lambda entry: entry.taken.latest, default=None)
+    if last is None or not verified[-1].taken.is_before(last.taken.latest - 86400):
+        return {}
+    return {last.id: [Problem("WRITTEN_LAST", "later deliveries have files that are older by days")]}
 
 
 def _proved(oldest_first: t.Sequence[Entry], state: Folded) -> dict[str, t.Sequence[Problem]]:
@@ -143,17 +147,17 @@ def _items(store: ClusterStore, equal: list[Entry], state: Folded, incomplete: t
         manifest = entry.manifest
         if manifest is None:
             size, touched = _measure(store.path_of(entry.id))
-            published = utc_seconds(entry.record["recorded_at"]) if entry.record else touched
-            yield Item(entry.id, "failed", size, (published, published), holds)
+            latest = entry.taken.latest if entry.record else touched
+            yield Item(entry.id, "failed", size, (latest, latest), holds)
             continue
-        published = utc_seconds(first_copy.first[1] if entry.usable else manifest.published_at)
+        latest = first_copy.taken.latest
         skew = (first_copy.manifest or manifest).source["clock_skew"] or 0
         is_duplicate = entry.usable and entry is not best
         yield Item(
             id=entry.id,
             verdict=entry.verdict,
             size=Room(manifest.bytes, len(manifest.files)),
-            times=(published, published + skew),
+            times=(latest, latest + skew),
             holds=holds + entry.having("UNREADABLE"),
             content=entry.content if entry.usable else "",
             copy_of=counted if is_duplicate else "",

@@ -24,7 +24,7 @@ class Item(NamedTuple):
     id: str
     verdict: str  # of its data
     size: Room
-    times: tuple[float, float]  # of its publication (s), by the clocks of store and source
+    times: tuple[float, float]  # the latest at which it can have been taken (s), by the clocks of store and source
     holds: Sequence[Problem] = ()  # why it does not expire, such as a pin
     content: str = ""  # the same for equal backups that did not fail
     copy_of: str = ""  # the equal backup that counts instead
@@ -109,7 +109,7 @@ def plan(items: Sequence[Item], policy: Policy, now: float, free: Room) -> Plan:
 
     lacking_now = Room((policy.need or 0) - free.bytes, policy.need_files - free.files)
     lacking_after_expiry = _still_needed(lacking_now, going.values())
-    expendable = _expendable(spare, suspects_arrive=bool(items) and items[-1].suspect)
+    expendable = _expendable(spare, suspects_arrive=bool(items) and max(items, key=lambda item: item.id).suspect)
     missing = _still_needed(lacking_after_expiry, expendable)
     # If deleting all of them would not be enough, none is deleted in vain.
     if not any(missing):
@@ -187,7 +187,7 @@ def _ages(newest_first: Sequence[Item], policy: Policy, now: float) -> tuple[dic
     """Return the age of each item relative to the newest verified one, and why deletion by age is suspended.
 
     The age counts from when a newer backup replaced the item: from the second smallest time of the item and all newer
-    ones, so that one publication with a slow clock has no effect, or from the item's own time if that is later.
+    ones, so that one backup with a slow clock has no effect, or from the item's own time if that is later.
     """
     reference = next((min(now, *item.times) for item in newest_first if item.counts), None)
     if reference is None:

@@ -16,7 +16,7 @@ import typing as t
 from collections import Counter
 
 from .._base.documents import Problem
-from .._base.playbooks import YOUR_NAME, option, rehearse
+from .._base.playbooks import YOUR_NAME, command, option, rehearse
 from .ad_hoc import on_store
 
 Record = t.Mapping[str, t.Any]
@@ -33,6 +33,13 @@ SMALLEST_COMPARED = 16 << 10
 BLOATED = 10
 #: Backups beyond twice the scheduled ones that people may have made by hand: between two shipments, and in a day.
 BY_HAND_AT_ONCE, BY_HAND_IN_A_DAY = 8, 24
+
+#: The code of a delivery that may be a backup of another cluster
+IN_DOUBT = "SHARED_DIRECTORY"
+END_THE_DOUBT = (
+    "Give each cluster a directory of its own, or switch off the one that is not production. Then take a new backup: "
+    f"{command('ship_backups', dsm_backup_now='true')}."
+)
 
 _ARCHIVE_ENDINGS = (".gz", ".tar", ".tgz", ".xz", ".zip", ".zst")
 #: Names of backups of the audit log. The vendor does not publish them.
@@ -128,7 +135,10 @@ def is_cleared_with(suspect: Record, cleared: Record, is_older: bool) -> bool:
     """Return whether a suspect backup is like one that was cleared, by their records in the event log.
 
     A later one has to begin with the same bytes, because it may have been encrypted after a good one had arrived.
+    One that may be of another cluster is like no other.
     """
+    if IN_DOUBT in (suspect.get("suspect") or ()):
+        return False
     small, large = sorted(int(record.get("bytes") or 0) for record in (suspect, cleared))
     facts = ("fingerprint", "suspect") if is_older else ("fingerprint", "suspect", "begins")
     return all(suspect.get(name) == cleared.get(name) for name in facts) and large <= ALIKE * small
@@ -139,11 +149,18 @@ def explained(problems: t.Iterable[Problem]) -> str:
     return ", and ".join(problem.message for problem in problems)
 
 
-def remedy(root: str, cluster_id: str, backup_id: str) -> str:
+def is_in_doubt(problems: t.Iterable[Problem]) -> bool:
+    """Return whether a backup is suspect because it may be one of another cluster."""
+    return any(problem.code == IN_DOUBT for problem in problems)
+
+
+def remedy(root: str, cluster_id: str, backup_id: str, problems: t.Iterable[Problem]) -> str:
     """Return what to do about a suspect backup."""
     clear = on_store(
         "backup_pin", state="cleared", store=root, cluster_id=cluster_id, id=backup_id, who=YOUR_NAME, why="checked"
     )
+    if is_in_doubt(problems):
+        return f"{END_THE_DOUBT} If you know that production has made this backup, clear it: {clear}"
     return (
         "Check the delivery host for an intruder, and the backup settings of DSM for a change. If the backup is good, "
         f"rehearse it: {rehearse()} {option('dsm_backup_id', backup_id)}. Or clear it and all that are like it: {clear}"

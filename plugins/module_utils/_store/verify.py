@@ -22,7 +22,7 @@ from .._base.documents import Problem, digest
 from .._base.errors import DsmError, Refused, Unreadable
 from .._base.reasons import Reason, Reasons, split
 from . import archive_check, bundles, events, freshness, suspects
-from .backup_status import Entry, suspect_since_last_good
+from .backup_status import Entry, distinct, suspect_since_last_good
 from .manifest import Manifest
 from .sites import lag_problems, other_site, sites
 from .store import ClusterStore
@@ -223,7 +223,11 @@ class Verification:
         newest = suspect[-1]
         others = f" (so are {len(suspect) - 1} before it)" if len(suspect) > 1 else ""
         message = f"the newest backup {newest.id} is suspect{others}: {suspects.explained(newest.suspect)}"
-        self._doubt("SUSPECT", message, suspects.remedy(self.store.root, self.store.identity.cluster_id, newest.id))
+        self._doubt(
+            "SUSPECT",
+            message,
+            suspects.remedy(self.store.root, self.store.identity.cluster_id, newest.id, newest.suspect),
+        )
 
     def _problems(self, entries: t.Sequence[Entry]) -> t.Iterator[Problem]:
         """Yield the problems with age, size and provenance of the newest backup, its parts, and the other site."""
@@ -393,8 +397,8 @@ class Verification:
         if standing:
             old = all(reason.code in ("STALE", "LATE") for reason in standing)
             return f"{intact}, but {newest} is too old." if old else f"{intact}, but other checks failed."
-        ages = [freshness.spoken(time.time() - freshness.taken(manifest)) for manifest in freshness.latest(entries)]
-        return f"{intact}, {newest} is {ages[-1]} old." if ages else f"{intact}."
+        ages = [entry.taken.age(time.time()) for entry in distinct(entries)[-1:]]
+        return f"{intact}, {newest} is {freshness.spoken(ages[0])} old." if ages else f"{intact}."
 
 
 def _some(names: t.Sequence[str]) -> str:

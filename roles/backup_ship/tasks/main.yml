@@ -7,6 +7,8 @@
     __backup_ship_look: {}
     __backup_ship_expected: {}
     __backup_ship_hashes: {}
+    __backup_ship_skews: {}
+    __backup_ship_attempt: "{{ __backup_ship_attempt | int + 1 if __backup_ship_is_repeated | default(false) else 1 }}"
     backup_ship_unhashed: []
 
 - name: Gather the cluster state and read the event log
@@ -63,6 +65,11 @@
   delegate_to: "{{ witnesses_member | default(inventory_hostname, true) }}"
   when: witnesses_cluster.nodes | default([]) | selectattr('guest', 'none') | list | length > 0
 
+- name: Compare the clocks of the delivery hosts with that of the store
+  ansible.builtin.include_tasks:
+    file: clocks.yml
+  when: __backup_ship_from.managed | length > 0
+
 - name: List the delivery hosts and start a backup
   ansible.builtin.include_tasks:
     file: now.yml
@@ -89,6 +96,7 @@
         sealed_for: "{{ __backup_ship_whose.sealed_for }}"
         snapshot_started: "{{ __backup_ship_started.snapshot_started | default(omit) }}"
         cron_schedule: "{{ (backup_ship_cron_schedule | length > 0) | ternary(backup_ship_cron_schedule, omit) }}"
+        running_clusters: "{{ __backup_ship_running | default(omit) }}"
         there_before: "{{ __backup_ship_looks_before | first | default(omit) }}"
         quiet: "{{ backup_ship_quiet }}"
         complete: "{{ __backup_ship_hashing.complete if __backup_ship_waited | bool else [] }}"
@@ -136,6 +144,7 @@
 - name: Return the shipped backups
   ansible.builtin.set_fact:
     backup_ship_backups: "{{ __backup_ship_result.backups | default([]) }}"
+    __backup_ship_requested: "{{ __backup_ship_report.requested }}"
 
 - name: Fail if no golden backup arrived for the DR node
   ansible.builtin.fail:
@@ -146,3 +155,9 @@
     - not ansible_check_mode
     - backup_ship_golden_for | length > 0
     - __backup_ship_report.golden | length == 0
+    - not __backup_ship_report.is_in_doubt
+
+- name: Take another backup if this one may be from another cluster
+  ansible.builtin.include_tasks:
+    file: again.yml
+  when: __backup_ship_report.is_in_doubt

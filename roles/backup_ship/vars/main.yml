@@ -10,7 +10,7 @@ __backup_ship_whose: >-
 __backup_ship_from: >-
   {{ backup_ship_sources | kmsops.fortanix_dsm.dsm_ship_sources(
        groups['all'], login={'key_file': backup_ship_key_file, 'known_hosts': backup_ship_known_hosts},
-       hashes=__backup_ship_hashes | default({}), folded=witnesses_ledger.folded | default({}),
+       hashes=__backup_ship_hashes | default({}), skews=__backup_ship_skews | default({}), folded=witnesses_ledger.folded | default({}),
        fingerprint=witnesses_cluster.fingerprint | default(''), accept=[backup_ship_accept] | select | flatten(levels=1),
        former=__backup_ship_former | default([])) }}
 # The backups on the delivery hosts before the new backup was started. Not used if a running backup was joined, because it may
@@ -30,5 +30,7 @@ __backup_ship_ahead: >-
   {{ ansible_check_mode and (backup_ship_now | bool
      or (hostvars[backup_ship_store].backup_store_plan | default([])
          | difference(['no_drop_box', 'timers', 'no_timers'])) | length > 0) }}
-__backup_ship_report: "{{ __backup_ship_result | kmsops.fortanix_dsm.dsm_ship_report(backup_ship_golden_for) }}"
+__backup_ship_report: "{{ __backup_ship_result | kmsops.fortanix_dsm.dsm_ship_report(backup_ship_golden_for, __backup_ship_started.snapshot_started | default('')) }}"
+# Two backups end a doubt about their cluster. A scheduled time in between spoils up to two more.
+__backup_ship_most_attempts: 4
 __backup_ship_alone_reasons: "{{ (__backup_ship_book.folded | default({}) | kmsops.fortanix_dsm.dsm_ship_cluster).reasons }}"

@@ -46,6 +46,11 @@ def of(site: Site, cluster: dict[str, Any]) -> list[str]:
     return [Path(one.source["path"]).name for one in mine]
 
 
+def in_doubt(site: Site) -> list[str]:
+    doubtful = [one for one in site.published().values() if [why.code for why in one.suspect] == ["SHARED_DIRECTORY"]]
+    return [Path(one.source["path"]).name for one in doubtful]
+
+
 @pytest.fixture(autouse=True)
 def restored(site: Site) -> None:
     record(site, "restored", backup=ship(site, OLD, "home-1").backups[0]["id"], drill=False)
@@ -60,12 +65,11 @@ def test_in_a_shared_directory_backups_are_told_apart_by_their_time(site: Site) 
 
 
 def test_a_directory_that_an_open_recovery_shares_is_refused_until_that_is_cancelled(site: Site) -> None:
-    assert not ship(site, NEW, "home-2", now=True).failed
+    assert not ship(site, NEW, "home-2", now=True, running_clusters=[OTHER]).failed
     assert ship(site, OLD, "home-3").codes == ["SHARED_DIRECTORY"] and of(site, OLD) == ["home-1"]
     record(site, "trial_reset", called_off=True, by="operator")
-    (note,) = ship(site, OLD).notes
-    assert "home-3 counts as a backup of this cluster, but it was written before the recovery" in note
-    assert of(site, OLD) == ["home-1", "home-3"]
+    assert ship(site, OLD).codes == ["SUSPECT"]
+    assert of(site, OLD) == ["home-1", "home-3"] and in_doubt(site) == ["home-3"]
 
 
 def test_a_shared_directory_is_refused_once_the_replaced_production_is_known_to_run(site: Site) -> None:

@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_seconds
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.advice import advise
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
@@ -26,6 +27,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
     Store,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.states import state
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backup_time import Taken
 
 HOME, STANDBY = ("a1", "a2", "a3"), ("dr1", "dr2", "spare")
 ADDRESSES = {name: f"192.0.2.{number}" for number, name in enumerate((*HOME, *STANDBY), 1)}
@@ -216,7 +218,7 @@ def test_only_what_the_service_name_leads_to_serves_clients(service: str) -> Non
 
 @pytest.mark.parametrize("service", ["a1", ""])
 def test_nothing_speaks_against_a_prepared_node_while_a_backup_waits_for_its_shipment(service: str) -> None:
-    waiting = (Backup(0, "old", delivered="2026-12-22T01:13:00Z"),)
+    waiting = (Backup(0, "old", taken=Taken.at(utc_seconds("2026-12-22T01:13:00Z"))),)
     found = described(site(OLD, service=service)._replace(unshipped=waiting))["lost"]
     assert (found["reasons"], found["joins"]) == ([], {})
 

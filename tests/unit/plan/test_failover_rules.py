@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_seconds
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import plan_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.backups import best
@@ -41,6 +42,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.re
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.step_table import STEP_KINDS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backup_time import Taken
 
 HOME, DR = frozenset({"a1", "a2", "a3"}), frozenset({"dr"})
 SEALED = frozenset({SealTarget("dr")})
@@ -52,11 +54,11 @@ RECOVERED = Cluster("new", DR, DR, purpose=RECOVERY, restored="b1", replaces=1, 
 
 def backup(number: int, cluster: str = "old", **more: Any) -> Backup:
     """Return a backup that should open on the DR node. The first one is its golden backup."""
-    at = f"2026-01-01T{number:02}:00:00Z"
+    at = Taken.at(utc_seconds(f"2026-01-01T{number:02}:00:00Z"))
     known = Backup(
         number, cluster, sealed_for=SEALED if number == 1 else frozenset(), may_open_on=SEALED, verified=True
     )
-    return known._replace(content=f"b{number}", name=f"id{number}", taken=at, delivered=at)._replace(**more)
+    return known._replace(content=f"b{number}", name=f"id{number}", taken=at)._replace(**more)
 
 
 def lost(*backups: Backup, on_dr: Cluster | None = None, **more: Any) -> Site:
@@ -189,7 +191,7 @@ def test_a_newer_backup_that_is_asked_for_by_its_id_has_one_refusal() -> None:
 def test_later_backups_that_do_not_count_are_mentioned() -> None:
     alive = with_production(lost(unshipped=(backup(5)._replace(number=0),)))
     assert refused(FAIL_OVER, alive) == {} and "4 h 0 min newer" in told(FAIL_OVER, alive)
-    assert "Backup id2 arrived later" in told(FAIL_OVER, lost(backup(1), backup(2, "called off")))
+    assert "Backup id2 was taken later" in told(FAIL_OVER, lost(backup(1), backup(2, "called off")))
 
 
 def test_a_recovery_that_was_chosen_days_ago_is_questioned() -> None:

@@ -15,7 +15,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors i
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed import observed
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_backups import Times
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import NO_LIMIT, BackupChoice
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import BackupChoice
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import choice_of
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Accepted, SealTarget, Site
 
@@ -274,8 +274,8 @@ def test_a_person_names_the_backup_to_restore() -> None:
     asked = {
         "latest": BackupChoice(),
         backup(2)["id"]: BackupChoice(content="d2"),
-        "before:2026-11-02T00:00:00Z": BackupChoice(2, "2026-11-02T00:00:00Z"),
-        "before: 2026-12-01T01:00:00+01:00": BackupChoice(NO_LIMIT, "2026-12-01T00:00:00Z"),
+        "before:2026-11-02T00:00:00Z": BackupChoice(frozenset({2, 3}), "2026-11-02T00:00:00Z"),
+        "before: 2026-12-01T01:00:00+01:00": BackupChoice(frozenset(), "2026-12-01T00:00:00Z"),
     }
     assert {wanted: choice_of(wanted, catalogue, site) for wanted in asked} == asked
     for wanted, code in (("yesterday", "BACKUP_ID_INVALID"), (backup(9)["id"], "BACKUP_UNKNOWN")):

@@ -10,6 +10,7 @@ from model.story import tell
 from model.test_known import LEFT_AS_IT_IS
 from model.world import beginning
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_seconds
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import plan_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.copies import Copies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.goal_table import GOALS
@@ -19,6 +20,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import JOIN, REMOVE
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.step_table import STEP_KINDS
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.backup_time import Taken
 
 
 def after(story: str) -> Site:
@@ -140,7 +142,8 @@ def test_a_move_is_undone_by_the_same_command_and_the_dr_node_leaves_last() -> N
 def test_a_backup_without_the_canary_is_not_rehearsed(since: str, refused: bool) -> None:
     site = after("prepare d1")
     assert site.store
-    store = site.store._replace(backups=tuple(one._replace(taken="2026-01-02T00:00:00Z") for one in site.backups))
+    taken = Taken.at(utc_seconds("2026-01-02T00:00:00Z"))
+    store = site.store._replace(backups=tuple(one._replace(taken=taken) for one in site.backups))
     site = site._replace(store=store, canary_since=since)
     assert codes(Goal("rehearse", "d1"), site) == ["CANARY_NOT_IN_BACKUP"] * refused
     assert codes(Goal("fail_over", "d1"), site) == []

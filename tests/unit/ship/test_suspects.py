@@ -175,7 +175,7 @@ def test_old_backups_that_are_copied_back_leave_the_latest_one(place: Place) -> 
     place.deliver(archive(), archive(), hours_ago=700)
     place.ship()
     place.run("backup_prune", keep=1, max_copies=2)
-    assert place.numbers() == [3, 4, 5]
+    assert place.numbers() == [2, 3, 5], "the two newest, and the last to arrive"
 
 
 def test_a_backlog_growth_and_backups_by_hand_are_not_suspect(empty: Place) -> None:
@@ -187,10 +187,12 @@ def test_a_backlog_growth_and_backups_by_hand_are_not_suspect(empty: Place) -> N
     assert not empty.ship(cron_schedule=HOURLY).get("failed")
 
 
-def test_a_flood_pushes_nothing_out_whatever_its_times(place: Place) -> None:
-    place.deliver(*(archive() for _number in range(20)), hours_ago=500)
+@pytest.mark.parametrize("hours_ago", [500, 0.2, -500])
+def test_a_flood_pushes_nothing_out_whatever_its_times(place: Place, hours_ago: float) -> None:
+    place.deliver(*(archive() for _number in range(20)), hours_ago=hours_ago)
     assert "20 backups arrived" in place.ship(cron_schedule=HOURLY)["msg"]
-    assert place.run("backup_prune", keep=1, max_copies=3)["removed"] == []
+    place.run("backup_prune", keep=1, max_copies=3)
+    assert place.numbers()[:3] == [1, 2, 3]
 
 
 def test_a_flood_in_small_portions_is_noticed_within_a_day(place: Place, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -929,9 +929,10 @@ def test_duplicates_push_out_nothing_and_make_room_first(filler: Filler, monkeyp
     assert having(filler, "a") == run(filler).removed, "what was pruned and comes again is as old as it was"
 
 
-def test_a_failed_duplicate_is_as_new_as_its_arrival(filler: Filler) -> None:
+def test_a_failed_duplicate_is_as_old_as_its_first_copy(filler: Filler) -> None:
     ids = having(filler, "abc") + having(filler, "a", "failed")
-    assert reasons(run(filler))[ids[3]] == ["NEWEST"]
+    found = reasons(run(filler))
+    assert found[ids[3]] == found[ids[0]] == ["COUNT"]
 
 
 def test_unverified_duplicates_take_no_place_of_another_backup(filler: Filler) -> None:

@@ -88,14 +88,15 @@ def _why_nothing_opens(goal: Goal, step: Step, site: Site) -> tuple[str, Remedy]
     if named:
         obstacle = why_not_on(named, node)
         why = f"backup {named.name} should not open on {host}: {obstacle.why if obstacle else 'it was tried'}"
-        return why, Remedy(Action.EARLIER_BACKUP, host, named.taken)
+        return why, Remedy(Action.EARLIER_BACKUP, host, named.taken_text)
     if goal.choice.tried and step.backup is None:
         why = f"the master key of no backup that was tried opened on {host}"
         return why, Remedy(Action.OTHER_HOST_OR_REPAIR, host)
     all_are_later = bool(site.backups) and not any(map(goal.choice.allows, site.backups))
     if goal.choice.before_time and all_are_later:
-        why = f"the oldest backup in the store was taken at {site.backups[0].taken}"
-        return why, in_words("choose a later time for dsm_backup_id")
+        oldest = site.backups[0]
+        why = f"the oldest backup in the store, {oldest.name}, was taken at {oldest.taken_text} or later"
+        return why, in_words("choose a later time for dsm_backup_id, or the ID of that backup if it is good")
 
     why = f"no backup should open on {host}"
     remedy = Remedy(Action.OTHER_HOST, host)

@@ -159,12 +159,12 @@ def newer_backups(goal: Goal, host: str, site: Site) -> t.Iterator[Refusal]:
 def _newer_than(backup: Backup, was_chosen: bool, goal: Goal, host: str, site: Site) -> t.Iterator[Refusal]:
     """Yield that the store has a newer backup, else that the delivery host has."""
     if newer := newer_in_store(backup, site.nodes[host], goal.choice, site):
-        later = losses.time_between(backup.taken, newer.taken)
+        later = losses.time_between(backup, newer)
         chosen = ", which a person chose" if was_chosen else ""
         why = f"{host} has backup {backup.name}{chosen}, and the store has {newer.name}, which is {later} newer"
         yield Refusal("NEWER_BACKUP", newer.name, why, Remedy(Action.START_OVER, host), OLDER_DATA)
     elif delivery := newer_delivery(backup, goal.choice, site):
-        about = delivery.delivered.replace(":", "")
+        about = delivery.taken_text.replace(":", "")
         why = losses.delivery_waits(delivery, backup)
         action = Action.SHIP_AND_KEEP if opens_nothing(site.nodes[host], site) else Action.SHIP_AND_START_OVER
         yield Refusal("NEWER_BACKUP", about, why, Remedy(action, host), OLDER_DATA)

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..._base.documents import utc_text
 from ..plan_types import DELAY, OLDER_DATA, Goal, Refusal, Risk, Step
 from ..remedies import Action, Remedy, in_words
 from ..site import CANARY, CONFIG, NEVER, RECOVERY, Cluster, Site
@@ -63,10 +64,12 @@ def canary_can_be_written(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
 def backup_has_canary(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The backup of a rehearsal is younger than the canary keys. Otherwise it would fail after the whole restore."""
     backup = site.backup_number(step.backup)
-    if goal.kind != "rehearse" or not backup or not backup.taken or backup.taken >= site.canary_since:
+    if goal.kind != "rehearse" or not backup or not backup.taken:
+        return
+    if utc_text(backup.taken.latest) >= site.canary_since:
         return
     made = "were never written" if site.canary_since == NEVER else f"were created at {site.canary_since}"
-    why = f"the backup is from {backup.taken}, and the canary keys {made}"
+    why = f"the backup is from {backup.taken.text}, and the canary keys {made}"
     yield Refusal("CANARY_NOT_IN_BACKUP", step.host, why, Remedy(Action.BACK_UP), DELAY)
 
 

@@ -179,7 +179,7 @@ def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
 
     production = site.production_cluster()
     restored = site.backup_with(production.restored) if production else None
-    since = restored.taken if restored and restored.taken else "its last backup"
+    since = restored.taken.text if restored and restored.taken else "its last backup"
     loss = f"what clients wrote there after {since} would be lost"
     if former.has_quorum:
         why = f"the former production has no last backup, and no majority without {step.host}: {loss}"

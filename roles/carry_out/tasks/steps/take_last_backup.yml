@@ -14,12 +14,18 @@
         backup_ship_wait: "{{ carry_out_backup_wait }}"
         backup_ship_run_id: "{{ carry_out_run_id }}"
         backup_ship_api_key: ''
+        __backup_ship_running: "{{ carry_out_plan.around.running }}"
+
+    - name: Fail unless the requested backup was recognised
+      ansible.builtin.fail:
+        msg: "NO_NEW_BACKUP: no delivery is known to be the backup that was started. What to do: run this playbook again."
+      when: __backup_ship_requested | length == 0
 
     - name: Pin the backup, so that retention keeps it
       kmsops.fortanix_dsm.backup_pin:
         store: "{{ __carry_out_store_path }}"
         cluster_id: "{{ carry_out_plan.log.cluster_id }}"
-        id: "{{ backup_ship_backups | selectattr('fingerprint', 'equalto', __carry_out_step.cluster) | map(attribute='id') | max }}"
+        id: "{{ __backup_ship_requested }}"
         who: "{{ 'dsm_attested_by' | kmsops.fortanix_dsm._setting | default('kmsops.fortanix_dsm', true) }}"
         why: "{{ __carry_out_step.why }}"
       delegate_to: "{{ __carry_out_store_host }}"

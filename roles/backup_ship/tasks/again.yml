@@ -1,0 +1,16 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Fail if every backup may be from another cluster
+  ansible.builtin.fail:
+    msg: >-
+      SHARED_DIRECTORY: {{ __backup_ship_attempt }} backups were requested, and each delivery may be one of the other cluster that delivers
+      to {{ __backup_ship_from.places | join(', ') }}. They are kept, but nothing relies on them.
+      What to do: give each cluster a directory of its own, and run this playbook again.
+  when: __backup_ship_attempt | int >= __backup_ship_most_attempts
+
+- name: Take, ship and verify another backup
+  ansible.builtin.include_tasks:
+    file: main.yml
+  vars:
+    __backup_ship_is_repeated: true

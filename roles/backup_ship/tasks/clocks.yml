@@ -1,0 +1,23 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# A clock that cannot be read is as wrong as at the last shipment, or else right.
+- name: Read the clocks
+  ansible.builtin.command:
+    argv: [date, +%s]
+  delegate_to: "{{ __backup_ship_host.name }}"
+  loop: "{{ __backup_ship_from.managed | kmsops.fortanix_dsm._clock_hosts(backup_ship_store) }}"
+  loop_control:
+    loop_var: __backup_ship_host
+    label: "{{ __backup_ship_host.name }}"
+  check_mode: false
+  changed_when: false
+  failed_when: false
+  ignore_unreachable: true
+  vars:
+    ansible_ssh_timeout: 5
+  register: __backup_ship_clocks
+
+- name: Save the differences
+  ansible.builtin.set_fact:
+    __backup_ship_skews: "{{ __backup_ship_clocks.results | kmsops.fortanix_dsm._clock_skews }}"
