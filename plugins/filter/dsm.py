@@ -12,7 +12,7 @@ import os
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import watch_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import names, pem, reasons, variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import line_ends, names, pem, reasons, variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import (
     layout_report,
     node,
@@ -213,6 +213,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_setting": _settings.setting,
     "_setting_in": _settings.setting_in,
     "_standing_for": _role_options.standing_for,
+    "_trimmed": line_ends.trimmed,
     "_watched": _watcher.watched,
     "_watcher_config": _watcher.following,
     "_watchers": _watcher.installed,

@@ -213,7 +213,10 @@ class Api:
         account_id: str | None = None,
     ) -> None:
         """Opens a session for an app or a local user. If it raises :class:`ApiError`, no session is left open."""
-        basic = api_key or base64.b64encode(f"{user}:{password}".encode()).decode()
+        basic = (api_key or "").strip() or base64.b64encode(f"{user}:{password}".encode()).decode()
+        if not (basic.isascii() and basic.isprintable()):
+            message = "The API key has a line break inside it, or another character that no key has"
+            raise ApiError(message, "status", 401, "Copy the key from DSM again, as one line.")
         response = self.request("POST", "/sys/v1/session/auth", headers={"Authorization": "Basic " + basic})
         if not response.succeeded:
             raise ApiError(

@@ -10,7 +10,7 @@ import difflib
 import re
 import typing as t
 
-from . import guesses
+from . import guesses, unquoted
 from .reasons import Reason
 
 VARIABLE = "dsm_appliance"
@@ -74,7 +74,7 @@ ASSUMED = Appliance(**{key: guess.default for key, guess in guesses.KEYS.items()
 
 
 def read(given: t.Any) -> Appliance:
-    """Return the settings. Keys that are missing, or that :func:`problems` refuses, have their defaults."""
+    """Return the settings. Keys that are missing, or whose values have the wrong form, have their defaults."""
     if not isinstance(given, t.Mapping):
         return ASSUMED
     known = {key: value for key, value in given.items() if key in guesses.KEYS and value is not None}
@@ -82,7 +82,7 @@ def read(given: t.Any) -> Appliance:
 
 
 def problems(given: t.Any) -> list[Reason]:
-    """Return what is wrong with the keys of the variable. Messages contain no values."""
+    """Return what is wrong with the keys of the variable. Soft reasons are only doubts. Messages contain no values."""
     found = []
     for key, value in given.items() if isinstance(given, t.Mapping) else ():
         if key not in guesses.KEYS:
@@ -94,6 +94,10 @@ def problems(given: t.Any) -> list[Reason]:
             found.append(Reason("VARIABLE_UNKNOWN", f"{VARIABLE} has no key {key}", remedy))
         elif value is not None and (mistake := _mistake(key, value)):
             found.append(Reason("VARIABLE_TYPE", f"{named(key)} {mistake}", "correct it as docs/guesses.md shows"))
+        elif isinstance(value, t.Mapping):
+            found += unquoted.in_named(named(key), value.items())
+        elif isinstance(value, (list, tuple)):
+            found += unquoted.in_arguments(named(key), value)
     return found
 
 

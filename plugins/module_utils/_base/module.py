@@ -17,7 +17,7 @@ from dataclasses import dataclass
 
 from ansible.module_utils.basic import AnsibleModule
 
-from . import appliance, names
+from . import appliance, line_ends, names
 from .errors import CommandFailed, DsmError, Refused, refuse_unless_accepted
 from .reasons import Reason, Reasons, codes
 from .runner import Operations, Runner, Surroundings
@@ -273,12 +273,14 @@ def run_module(
     ansible_module_kwargs.setdefault("supports_check_mode", True)
     module = RefusingModule(argument_spec=argument_spec, **ansible_module_kwargs)
     params = dict(module.params)
+    module.no_log_values.update(line_ends.trim_secrets(params, argument_spec))
     if "accept" in params:
         params["accept"] = codes(params["accept"])
     shell = Shell(params, module.check_mode, warn=module.warn)
     try:
         unfit = controller_reasons(getattr(module, "ansible_version", None))
-        refuse_unless_accepted([*unfit, *appliance.problems(params.get("appliance"))], (), "Nothing was done.")
+        wrong = [reason for reason in appliance.problems(params.get("appliance")) if reason.hard]
+        refuse_unless_accepted([*unfit, *wrong], (), "Nothing was done.")
         result = result_of(body(shell), shell)
     except DsmError as error:
         failure = error

@@ -21,6 +21,7 @@ import time
 import typing as t
 from dataclasses import dataclass
 
+from . import line_ends
 from . import supervisor as _supervisor
 from .errors import CommandFailed, Refused, TemplateMissing, TimedOut
 from .files import remove, write_atomic
@@ -60,15 +61,15 @@ def argv_reasons(words: t.Sequence[str], secrets: t.Sequence[str] = ()) -> list[
     Text copied from documentation may have other characters: "Introduction to Fortanix DSM Backup and Restore" prints a
     typographic dash in ``--delete-data``.
     """
-    return [
-        Reason(
-            "ARGV_NOT_ASCII",
-            f"the argument {redact(word, secrets)!a} is not a single line of plain ASCII.",
-            "Type it again manually: copied text often contains typographic dashes or quotes.",
-        )
-        for word in words
-        if not word.isascii() or "\x00" in word or "\n" in word
-    ]
+    reasons = []
+    for number, word in enumerate(words):
+        if word.endswith("\n"):
+            reasons.append(line_ends.of_argument(number))
+        elif not word.isascii() or "\x00" in word or "\n" in word:
+            message = f"the argument {redact(word, secrets)!a} is not a single line of plain ASCII."
+            remedy = "Type it again manually: copied text often contains typographic dashes or quotes."
+            reasons.append(Reason("ARGV_NOT_ASCII", message, remedy))
+    return reasons
 
 
 def check_argv(argv: t.Sequence[str], secrets: t.Sequence[str] = ()) -> list[str]:

@@ -450,7 +450,8 @@ VARIABLES = (
         "dsm_recovery_backup",
         "dict",
         SameAs("dsm_backup"),
-        "Backup destination of the restored cluster, in the same format as `dsm_backup`.",
+        "Backup destination of the restored cluster, in the same format as `dsm_backup`. It must be complete, with its "
+        "password. With the default, readiness is at risk.",
     ),
     Variable(
         "dsm_recovery_audit_backup",
@@ -749,7 +750,8 @@ Set them in the inventory, or for one run with `-e`. `check_setup` finds mistype
 
 - A `command` is a list of arguments. `steps` are a list of commands, each with `name` and `argv`.
 - A variable that is empty or null is not set. `0` and `false` are values.
-- Quote names that YAML would read as something else, such as `"ON"`, `"NO"` and `"0012345"`.
+- Quote names and arguments that YAML would read as something else, such as `"ON"`, `"NO"` and `"0022"`.
+- A line break at the end of a password or an API key is ignored. For a secret in a command, use `| trim`.
 - Lists of names and codes may be one string with commas, spaces or line breaks: `-e "dsm_accept='STALE, LATE'"`.
 - Relative paths on the controller are looked up next to the inventory, then in the working directory.
 - Variables of the store, such as `dsm_store_path`, can be set for the store alone. All playbooks read them there.

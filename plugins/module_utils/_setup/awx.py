@@ -11,6 +11,7 @@ import posixpath
 import re
 import typing as t
 
+from .._base import line_ends
 from .._base.reasons import Reason, Reasons
 
 Data = t.Mapping[str, t.Any]
@@ -377,7 +378,7 @@ def _new(organization: str, wanted: Data, found: Data) -> dict[str, t.Any]:
 
 def notification_fields(given: Data) -> dict[str, t.Any]:
     """Return the fields of a notification as AWX saves them."""
-    fields = {key: value for key, value in given.items() if key != "type"}
+    fields = {key: line_ends.trimmed(value) for key, value in given.items() if key != "type"}
     return {**MAIL, **fields} if given.get("type") == "email" else fields
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from .._base import variables
+from .._base import line_ends, variables
 from .._base.reasons import Reason, Reasons
 from .._base.tables import grouped
 from .._lifecycle import restore_rules
@@ -88,10 +88,13 @@ def problems(
 
 def _spoiled(argvs: t.Iterable[t.Iterable[str]]) -> list[Reason]:
     """Find arguments that are not plain ASCII, with which no command is started."""
-    words = [ascii(word) for argv in argvs for word in argv if not word.isascii() or "\n" in word]
+    numbered = [(number, word) for argv in argvs for number, word in enumerate(argv)]
+    with_line_end = [line_ends.of_argument(number) for number, word in numbered if word.endswith("\n")]
+    others = [word for _number, word in numbered if not word.endswith("\n")]
+    words = [ascii(word) for word in others if not word.isascii() or "\n" in word]
     if not words:
-        return []
-    return Reasons.of(
+        return with_line_end
+    return with_line_end + Reasons.of(
         "ARGV_NOT_ASCII",
         f"not a single line of plain ASCII: {', '.join(dict.fromkeys(words))}",
         "type it again manually: copied text often contains typographic dashes or quotes",

@@ -360,3 +360,12 @@ def test_a_session_that_cannot_be_ended_is_nobodys_trouble(server: Scripted) -> 
     api.log_in(api_key=SECRET)
     server.answer = b""
     api.log_out()
+
+
+def test_an_api_key_may_end_with_a_line_break_but_not_have_one_inside(server: Scripted) -> None:
+    server.answer = http(200, SESSION)
+    server.api().log_in(f"{SECRET}\n")
+    assert f"Basic {SECRET}\r\n".encode() in server.seen[-1]
+    with pytest.raises(ApiError) as caught:
+        server.api().log_in(f"{SECRET}\n{SECRET}")
+    assert "The API key" in str(caught.value) and SECRET not in str(caught.value.as_result())

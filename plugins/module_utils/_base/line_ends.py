@@ -1,0 +1,47 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Removes the line break that ``echo`` or the Enter key leaves at the end of a secret. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .reasons import Reason
+
+
+def trimmed(value: t.Any) -> t.Any:
+    """Return a value whose texts do not end with a line break, unless they have several lines, as a PEM key has."""
+    if isinstance(value, t.Mapping):
+        return {key: trimmed(entry) for key, entry in value.items()}
+    if not isinstance(value, str):
+        return value
+    line = value.rstrip("\r\n")
+    return value if "\n" in line or line == value else line
+
+
+def trim_secrets(params: dict[str, t.Any], spec: t.Mapping[str, t.Any]) -> list[str]:
+    """Trim the options of a module that are marked with ``no_log``. Returns their texts, which have to be masked."""
+    secrets: list[str] = []
+    for name, option in spec.items():
+        value = params.get(name)
+        if option.get("no_log") and value:
+            params[name] = trimmed(value)
+            secrets += _texts(params[name])
+        elif option.get("options") and value:
+            for entry in value if isinstance(value, list) else [value]:
+                secrets += trim_secrets(entry, option["options"])
+    return secrets
+
+
+def of_argument(number: int) -> Reason:
+    """Return the reason against an argument that ends with a line break. It is not shown, because it may be a token."""
+    remedy = "Remove it. For a secret from a vault, add | trim to its template."
+    return Reason("ARGV_NOT_ASCII", f"argument {number} ends with a line break.", remedy)
+
+
+def _texts(value: t.Any) -> list[str]:
+    if isinstance(value, t.Mapping):
+        return [text for entry in value.values() for text in _texts(entry)]
+    return [value] if isinstance(value, str) and value else []
