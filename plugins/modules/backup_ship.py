@@ -565,7 +565,7 @@ accepted:
   elements: dict
 notes:
   description: Additional information, for example that an unfinished transfer was discarded.
-  returned: state is published
+  returned: state is not staged
   type: list
   elements: str
 excluded:
@@ -704,7 +704,7 @@ def body(shell: Shell) -> Outcome:
         there = {"staged": returns["staged"]["directory"]}
         return Outcome(changed, before={"staged": None} if changed else there, after=there, **returns)
     if shell.params["state"] == "listed":
-        return Outcome(False, at_sources=list_sources(shell.params))
+        return Outcome(False, **list_sources(shell.params))
     changed, returns = ship(shell.params, not shell.check_mode, _identify(shell))
     for note in returns["notes"]:
         shell.warn(note)

@@ -87,16 +87,18 @@ def ship(options: arguments.Options, write: bool, identify: Identify) -> tuple[b
     return run.changed, returns
 
 
-def list_sources(options: arguments.Options) -> list[dict[str, t.Any]]:
+def list_sources(options: arguments.Options) -> dict[str, t.Any]:
     """List the deliveries at the sources, and read the beginning of the newest. This needs no store."""
     listed = []
+    mixed: list[Reason] = []
     for source in arguments.sources(options):
         with contextlib.closing(source.link):
             found = source.deliveries()
             for newest in [delivery for delivery in found if delivery.size][-1:]:
                 newest.head()
         listed.append({"place": source.endpoint.place, "path": source.path, "backups": _keys(found)})
-    return listed
+        mixed += [reason for delivery in found for reason in delivery.mixture()]
+    return {"at_sources": listed, "notes": [f"{reason.code}: {reason.message}" for reason in mixed]}
 
 
 def _keys(found: t.Iterable[Delivery]) -> dict[str, str]:

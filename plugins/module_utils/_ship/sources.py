@@ -24,7 +24,8 @@ from .._sftp.endpoint import Endpoint, Item, Link, Session, at_source
 from .._sftp.sftp import Attributes, Piece
 from .._store import sidecar_files, sstable, suspects
 from .._store.manifest import path_problem
-from .glob import Glob, Match
+from . import one_backup
+from .glob import WILD, Glob, Match
 
 #: Limits for levels of directories and for entries of a backup: no delivery may keep the store busy forever.
 DEEPEST, MOST_ENTRIES = 64, 1_000_000
@@ -193,11 +194,21 @@ class Delivery:
         self.hashes = {item.source: source.hashes[item.source] for item in self.items if item.source in source.hashes}
         self.parts = self._count_nodes(matches) if source.layout == "per_node" else 1
         self._check_files()
+        self.reasons += self.mixture()
 
     def identity(self, items: t.Iterable[Item]) -> str:
         """Return the hash of its host and name, and of path, size and time of these files."""
         files = [[item.path, item.attributes.size, item.attributes.mtime] for item in items]
         return digest({"host": self.source.endpoint.place, "name": self.name, "files": files})
+
+    def mixture(self) -> list[Reason]:
+        """Return a reason if this looks like several backups that the path of the source does not tell apart."""
+        if len(self.core) < 2:
+            return []
+        pattern = posixpath.dirname(self.source.path) if self.source.layout == "per_node" else self.source.path
+        is_named_by_wildcard = self.source.layout != "together" and not WILD.isdisjoint(pattern)
+        files = [one_backup.File(item.path, item.attributes.size, item.attributes.mtime) for item in self.core]
+        return one_backup.reasons(self.name, files, is_named_by_wildcard)
 
     @property
     def is_archived(self) -> bool:
