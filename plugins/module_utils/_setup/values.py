@@ -11,11 +11,12 @@ import re
 import typing as t
 
 from .._api import canary_rules, watch_rules
-from .._base import appliance, names, variables
+from .._base import appliance, names, unquoted, variables
 from .._base.reasons import Reason, Reasons
 from .._lifecycle import backup_job_rules
 from .._plan.requests import wish_problems
 from .._readiness import scenarios
+from . import entries
 
 Known = t.Mapping[str, t.Any]
 
@@ -130,7 +131,19 @@ def wrong(name: str, value: t.Any) -> list[Reason]:
         return watch_rules.reference_reasons([value] if isinstance(value, str) else value)
     if name == "dsm_watch_notify_on":
         return watch_rules.notify_reasons(names.several(value))
-    return _backup(name, value) if name.endswith("_backup") and kind == "dict" else []
+    if name.endswith("_backup") and kind == "dict":
+        return _backup(name, value)
+    doubts = [reason for words in _arguments(name, kind, value) for reason in unquoted.in_arguments(name, words)]
+    return entries.problems(name, value) + list(dict.fromkeys(doubts))
+
+
+def _arguments(name: str, kind: str, value: t.Any) -> list[t.Sequence[t.Any]]:
+    """Return the lists of arguments in a variable."""
+    if kind == variables.STEPS:
+        found = [step["argv"] for step in value]
+    else:
+        found = [value] if kind == variables.COMMAND or name.endswith("_args") else []
+    return [words for words in found if isinstance(words, (list, tuple))]
 
 
 def _wrong_command(name: str, kind: str, value: t.Any) -> _Mistake | None:
@@ -197,16 +210,12 @@ def _is_number(value: t.Any) -> bool:
 def _backup(name: str, value: Known) -> list[Reason]:
     """Check the keys and the schedule of ``dsm_backup`` and similar variables."""
     scp = value.get("scp")
-    reasons = []
-    for given, known, place in (
-        (value, _BACKUP, name),
-        (scp if isinstance(scp, t.Mapping) else {}, _SCP, f"{name}.scp"),
-    ):
-        for key in given:
-            if key not in known:
-                near = (difflib.get_close_matches(str(key), known, 1, 0.6) or [""])[0]
-                remedy = f"Did you mean {near}?" if near else f"use {', '.join(known)}"
-                reasons.append(Reason("VARIABLE_UNKNOWN", f"{place} has no key {key}", remedy))
+    reasons = entries.unknown_keys(name, value, _BACKUP)
+    if isinstance(scp, t.Mapping):
+        reasons += entries.unknown_keys(f"{name}.scp", scp, _SCP)
+    for key in ("scp", "settings", "secret_settings"):
+        if value.get(key) and not isinstance(value[key], t.Mapping):
+            reasons.append(Reason("VARIABLE_TYPE", f"{name}.{key} must be a dictionary", "write its keys below it"))
     option = {"state": "present", **value, "scp": scp if isinstance(scp, t.Mapping) else None}
     if not reasons and option["state"] == "present" and value.get("cron_schedule"):
         found = backup_job_rules.lint({"backup": backup_job_rules.desired(None, option)})
