@@ -217,7 +217,7 @@ Backup settings and backup jobs:
   CONFIG_DIFFERS: The nodes have different versions of `config.yaml`, so outdated settings might be applied.
   CONFIG_EMPTIED: A `config.yaml` has none of the settings of the cluster, and applying it could erase them.
   CONFIG_INVALID: A line of `config.yaml` is not understood.
-  CONFIG_MISSING: The node has no `config.yaml` at `dsm_config_path`.
+  CONFIG_MISSING: The node has no `config.yaml` at `dsm_config_path`, or at `recovery_config_path` of `dsm_appliance`.
   CONFIG_UNREADABLE: The `config.yaml` cannot be read as text.
   CONFIG_UNSAFE: The `config.yaml` cannot be edited without changing other parts of it.
   CONFIG_WORLD_READABLE: All users can read `config.yaml`, which may contain a password.
@@ -286,10 +286,10 @@ Shipping:
   SOURCE_EMPTY: The source has no backup, or the file to store is empty.
   SOURCE_HASH: A transferred file does not match the hash that the source reported.
   SOURCE_IS_STORE: The source and the store overlap.
-  SOURCE_MISSING: It is not known where DSM delivers its backups.
+  SOURCE_MISSING: It is not known where DSM delivers its backups, or no source covers the destination of a restored cluster.
   SOURCE_SKIPPED: A source was skipped, because only another cluster has delivered there.
   SOURCE_UNREADABLE: A file or a directory cannot be read at the source.
-  STRAY_FILE: A delivery has both directories and files, where each node can deliver only one of them.
+  STRAY_FILE: A delivery has files that seem not to belong to it, such as other backups, or files beside the directories of the nodes.
   SUSPECT: The backup is kept, and nothing relies on it until a person clears it.
   SUSPECT_NO_ROOM: A suspect delivery does not fit into the store, and stays at the source.
   SYMLINK_OUTSIDE: A delivery has a symbolic link to something outside it.
@@ -479,7 +479,7 @@ Protection after production has changed:
   LAST_BACKUP: The former production has no last backup, so only its nodes have what clients wrote there last.
   RECOVERY_KIT: Reports whether a recovery kit has to be built again.
   REHEARSAL: Reports whether a rehearsal has passed since production changed.
-  SAME_DATACENTER: Reports whether one disaster would hit both production and the store or a DR node.
+  SAME_DATACENTER: Reports whether one disaster would hit both production and the store, a DR node, or the host that a restored cluster delivers to.
   SHIPPING: Reports whether backups of the new production reach the store.
   TOO_FEW_NODES: Production has too few nodes to survive the loss of one.
   WATCHER: Reports whether the quorum watcher checks the members of production.
@@ -534,7 +534,7 @@ Inventory and variables:
   VARIABLE_MISSING: A variable that the playbook needs is not set.
   VARIABLE_TYPE: A variable has the wrong type, or YAML has read it as something else.
   VARIABLE_UNKNOWN: A variable or one of its keys does not exist, and may be a typing error.
-  VARIABLE_UNREADABLE: A variable refers to another one that is not defined, or to a vault that is not open.
+  VARIABLE_UNREADABLE: A variable refers to an undefined one, or to a closed vault. If the vault password is lost, override the variable with `-e`.
 
 Setting up the store, AWX and the recovery kit:
   BUNDLE_MISSING: The bundle of secrets does not exist or is empty.

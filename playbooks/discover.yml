@@ -18,11 +18,9 @@
     - name: Read the nodes and write hosts.yml and group_vars
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.discover
+        # That would evaluate the commands, whose templates may name variables that only DSM nodes have.
+        rolespec_validate: false
       vars:
-        # It runs no commands. They may refer to dsm_address, which the store and the delivery hosts do not have.
-        discover_isolate_argv: []
-        discover_unisolate_argv: []
-        discover_open_service_steps: []
         discover_production_hosts: "{{ hostvars.localhost.__dsm_production.hosts }}"
         discover_inventory_outdated: "{{ hostvars.localhost.__dsm_production.outdated }}"
         discover_new_groups: "{{ hostvars.localhost.__dsm_production.groups | default({}) }}"

@@ -14,7 +14,7 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import names as base_names
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import unreadable
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import status, status_report
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
@@ -26,6 +26,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import 
     commands,
     derived,
     discovery,
+    recovery_backups,
     values,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _appliance_options, _inventory_file, _variables
@@ -137,18 +138,24 @@ def discovered(
     texts = discovery.files(found, directory, variables_yaml) if writes_inventory else {output: variables_yaml}
     foreign: dict[str, str] = {}
     if existing and writes_inventory:
-        texts, foreign = _inventory_file.followed(texts, existing, found, successor)
+        # An inventory that was read has more to say than the hosts, so only a list of hosts begins anew.
+        begins_anew = not successor and not any(host.groups for host in seen)
+        kept = _inventory_file.renewed(texts, existing, found) if begins_anew else existing
+        texts, foreign = _inventory_file.followed(texts, kept, found, successor)
 
     cannot_change_files = bool(unwritable or foreign)
     if successor and cannot_change_files:
         lines = discovery.by_hand(found, groups, successor, unwritable or _why_unchanged(foreign))
         return {"reasons": [], "others": unnamed, "files": [], "told": lines}
+    files = _files_to_write(texts, existing, modes)
+    writes_variables = bool(output) or any(file["path"].endswith(discovery.VARIABLES_FILE) for file in files)
+    to_do = discovery.appliance_steps(appliance) if writes_variables else []
     return {
         "reasons": [reason.as_dict() for reason in discovery.conflicts(foreign, directory)],
         "others": unnamed,
         "directory": directory,
-        "files": _files_to_write(texts, existing, modes),
-        "told": discovery.next_steps(texts, directory, successor, host),
+        "files": files,
+        "told": discovery.next_steps(texts, directory, successor, host, to_do),
     }
 
 
@@ -173,7 +180,11 @@ def _common_connection(hostvars: t.Mapping[str, t.Mapping[str, t.Any]], hosts: t
 
 def _set_already(hostvars: t.Mapping[str, t.Mapping[str, t.Any]], hosts: t.Sequence[str]) -> set[str]:
     """Return the names of our variables that any of the hosts has."""
-    return {name for name in variables.BY_NAME if any(hostvars[host].get(name) for host in hosts)}
+    found: set[str] = set()
+    for host in hosts:
+        given, broken = _variables.ours(hostvars[host])
+        found.update(broken, (name for name, value in given.items() if value))
+    return found
 
 
 def _directory_to_change(known: t.Mapping[str, t.Any], directory: str, writer: str) -> tuple[str, str]:
@@ -238,6 +249,7 @@ def _successor(
         bool(given.get("dsm_recovery_backup")) or "dsm_recovery_backup" in broken,
         new or {discovery.HOME: former},
         sources([host.name for host in seen if groups["dsm_backup_sources"] in host.groups], hostvars),
+        recovery_backups.scp_of(given.get("dsm_recovery_backup")),
     )
 
 
@@ -357,7 +369,20 @@ def _wrong_values(hosts: t.Mapping[str, t.Mapping[str, t.Any]], names: t.Iterabl
     named = {host: _variables.read(known, values.NAMES) for host, known in hosts.items()}
     nodes = [str(host_names["dsm_node_name"]) for host_names in named.values() if host_names.get("dsm_node_name")]
     said = _variables.read(next(iter(hosts.values()), {}), values.TYPED)
-    return check.variable_problems(named, {}) + values.typed_problems(said, [*names, *nodes])
+    # A name in a closed vault would count as not set, and the check that needs it would be skipped.
+    closed = {host: _in_closed_vault(known, _READ_LENIENTLY) for host, known in hosts.items()}
+    wrong = [reason for reason in check.variable_problems(named, closed) if reason.hard]
+    return wrong + values.typed_problems(said, [*names, *nodes])
+
+
+def _in_closed_vault(known: t.Mapping[str, t.Any], names: t.Iterable[str]) -> dict[str, str]:
+    """Return the message of Ansible for each of these variables that it cannot decrypt."""
+    errors = _variables.failures([name for name in names if name in known], lambda name: known[name])
+    return {name: error for name, error in errors.items() if unreadable.is_closed_vault(error)}
+
+
+#: Variables that are read in a way that takes a failure for a variable that is not set
+_READ_LENIENTLY = (*values.NAMES, "dsm_service_address", "dsm_api_ca", "dsm_backup_source")
 
 
 #: Where commands run, by the default name of the group
@@ -374,6 +399,7 @@ def known(variables: t.Mapping[str, t.Any], groups: t.Mapping[str, str] | None =
     found["kinds"] = [group for group in discovery.GROUPS if (groups or {}).get(group, group) in mine]
     found["programs"] = [program for place in places for program in commands.programs(found, place)]
     found["controller_programs"] = commands.programs(found, "controller")
+    found["recovery_directories"] = recovery_backups.directories_on_the_store(found)
     return found
 
 

@@ -37,6 +37,27 @@ class Section(t.NamedTuple):
     hosts: dict[str, list[str]]
 
 
+def renewed(new: t.Mapping[str, str], there: t.Mapping[str, str], found: discovery.Inventory) -> dict[str, str]:
+    """Return the existing files, with the new text for those that nobody has edited.
+
+    They all stay if they are about another cluster, or if this run knows fewer hosts than they do.
+    """
+    try:
+        before = next((groups(text) for path, text in there.items() if path.endswith(discovery.HOSTS_FILE)), {})
+    except Unkept:
+        return dict(there)
+    is_another_cluster = bool(before) and discovery.regrouped(before, found) is None
+    others = [group for group in discovery.GROUPS if group != "dsm_nodes"]
+    knows_less = any(len(found.hosts[group]) < len(before.get(group, ())) for group in others)
+    if is_another_cluster or knows_less:
+        return dict(there)
+    replaced = {path: new[path] for path, text in there.items() if path in new and discovery.is_unedited(text)}
+    has_new_variables = any(path.endswith(discovery.VARIABLES_FILE) for path in replaced)
+    # The new variables may name a CA that the first run has not found.
+    authority = {path: text for path, text in new.items() if has_new_variables and path.endswith(discovery.CA_FILE)}
+    return {**authority, **there, **replaced}
+
+
 def followed(
     new: t.Mapping[str, str],
     there: t.Mapping[str, str],
@@ -90,7 +111,22 @@ def _kept(kind: str, text: str, found: discovery.Inventory, successor: discovery
         before["dsm_backup"] = before.get("dsm_recovery_backup")
     if changed is None or {**after, discovery.FORMER: None} != {**before, discovery.FORMER: None}:
         raise Unkept("dsm_recovery_backup is missing from it, or was generated from dsm_backup")
+    if _is_overridden(before.get("dsm_recovery_backup"), successor.scp):
+        raise Unkept("another file has the dsm_recovery_backup that counts")
     return changed
+
+
+def _is_overridden(written: t.Any, scp: t.Mapping[str, t.Any]) -> bool:
+    """Whether the recovery delivers elsewhere than ``dsm_recovery_backup`` of a file says, which discover proposes."""
+    written_scp = written.get("scp") if isinstance(written, dict) else None
+    if not scp or not isinstance(written_scp, dict):
+        return False
+    for key in ("server_ip", "path"):
+        _tag, text = written_scp.get(key) or ("", "")
+        is_literal = "{" not in text and not text.startswith("$ANSIBLE_VAULT")
+        if is_literal and text.rstrip("/") != scp[key]:
+            return True
+    return False
 
 
 def groups(text: str) -> dict[str, dict[str, list[str]]]:
@@ -161,7 +197,7 @@ def _section_lines(
     lines = [f"{indent}hosts:{section.comment}"]
     for host, given in hosts.items():
         existing = section.hosts.get(host, lines_of_hosts.get(host, []))
-        host_lines = [discovery.host_text(host, given)] if given else existing
+        host_lines = [discovery.host_text(host, given or {})] if given or not existing else existing
         lines += [f"{indent}  {line}" for line in host_lines]
     return lines
 
@@ -177,7 +213,7 @@ def _prove(before: str, after: str, changed: Wanted, order: t.Iterable[str]) -> 
             if given:
                 expected[group]["hosts"].update(_plain(yaml.compose(discovery.host_text(host, given))))
             else:
-                expected[group]["hosts"][host] = own.get(host, known.get(host))
+                expected[group]["hosts"][host] = own.get(host, known.get(host, {}))
     for content in (*expected.values(), *found.values()):
         content["hosts"] = content.get("hosts") or {}
     if expected != found:

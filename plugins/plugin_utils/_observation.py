@@ -12,7 +12,7 @@ import datetime
 import re
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import appliance, variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import appliance, unreadable, variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import reported_identity_reasons
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.targets import command_reasons
@@ -23,11 +23,12 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.places i
     is_at_home,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import ACCEPTED_BY_NAME
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.setup_rules import BACKUP_VARIABLES
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import CANARY
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.step_table import STEP_KINDS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import derived
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.brief import unpacked
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _recovery_backups, _variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import (
     WHOLE_RUN,
     ObservationCache,
@@ -47,7 +48,8 @@ _LOSS = "dsm_target_data_loss"
 _DEFAULT_MAX_AGE = 259200
 #: Commands that may name the host that they act on
 _COMMANDS = ("dsm_isolate_argv", "dsm_unisolate_argv", AWAY_STEPS)
-_NEEDED = [CANARY, *sorted({name for kind in STEP_KINDS.values() for name in kind.needs if name in variables.BY_NAME})]
+_OF_STEPS = {name for kind in STEP_KINDS.values() for name in kind.needs if name in variables.BY_NAME}
+_NEEDED = [CANARY, *sorted({*_OF_STEPS, *BACKUP_VARIABLES})]
 _READ = (
     *_variables.SOURCES,
     "dsm_node_name",
@@ -100,21 +102,33 @@ def seen(task_vars: Variables, settings: Settings, params: Variables, window: Wi
     described = [
         _host(host, known[host], reports["cluster_info"].get(host) or {}, command_problems[host]) for host in hosts
     ]
+    unset = [name for name in _NEEDED if not _is_set(name, command_sources)]
+    recovery = _recovery_backups.of_plan(task_vars, settings, params["host"] or "", store, reports["cluster_info"])
     restore_needs_secrets = any("{secrets}" in str(given.get("dsm_restore_steps")) for given in known.values())
     return {
         "hosts": described,
         "reports": reports,
         "store": store,
         "second_store": _second_store(task_vars, settings),
-        "unset": [name for name in _NEEDED if not _is_set(name, command_sources)],
+        "unset": unset,
+        "unreadable": _unreadable(unset, hosts, settings),
+        "recovery_backup_problems": [reason.as_dict() for reason in recovery.refused],
         "today": str(today()),
         "api_port": appliance.read(settings.of_play(["dsm_appliance"]).get("dsm_appliance")).api_port,
         "people": {**_people(settings), "at_home": at_home, "home_commands": leads_home},
-        "inventory": inventory,
+        "inventory": {**inventory, "destination_problems": [reason.as_dict() for reason in recovery.risks]},
         "has_key": _is_set(CANARY, command_sources),
         "has_secrets": restore_needs_secrets,
         "times": _times(known, is_move),
     }
+
+
+def _unreadable(unset: list[str], hosts: t.Iterable[str], settings: Settings) -> list[Problem]:
+    """Return why variables that count as not set cannot be read, if a host has them."""
+    errors: dict[str, str] = {}
+    for host in hosts:
+        errors.update(settings.failures(host, [name for name in unset if name not in errors]))
+    return [(name, unreadable.reason(name, error).as_dict()) for name, error in errors.items()]
 
 
 def _reports(window: Window) -> dict[str, t.Any]:

@@ -82,6 +82,18 @@ class Settings:
         """Return the same for any host. A node of a replaced production may be no host of the inventory any more."""
         return self._readable(names, host) if host in self._task_vars["hostvars"] else {}
 
+    def failures(self, host: str, names: t.Iterable[str]) -> dict[str, str]:
+        """Return the message of Ansible for each variable that a host has, and that cannot be read."""
+
+        def value_of(name: str) -> t.Any:
+            value = self._given(name, host)
+            may_be_undefined = value is None and host == self._of_task("inventory_hostname")
+            if may_be_undefined and not self.has_option(name):
+                return self._evaluate(self._task_vars.get(name))
+            return value
+
+        return _variables.failures(names, value_of) if host in self._task_vars["hostvars"] else {}
+
     def _readable(self, names: t.Iterable[str], host: str | None) -> dict[str, t.Any]:
         found = {}
         for name in names:

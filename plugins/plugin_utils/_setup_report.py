@@ -26,8 +26,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import 
     check,
     commands,
     discovery,
+    recovery_backups,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _inventory, _variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _inventory, _recovery_backups, _variables
 
 Known = t.Mapping[str, t.Any]
 ByHost = t.Mapping[str, Known]
@@ -47,6 +48,7 @@ _RESULTS = (
     "canary",
     "sections",
     "listings",
+    "directories",
 )
 
 
@@ -155,15 +157,38 @@ def _group_problems(setup: _Setup) -> list[Reason]:
 
 def _source_problems(setup: _Setup) -> list[Reason]:
     """Return what is wrong with the places to which production and a restored cluster deliver their backups."""
-    production = _inventory.sources(setup.members["dsm_backup_sources"], setup.hostvars)
-    recovery = [source for source in setup.given.get("dsm_recovery_sources") or () if isinstance(source, t.Mapping)]
+    production = _recovery_backups.production_sources(setup.members["dsm_backup_sources"], setup.hostvars)
+    recovery = recovery_backups.sources(setup.given)
     sources = [*production, *recovery]
     sections = [results["sections"] for results in setup.results.values()]
     listings = setup.store["listings"].get("results") or ()
     return [
-        *check.directory_problems(production, recovery),
+        *recovery_backups.whole_directories(setup.given.get("dsm_backup"), production),
+        *recovery_backups.whole_directories(setup.given.get(recovery_backups.BACKUP), recovery),
+        *_recovery_problems(setup),
         *check.audit_problems(sources, setup.given, sections),
         *check.bucket_problems(sources, setup.given.get("dsm_bucket_credentials"), listings),
+    ]
+
+
+def _recovery_problems(setup: _Setup) -> list[Reason]:
+    """Return why a restored cluster would make no backups, or unsafe ones. That blocks nothing before a failover."""
+    host = next(iter(setup.members["dsm_dr_nodes"]), "")
+    if not host or not setup.broken[host].keys().isdisjoint(recovery_backups.VARIABLES):
+        return []
+    given = setup.variables[host]
+    reports = {name: results["cluster"] for name, results in setup.results.items()}
+    places = _recovery_backups.places(
+        setup.hostvars, setup.store_host, setup.members["dsm_backup_sources"], setup.members["dsm_nodes"], reports
+    )
+    # A wrong key or type is reported with the variables.
+    reported = {reason.code for reason in check.variable_problems({host: given}, {})}
+    refused = recovery_backups.refused_settings(given, places.production)
+    looked = setup.store["directories"].get("results") or ()
+    return [
+        *(replace(reason, hard=False) for reason in refused if reason.code not in reported),
+        *recovery_backups.destination_problems(given, places),
+        *check.recovery_directory_problems(setup.store_host, looked),
     ]
 
 
@@ -175,8 +200,11 @@ def _command_problems(setup: _Setup) -> list[Reason]:
     searches: list[Known] = []
     for host in setup.hosts:
         searches += _looked(setup.hostvars[host], host)
-    reasons += commands.problems(setup.given, searches)
-    reasons += commands.unset(setup.given, ("dsm_rehearsal_allowed", "dsm_recovery_sources"))
+    # What cannot be read is reported with the variables, and must not be called missing.
+    unread = {name: True for broken in setup.broken.values() for name in broken}
+    given = {**unread, **setup.given}
+    reasons += commands.problems(given, searches)
+    reasons += commands.unset(given, ("dsm_rehearsal_allowed", "dsm_recovery_sources"))
     standby = setup.hosts_of("dsm_dr_nodes", "dsm_spare_nodes")
     for host in setup.members["dsm_dr_nodes"]:
         own_commands = {name: setup.variables[host].get(name) for name in commands.FOR_ONE_HOST}
@@ -186,16 +214,22 @@ def _command_problems(setup: _Setup) -> list[Reason]:
 
 def _host_problems(setup: _Setup) -> list[Reason]:
     """Return what the results of each host show, and the hosts that have another serial number than expected."""
+    nodes = setup.hosts_of("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")
     reasons = []
     for host in setup.hosts:
         config_path = str(setup.variables[host].get("dsm_config_path") or default_of("dsm_config_path"))
-        reasons += check.host_problems(host, setup.results[host], config_path, setup.is_prepared(host))
-        identity = setup.results[host]["cluster"].get("host")
+        is_only_a_store = host in setup.members["dsm_store"] and host not in nodes
+        results = {**setup.results[host], "cluster": {}} if is_only_a_store else setup.results[host]
+        reasons += check.host_problems(host, results, config_path, setup.is_prepared(host))
+        identity = results["cluster"].get("host")
         serial = setup.variables[host].get("dsm_serial")
         if identity and serial:
             mismatches = module.reported_identity_reasons(identity, serial=serial)
             reasons += [replace(reason, message=f"{host}: {reason.message}") for reason in mismatches]
-    return reasons
+    service_addresses = {
+        host: str(setup.variables[host].get("dsm_service_address") or "") for host in setup.members["dsm_dr_nodes"]
+    }
+    return reasons + check.create_problems(service_addresses, {host: setup.results[host]["cluster"] for host in nodes})
 
 
 def _standby_problems(setup: _Setup) -> list[Reason]:

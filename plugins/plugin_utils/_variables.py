@@ -15,6 +15,7 @@ import typing as t
 
 from ansible.errors import AnsibleError
 from ansible.release import __version__
+from jinja2 import Undefined
 from jinja2.exceptions import TemplateError
 
 #: Exceptions of templates that fail
@@ -55,8 +56,25 @@ def ours(known: t.Mapping[str, t.Any]) -> tuple[dict[str, t.Any], dict[str, str]
         try:
             found[name] = _plain(known[name])
         except FAILURES as error:
-            broken[name] = str(error).strip().split("\n", 1)[0]
+            broken[name] = _message(error)
     return found, broken
+
+
+def failures(names: t.Iterable[str], value_of: t.Callable[[str], t.Any]) -> dict[str, str]:
+    """Return the message of Ansible for each variable that cannot be read. It may quote secrets."""
+    found = {}
+    for name in names:
+        try:
+            _plain(value_of(name))
+        except FAILURES as error:
+            found[name] = _message(error)
+    return found
+
+
+def _message(error: Exception) -> str:
+    """Return what Ansible says of a failure. In a filter, ansible-core 2.19 only says it in the value that failed."""
+    value = getattr(error, "source", None)
+    return str(value._undefined_message) if isinstance(value, Undefined) else str(error)
 
 
 def never_templated(value: t.Any) -> t.Any:
@@ -85,5 +103,6 @@ def _plain(value: t.Any) -> t.Any:
     text = str(value)
     # These releases return a template as it is if it refers to an undefined variable.
     if _BEFORE_2_19 and "{{" in text and not hasattr(value, "__UNSAFE__"):
-        raise AnsibleError(f"{text!r} refers to an undefined variable")
+        only_name = re.fullmatch(r"\{\{ *(\w+) *\}\}", text)
+        raise AnsibleError(f"'{only_name[1]}' is undefined" if only_name else "a variable in it is undefined")
     return text

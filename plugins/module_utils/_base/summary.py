@@ -9,8 +9,9 @@ from __future__ import annotations
 import re
 import textwrap
 import typing as t
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
+from . import unreadable
 from .pasting import Start, adapted, left_out
 from .playbooks import COMMAND, HOST, OPTION, THIS_RUN, YOUR_NAME, command, prepare, rehearse, with_commands
 from .remedy_commands import with_remedy_commands
@@ -146,6 +147,7 @@ def lines(run: Run, failed: t.Collection[str]) -> list[str]:
 
     :param failed: hosts on which the run has failed
     """
+    run = _with_open_vault(run, failed)
     alarms = [texts for texts in _messages(run, run.shown) if texts and _ALARM.match(texts[0])]
     # The task that ran last has the answer of the whole run.
     answers = _messages(run, [task for task in reversed(run.shown) if task.name.startswith(ANSWER)])
@@ -170,6 +172,21 @@ def lines(run: Run, failed: t.Collection[str]) -> list[str]:
     summary += _silence(run, failed)
     summary += _what_comes_next(run, has_failed=bool(failed), has_alarm=bool(alarms))
     return _for_the_screen(run, summary)
+
+
+def _with_open_vault(run: Run, failed: t.Collection[str]) -> Run:
+    """Return a run that has failed at a closed vault with a cause that says so, and with the option that opens it.
+
+    Any task can come across a secret, and Ansible's own message has no remedy.
+    """
+    failures = dict(run.failures)
+    for host, text in run.failures.items():
+        if unreadable.is_closed_vault(text) and not unreadable.asks_for_the_vault(text):
+            closed = unreadable.reason("a variable that is needed", text)
+            failures[host] = f"{closed.code}: {closed.message}. What to do: {closed.remedy}."
+    lacks_password = any(unreadable.asks_for_the_vault(failures.get(host, "")) for host in failed)
+    added = f" {unreadable.OPTION}" if lacks_password and unreadable.OPTION not in run.options else ""
+    return replace(run, failures=failures, options=run.options + added)
 
 
 def _messages(run: Run, tasks: t.Iterable[Task]) -> list[list[str]]:

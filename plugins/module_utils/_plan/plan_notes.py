@@ -11,6 +11,7 @@ from . import losses
 from .goal_facts import holds_last_writes
 from .plan_types import Goal, Plan, Step
 from .remedies import Action, Remedy
+from .rules.setup_rules import goes_without_backups, how_to_enable_backups
 from .site import Site
 from .site_facts import current_recovery, store_takes_backups
 from .steps.host_steps import RESET
@@ -51,7 +52,7 @@ def about_a_step(goal: Goal, step: Step, site: Site) -> list[str]:
 def warning(goal: Goal, planned: Plan, site: Site) -> str:
     """Return the one thing that people should read first, or ""."""
     if two_clusters := _production_is_alive(goal, site) or _production_works_beside(goal, site):
-        return two_clusters
+        return f"{two_clusters} {_backups_are_left_out(goal, site)}".strip()
     if planned.refusals:
         return _former_is_not_saved(goal, site)
     return _no_backups_are_made(goal, site) or _newer_data(goal, planned, site)
@@ -107,9 +108,17 @@ def _no_backups_are_made(goal: Goal, site: Site) -> str:
     if not goal.accepted_by_person:
         return f"NO BACKUPS ARE MADE: the cluster on {goal.host} is not accepted as production. To accept it: {again}"
     if store_takes_backups(site):
-        return ""
+        return _backups_are_left_out(goal, site)
     why = "does not respond" if site.store is None else f"cannot be used ({site.store.problem or 'it is empty'})"
     return f"NO BACKUPS ARE MADE: the store {why}, and has no record of this failover. When it works again: {again}"
+
+
+def _backups_are_left_out(goal: Goal, site: Site) -> str:
+    """Return the warning for people who have accepted that the backup settings of the recovery cannot be used."""
+    if goal.kind != "open" or not goes_without_backups(goal, site):
+        return ""
+    remedy = how_to_enable_backups(goal.host, site)
+    return f"NO BACKUPS ARE MADE: what clients write on {goal.host} will have no copy. What to do: {remedy}"
 
 
 def _newer_data(goal: Goal, planned: Plan, site: Site) -> str:

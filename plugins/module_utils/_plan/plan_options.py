@@ -27,7 +27,14 @@ class People(t.TypedDict):
     home_commands: bool
 
 
-class Seen(t.TypedDict):
+class _Problems(t.TypedDict, total=False):
+    """What the controller has found in the variables. See :class:`site.Site`."""
+
+    unreadable: list[tuple[str, Result]]
+    recovery_backup_problems: list[Result]
+
+
+class Seen(_Problems):
     """The option ``seen``, which the action plugin collects on the controller."""
 
     hosts: list[Result]  # with the fields of :class:`identities.Host`

@@ -37,7 +37,11 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
     seen: Seen = params["seen"]
     hosts = [_host(fields) for fields in seen["hosts"]]
     site = observed(hosts, seen["reports"], seen["store"], seen["unset"], Times(*seen["times"]), params["production"])
-    site = site._replace(second_store=seen["second_store"])
+    site = site._replace(
+        second_store=seen["second_store"],
+        unreadable=tuple((name, Reason(**reason)) for name, reason in seen.get("unreadable", ())),
+        recovery_backup_problems=tuple(Reason(**reason) for reason in seen.get("recovery_backup_problems", ())),
+    )
     goal = plan_options.goal_of(params, site, check_mode)
     planned = plan(goal, site)
 

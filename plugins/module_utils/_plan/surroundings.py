@@ -15,20 +15,22 @@ from .._cluster.event_log import EventLog
 from .._lifecycle.responses import address_of
 from .identities import Host
 from .reports import Member, NodeReport, Result, first_address, members_in
-from .site import Site
+from .rules.setup_rules import how_to_enable_backups
+from .site import RECOVERY, Cluster, Site
 from .site_facts import lacks_last_backup
 
 Data = t.Dict[str, t.Any]
 
 
 class Inventory(t.NamedTuple):
-    """Groups of the inventory."""
+    """Groups of the inventory, and what is wrong with it."""
 
     nodes: t.Sequence[str] = ()
     dr_nodes: t.Sequence[str] = ()
     home_nodes: t.Sequence[str] = ()
     stores: t.Mapping[str, str] = {}  # the store and the second store -> their data centres
     watchers: t.Sequence[str] = ()
+    destination_problems: t.Sequence[Result] = ()  # of the backups of a restored cluster, as reasons
 
 
 class Surroundings:
@@ -102,6 +104,8 @@ class Surroundings:
             "stores": dict(inventory.stores),
             "delivers": self._production.makes_backups,
             "is_configured": self._is_configured(members),
+            "to_enable_backups": self._to_enable_backups(self._production),
+            "destination_problems": list(inventory.destination_problems),
             "unsaved": sorted(name for cluster in former for name in cluster.up),
         }
 
@@ -119,6 +123,14 @@ class Surroundings:
             for name, role in roles.items()
             if name not in members
         ]
+
+    def _to_enable_backups(self, production: Cluster) -> str:
+        """Return what people have to do if production is a recovery whose backups were left out, or an empty text."""
+        hosts = self._site.hosts_with(production.name)
+        if production.purpose != RECOVERY or production.makes_backups or not hosts:
+            return ""
+        host = production.restored_on if production.restored_on in hosts else hosts[0]
+        return how_to_enable_backups(host, self._site)
 
     def _members(self) -> dict[str, Result]:
         """Return the members as Kubernetes lists them, by their names in the inventory."""

@@ -21,6 +21,10 @@ def changed_at(log: EventLog) -> str:
     return max(str(record.get("moved_at") or ""), str(record.get("accepted_at") or "") if was_replaced else "")
 
 
+def _capitalised(text: str) -> str:
+    return text[:1].upper() + text[1:]
+
+
 class Protection:
     """The facts about what has to follow production. Each is good, or has the command that ends it."""
 
@@ -40,7 +44,7 @@ class Protection:
         if not self._around.get("members"):
             return []
         if not self._since:
-            return [fact for fact in self._store() if fact.state != GOOD]
+            return [fact for fact in (*self._store(), *self._next_destination()) if fact.state != GOOD]
         can_take_over = [self._done("DR_NODE", f"{dr_node} can take over")] if dr_node else []
         no_kit = self._done("RECOVERY_KIT", "there is no recovery kit that would have to be built again")
         return [
@@ -53,6 +57,7 @@ class Protection:
             *self._labels(),
             *(about_dr_nodes or can_take_over),
             *self._store(),
+            *self._next_destination(),
             *(about_kit or [no_kit]),
             self._rehearsal(dr_node),
         ]
@@ -77,6 +82,8 @@ class Protection:
     def _destination(self) -> Fact:
         if self._around["is_configured"]:
             return self._done("BACKUP_DESTINATION", "the destination of the backups is set for these nodes")
+        if remedy := self._around.get("to_enable_backups"):
+            return self._left("BACKUP_DESTINATION", "production makes no backups", _capitalised(remedy))
         message = "the destination of the backups was not set for these nodes: DSM delivers where it did before"
         remedy = f"Check dsm_backup, then: {command('configure_backup')}"
         return self._left("BACKUP_DESTINATION", message, remedy)
@@ -118,6 +125,15 @@ class Protection:
             yield Fact("SAME_DATACENTER", name, AT_RISK, OBSERVED, message, remedy)
         elif known := [name for name in elsewhere if stores[name] and places]:
             yield self._done("SAME_DATACENTER", f"the store on {known[0]} is not where production is")
+
+    def _next_destination(self) -> t.Iterator[Fact]:
+        """Yield what is wrong with the place to which the next restored cluster would deliver its backups."""
+        # Until the inventory has followed production, its variables are about the recovery that has happened.
+        if self._since and self._inventory().state != GOOD:
+            return
+        for reason in self._around.get("destination_problems", ()):
+            remedy = f"{_capitalised(reason['remedy'])}."
+            yield Fact(reason["code"], "dsm_recovery_backup", AT_RISK, OBSERVED, reason["message"], remedy)
 
     def _rehearsal(self, dr_node: str) -> Fact:
         # The record of a real recovery has another ID.

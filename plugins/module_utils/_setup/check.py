@@ -9,16 +9,19 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from .._base import names, summary
+from .._base import names, summary, unreadable
 from .._base.playbooks import prepare
 from .._base.reasons import Reason, Reasons
 from .._base.tables import grouped
 from .._cluster import topology, versions
+from .._cluster.event_log import EventLog
+from .._plan import observed_appliance
 from .._plan.backups import best, passed_over
+from .._plan.identities import Host, Identities
+from .._plan.reports import NodeReport
 from .._plan.site import Node, Site
 from .._report.formatting import count
-from .._ship import bucket_settings
-from .._ship.plan import place_of
+from .._ship import bucket_settings, one_backup
 from . import app, derived, values
 
 Known = t.Mapping[str, t.Any]
@@ -50,11 +53,7 @@ def _of_variables(known: Known, broken: t.Mapping[str, str]) -> t.Iterator[Reaso
             message = f"{' and '.join(several)} name the same file, {path}, and each job replaces what the other wrote"
             yield Reason("FILE_SHARED", message, "give each of them a file of its own")
     for name, why in broken.items():
-        yield Reason(
-            "VARIABLE_UNREADABLE",
-            f"{name} cannot be read: {why.rstrip('.')}",
-            "define the variables that it refers to; for a vault, add --ask-vault-pass or --vault-password-file",
-        )
+        yield unreadable.reason(name, why)
 
 
 def standby_problems(dr_nodes: t.Sequence[str], spares: t.Sequence[str]) -> list[Reason]:
@@ -112,7 +111,8 @@ def host_problems(host: str, seen: Known, config_path: str, needs_config: bool) 
     authority = seen.get("authority") or {}
     if cluster.get("error_code"):
         reasons.add(str(cluster["error_code"]), f"{host}: {_said(cluster)}", str(cluster.get("remedy")))
-    if needs_config and "stat" in config and not config["stat"]["exists"]:
+    has_its_own_config = bool((cluster.get("create_config") or {}).get("is_own"))
+    if needs_config and not has_its_own_config and "stat" in config and not config["stat"]["exists"]:
         reasons.add(
             "CONFIG_MISSING",
             f"{host}: {config_path} is missing, which rehearse and fail_over need",
@@ -152,6 +152,24 @@ def _membership_problems(host: str, cluster: Known) -> list[Reason]:
             "dsm_service_name to a name in it",
         )
     return reasons
+
+
+def create_problems(dr_nodes: t.Mapping[str, str], reports: t.Mapping[str, Known]) -> list[Reason]:
+    """Return what a plan would refuse in the file from which a DR node creates its cluster.
+
+    :param dr_nodes: the service address that each of them has in the inventory
+    :param reports: results of ``cluster_info`` by host
+    """
+    answers = t.cast(t.Mapping[str, NodeReport], {host: one for host, one in reports.items() if "membership" in one})
+    known = Identities([Host(host) for host in answers], answers, EventLog(None))
+    return [
+        replace(reason, message=f"{host}: {reason.message}")
+        for host, service_address in dr_nodes.items()
+        if host in answers
+        for reason in observed_appliance.config_problems(
+            Host(host, service_address=service_address), answers, (), known
+        )
+    ]
 
 
 def release_problems(host: str, version: str, production: str) -> list[Reason]:
@@ -219,23 +237,18 @@ def secrets_problems(modes: t.Collection[str], steps: t.Any, backups: t.Sequence
     return reasons
 
 
-def directory_problems(production: t.Iterable[Known], recovery: t.Iterable[Known]) -> list[Reason]:
-    """Find directories that a restored cluster would share with production.
-
-    :param production: sources of its backups
-    :param recovery: ``dsm_recovery_sources``
-    """
-    used = {place_of(source) for source in production}
-    shared = [source["path"] for source in recovery if place_of(source) in used]
-    if not shared:
-        return []
-    return Reasons.of(
-        "DIRECTORY_REUSED",
-        f"production and a restored cluster deliver to the same directory, {', '.join(shared)}, so that the last "
-        "backup of production can count as the newest one of the other",
-        "change dsm_recovery_backup and dsm_recovery_sources to a directory of their own",
-        hard=False,
-    )
+def recovery_directory_problems(store: str, looked: t.Iterable[Known]) -> list[Reason]:
+    """Find directories of ``dsm_recovery_sources`` that the store lacks. ``looked``: results of ``stat``."""
+    return [
+        Reason(
+            "SOURCE_UNREADABLE",
+            f"{store}: {result['__setup_check_directory']} is missing, to which a restored cluster would deliver",
+            "create it there, for the account that dsm_recovery_backup names",
+            hard=False,
+        )
+        for result in looked
+        if "stat" in result and not result["stat"]["exists"]
+    ]
 
 
 def audit_problems(sources: t.Sequence[Known], given: Known, configs: t.Iterable[Known]) -> list[Reason]:
@@ -287,17 +300,17 @@ def bucket_problems(sources: t.Iterable[Known], credentials: t.Any, listings: t.
         elif lacking:
             remedy = f"add credentials that can only read to dsm_bucket_credentials, below {bucket['name']}"
             reasons.add("BUCKET_CREDENTIALS", f"bucket {name} has no {' and no '.join(lacking)}", remedy)
-    failed = [listing for listing in listings if listing.get("error_code")]
-    # The first shipment installs rclone.
-    return reasons or [
-        Reason(
-            listing["error_code"],
-            _said(listing),
-            str(listing.get("remedy")).rstrip("."),
-            hard=listing["error_code"] != "NO_RCLONE",
-        )
-        for listing in failed
-    ]
+    return reasons or [reason for listing in listings for reason in _listing_problems(listing)]
+
+
+def _listing_problems(listing: Known) -> t.Iterator[Reason]:
+    """Yield why a bucket could not be listed, or why the first shipment would refuse what is in it."""
+    if code := listing.get("error_code"):
+        # The first shipment installs rclone.
+        yield Reason(code, _said(listing), str(listing.get("remedy")).rstrip("."), hard=code != "NO_RCLONE")
+    for note in listing.get("notes") or ():
+        code, _colon, text = str(note).partition(": ")
+        yield Reason(code, text, one_backup.REMEDY, hard=False)
 
 
 def container_problems(given: Known) -> list[Reason]:

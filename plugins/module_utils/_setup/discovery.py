@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import re
 import typing as t
@@ -46,9 +47,14 @@ _WORDS = ("y", "n", "yes", "no", "on", "off", "true", "false", "null")
 HOSTS_FILE, VARIABLES_FILE, CA_FILE = "hosts.yml", "group_vars/all/dsm.yml", "group_vars/dsm-ca.pem"
 #: First line of files that playbook ``discover`` writes. Files without it belong to the user.
 _HEADER = "# Written by playbook discover."
+#: The end of that line, which shows whether anybody has edited the lines below it
+_CHECKSUM = re.compile(r" \(as written: ([0-9a-f]{12})\)$")
 EXAMPLE = "# UNKNOWN, for example:  hosts: "
 #: Matches the output of :func:`_cluster_lines`.
 _CLUSTER_LINES = re.compile(r"^# \d+ nodes?, fingerprint of the Kubernetes CA: .*(\n# [A-Z_]+: .*)*", re.MULTILINE)
+#: Lines of ``dsm_appliance`` with arguments for the vendor's commands, and with a file that people have to write
+_ARGUMENTS = re.compile(r" +\w+_args: ")
+_RECOVERY_CONFIG = re.compile(r" +recovery_config_path: (.+)")
 _BACKUP_ARTICLE = "fortanix-dsm-backup-for-audit-log"
 #: Keys of a backup section that say nothing about its destination
 _SCHEDULE = ("cron_schedule", "backup_mode", "exclude_auditlog")
@@ -108,6 +114,7 @@ class Successor(t.NamedTuple):
     :param backup: whether the inventory has ``dsm_recovery_backup``
     :param groups: the new hosts of groups of other nodes, by their default names
     :param former_sources: where the replaced production delivers, from where ``fail_back`` fetches its last backup
+    :param scp: that section of ``dsm_recovery_backup``, as Ansible reads it from all files of the inventory
     """
 
     hosts: t.Sequence[str]
@@ -116,6 +123,7 @@ class Successor(t.NamedTuple):
     backup: bool = False
     groups: t.Mapping[str, t.Sequence[str]] = {}
     former_sources: t.Sequence[Result] = ()
+    scp: Result = {}
 
     @property
     def replaced_groups(self) -> list[str]:
@@ -341,7 +349,8 @@ def variables_text(
     if _delivers_to_bucket(found.backup):
         lines += ["", *_BUCKET_LINES]
     if appliance:
-        lines += ["", "# What differs from the guesses of the collection (docs/appliance.md):", *appliance]
+        lines += ["", "# What differs from the guesses of the collection (docs/appliance.md):"]
+        lines += map(_with_advice, appliance)
     for purpose, needed in variables.NEEDED.items():
         lines += ["", f"# For {purpose} (docs/first-day.md has examples):"]
         for name in needed:
@@ -352,15 +361,57 @@ def variables_text(
     return "\n".join(lines) + "\n"
 
 
+def _with_advice(line: str) -> str:
+    """Return a line of ``dsm_appliance`` with a comment if a person has to look at it."""
+    if _ARGUMENTS.match(line):
+        return f"{line}  # CHECK: from the vendor's help; may accept a licence or skip a question"
+    if _RECOVERY_CONFIG.match(line):
+        return f"{line}  # TO DO: write this file on each DR node"
+    return line
+
+
+def appliance_steps(appliance: t.Sequence[str]) -> list[str]:
+    """Return what a person has to do about the lines that set ``dsm_appliance``."""
+    steps = []
+    if arguments := [line.strip() for line in appliance if _ARGUMENTS.match(line)]:
+        steps.append(
+            "Check these arguments in dsm_appliance. They are from the vendor's help, and may accept a licence or skip "
+            f"a question: {'; '.join(arguments)}"
+        )
+    for path in (found[1] for found in map(_RECOVERY_CONFIG.match, appliance) if found):
+        steps.append(f"Write {path} on each DR node: a config.yaml with an address of the DR site (docs/appliance.md)")
+    return steps
+
+
 def files(found: Inventory, directory: str, variables_yaml: str) -> dict[str, str]:
     """Return the text of each inventory file by path. The hosts come last, because they complete the inventory."""
-    texts = {CA_FILE: found.ca, VARIABLES_FILE: variables_yaml, HOSTS_FILE: hosts_text(found)}
+    texts = {
+        CA_FILE: found.ca,
+        VARIABLES_FILE: _with_checksum(variables_yaml),
+        HOSTS_FILE: _with_checksum(hosts_text(found)),
+    }
     return {f"{directory.rstrip('/')}/{name}": text for name, text in texts.items() if text}
 
 
 def is_ours(text: str) -> bool:
     """Whether playbook ``discover`` wrote this text."""
     return text.startswith(_HEADER)
+
+
+def is_unedited(text: str) -> bool:
+    """Whether a file is still as playbook ``discover`` wrote it."""
+    first, _line_end, rest = text.partition("\n")
+    written = _CHECKSUM.search(first)
+    return is_ours(text) and written is not None and written[1] == _checksum(rest)
+
+
+def _with_checksum(text: str) -> str:
+    first, _line_end, rest = text.partition("\n")
+    return f"{first} (as written: {_checksum(rest)})\n{rest}" if is_ours(text) else text
+
+
+def _checksum(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()[:12]
 
 
 def regrouped(
@@ -485,12 +536,17 @@ def _afterwards(successor: Successor) -> list[str]:
 
 
 def next_steps(
-    texts: t.Mapping[str, str], directory: str, successor: Successor | None = None, host: str = "localhost"
+    texts: t.Mapping[str, str],
+    directory: str,
+    successor: Successor | None = None,
+    host: str = "localhost",
+    to_do: t.Sequence[str] = (),
 ) -> list[str]:
-    """Return which files were written, how much in them is unknown, and the next command."""
+    """Return which files were written, how much in them is unknown, what else is ``to_do``, and the next command."""
     unknown = {path: sum("UNKNOWN" in line for line in text.split("\n")[2:]) for path, text in texts.items()}
     lines = [f"The inventory is in {', '.join(texts) if len(texts) == 1 else directory}."]
     lines += [f"Fill in {count(left, 'line')} marked UNKNOWN in {path}" for path, left in unknown.items() if left]
+    lines += to_do
     if successor:
         lines = [f"The inventory in {directory} now has the new production.", *_afterwards(successor)]
     if host != "localhost":
@@ -754,7 +810,7 @@ def _audit_lines(backup: Result | None, audit: Result) -> list[str]:
 
 
 def _section_lines(variable: str, backup: Result) -> list[str]:
-    lines = [f"{variable}:  # as config.yaml has it; a password that is omitted here is not changed there"]
+    lines = [f"{variable}:  # as config.yaml has it; production keeps its password if none is given here"]
     for key, value in backup.items():
         if key in _SCHEDULE:
             lines.append(f"  {key}: {scalar(value)}")

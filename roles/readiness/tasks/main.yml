@@ -43,9 +43,26 @@
     __dsm_just_observed: true
   register: __readiness_states
 
+# They show whether a restored cluster would deliver to the store.
+- name: Read the addresses of the store
+  kmsops.fortanix_dsm.cluster_info:
+    timeout: 10
+    kubeconfig: "{{ readiness_kubeconfig }}"
+    api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(readiness_store) | default(omit, true) }}"
+    api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
+    ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting(readiness_store) | default(omit, true) }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(readiness_store) }}"
+  delegate_to: "{{ readiness_store }}"
+  failed_when: false
+  ignore_unreachable: true
+  vars:
+    __dsm_skip_if_silent: true
+    __dsm_reuse_seconds: 60
+
 - name: Determine what is set up around production
   kmsops.fortanix_dsm.plan:
     goal: status
+    store: "{{ readiness_store }}"
   failed_when: false
   vars:
     __dsm_just_observed: true

@@ -50,13 +50,15 @@
 
     - name: Read the cluster state
       kmsops.fortanix_dsm.cluster_info:
+        config_path: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_config_path') }}"
         kubeconfig: "{{ __setup_check_known.dsm_kubeconfig | default(omit, true) }}"
         api_address: "{{ __setup_check_known.dsm_address | default(omit, true) }}"
         api_host: "{{ __setup_check_known.dsm_service_name | default(omit, true) }}"
         ca_path: "{{ __setup_check_known.dsm_node_api_ca | default(omit, true) }}"
         appliance: "{{ __setup_check_known.dsm_appliance | default(omit, true) }}"
       failed_when: false
-      when: __setup_check_is_node | bool
+      # Of the store, only the addresses are needed.
+      when: __setup_check_is_node | bool or 'dsm_store' in __setup_check_known.kinds
       register: __setup_check_cluster
 
     # A node without a cluster has no API that reports its release.
@@ -68,6 +70,7 @@
       failed_when: false
       check_mode: false
       when:
+        - __setup_check_is_node | bool
         - __setup_check_cluster.membership | default('') == 'none'
         - __setup_check_known.dsm_version_argv | default([], true) | length > 0
       register: __setup_check_version
@@ -86,6 +89,18 @@
       check_mode: false
       when: "'dsm_store' in __setup_check_known.kinds"
       register: __setup_check_free
+
+    - name: Look for the directories that a restored cluster would deliver to
+      ansible.builtin.stat:
+        path: "{{ __setup_check_directory }}"
+        get_checksum: false
+        get_mime: false
+        get_attributes: false
+      loop: "{{ __setup_check_known.recovery_directories if 'dsm_store' in __setup_check_known.kinds else [] }}"
+      loop_control:
+        loop_var: __setup_check_directory
+      failed_when: false
+      register: __setup_check_directories
 
     - name: Read the backup sections of config.yaml
       kmsops.fortanix_dsm.backup_config:

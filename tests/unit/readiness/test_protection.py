@@ -69,3 +69,10 @@ def test_a_second_store_elsewhere_is_enough_and_a_site_without_data_centres_need
 
 def test_a_production_that_never_moved_is_only_asked_where_its_store_is() -> None:
     assert list(left(moved="", is_configured=False, stores={"store1": "home"})) == ["SAME_DATACENTER"]
+
+
+def test_the_next_recovery_needs_a_destination_once_the_inventory_has_followed() -> None:
+    shared = [{"code": "DIRECTORY_REUSED", "message": "it is shared", "remedy": "set dsm_recovery_backup"}]
+    assert left(moved="", destination_problems=shared) == {"DIRECTORY_REUSED": "Set dsm_recovery_backup."}
+    assert list(left(destination_problems=shared)) == ["DIRECTORY_REUSED"]
+    assert list(left(destination_problems=shared, listed=["d1"])) == ["INVENTORY"]

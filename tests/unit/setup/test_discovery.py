@@ -133,3 +133,11 @@ def test_a_restored_cluster_delivers_to_the_store_as_the_guide_says() -> None:
 def test_what_is_not_known_about_the_recovery_is_marked() -> None:
     assert "# server_ip: UNKNOWN" in written(MEMBER)
     assert "dsm_recovery_backup" not in yaml.safe_load(written(MEMBER, set_already=("dsm_recovery_sources",)))
+
+
+def test_arguments_from_the_help_and_a_file_to_write_are_pointed_out() -> None:
+    appliance = ["dsm_appliance:", "  create_args: [--accept-eula]", "  recovery_config_path: /etc/dsm/dr.yaml"]
+    text = discovery.variables_text(discovery.inventory([MEMBER], GROUPS), (), {}, "/c", appliance)
+    assert "[--accept-eula]  # CHECK" in text and yaml.safe_load(text)["dsm_appliance"]["create_args"]
+    arguments, file = discovery.appliance_steps(appliance)
+    assert "--accept-eula" in arguments and file.startswith("Write /etc/dsm/dr.yaml on each DR node")

@@ -167,3 +167,33 @@ def test_a_person_is_told_what_to_change() -> None:
     assert "dsm_nodes: dr1, spare1\ndsm_dr_nodes: dr2\ndsm_spare_nodes: no host\ndsm_backup_sources: store1\n" in told
     assert 'dsm_backup_source of store1: {"path": "/srv/drop/*"}' in told and "dsm_recovery_backup has" in told
     assert "dsm_home_nodes: dc1-n1" in told and "Do not start: dc1-n1, dc2-n1" in told
+
+
+def written(*seen: Seen) -> tuple[discovery.Inventory, dict[str, str]]:
+    found = discovery.inventory(seen, GROUPS)
+    return found, discovery.files(found, "i", discovery.variables_text(found, (), {}, "/c"))
+
+
+def test_files_are_replaced_until_somebody_edits_them() -> None:
+    (few, first), (found, second) = written(OLD), written(OLD, host("store1", "203.0.113.50", "dsm_store"))
+    assert first[VARIABLES] != second[VARIABLES] and inventory_file.renewed(second, first, found) == second
+    edited = {**first, VARIABLES: f"{first[VARIABLES]}dsm_keep: 7\n"}
+    assert inventory_file.renewed(second, edited, found) == {**edited, HOSTS: second[HOSTS]}
+    assert inventory_file.renewed(first, second, few) == second
+    other, foreign = written(host("x1", "198.51.100.1", "dsm_nodes", "x1"))
+    assert inventory_file.renewed(foreign, first, other) == first
+
+
+def test_a_host_without_variables_is_added_to_an_edited_file() -> None:
+    found, new = written(OLD, host("store1", "store1", "dsm_store"))
+    texts, foreign = inventory_file.followed(new, {HOSTS: f"{written(OLD)[1][HOSTS]}# mine\n"}, found, None)
+    assert not foreign and groups(texts[HOSTS])["dsm_store"] == {"store1": {}}
+
+
+def test_a_destination_that_another_file_overrides_does_not_become_that_of_production() -> None:
+    found = recovered()
+    successor = SUCCESSOR._replace(scp={"server_ip": "198.51.100.7", "path": "/ours"})
+    there = {HOSTS: COMPLETED, VARIABLES: GIVEN}
+    assert list(inventory_file.followed(discovery.files(found, "i", "new\n"), there, found, successor)[1]) == [
+        VARIABLES
+    ]

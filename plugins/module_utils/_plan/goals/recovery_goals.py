@@ -9,6 +9,7 @@ from __future__ import annotations
 from ..backups import has_another_backup
 from ..goal_facts import is_given_up
 from ..plan_types import Goal, Step
+from ..rules.setup_rules import goes_without_backups
 from ..site import RECOVERY, Cluster, Site
 from ..site_facts import (
     any_cluster_serves_clients,
@@ -94,7 +95,9 @@ def open_service(goal: Goal, site: Site) -> Step | None:
         return None
     if step := to_record_members(cluster, site):
         return step
-    return None if cluster.makes_backups else Step(ENABLE_BACKUPS, goal.host)
+    if cluster.makes_backups or goes_without_backups(goal, site):
+        return None
+    return Step(ENABLE_BACKUPS, goal.host)
 
 
 def _store_has_missed(cluster: Cluster, site: Site) -> bool:

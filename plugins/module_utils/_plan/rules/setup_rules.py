@@ -12,11 +12,16 @@ from __future__ import annotations
 
 import typing as t
 
+from ..._base import unreadable
 from ..._base.documents import utc_text
 from ..plan_types import DELAY, OLDER_DATA, Goal, Refusal, Risk, Step
 from ..remedies import Action, Remedy, in_words
 from ..site import CANARY, CONFIG, NEVER, RECOVERY, Cluster, Site
 from .shared_refusals import found_by_module
+
+_BACKUP = "dsm_recovery_backup"
+#: What a restored cluster needs to make backups, besides that
+BACKUP_VARIABLES = ("dsm_recovery_sources", "dsm_apply_config_argv")
 
 # -- variables and files -----------------------------------------------------------------------------------------------
 
@@ -30,7 +35,9 @@ def is_set_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """All that the step ``needs`` is there. Every step has this rule, because a run would stop half-way."""
     host = step.subject
     for name in lacking(step, site.unset):
-        if name == "dsm_unisolate_argv" and goal.kind != "rehearse":
+        if closed := _in_closed_vault(name, site):
+            yield closed
+        elif name == "dsm_unisolate_argv" and goal.kind != "rehearse":
             why = f"{name} is not set, so {host} stays isolated from clients until a person lifts that"
             yield Refusal("ISOLATION_STAYS", host, why, Remedy(Action.SET, host, name), DELAY)
         elif name == CONFIG:
@@ -44,7 +51,21 @@ def is_set_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
             yield Refusal("TEMPLATE_MISSING", name, why, Remedy(Action.CHANGE_COPIES))
         else:
             why = f"{name} is missing, and the run needs it"
-            yield Refusal("TEMPLATE_MISSING", name, why, Remedy(Action.SET, host, name))
+            yield Refusal("TEMPLATE_MISSING", name, why, _how_to_set(name, host, site))
+
+
+def _in_closed_vault(name: str, site: Site) -> Refusal | None:
+    """Return the refusal for a variable that only lacks the password of its vault. Nobody is offered to do without."""
+    reason = dict(site.unreadable).get(name)
+    if not reason or not unreadable.asks_for_the_vault(reason.remedy):
+        return None
+    return Refusal(reason.code, name, reason.message, in_words(reason.remedy))
+
+
+def _how_to_set(name: str, host: str, site: Site) -> Remedy:
+    """Return what gives a variable a value. It may have one that refers to another variable."""
+    reason = dict(site.unreadable).get(name)
+    return in_words(f"{reason.remedy}: {reason.message}") if reason else Remedy(Action.SET, host, name)
 
 
 def config_fits(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -52,11 +73,51 @@ def config_fits(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     yield from found_by_module(step.host, site.nodes[step.host].config_problems)
 
 
+# -- the backups of a restored cluster ---------------------------------------------------------------------------------
+
+
+def backups_can_be_enabled(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The backup settings of the recovery are complete. Otherwise the run would fail after the redirection."""
+    yield from against_backups(step.host, site)
+    yield from found_by_module(_BACKUP, [reason for reason in site.recovery_backup_problems if not reason.hard])
+
+
+def against_backups(host: str, site: Site) -> list[Refusal]:
+    """Return why a restored cluster can make no backups. Clients need not wait for them: a person can take that on."""
+    result = "so the restored cluster would make no backups"
+    found = [
+        _in_closed_vault(name, site)
+        or Refusal("TEMPLATE_MISSING", name, f"{name} is missing, {result}", _how_to_set(name, host, site), DELAY)
+        for name in BACKUP_VARIABLES
+        if name in site.unset
+    ]
+    for reason in site.recovery_backup_problems:
+        if unreadable.asks_for_the_vault(reason.remedy):
+            found.append(Refusal(reason.code, _BACKUP, reason.message, in_words(reason.remedy)))
+        elif reason.hard:
+            found.append(Refusal(reason.code, _BACKUP, f"{reason.message}, {result}", in_words(reason.remedy), DELAY))
+    return found
+
+
+def how_to_enable_backups(host: str, site: Site) -> str:
+    """Return how a recovery gets the backups that were left out, or an empty text if its settings are complete."""
+    remedies = dict.fromkeys(refusal.remedy.text.rstrip(".") for refusal in against_backups(host, site))
+    return f"{'; '.join(remedies)}. Then: {Remedy(Action.OPEN, host).text}" if remedies else ""
+
+
+def goes_without_backups(goal: Goal, site: Site) -> bool:
+    """Return whether the backups of the recovery cannot be enabled, and a person has accepted that."""
+    refusals = against_backups(goal.host, site)
+    return bool(refusals) and all(refusal.is_accepted(goal.accept) for refusal in refusals)
+
+
 # -- the canary --------------------------------------------------------------------------------------------------------
 
 
 def canary_can_be_written(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """Production takes a canary value. A backup without one proves nothing, but a recovery does not wait for that."""
+    if goal.kind != "test_node" and (closed := _in_closed_vault(CANARY, site)):
+        yield closed
     if step.purpose != RECOVERY:
         yield from found_by_module("the canary", site.canary_problems)
 
@@ -75,11 +136,13 @@ def backup_has_canary(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]
 
 def canary_can_be_checked(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The canary shows that keys decrypt, and which cluster clients reach. Nothing else tells two of them apart."""
-    if CANARY in site.unset:
+    if closed := _in_closed_vault(CANARY, site):
+        yield closed
+    elif CANARY in site.unset:
         why = f"without {CANARY} it cannot be checked that keys decrypt, and which cluster clients reach"
         # A rehearsal that proves nothing is none.
         risk: Risk | None = None if goal.kind == "rehearse" else OLDER_DATA
-        yield Refusal("CANARY_NOT_PROVED", CANARY, why, Remedy(Action.SET, step.host, CANARY), risk)
+        yield Refusal("CANARY_NOT_PROVED", CANARY, why, _how_to_set(CANARY, step.host, site), risk)
     elif site.canary_problems and goal.is_failover:
         seen = [f"{reason.code}: {_without_subject(reason.message)}" for reason in site.canary_problems]
         why = f"the canary does not show that keys decrypt on {step.host}. {'; '.join(seen)}"
@@ -123,6 +186,7 @@ SETUP_RULES = frozenset(
     {
         is_set_up,
         config_fits,
+        backups_can_be_enabled,
         canary_can_be_written,
         backup_has_canary,
         canary_can_be_checked,

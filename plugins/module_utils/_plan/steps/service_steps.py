@@ -101,8 +101,8 @@ def _backups_enabled(step: Step, site: Site) -> Site:
 ENABLE_BACKUPS = StepKind(
     name="enable_backups",
     summary="enable the backups of the cluster on {host}",
-    rules=(),
-    needs=("dsm_recovery_backup", "dsm_recovery_sources", "dsm_apply_config_argv"),
+    rules=(setup_rules.backups_can_be_enabled,),
+    needs=(),
     observe_before=Observe.NOTHING,
     effect=_backups_enabled,
     changes_backups=True,

@@ -7,6 +7,7 @@
   vars:
     backup_config_backup: "{{ __carry_out_recovery_backup }}"
     backup_config_audit_backup: "{{ 'dsm_recovery_audit_backup' | kmsops.fortanix_dsm._setting }}"
+    backup_config_accept: "{{ __carry_out_accept_in_step }}"
 
 - name: Set the same backup destination in config.yaml on the other members
   kmsops.fortanix_dsm.backup_config:
@@ -15,7 +16,7 @@
     audit_backup: "{{ 'dsm_recovery_audit_backup' | kmsops.fortanix_dsm._setting | default({'state': 'absent'}, true) }}"
     apply: false
     # The task before has judged these settings.
-    accept: [AUDIT_AMONG_BACKUPS]
+    accept: [AUDIT_AMONG_BACKUPS, AUDIT_LOG_LOST, CRON_TIME_ZONE]
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_member) }}"
   delegate_to: "{{ __carry_out_member }}"
   loop: "{{ __carry_out_step.others }}"
