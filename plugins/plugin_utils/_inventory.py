@@ -334,9 +334,10 @@ def inventory_problems(
     known = _required_values(groups, variables or {}, hostvars or {})
     compared = (str(more.get("production") or ""), *more.get("set_aside", ()))
     more["identities"] = identities(hostvars or {}, groups, compared)
-    more.update(variables=variables, hostvars=known)
+    unread = _unread_origins(known, hostvars or {})
+    more.update(variables=variables, hostvars={host: given for host, given in known.items() if host not in unread})
     needed = list(needed)
-    found = targets.problems(groups, needed, **more)
+    found = targets.problems(groups, needed, **more) + list(dict.fromkeys(unread.values()))
     if hostvars:
         hosts = [host for group in (*compared, *needed) for host in groups.get(group) or ()]
         found += _wrong_values({host: hostvars[host] for host in dict.fromkeys(hosts)}, groups.get("all") or ())
@@ -361,6 +362,18 @@ def _required_values(
             if host in hostvars:
                 given = _variables.read(hostvars[host], {variable, *_variables.SOURCES})
                 found.setdefault(host, {})[variable] = derived.value(variable, host, given)
+    return found
+
+
+def _unread_origins(
+    required: t.Mapping[str, t.Mapping[str, t.Any]], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
+) -> dict[str, Reason]:
+    """Return the hosts that only lack a source because ``dsm_backup``, from which it is derived, cannot be read."""
+    found = {}
+    for host, given in required.items():
+        if "dsm_backup_source" in given and not given["dsm_backup_source"]:
+            for name, error in _variables.failures(["dsm_backup"], hostvars[host].get).items():
+                found[host] = unreadable.reason(name, error)
     return found
 
 

@@ -19,12 +19,14 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.variable
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import versions
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import targets, wording
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed import remembered
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Node
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import (
     backup_size,
     check,
     commands,
+    derived,
     discovery,
     recovery_backups,
 )
@@ -93,6 +95,12 @@ class _Setup:
     def node_name(self, host: str) -> str:
         """Return the name that a host has in Kubernetes."""
         return str(self.variables[host].get("dsm_node_name") or host)
+
+    def described(self, host: str) -> Host:
+        """Return a node as plans know it from the inventory."""
+        address = derived.address(host, _variables.evaluated(self.hostvars[host], ("ansible_host", "dsm_address")))
+        service_address = str(self.variables[host].get("dsm_service_address") or "").strip()
+        return Host(host, self.node_name(host), address, service_address=service_address)
 
     def is_prepared(self, host: str) -> bool:
         """Whether a host is a DR node that has joined production once."""
@@ -226,10 +234,8 @@ def _host_problems(setup: _Setup) -> list[Reason]:
         if identity and serial:
             mismatches = module.reported_identity_reasons(identity, serial=serial)
             reasons += [replace(reason, message=f"{host}: {reason.message}") for reason in mismatches]
-    service_addresses = {
-        host: str(setup.variables[host].get("dsm_service_address") or "") for host in setup.members["dsm_dr_nodes"]
-    }
-    return reasons + check.create_problems(service_addresses, {host: setup.results[host]["cluster"] for host in nodes})
+    reports = {host: setup.results[host]["cluster"] for host in nodes}
+    return reasons + check.create_problems(list(map(setup.described, nodes)), setup.members["dsm_dr_nodes"], reports)
 
 
 def _standby_problems(setup: _Setup) -> list[Reason]:

@@ -15,7 +15,6 @@ import typing as t
 
 from ansible.errors import AnsibleError
 from ansible.release import __version__
-from jinja2 import Undefined
 from jinja2.exceptions import TemplateError
 
 #: Exceptions of templates that fail
@@ -72,9 +71,8 @@ def failures(names: t.Iterable[str], value_of: t.Callable[[str], t.Any]) -> dict
 
 
 def _message(error: Exception) -> str:
-    """Return what Ansible says of a failure. In a filter, ansible-core 2.19 only says it in the value that failed."""
-    value = getattr(error, "source", None)
-    return str(value._undefined_message) if isinstance(value, Undefined) else str(error)
+    """Return what Ansible says of a failure. In a filter, ansible-core 2.19 names a closed vault in the cause."""
+    return f"{error} {error.__cause__ or ''}".strip()
 
 
 def never_templated(value: t.Any) -> t.Any:

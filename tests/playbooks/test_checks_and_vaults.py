@@ -154,6 +154,10 @@ def test_the_config_of_the_recovery_is_looked_for_and_no_other(site: Site) -> No
     site.variables.update(dsm_config_path=CONFIG_PATH, dsm_appliance=SETTINGS)
     checked = site.play("check_setup")
     assert checked.code != 0 and f"dr1: there is no {SETTINGS['recovery_config_path']}" in checked.summary
+    site.file("dr1", SETTINGS["recovery_config_path"]).write_text(site.file("dc1-n1", CONFIG_PATH).read_text())
+    assert "CONFIG_HAS_SERVICE_ADDRESS" in site.play("check_setup").codes
+    site.file("dr1", SETTINGS["recovery_config_path"]).write_text("cluster:\n  name: acme\n")
+    assert not {"CONFIG_MISSING", "CONFIG_HAS_SERVICE_ADDRESS"} & site.play("check_setup").codes
 
 
 def test_a_path_that_makes_one_backup_of_all_is_refused_at_a_delivery_host(guide: GuideSite) -> None:

@@ -154,21 +154,20 @@ def _membership_problems(host: str, cluster: Known) -> list[Reason]:
     return reasons
 
 
-def create_problems(dr_nodes: t.Mapping[str, str], reports: t.Mapping[str, Known]) -> list[Reason]:
+def create_problems(
+    nodes: t.Sequence[Host], dr_nodes: t.Container[str], reports: t.Mapping[str, Known]
+) -> list[Reason]:
     """Return what a plan would refuse in the file from which a DR node creates its cluster.
 
-    :param dr_nodes: the service address that each of them has in the inventory
     :param reports: results of ``cluster_info`` by host
     """
     answers = t.cast(t.Mapping[str, NodeReport], {host: one for host, one in reports.items() if "membership" in one})
-    known = Identities([Host(host) for host in answers], answers, EventLog(None))
+    known = Identities(nodes, answers, EventLog(None))
     return [
-        replace(reason, message=f"{host}: {reason.message}")
-        for host, service_address in dr_nodes.items()
-        if host in answers
-        for reason in observed_appliance.config_problems(
-            Host(host, service_address=service_address), answers, (), known
-        )
+        replace(reason, message=f"{node.name}: {reason.message}")
+        for node in nodes
+        if node.name in dr_nodes and node.name in answers
+        for reason in observed_appliance.config_problems(node, answers, (), known)
     ]
 
 

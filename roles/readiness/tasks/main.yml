@@ -62,7 +62,6 @@
 - name: Determine what is set up around production
   kmsops.fortanix_dsm.plan:
     goal: status
-    store: "{{ readiness_store }}"
   failed_when: false
   vars:
     __dsm_just_observed: true
