@@ -18,13 +18,14 @@ description:
   - Unless they were released, the backups that a recovery would try first on each machine and DSM release also stay,
     and so do those of a cluster that was never accepted as production.
   - The newest backup that a rehearsal or a recovery has proved is never deleted.
-  - Suspect backups (see M(kmsops.fortanix_dsm.backup_ship)) do not count as copies. While the newest backup is suspect,
-    only failed and suspect ones are deleted for space.
-  - Backups with the same content count as one, which is as old as its first publication. Names and file times do not
+  - Suspect backups (see M(kmsops.fortanix_dsm.backup_ship)) do not count as copies. While the last to arrive is
+    suspect, only failed and suspect ones are deleted for space.
+  - Backups with the same content count as one, which is as old as its first copy. Names and later file times do not
     matter. Pins and golden marks of either one apply.
-  - Only verified copies count. Copies are ordered by their number in the store. The age of a backup is the time from
-    when it was superseded until the newest verified copy was published. So backups do not age while no new copy is
-    verified, and a wrong clock does not cause deletions.
+  - Only verified copies count. Copies are ordered by the time at which they were taken, and the last one that arrived
+    is kept in any case. The age of a backup is the time from when it was superseded until the newest verified copy was
+    taken. So backups do not age while no new copy is verified. If the clocks of store and source differ, the lower
+    age counts.
   - If there is not enough free space for the next backup, surplus backups of any age are deleted, failed copies first,
     then the oldest. If deleting all of them would not free enough space, none is deleted and the module fails with
     V(STORE_FULL).

@@ -33,7 +33,7 @@ options:
   max_age:
     description:
       - Maximum age of the newest published backup, in seconds. Not checked by default.
-      - It counts from the start of its snapshot, or from its youngest file where that start was not recorded.
+      - It counts from the start of its snapshot, or from its oldest file where that start was not recorded.
     type: float
   cron_schedule:
     description:

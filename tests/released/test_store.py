@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 from module_run import run
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.info import info
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
@@ -40,7 +41,18 @@ def test_a_released_store_is_verified_and_pruned_without_loss(packed: Path, tmp_
         archive.extractall(tmp_path, filter="data")
     (identity,) = tmp_path.rglob("store.json")
     store, names = {"store": str(identity.parents[1])}, sorted(one.name for one in identity.parent.glob("backups/*"))
-    read = run("backup_verify", store).result
-    assert [one["id"] for one in read["verdicts"]] == names and read["reasons"] == []
+    suspects = int("suspect" in packed.name)
+    read = run("backup_verify", {**store, "report_only": True}).result
+    assert [one["id"] for one in read["verdicts"]] == names
+    assert [reason["code"] for reason in read["reasons"]] == ["SUSPECT"] * suspects
     pruned = run("backup_prune", {**store, "keep": 1}).result
-    assert pruned["removed"] == [] and pruned["verified"] == len(names)
+    assert pruned["removed"] == [] and pruned["verified"] == len(names) - suspects
+
+
+def test_backups_of_a_release_have_the_times_of_their_data(tmp_path: Path) -> None:
+    """The second was made by the schedule, and shipped later."""
+    with tarfile.open(Path(__file__).parent / "stores" / "add5450.tar.gz") as archive:
+        archive.extractall(tmp_path, filter="data")
+    entries = ClusterStore.require(str(tmp_path / "dsm-store")).entries()
+    times = [[utc_text(moment)[11:19] for moment in entry.taken] for entry in entries]
+    assert times == [["11:29:24", "11:29:24"], ["12:10:00", "12:30:13"], ["12:49:01", "12:49:01"]]

@@ -83,7 +83,7 @@ class Doubts:
                 return f"it is the same as backup {backup.id} of cluster {backup.fingerprint[:16]}"
         if not rival or not self._runs(rival):
             return ""
-        came_alone = not any(map(self._arrivals.is_later, self._unasked))
+        came_alone = sum(map(self._arrivals.is_later, self._arrivals.listed[delivery.source])) <= 1
         if came_alone and self._follows_a_request(delivery):
             return ""
         return _may_be_of(rival, "is running")

@@ -4,7 +4,9 @@
 
 from __future__ import annotations
 
+import shutil
 import time
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -17,6 +19,7 @@ from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers 
     OTHER,
     Result,
     Site,
+    Sshd,
     run_here,
 )
 
@@ -102,3 +105,71 @@ def test_each_cluster_gets_what_is_in_its_own_place_until_the_old_one_is_dismant
     for _again in range(2):
         ship(site, {**NEW, "members": MEMBERS})
     assert of(site, NEW) == ["away-1", "away-2", "away-3", "home-4"]
+
+
+def test_what_arrives_while_the_replaced_production_runs_is_in_doubt(site: Site) -> None:
+    record(site, "accepted", by="operator")
+    assert ship(site, NEW, "home-2", running_clusters=[FINGERPRINT, OTHER]).codes == ["SUSPECT"]
+    # A timer asks no node, and the next run that does cannot tell when the other cluster was switched off.
+    ship(site, NEW, "home-3")
+    ship(site, NEW, "home-4", running_clusters=[OTHER])
+    site.deliver("home-5", 1000, age=-5)
+    assert not ship(site, NEW, running_clusters=[OTHER]).failed
+    assert in_doubt(site) == ["home-2", "home-3", "home-4"]
+
+
+def test_neither_a_restore_nor_another_backup_ends_a_doubt(site: Site) -> None:
+    record(site, "accepted", by="operator")
+    ship(site, NEW, "home-2", "home-3", "home-4", running_clusters=[FINGERPRINT, OTHER])
+    _first, proved, cleared, other = site.published()
+    record(site, "proved", backup=proved)
+    run_here("backup_pin", {"store": str(site.store), "state": "cleared", "id": cleared, "who": "Ada", "why": "log"})
+    listed = run_here("backup_info", {"store": str(site.store)}).value["backups"]
+    assert [backup["id"] for backup in listed if backup["suspect"]] == [proved, other]
+
+
+@pytest.mark.parametrize(("names", "doubtful"), [(["home-2"], []), (["home-2", "home-3"], ["home-2", "home-3"])])
+def test_a_timer_doubts_two_backups_for_one_scheduled_time(site: Site, names: list[str], doubtful: list[str]) -> None:
+    record(site, "accepted", by="operator")
+    for name in names:
+        site.deliver(name, 1000, age=-10)
+    ship(site, NEW, cron_schedule=f"{(time.gmtime().tm_min + 30) % 60} * * * *")
+    assert in_doubt(site) == doubtful
+
+
+@pytest.mark.parametrize(
+    ("second", "schedule", "doubtful"),
+    [
+        (["home-4"], None, ["home-3"]),
+        (["home-4", "home-5"], None, ["home-3", "home-5"]),
+        (["home-4"], "@every 1s", ["home-3", "home-4"]),
+    ],
+)
+def test_the_second_requested_backup_is_ours_if_the_other_cluster_cannot_have_sent_it(
+    site: Site, second: list[str], schedule: str | None, doubtful: list[str]
+) -> None:
+    record(site, "accepted", by="operator")
+    ship(site, NEW, "home-2")
+    for names in (["home-3"], second):
+        assert not ship(site, OLD, *names, now=True, cron_schedule=schedule).failed
+    assert in_doubt(site) == doubtful
+
+
+def test_a_requested_backup_with_the_content_of_another_cluster_is_in_doubt(site: Site) -> None:
+    record(site, "accepted", by="operator")
+    ship(site, NEW, "home-2")
+    look = ship(site, OLD, check=True).value
+    shutil.copy(site.source / "home-2", site.source / "home-3")
+    request = {"there_before": look["at_sources"], "snapshot_started": utc_text(time.time())}
+    ship(site, OLD, running_clusters=[FINGERPRINT], **request)
+    assert in_doubt(site) == ["home-3"]
+
+
+def test_a_requested_backup_shows_a_clock_that_no_role_can_measure(site: Site, own_server: Callable[..., Sshd]) -> None:
+    sources = [own_server("ForceCommand internal-sftp -R").login(path=f"{site.source}/away-*")]
+    site.deliver("away-1", 1000, age=7200)
+    look = ship(site, OLD, sources=sources, check=True).value
+    site.deliver("away-2", 1000, age=7000)
+    ship(site, OLD, sources=sources, there_before=look["at_sources"], snapshot_started=utc_text(time.time()))
+    *_earlier, requested = site.published().values()
+    assert round(requested.source["clock_skew"], -2) == -7000

@@ -204,6 +204,58 @@ def test_a_flood_in_small_portions_is_noticed_within_a_day(place: Place, monkeyp
     assert place.suspicions()[-7:] == ["FLOOD"] * 7
 
 
+@pytest.mark.parametrize("former", ["*/15 * * * *", "@every 15m"])
+@pytest.mark.parametrize("waiting", [1, 60])
+def test_backups_count_against_the_schedule_of_their_time(
+    empty: Place, monkeypatch: pytest.MonkeyPatch, former: str, waiting: int
+) -> None:
+    """``waiting``: how many of them are shipped after the schedule was slowed down."""
+    now = [time.time()]
+    monkeypatch.setattr(time, "time", lambda: now[0])
+    for count, schedule in ((1, former), (8, former), (80 - waiting, former), (waiting, "0 */6 * * *")):
+        for _number in range(count):
+            now[0] += 900
+            empty.deliver(archive(20_000))
+        assert not empty.ship(cron_schedule=schedule).get("failed")
+    now[0] += 3600
+    empty.deliver(*(archive(20_000) for _number in range(20)))
+    assert "20 backups arrived" in empty.ship(cron_schedule="0 */6 * * *")["msg"]
+
+
+@pytest.mark.parametrize("is_overwritten", [False, True])
+def test_old_files_that_are_touched_make_no_flood_of_a_new_backup(empty: Place, is_overwritten: bool) -> None:
+    empty.deliver(*(archive() for _number in range(20)), hours_ago=1)
+    empty.ship(cron_schedule=HOURLY)
+    empty.run("backup_prune", keep=2, max_copies=2)
+    for file in empty.drop.iterdir():
+        file.write_bytes(archive() if is_overwritten else file.read_bytes())
+    empty.deliver(archive())
+    empty.ship(cron_schedule=HOURLY)
+    assert empty.suspicions() == ["", "", ""] + ["FLOOD"] * (20 if is_overwritten else 0)
+
+
+def test_a_month_that_returns_from_an_archive_is_no_flood_and_not_the_newest(place: Place) -> None:
+    for day in range(30):
+        place.deliver(archive(), hours_ago=4000 + day * 24)
+    assert not place.ship(cron_schedule="10 0 * * *").get("failed")
+    assert not place.run("backup_verify", max_age=86400).get("failed")
+    site = remembered(place.run("ledger")["folded"], place.listed())
+    assert backups.best(site, Node("dr1", "SN-1")) == site.backup_number(3)
+
+
+def test_a_backup_from_before_an_upgrade_that_arrives_late_has_no_known_release(place: Place) -> None:
+    def ship(version: str) -> str:
+        place.ship(cluster={"fingerprint": FINGERPRINT, "members": list(MEMBERS), "version": version})
+        return str(place.listed()[-1]["version"])
+
+    ship("5.4.1")
+    ship("5.6.0")
+    place.deliver(archive(), hours_ago=-0.01)
+    assert ship("5.6.0") == "5.6.0"
+    place.deliver(archive(), hours_ago=100)
+    assert ship("5.6.0") == ""
+
+
 def test_a_suspect_backup_is_not_fresh(place: Place) -> None:
     place.deliver(encrypted())
     place.ship()
