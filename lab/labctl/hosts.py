@@ -118,6 +118,8 @@ def prepare(topology: Topology, host: Host, authority: tls.Authority, material: 
     if host.role == "store":
         # The store is also a landing host, for the backups of a restored cluster.
         directory_setup = f"install -d -o administrator -g administrator -m 0750 {inventory.STORE_PATH}\n"
+        user = inventory.LANDING_USER
+        directory_setup += f"install -d -o {user} -g {user} -m 0750 {inventory.RECOVERY_PATH}\n"
         write(seed / "setup", _landing_setup(material) + directory_setup, 0o700)
 
 

@@ -20,6 +20,8 @@ from labctl.topology import GROUPS, SERVICE_ADDRESS, SERVICE_NAME, Host, Topolog
 CONFIG_PATH = "/etc/dsm/config.yaml"
 LANDING_USER = "dsmbackup"
 LANDING_PATH = "/home/dsmbackup/backup"
+#: On the store: the directory that docs/first-day.md gives a recovered cluster
+RECOVERY_PATH = "/home/dsmbackup/recovery"
 STORE_PATH = "/srv/dsm-store"
 TOOLS = "/opt/fortanix/standin/bin"
 SET_COPIES = [f"{TOOLS}/set-copies", "--datacenter", "{datacenter}", "--copies", "{copies}", "--node", "{node}"]

@@ -72,10 +72,7 @@ def slowest(entries: t.Iterable[dict[str, t.Any]], count: int = 20) -> list[dict
 
 
 class Commands:
-    """Runs all processes of the rehearsal, in separate sessions. They are stopped when the rehearsal ends.
-
-    A second command can run in parallel from a thread, if it is ``silent``.
-    """
+    """Runs all processes of the rehearsal, in separate sessions. They are stopped when the rehearsal ends."""
 
     def __init__(self, logs: pathlib.Path, progress: t.Callable[[str], None], verbose: bool) -> None:
         self.logs = logs
@@ -93,35 +90,29 @@ class Commands:
         return self.run([str(LAB), *words], self._log(log))
 
     def playbook(
-        self, playbook: str, variables: dict[str, t.Any], log: str, silent: bool = False
+        self, playbook: str, options: t.Sequence[str], variables: dict[str, t.Any], log: str
     ) -> list[dict[str, t.Any]]:
         """Run a playbook (a path or an FQCN) in the lab, and return the evidence of its tasks."""
         path = self._log(log)
         evidence = path.with_suffix(".jsonl")
-        argv = [str(LAB), "exec", str(CHECKOUT / ".venv" / "bin" / "ansible-playbook")]
-        argv += ["--inventory", str(CHECKOUT / "build" / "lab" / "inventory.yml")]
-        argv += ["--extra-vars", f"@{self.secrets}", "--extra-vars", json.dumps(variables)]
-        argv.append(playbook)
-        with _Follower(evidence, (lambda _: None) if silent else self.progress):
-            self.run(argv, path, {"KMSOPS_EVIDENCE": str(evidence), **ansible_environment()}, silent)
+        argv = [str(LAB), "exec", str(CHECKOUT / ".venv" / "bin" / "ansible-playbook"), playbook, *options]
+        argv += ["--extra-vars", json.dumps(variables)]
+        with _Follower(evidence, self.progress):
+            self.run(argv, path, {"KMSOPS_EVIDENCE": str(evidence), **ansible_environment(self.secrets.parent)})
         found = read_evidence(evidence)
-        if not silent:
-            for part, modules in PARTS.items():
-                self.spent[part] += spent(found, modules)
-            self.evidence += found
+        for part, modules in PARTS.items():
+            self.spent[part] += spent(found, modules)
+        self.evidence += found
         return found
 
     @property
     def secrets(self) -> pathlib.Path:
-        """The file with the lab's secrets, which an operator would keep in a vault."""
+        """The file with the lab's secrets."""
         return pathlib.Path(os.environ.get("KMSOPS_LAB_STATE", "/run/kmsops-lab")) / "secrets.yml"
 
-    def run(
-        self, argv: list[str], log: pathlib.Path, environment: dict[str, str] | None = None, silent: bool = False
-    ) -> str:
-        """Run a command and return its standard output. V=1 also shows the output, unless ``silent`` is set."""
+    def run(self, argv: list[str], log: pathlib.Path, environment: dict[str, str] | None = None) -> str:
+        """Run a command and return its standard output. V=1 also shows the output."""
         said: list[bytes] = []
-        verbose = self.verbose and not silent
         with open(log, "ab") as stream:
             child = subprocess.Popen(
                 argv,
@@ -129,7 +120,7 @@ class Commands:
                 env={**os.environ, **(environment or {}), TAG: str(CHECKOUT)},
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.PIPE,
-                stderr=stream if not verbose else subprocess.STDOUT,
+                stderr=stream if not self.verbose else subprocess.STDOUT,
                 start_new_session=True,
             )
             self.children.add(child)
@@ -138,7 +129,7 @@ class Commands:
                     stream.write(line)
                     stream.flush()
                     said.append(line)
-                    if verbose:
+                    if self.verbose:
                         os.write(1, line)
                 rc = child.wait()
             finally:
@@ -207,14 +198,17 @@ class _Follower:
                     self.progress(running)
 
 
-def ansible_environment() -> dict[str, str]:
-    """The environment for Ansible: evidence of all results, diffs in the logs, and settings for speed."""
+def ansible_environment(state: pathlib.Path) -> dict[str, str]:
+    """The environment for Ansible: evidence of all results, diffs in the logs, and settings for speed.
+
+    SSH knows the hosts from the configuration file in ``state``, the directory of the running lab.
+    """
     return {
         "ANSIBLE_COLLECTIONS_PATH": str(CHECKOUT / "build" / "collections"),
         "ANSIBLE_HOME": str(CHECKOUT / "build" / "ansible"),
         "ANSIBLE_PIPELINING": "1",
         # Keep connections open, because the members are queried again minutes later.
-        "ANSIBLE_SSH_ARGS": "-o ControlMaster=auto -o ControlPersist=10m",
+        "ANSIBLE_SSH_ARGS": f"-F {state}/ssh_config -o ControlMaster=auto -o ControlPersist=10m",
         "ANSIBLE_TIMEOUT": "30",
         "ANSIBLE_NOCOLOR": "1",
         "ANSIBLE_DIFF_ALWAYS": "1",

@@ -7,26 +7,21 @@ from __future__ import annotations
 import calendar
 import json
 import pathlib
-import threading
 import time
 import typing as t
-from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
 
-import yaml
-
-from rehearsal import secrets, wheelhouse
+from rehearsal import guide, secrets, wheelhouse
 from rehearsal.commands import CHECKOUT, CommandFailed, Commands, results
 
 PROVE = CHECKOUT / "lab" / "rehearsal" / "prove.yml"
-STORE = CHECKOUT / "lab" / "rehearsal" / "store.yml"
-SCHEDULED_BACKUP = CHECKOUT / "lab" / "rehearsal" / "scheduled_backup.yml"
+WRITE = CHECKOUT / "lab" / "rehearsal" / "write.yml"
+AWAIT_BACKUP = CHECKOUT / "lab" / "rehearsal" / "await_backup.yml"
 NEW_CIPHERTEXTS = 4
 DR_NODE = "dr1"
 HEALTHY_NODES = 3
 PURPOSE = "make rehearsal"
 LAB_ALREADY_RUNNING = 3  # exit code of lab/lab up
-HOSTS_ANSWER = ("forming", "ready")  # phases of the lab in which all hosts respond
 #: Prints the status of a health check through the service name. It fails without a certificate of the lab for the name.
 ASK_THE_SERVICE = (
     "sudo curl --silent --show-error --max-time 60 --cacert /etc/standin/tls/ca.crt "
@@ -55,6 +50,7 @@ class Plan:
 
     def __init__(self, commands: Commands, owner: pathlib.Path) -> None:
         self.commands = commands
+        self.inventory = guide.Inventory(commands.logs.parent / "inventory", commands.secrets.parent)
         self.findings: dict[str, t.Any] = {}
         self.variables: dict[str, t.Any] = {}
         self.disaster_at = 0.0
@@ -67,14 +63,14 @@ class Plan:
         self._configuring = 0.0
         self._owner = owner
         self._searched: list[str] = []
-        self._store: Future[bool] | None = None
 
     def steps(self) -> list[Step]:
         """The steps in the order of the vendor's article."""
         return [
             Step("site", "Start the site: three data centres, one out-of-region site", self.bring_up),
             Step("load", "Create accounts, keys and ciphertexts in production", self.load),
-            Step("templates", "Check the command templates", self.check_templates),
+            Step("inventory", "Let discover write the inventory, and fill in what is unknown", self.write_inventory),
+            Step("check_setup", "Check the setup", self.check_setup),
             Step("configure_backup", "Configure the backups of production", self.configure_backup),
             Step("prepare_dr_node", "Prepare the DR node: join, golden backup, removal, reset", self.prepare),
             Step("scheduled_backup", "Write new values and wait for the next scheduled backup", self.await_schedule),
@@ -99,41 +95,32 @@ class Plan:
         self._owner.write_text("This lab was started by the rehearsal, which also stops it.\n", encoding="utf-8")
         self.variables["dsm_report_directory"] = str(CHECKOUT / "build" / "rehearsal")
         self.variables["dsm_run_id"] = time.strftime("rehearsal-%Y%m%dT%H%M%SZ", time.gmtime())
-        up_is_over = threading.Event()
-        meanwhile = ThreadPoolExecutor(max_workers=1)
-        self._store = meanwhile.submit(self._prepare_store, self._lab_state(), up_is_over)
-        meanwhile.shutdown(wait=False)
         try:
             self.commands.lab("up", "--profile", self.profile, "--purpose", PURPOSE, log="lab-up")
         except CommandFailed as failure:
             if failure.rc == LAB_ALREADY_RUNNING:
                 self.forget_lab()
             raise
-        finally:
-            up_is_over.set()
-        self.variables["dsm_store_wheelhouse"] = str(wheelhouse.provide())
-        return {"wheelhouse": self.variables["dsm_store_wheelhouse"], "run_id": self.variables["dsm_run_id"]}
-
-    def store_is_prepared(self) -> bool:
-        """Wait until the store is set up. If this returns False, the next playbook does it."""
-        return self._store is not None and self._store.result()
-
-    def _prepare_store(self, earlier: dict[str, t.Any] | None, up_is_over: threading.Event) -> bool:
-        """Set up the store while production is still being formed, as soon as the hosts respond."""
-        while not self.hosts_answer(earlier):
-            if up_is_over.wait(0.2):
-                return False  # the lab did not start, which step site reports
-        variables = {**self.variables, "dsm_store_wheelhouse": str(wheelhouse.provide())}
-        self.commands.playbook(str(STORE), variables, log="prepare-store", silent=True)
-        return True
+        return {"profile": self.profile, "run_id": self.variables["dsm_run_id"]}
 
     def load(self) -> t.Any:
         """Create accounts, groups, apps, keys, and ciphertexts with a known plaintext."""
         return {"loaded": self.commands.lab("load", log="lab-load").strip().splitlines()[-1:]}
 
-    def check_templates(self) -> t.Any:
-        """Check programs and placeholders without running them."""
-        self._play("check_templates")
+    def write_inventory(self) -> t.Any:
+        """Make the inventory of docs/first-day.md, with its secrets in a vault. All later playbooks use it."""
+        hosts = ["--inventory", f"{','.join(guide.HOSTS.values())},", "--become"]
+        where = {"dsm_discover_directory": str(self.inventory.directory)}
+        self.commands.playbook("kmsops.fortanix_dsm.discover", hosts, where, log="discover")
+        discovered = self.inventory.variables()
+        self.inventory.fill_in(str(wheelhouse.provide()))
+        self.inventory.fill_in_for_a_failover()
+        filled_in = [name for name, value in self.inventory.variables().items() if value != discovered.get(name)]
+        return {"inventory": str(self.inventory.directory), "discovered": list(discovered), "filled_in": filled_in}
+
+    def check_setup(self) -> t.Any:
+        """Check that nothing blocks the setup."""
+        self._play("check_setup")
         return {"checked": True}
 
     def configure_backup(self) -> t.Any:
@@ -145,7 +132,6 @@ class Plan:
 
     def prepare(self) -> t.Any:
         """Prepare the DR node: join it, take the golden backup, remove it and wipe it."""
-        self.store_is_prepared()
         evidence = self._play("prepare_dr_node", dsm_confirm=DR_NODE)
         joined = last(results(evidence, "cluster_join"), "joined_at")
         shipped = last(results(evidence, "backup_ship"), "backups")
@@ -163,14 +149,16 @@ class Plan:
     def await_schedule(self) -> t.Any:
         """Write new values, and wait for a backup that DSM starts on its own schedule."""
         more = self.commands.lab("load", "--more", str(NEW_CIPHERTEXTS), log="load-more").strip()
-        variables = {**self.variables, "lab_backup_lead": round(1.5 * self._configuring) + 10}
-        evidence = self.commands.playbook(str(SCHEDULED_BACKUP), variables, log="scheduled-backup")
-        chosen = {name: value for facts in _facts(evidence) for name, value in facts.items()}
-        self.newest = last(results(evidence, "canary"), "sequence")
-        self.backup_due = float(chosen["lab_backup_due"])
-        self.variables["lab_backup_schedule"] = chosen["lab_backup_schedule"]
+        self.newest = last([self._write_canary(self._hosts("dsm_nodes")[0])], "sequence")
+        # The first full minute after configure_backup. A daily schedule does not fire again during the run.
+        self.backup_due = ((time.time() + 1.5 * self._configuring + 10) // 60 + 1) * 60
+        due = time.gmtime(self.backup_due)
+        schedule = f"{due.tm_min} {due.tm_hour} * * *"
+        self.inventory.schedule_backups(schedule)
+        self._play("configure_backup")
+        self._run(str(AWAIT_BACKUP), "await-backup", lab_backup_due=self.backup_due)
         written = {"canary": self.newest["sequence"], "written_at": self.newest["written_at"], "ciphertexts": more}
-        return {**written, "cron_schedule": chosen["lab_backup_schedule"]}
+        return {**written, "cron_schedule": schedule}
 
     def ship(self) -> t.Any:
         """Ship the scheduled backup."""
@@ -233,9 +221,9 @@ class Plan:
 
     def prove(self) -> t.Any:
         """Check canaries and known ciphertexts through all nodes, and record the members."""
-        evidence = self.commands.playbook(str(PROVE), self.variables, log="prove")
+        evidence = self._run(str(PROVE), "prove")
         cluster = last(results(evidence, "cluster_info"), "cluster")["cluster"]
-        health = {one["name"]: one["state"] for one in last(results(evidence, "health_info"), "endpoints")["endpoints"]}
+        health = {one["name"]: one["state"] for node in results(evidence, "health_info") for one in node["endpoints"]}
         canaries = [
             {**_canary(entry["host"], entry["result"]), "proved": all(entry["result"]["proofs"].values())}
             for entry in evidence
@@ -262,7 +250,7 @@ class Plan:
         return {"nodes": nodes, "canaries": canaries, "known_ciphertexts": known}
 
     def look_for_secrets(self) -> t.Any:
-        """Search reports, logs, records and process lists for passwords, API keys and tokens."""
+        """Search the inventory, reports, logs, records and process lists for passwords, API keys and tokens."""
         texts = secrets.planted(self.commands.secrets)
         if not texts:
             raise NotProven("the lab created no test secrets, so the search would find nothing")
@@ -298,13 +286,6 @@ class Plan:
         state = self._lab_state()
         return state is None or _is_of_a_rehearsal(state)
 
-    def hosts_answer(self, earlier: dict[str, t.Any] | None) -> bool:
-        """Whether the hosts of the lab that is being started respond. ``earlier`` is the state of the previous lab."""
-        state = self._lab_state()
-        if state is None or not _is_of_a_rehearsal(state) or state.get("phase") not in HOSTS_ANSWER:
-            return False
-        return earlier is None or state.get("owner_pid") != earlier.get("owner_pid")
-
     def _lab_state(self) -> dict[str, t.Any] | None:
         """The state file of the lab, or None if it is missing or invalid."""
         try:
@@ -317,12 +298,19 @@ class Plan:
         """Remove the note that the lab belongs to the rehearsal."""
         self._owner.unlink(missing_ok=True)
 
+    def _write_canary(self, through: str) -> dict[str, t.Any]:
+        """Try to write a canary through a node, and return the result."""
+        return results(self._run(str(WRITE), "write", through=through), "canary")[-1]
+
     def _play(self, name: str, **variables: t.Any) -> list[dict[str, t.Any]]:
-        return self.commands.playbook(f"kmsops.fortanix_dsm.{name}", {**self.variables, **variables}, log=name)
+        return self._run(f"kmsops.fortanix_dsm.{name}", name, **variables)
+
+    def _run(self, playbook: str, log: str, **variables: t.Any) -> list[dict[str, t.Any]]:
+        options = [f"--inventory={self.inventory.directory}", f"--vault-password-file={self.inventory.password_file}"]
+        return self.commands.playbook(playbook, options, {**self.variables, **variables}, log=log)
 
     def _hosts(self, group: str) -> list[str]:
-        with open(CHECKOUT / "build" / "lab" / "inventory.yml", encoding="utf-8") as stream:
-            return sorted(yaml.safe_load(stream)["all"]["children"][group]["hosts"])
+        return sorted(self.inventory.hosts(group))
 
 
 def _is_of_a_rehearsal(state: dict[str, t.Any]) -> bool:
@@ -335,11 +323,6 @@ def last(found: list[dict[str, t.Any]], key: str) -> dict[str, t.Any]:
     if not filled:
         raise NotProven(f"no task of this step returned {key}")
     return filled[-1]
-
-
-def _facts(evidence: list[dict[str, t.Any]]) -> list[dict[str, t.Any]]:
-    """The facts that the tasks of a playbook set, oldest first."""
-    return [facts for entry in evidence if (facts := entry.get("result", {}).get("ansible_facts"))]
 
 
 def _canary(where: str, result: dict[str, t.Any]) -> dict[str, t.Any]:

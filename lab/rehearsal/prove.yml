@@ -4,6 +4,8 @@
 - name: Check the restored cluster through every node
   hosts: dsm_dr_nodes[0]:dsm_spare_nodes
   gather_facts: false
+  vars:
+    node_address: "{{ hostvars[inventory_hostname].dsm_address | default(hostvars[inventory_hostname].ansible_host) }}"
   tasks:
     - name: Read the state of the restored cluster
       kmsops.fortanix_dsm.cluster_info:
@@ -12,18 +14,17 @@
     - name: Gather the health status of every node
       kmsops.fortanix_dsm.health_info:
         ca_path: "{{ dsm_api_ca }}"
-        endpoints: >-
-          {{ ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'dsm_address'))
-             | map('join', ' ') | map('regex_replace', '^(\S+) (\S+)$',
-             '{"name": "\1", "address": "\2", "host": "' ~ dsm_service_name ~ '"}') | map('from_json') | list }}
+        endpoints:
+          - name: "{{ inventory_hostname }}"
+            address: "{{ node_address }}"
+            host: "{{ dsm_service_name }}"
       delegate_to: localhost
       become: false
-      run_once: true
 
     - name: Check the canary keys through every node
       kmsops.fortanix_dsm.canary:
         endpoint:
-          address: "{{ dsm_address }}"
+          address: "{{ node_address }}"
           host: "{{ dsm_service_name }}"
         ca_path: "{{ dsm_api_ca }}"
         api_key: "{{ dsm_api_key }}"

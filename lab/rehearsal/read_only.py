@@ -7,10 +7,8 @@ from __future__ import annotations
 import time
 import typing as t
 
-from rehearsal.commands import CHECKOUT, results
 from rehearsal.plan import NotProven, Plan, Step
 
-WRITE = CHECKOUT / "lab" / "rehearsal" / "write.yml"
 LEFT, LOST = "dc1-n1", ("dc2-n1", "dc3-n1")
 
 
@@ -24,6 +22,7 @@ class ReadOnlyPlan(Plan):
         return [
             Step("site", "Start the site: three data centres with one node each", self.bring_up),
             Step("load", "Create accounts, keys and ciphertexts in production", self.load),
+            Step("inventory", "Let discover write the inventory, and fill in what is unknown", self.write_inventory),
             Step("before", "Check that the cluster reads and writes", self.full),
             Step("loss", "Cut the power of two data centres", self.lose),
             Step("reads", "Decrypt through the remaining data centre", self.reads),
@@ -49,7 +48,7 @@ class ReadOnlyPlan(Plan):
 
     def refused(self) -> t.Any:
         """Check that a write fails."""
-        answer = self._write()
+        answer = self._write_canary(LEFT)
         if "error_code" not in answer:
             raise NotProven("a write succeeded without quorum")
         self.findings["writes_without_quorum"] = "refused"
@@ -70,14 +69,10 @@ class ReadOnlyPlan(Plan):
 
     def written(self) -> t.Any:
         """Check that a write succeeds."""
-        answer = self._write()
+        answer = self._write_canary(LEFT)
         if "error_code" in answer or not answer.get("sequence"):
             raise NotProven(f"a write failed: {answer.get('msg')}")
         return {"canary": answer["sequence"]}
-
-    def _write(self) -> dict[str, t.Any]:
-        evidence = self.commands.playbook(str(WRITE), {**self.variables, "through": LEFT}, log="write")
-        return results(evidence, "canary")[-1]
 
     def _state(self, expected: str) -> str:
         evidence = self._play("cluster_status")

@@ -33,34 +33,4 @@
   ansible.builtin.import_playbook: kmsops.fortanix_dsm.configure_backup
 
 - name: Wait for the backup
-  hosts: dsm_nodes[0]
-  gather_facts: false
-  tasks:
-    - name: Wait until the scheduled job has ended
-      ansible.builtin.command:
-        argv: [kubectl, --kubeconfig=/etc/kubernetes/admin.conf, get, cronjob, sdkms-backup, --output=json]
-      changed_when: false
-      register: job
-      until:
-        - job.rc == 0
-        - (job.stdout | from_json).status.lastScheduleTime | default('') == due
-        - (job.stdout | from_json).status.active is not defined
-      retries: 150
-      delay: 2
-      vars:
-        due: "{{ '%Y-%m-%dT%H:%M:%SZ' | strftime(lab_backup_due | float, utc=true) }}"
-
-- name: Check the delivery
-  hosts: dsm_backup_sources
-  gather_facts: false
-  tasks:
-    - name: List the deliveries
-      ansible.builtin.find:
-        paths: "{{ dsm_source_path }}"
-        file_type: any
-      register: delivered
-
-    - name: Check that the scheduled backup was delivered
-      ansible.builtin.assert:
-        that: delivered.files | selectattr('mtime', '>=', lab_backup_due | float) | length == 1
-        fail_msg: "no backup, or more than one, was delivered since {{ lab_backup_schedule }}: {{ delivered.files | map(attribute='path') }}"
+  ansible.builtin.import_playbook: await_backup.yml

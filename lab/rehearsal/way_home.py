@@ -12,6 +12,8 @@ from rehearsal.commands import results
 from rehearsal.plan import DR_NODE, NEW_CIPHERTEXTS, NotProven, Plan, Step, last
 
 PERSON = "the rehearsal"
+#: The variables that the first day does not ask for
+FOR_THE_WAY_HOME = ("dsm_home_service_steps", "dsm_replication_steps")
 UNTIL_HEALTHY = "curl -fk --retry 90 --retry-delay 3 --retry-all-errors https://localhost/sys/v1/health?consistency=all"
 
 
@@ -25,7 +27,7 @@ class WayHomePlan(Plan):
         """The shortest failover, then the three commands of the way home."""
         same = {step.name: step for step in super().steps()}
         return [
-            *(same[name] for name in ("site", "load", "configure_backup", "prepare_dr_node", "disaster")),
+            *(same[name] for name in ("site", "load", "inventory", "configure_backup", "prepare_dr_node", "disaster")),
             Step("fail_over", "Restore the golden backup on the DR node and redirect clients", self.recover),
             Step("write", "Write values that only the DR node has", self.write),
             Step("return", "Switch the old site on again", self.power_on),
@@ -58,6 +60,8 @@ class WayHomePlan(Plan):
 
     def join(self) -> t.Any:
         """Join the nodes at home. Clients stay where they are."""
+        lab = self.inventory.of_the_lab()
+        self.inventory.set(**{name: lab[name] for name in FOR_THE_WAY_HOME})
         self.began = time.monotonic()
         return last(results(self._fail_back(), "cluster_copies"), "copies")["copies"]
 

@@ -16,7 +16,13 @@ DUE = 1_795_309_200
 CANARY = {"sequence": 2, "written_at": "2026-11-22T00:59:00Z", "proofs": {"decrypt": True}}
 
 
-class Answers:
+class Commands:
+    """The places that a plan asks its commands for."""
+
+    logs, secrets = Path("logs"), Path("secrets.yml")
+
+
+class Answers(Commands):
     """Fakes playbooks that return these results, by module."""
 
     def __init__(self, **results: dict[str, Any]) -> None:
@@ -79,7 +85,7 @@ def test_the_shipped_backup_is_remembered(tmp_path: Path) -> None:
     assert one.ship()["backup"] == one.scheduled_backup == "new"
 
 
-class Service:
+class Service(Commands):
     """Fakes a lab in which a request through the service name ends with this status."""
 
     def __init__(self, status: str) -> None:

@@ -1,0 +1,140 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The inventory of docs/first-day.md: what ``discover`` has written, and what the page tells people to fill in.
+
+The values come from the lab's own inventory, which no playbook of such a site reads.
+"""
+
+from __future__ import annotations
+
+import json
+import pathlib
+import re
+import secrets
+import subprocess
+import sys
+import typing as t
+
+import yaml
+
+from rehearsal.commands import LAB
+
+#: The names of the page in the order that ``discover`` gets them, and the hosts of the lab
+HOSTS = {"fra-dsm1": "dc1-n1", "oor-dsm1": "dr1", "fra-landing": "landing", "oor-store": "store"}
+#: The variables of the vault, and the secrets of the lab that they have
+VAULT = {
+    "vault_dsm_api_key": "dsm_api_key",
+    "vault_dsm_scp_password": "dsm_scp_password",
+    "vault_dsm_recovery_scp_password": "dsm_scp_password",
+}
+
+
+class Inventory:
+    """The directory that ``discover`` writes. ``state``: the directory of the running lab."""
+
+    def __init__(self, directory: pathlib.Path, state: pathlib.Path) -> None:
+        self.directory = directory
+        self.state = state
+        self.password_file = state / "vault-password"
+        self._hosts_file = directory / "hosts.yml"
+        self._variables_file = directory / "group_vars" / "all" / "dsm.yml"
+
+    def fill_in(self, wheelhouse: str) -> None:
+        """Do steps 2 and 3 of the page: write the vault, and set what is unknown."""
+        lab, found = self.of_the_lab(), self.variables()
+        self._write_vault()
+        scp = dict(lab["dsm_backup"]["scp"])
+        if "password" in scp:
+            scp["password"] = "{{ vault_dsm_scp_password }}"
+        self.set(
+            dsm_backup={"cron_schedule": lab["lab_backup_schedule"], "scp": scp},
+            dsm_apply_config_argv=lab["dsm_apply_config_argv"],
+            dsm_backup_now_argv=lab["dsm_backup_now_argv"],
+            dsm_api_key="{{ vault_dsm_api_key }}",
+            dsm_restore_steps=lab["dsm_restore_steps"],
+            dsm_isolate_argv=[str(LAB), "isolate-host", "{{ inventory_hostname }}"],
+            dsm_unisolate_argv=[str(LAB), "unisolate-host", "{{ inventory_hostname }}"],
+            dsm_rehearsal_allowed=True,
+        )
+        if "dsm_api_ca" not in found:
+            self.set(dsm_api_ca=lab["dsm_api_ca"])
+        if audit := found.get("dsm_audit_backup"):
+            self.set(dsm_audit_backup={**audit, "scp": {**audit["scp"], "path": f"{audit['scp']['path']}-audit"}})
+        for name, host in self.hosts("dsm_dr_nodes").items():
+            self._set_host("dsm_dr_nodes", name, dsm_datacenter=host["dsm_datacenter"])
+        for name, host in self.hosts("dsm_backup_sources").items():
+            if host["dsm_backup_source"]["layout"] != "single":
+                self._set_host("dsm_backup_sources", name, dsm_backup_source=host["dsm_backup_source"])
+        # The lab has neither a name server nor a package index.
+        self.set(dsm_service_address=lab["dsm_service_address"], dsm_store_wheelhouse=wheelhouse)
+
+    def fill_in_for_a_failover(self) -> None:
+        """Do the last step of the page: the redirection, the password for the recovery's backups, and spare nodes."""
+        lab, found = self.of_the_lab(), self.variables()
+        backup = found["dsm_recovery_backup"]
+        backup["scp"]["password"] = "{{ vault_dsm_recovery_scp_password }}"
+        self.set(dsm_open_service_steps=lab["dsm_open_service_steps"], dsm_recovery_backup=backup)
+        layout = lab["dsm_recovery_sources"][0]["layout"]
+        if layout != "single":
+            (source,) = found["dsm_recovery_sources"]
+            self.set(dsm_recovery_sources=[{"path": f"{source['path']}/*", "layout": layout}])
+        for name, host in self.hosts("dsm_spare_nodes").items():
+            given = {"ansible_host": host["lab_address"], "dsm_datacenter": host["dsm_datacenter"]}
+            self._set_host("dsm_spare_nodes", name, **given)
+
+    def schedule_backups(self, cron_schedule: str) -> None:
+        """Change the schedule in ``dsm_backup``. Playbook ``configure_backup`` applies it."""
+        self.set(dsm_backup={**self.variables()["dsm_backup"], "cron_schedule": cron_schedule})
+
+    def variables(self) -> dict[str, t.Any]:
+        """The variables of ``dsm.yml``."""
+        return dict(_read(self._variables_file))
+
+    def set(self, **variables: t.Any) -> None:
+        """Add variables to ``dsm.yml``, or replace them. All other lines stay as ``discover`` wrote them."""
+        text = self._variables_file.read_text(encoding="utf-8")
+        for name, value in variables.items():
+            text = re.sub(rf"^{name}:.*\n(?:[ -] .*\n)*", "", text, flags=re.MULTILINE)
+            text += yaml.safe_dump({name: value}, sort_keys=False, width=200)
+        self._variables_file.write_text(text, encoding="utf-8")
+
+    def of_the_lab(self) -> dict[str, t.Any]:
+        """The variables of the lab's own inventory."""
+        return dict(_read(self.state / "inventory.yml")["all"]["vars"])
+
+    def hosts(self, group: str) -> dict[str, t.Any]:
+        """The hosts that the lab has for a group, with their variables."""
+        return dict(_read(self.state / "inventory.yml")["all"]["children"][group]["hosts"])
+
+    def _set_host(self, group: str, name: str, **variables: t.Any) -> None:
+        """Set variables of a host in ``hosts.yml``. Only spare nodes are added: ``discover`` must find the others."""
+        document = _read(self._hosts_file)
+        hosts = document["all"]["children"][group]["hosts"]
+        if name not in hosts and group != "dsm_spare_nodes":
+            raise LookupError(f"discover has not put {name} into {group}, see {self._hosts_file}")
+        hosts.setdefault(name, {}).update(variables)
+        header = self._hosts_file.read_text(encoding="utf-8").partition("---\n")[0]
+        self._hosts_file.write_text(f"{header}---\n{yaml.safe_dump(document, sort_keys=False)}", encoding="utf-8")
+
+    def _write_vault(self) -> None:
+        """Encrypt the secrets into ``vault.yml``. Its password stays with the other secrets of the lab."""
+        if not self.password_file.exists():
+            self.password_file.touch(mode=0o600)
+            self.password_file.write_text(f"{secrets.token_urlsafe(18)}\n", encoding="utf-8")
+        known = json.loads((self.state / "secrets.yml").read_text(encoding="utf-8"))
+        argv = [
+            sys.executable,
+            "-m",
+            "ansible",
+            "vault",
+            "encrypt_string",
+            f"--vault-password-file={self.password_file}",
+        ]
+        with open(self._variables_file.with_name("vault.yml"), "w", encoding="utf-8") as vault:
+            for name, secret in VAULT.items():
+                pasted = f"{known[secret]}\n"  # the page says to press Enter
+                subprocess.run([*argv, f"--stdin-name={name}"], input=pasted, stdout=vault, text=True, check=True)
+
+
+def _read(path: pathlib.Path) -> t.Any:
+    return yaml.safe_load(path.read_text(encoding="utf-8"))
