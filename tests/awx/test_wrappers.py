@@ -13,6 +13,7 @@ from typing import Any
 
 import ansible_runner
 import pytest
+from guide_site import RECOVERY_PASSWORD, SCP_PASSWORD, VAULT_PASSWORD
 from playbook_site import API_KEY, NODES, Played, Site
 from walker import KIT, objects
 
@@ -41,9 +42,8 @@ CONFIRMED = {
     "dsm_rehearsal_host": "dr1",
     "dsm_rejoin_timeout": 2,
 }
-VAULT_PASSWORD = "a vault password that nobody may see"
 #: Secrets of a site, which must not be in the files of a job.
-SECRETS = (API_KEY, "hunter2", VAULT_PASSWORD)
+SECRETS = (API_KEY, SCP_PASSWORD, RECOVERY_PASSWORD, VAULT_PASSWORD)
 #: Wrappers to test on every push. The others are similar but slow, so they are only tested at night.
 ALWAYS = {"report_readiness"}
 
@@ -82,7 +82,7 @@ def run(site: Site, wrapper: Path, **variables: Any) -> tuple[Played, Path]:
         done = ansible_runner.run(
             private_data_dir=str(job),
             playbook=wrapper.name,
-            inventory=str(site.top / "inventory.json"),
+            inventory=str(site.top / site.inventory),
             extravars=variables,
             envvars=environment,
             settings={"idle_timeout": 300, "suppress_env_files": True},

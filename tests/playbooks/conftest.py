@@ -7,26 +7,33 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from playbook_site import Played, Site
+from guide_site import GuideSite, UndiscoveredSite
+from playbook_site import Played
 
 
 @pytest.fixture
-def site(tmp_path: Path) -> Site:
-    """A site without a prepared DR node."""
-    return Site(tmp_path)
+def undiscovered(tmp_path: Path) -> UndiscoveredSite:
+    """The hosts of a site that has no inventory yet."""
+    return UndiscoveredSite(tmp_path)
+
+
+@pytest.fixture
+def site(tmp_path: Path) -> GuideSite:
+    """The site of the first-day guide, without a prepared DR node."""
+    return GuideSite(tmp_path)
 
 
 @pytest.fixture(scope="session")
-def preparation(tmp_path_factory: pytest.TempPathFactory) -> tuple[Site, Played]:
+def preparation(tmp_path_factory: pytest.TempPathFactory) -> tuple[GuideSite, Played]:
     """The first run of ``prepare_dr_node``."""
-    site = Site(tmp_path_factory.mktemp("prepared"))
+    site = GuideSite(tmp_path_factory.mktemp("prepared"))
     # dr2 can open the master key of production, too, but the store has no record of it.
     site.world.clusters[site.production].sealed_for.append("dr2")
     return site, site.play("prepare_dr_node", dsm_confirm="dr1")
 
 
 @pytest.fixture
-def prepared(preparation: tuple[Site, Played], tmp_path: Path) -> Site:
+def prepared(preparation: tuple[GuideSite, Played], tmp_path: Path) -> GuideSite:
     """dr1 is prepared, and the store has its golden backup."""
     site, played = preparation
     assert played.code == 0, played.output
@@ -34,14 +41,16 @@ def prepared(preparation: tuple[Site, Played], tmp_path: Path) -> Site:
 
 
 @pytest.fixture
-def just_prepared(prepared: Site) -> Site:
+def just_prepared(prepared: GuideSite) -> GuideSite:
     """For tests that depend on the age of the golden backup. In ``prepared``, it is as old as the test session."""
     prepared.rewind_clock()
     return prepared
 
 
 @pytest.fixture(scope="session")
-def recovery(preparation: tuple[Site, Played], tmp_path_factory: pytest.TempPathFactory) -> tuple[Site, Played]:
+def recovery(
+    preparation: tuple[GuideSite, Played], tmp_path_factory: pytest.TempPathFactory
+) -> tuple[GuideSite, Played]:
     """The first run of ``fail_over`` after production was lost."""
     site = preparation[0].copy(tmp_path_factory.mktemp("recovered"))
     site.lose_production()
@@ -49,26 +58,26 @@ def recovery(preparation: tuple[Site, Played], tmp_path_factory: pytest.TempPath
 
 
 @pytest.fixture
-def recovered(recovery: tuple[Site, Played], tmp_path: Path) -> Site:
+def recovered(recovery: tuple[GuideSite, Played], tmp_path: Path) -> GuideSite:
     """Production is lost and restored on dr1. Clients are not redirected yet."""
     return recovery[0].copy(tmp_path)
 
 
 @pytest.fixture(scope="session")
-def expansion(recovery: tuple[Site, Played], tmp_path_factory: pytest.TempPathFactory) -> tuple[Site, Played]:
+def expansion(recovery: tuple[GuideSite, Played], tmp_path_factory: pytest.TempPathFactory) -> tuple[GuideSite, Played]:
     """The first run of ``expand_cluster`` after the recovery."""
     site = recovery[0].copy(tmp_path_factory.mktemp("expanded"))
     return site, site.play("expand_cluster")
 
 
 @pytest.fixture
-def expanded(expansion: tuple[Site, Played], tmp_path: Path) -> Site:
+def expanded(expansion: tuple[GuideSite, Played], tmp_path: Path) -> GuideSite:
     """The restored cluster has three nodes: dr1, spare1 and spare2."""
     return expansion[0].copy(tmp_path)
 
 
 @pytest.fixture(scope="session")
-def drill(preparation: tuple[Site, Played], tmp_path_factory: pytest.TempPathFactory) -> Site:
+def drill(preparation: tuple[GuideSite, Played], tmp_path_factory: pytest.TempPathFactory) -> GuideSite:
     """A rehearsal whose controller died."""
     site = preparation[0].copy(tmp_path_factory.mktemp("drill"))
     site.kill_before("cluster_reset", "dr1")
@@ -77,19 +86,21 @@ def drill(preparation: tuple[Site, Played], tmp_path_factory: pytest.TempPathFac
 
 
 @pytest.fixture
-def cut_off(drill: Site, tmp_path: Path) -> Site:
+def cut_off(drill: GuideSite, tmp_path: Path) -> GuideSite:
     """The restored cluster of an interrupted drill is still on dr1, in isolation, while production works."""
     return drill.copy(tmp_path)
 
 
 @pytest.fixture(scope="session")
-def replacement(recovery: tuple[Site, Played], tmp_path_factory: pytest.TempPathFactory) -> tuple[Site, Played]:
+def replacement(
+    recovery: tuple[GuideSite, Played], tmp_path_factory: pytest.TempPathFactory
+) -> tuple[GuideSite, Played]:
     """Clients were redirected to dr1, and Ada accepted the recovery. The inventory still has the old production."""
     site = recovery[0].copy(tmp_path_factory.mktemp("replaced"))
     return site, site.play("fail_over", dsm_confirm="dr1", dsm_open_service=True, dsm_accepted_by="Ada")
 
 
 @pytest.fixture
-def replaced(replacement: tuple[Site, Played], tmp_path: Path) -> Site:
+def replaced(replacement: tuple[GuideSite, Played], tmp_path: Path) -> GuideSite:
     """dr1 is production, and the nodes of the old production are down."""
     return replacement[0].copy(tmp_path)

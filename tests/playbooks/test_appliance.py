@@ -10,7 +10,8 @@ from typing import Any
 
 import pytest
 import yaml
-from playbook_site import BACKUP, NODES, Played, Site
+from guide_site import BACKUP, SIMULATION
+from playbook_site import NODES, Played, Site
 from site_appliance import CONFIG_PATH, SECRET, SETTINGS
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import guesses
@@ -45,10 +46,11 @@ def is_untouched(site: Site) -> bool:
     return list(production.nodes) == production.sealed_for == list(NODES) and not has_run
 
 
-def test_reading_prints_every_setting_and_changes_nothing(site: Site) -> None:
+def test_reading_prints_every_setting_and_changes_nothing(undiscovered: Site) -> None:
+    site = undiscovered
     site.contradict()
     site.inventory, before = "dc1-n1,dr1,store1,", files_of(site)
-    played = site.play("check_appliance", ansible_connection="local", ansible_remote_tmp=str(site.top / "tmp"))
+    played = site.play("check_appliance", **SIMULATION)
     assert played.code == 0, played.output
     assert pasted(played) == {"dsm_config_path": CONFIG_PATH, "dsm_appliance": SETTINGS}
     assert [one.name for one in guesses.GUESSES if one.name not in played.summary] == []
@@ -76,12 +78,13 @@ def test_reading_fails_if_no_appliance_answers(site: Site) -> None:
     assert "dc1-n1: SSH timed out" in played.summary
 
 
-def test_discover_writes_the_settings_the_path_and_the_audit_backups(site: Site) -> None:
+def test_discover_writes_the_settings_the_path_and_the_audit_backups(undiscovered: Site) -> None:
+    site = undiscovered
     site.contradict()
     config = site.file("dc1-n1", CONFIG_PATH)
     config.write_text(config.read_text() + "auditBackup:" + config.read_text().partition("\nbackup:")[2])
     site.inventory = "dc1-n1,dr1,"
-    played = site.play("discover", ansible_connection="local", ansible_remote_tmp=str(site.top / "tmp"))
+    played = site.play("discover", **SIMULATION)
     assert played.code == 0, played.output
     text = (site.top / "inventory/group_vars/all/dsm.yml").read_text()
     written = yaml.safe_load(text)

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 import pytest
+from guide_site import BACKUP, RECOVERY_PASSWORD, VAULT_PASSWORD
 from playbook_site import API_KEY, NODES, STORE, Played, Site, opened
 
 SUPPORT = Path(__file__).resolve().parents[1] / "support"
@@ -77,11 +78,11 @@ def plain(kit: Path) -> dict[str, bytes]:
 
 def test_no_secret_is_in_it_in_plain_text(kit: Kit) -> None:
     found = plain(kit.path)
-    secrets = [CANARY, PASSWORD, API_KEY, "hunter2"]
+    secrets = [CANARY, PASSWORD, VAULT_PASSWORD, API_KEY, RECOVERY_PASSWORD]
     own = {name: data for name, data in found.items() if not name.startswith("collections/")}
     assert [(name, secret) for name, data in own.items() for secret in secrets if secret.encode() in data] == []
     assert all(secret not in kit.built.output for secret in secrets)
-    assert found["inventory/1/inventory.json"].startswith(b"$ANSIBLE_VAULT;")
+    assert found["inventory/1/group_vars/all/dsm.yml"].startswith(b"$ANSIBLE_VAULT;")
 
 
 #: Lets ``ansible-playbook`` use the simulated site in the working directory instead of real hosts, and notes where the
@@ -100,13 +101,13 @@ if "ansible.cli.playbook" in sys.orig_argv:
 """
 
 
-def recover(kit: Kit, *words: str, password: str = PASSWORD) -> tuple[int, str]:
+def recover(kit: Kit, *words: str, passwords: tuple[str, ...] = (PASSWORD, VAULT_PASSWORD)) -> tuple[int, str]:
     """Run recover.sh as on a new host, without configuration, package index or terminal."""
     done = subprocess.run(
         [str(kit.path / "recover.sh"), *words],
         cwd=kit.site.top,
         env={"PATH": "/usr/bin:/bin", "PIP_NO_INDEX": "1"},
-        input=f"{password}\n" * 3,
+        input="".join(f"{password}\n" for password in passwords) * 3,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         start_new_session=True,
@@ -137,7 +138,7 @@ def test_a_fresh_host_recovers_production_with_it(kit: Kit) -> None:
 
 
 def test_a_kit_that_was_changed_or_whose_password_is_wrong_runs_nothing(kit: Kit) -> None:
-    code, output = recover(kit, "cluster_status", password="wrong")
+    code, output = recover(kit, "cluster_status", passwords=("wrong",))
     assert code == 1 and "What to do: ask one of the people" in output and "PLAY" not in output, output
     code, output = recover(kit, "no_such_playbook")
     assert code == 1 and "What to do: type ./recover.sh" in output
@@ -153,7 +154,6 @@ def test_the_same_content_is_one_kit_and_the_last_three_are_kept(
 ) -> None:
     site = preparation[0].copy(tmp_path)
     site.share_wheels()
-    site.variables.update(dsm_api_key=None, dsm_backup=None, dsm_recovery_backup=None)
     built = site.play("build_recovery_kit")
     assert built.code == 0, built.summary
     (first,) = archives(site)
@@ -174,7 +174,8 @@ def test_the_same_content_is_one_kit_and_the_last_three_are_kept(
 
 
 def test_secrets_in_plain_text_are_refused_by_name(prepared: Site) -> None:
+    prepared.variables.update(dsm_api_key=API_KEY, dsm_backup=BACKUP)
     played = prepared.play("build_recovery_kit")
     assert played.code == 2 and played.codes == {"PLAIN_SECRETS"}
-    assert "inventory.json: dsm_api_key, password" in played.output
+    assert "dsm.yml: dsm_api_key, password" in played.output
     assert API_KEY not in played.output and archives(prepared) == []

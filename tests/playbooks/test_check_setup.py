@@ -4,17 +4,18 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
-from playbook_site import API_CA, API_KEY, BACKUP, DROP, NODES, Site
+from playbook_site import API_CA, API_KEY, NODES, Site
 
 READING = {"command", "id", "sh", "stat", "cluster_info", "backup_info", "ledger", "canary"}
 
 
 def prepare(site: Site) -> None:
     """Set up a site without problems."""
-    site.groups["dsm_backup_sources"] = ["store1"]
-    site.variables.update(dsm_backup=BACKUP, dsm_max_copies=30, dsm_recovery_sources=[{"path": "/srv/recovered/*"}])
+    site.variables["dsm_max_copies"] = 30
     for name in (*NODES, "dr1", "spare1", "spare2"):
         site.file(name, API_CA).write_text("a certificate")
     production = site.world.clusters[site.production]
@@ -72,7 +73,6 @@ def test_everything_is_told_at_once(site: Site) -> None:
         dsm_apply_config_argv="/opt/site/apply {config}",
         dsm_backup_now_argv=["/opt/missing/backup-now"],
         dsm_max_copies=100_000,
-        dsm_recovery_sources=[{"path": f"{site.file('store1', DROP)}/*"}],
         dsm_restore_steps=[{"name": "restore", "argv": ["restore", "/backup/latest.tar.gz"]}],
         dsm_secrets_bundle="{{ vault_directory }}/bundle",
     )
@@ -94,9 +94,12 @@ def test_a_prepared_node_must_keep_its_config_yaml(prepared: Site) -> None:
 
 
 @pytest.mark.nightly
-def test_an_inventory_in_ini_form_with_a_vault(site: Site) -> None:
+def test_an_inventory_in_ini_form_with_a_vault(tmp_path: Path) -> None:
+    """This inventory is not that of ``discover``."""
+    site = Site(tmp_path)
     prepare(site)
-    site.variables.update(dsm_kep=5, dsm_api_key=None)
+    site.groups["dsm_backup_sources"] = ["store1"]
+    site.variables.update(dsm_kep=5, dsm_api_key=None, dsm_recovery_sources=[{"path": "/srv/recovered/*"}])
     whole = site._inventory()["all"]
     lines = ["[all:vars]", *(f"{name}={value}" for name, value in whole["vars"].items())]
     for group, members in whole["children"].items():

@@ -12,6 +12,8 @@ from pathlib import Path
 
 import pytest
 from explore.paster import Paster, Shift
+from explore.view import look
+from guide_site import GuideSite
 from playbook_site import API_KEY, OWN_GROUPS, ROTATED_API_KEY, Played, Site
 
 LAST_WRITE = "the last write"
@@ -31,8 +33,16 @@ TRAITS: dict[str, Callable[[Site], None]] = {
     "slow start": switch(start_seconds=240),
     "store that cannot reach the API": switch(store_reaches_api=False),
     "read-only store": switch(store_read_only=True),
-    "rotated API key": Site.rotate_api_key,
+    "rotated API key": lambda site: site.rotate_api_key(),
     "own group names": lambda site: site.rename_groups(declared=False),
+}
+#: Traits of the way that backups take. A site has them before its last backup.
+DELIVERY: dict[str, Callable[[GuideSite], None]] = {
+    "delivery to the store itself": GuideSite.deliver_to_store,
+    "delivery host that survives": GuideSite.let_delivery_host_survive,
+    "directory that both clusters share": GuideSite.share_directory,
+    "delivery host whose clock is ahead": lambda site: site.shift_delivery_clock(5 * 3600),
+    "delivery host whose clock is behind": lambda site: site.shift_delivery_clock(-5 * 3600),
 }
 
 
@@ -53,7 +63,6 @@ def ship(site: Site, value: str) -> None:
     """Write a value an hour later, and ship a scheduled backup that has it."""
     site.wait(3600)
     site.deliver_scheduled(value)
-    site.wait(600)
     played = site.play("ship_backups")
     assert played.code == 0, played.output
 
@@ -97,6 +106,17 @@ def test_a_load_balancer_that_leads_to_a_recovery_which_cannot_be_identified(shi
 def test_each_trait_alone(shipped: Site, trait: str) -> None:
     shipped.lose_production()
     fail_over(shipped, trait)
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("trait", DELIVERY)
+def test_each_way_of_delivery(prepared: GuideSite, trait: str) -> None:
+    """The first backup of the recovery reaches the store, too."""
+    DELIVERY[trait](prepared)
+    ship(prepared, LAST_WRITE)
+    prepared.lose_production()
+    shift = fail_over(prepared)
+    assert prepared.served_by() in {one.of for one in look(prepared).stored.values()}, shift.transcript
 
 
 @pytest.mark.nightly

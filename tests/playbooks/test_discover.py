@@ -4,31 +4,19 @@
 
 from __future__ import annotations
 
-import shutil
-import sys
-from pathlib import Path
-from typing import Any
-
 import pytest
 import yaml
-from playbook_site import BACKUP, NODES, OUT_OF_REGION, Host, Site
+from guide_site import LANDING_ADDRESS, SIMULATION
+from playbook_site import NODES, Host, Site
 
-#: The host to which DSM delivers its backups according to config.yaml.
-LANDING = Host("landing-192.0.2.50", "192.0.2.50", production=True, alive=False)
-
-
-def connection(site: Site) -> dict[str, Any]:
-    """Return variables that connect to the simulated hosts. Users have an SSH configuration instead."""
-    return {
-        "ansible_connection": "local",
-        "ansible_python_interpreter": sys.executable,
-        "ansible_remote_tmp": str(site.top / "tmp"),
-    }
+#: The delivery host as ``discover`` names it if only config.yaml tells of it
+UNNAMED = Host(f"landing-{LANDING_ADDRESS}", LANDING_ADDRESS, production=True, alive=False)
 
 
-def test_one_node_is_enough_for_an_inventory(site: Site) -> None:
+def test_one_node_is_enough_for_an_inventory(undiscovered: Site) -> None:
+    site = undiscovered
     site.inventory = "dc1-n1,dr1,spare1,"
-    played = site.play("discover", "--user=operator", **connection(site))
+    played = site.play("discover", "--user=operator", **SIMULATION)
     assert played.code == 0, played.output
     assert "UNKNOWN" in played.output and "/inventory kmsops.fortanix_dsm.check_setup" in played.output
 
@@ -39,7 +27,7 @@ def test_one_node_is_enough_for_an_inventory(site: Site) -> None:
     assert [*groups["dsm_dr_nodes"]["hosts"], *groups["dsm_spare_nodes"]["hosts"]] == ["dr1", "spare1"]
     known = (site.top / "inventory" / "group_vars" / "all" / "dsm.yml").read_text()
     assert yaml.safe_load(known)["ansible_user"] == "operator"
-    assert "hunter2" not in known and yaml.safe_load(known)["dsm_backup"]["scp"]["username"] == "dsm"
+    assert "hunter2" not in known and yaml.safe_load(known)["dsm_backup"]["scp"]["username"] == "dsmbackup"
 
     site.inventory = "inventory"
     assert site.play("check_inventory", dsm_needed_groups=["dsm_nodes", "dsm_dr_nodes"]).code == 0
@@ -47,49 +35,29 @@ def test_one_node_is_enough_for_an_inventory(site: Site) -> None:
     changed = site.top / "inventory" / "hosts.yml"
     mine = changed.read_text() + "# mine\n"
     changed.write_text(mine)
-    site.world.hosts[LANDING.name] = LANDING
-    again = site.play("discover", **connection(site))
+    site.world.hosts[UNNAMED.name] = UNNAMED
+    again = site.play("discover", **SIMULATION)
     assert again.code == 0 and " changed=0 " in again.output, again.output
     changed.write_text(f"# mine\n{mine}")
-    again = site.play("discover", **connection(site))
+    again = site.play("discover", **SIMULATION)
     assert again.code != 0 and "FILE_EXISTS" in again.codes, again.output
     assert changed.read_text() == f"# mine\n{mine}"
 
 
-def test_what_cannot_be_read_is_no_inventory(site: Site, tmp_path: Path) -> None:
+def test_what_cannot_be_read_is_no_inventory(undiscovered: Site) -> None:
+    site = undiscovered
     site.inventory = "dc1-n1,dr1,"
     site.lose_production()
-    played = site.play("discover", **connection(site))
+    played = site.play("discover", **SIMULATION)
     assert played.code != 0 and {"HOST_UNREACHABLE", "NO_MEMBER"} <= played.codes, played.output
-    assert not (tmp_path / "inventory").exists()
-
-
-@pytest.fixture(scope="session")
-def first_day(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The inventory that ``discover`` writes before a DR node is prepared."""
-    site = Site(tmp_path_factory.mktemp("first_day"))
-    site.inventory = "dc1-n1,dr1,spare1,spare2,"
-    played = site.play("discover", "--user=operator", **connection(site))
-    assert played.code == 0, played.output
-    return site.top / "inventory"
+    assert not (site.top / "inventory").exists()
 
 
 @pytest.fixture
-def completed(first_day: Path, replaced: Site) -> Site:
-    """dr1 is production. The inventory is that of the first day, completed by hand."""
-    shutil.copytree(first_day, replaced.top / "inventory")
+def completed(replaced: Site) -> Site:
+    """dr1 is production. The inventory is that of the first day, with a comment of its owner."""
     hosts = replaced.top / "inventory" / "hosts.yml"
-    store = f"      hosts: {{store1: {{ansible_host: {OUT_OF_REGION['store1']}}}}}  # second floor\n"
-    head, group, rest = hosts.read_text().partition("    dsm_store:")
-    hosts.write_text(head + group + rest.replace("      hosts: {}\n", store))
-    known = (replaced.top / "inventory" / "group_vars" / "all" / "dsm.yml").read_text()
-    given = {name: value for name, value in replaced._variables().items() if f"\n{name}: " not in known}
-    del given["dsm_backup_source"]
-    given["dsm_recovery_backup"] = BACKUP
-    with (replaced.top / "inventory" / "group_vars" / "all" / "dsm.yml").open("a") as file:
-        file.write(f"# ours\n{yaml.safe_dump(given)}")
-    replaced.world.hosts[LANDING.name] = LANDING
-    replaced.inventory = "inventory"
+    hosts.write_text(hosts.read_text().replace("store1: {}", "store1: {}  # second floor"))
     return replaced
 
 
@@ -111,7 +79,7 @@ def test_the_inventory_follows_a_recovery(completed: Site) -> None:
     assert "# second floor" in text
     known = yaml.safe_load((completed.top / "inventory" / "group_vars" / "all" / "dsm.yml").read_text())
     assert known["dsm_backup"] == known["dsm_recovery_backup"]
-    assert [one["address"] for one in known["dsm_former_sources"]] == [LANDING.address]
+    assert [one["address"] for one in known["dsm_former_sources"]] == [LANDING_ADDRESS]
 
     again = completed.play("discover")
     assert again.code == 0 and " changed=1 " not in again.output, again.output
@@ -138,8 +106,6 @@ def test_the_inventory_follows_production_home(completed: Site) -> None:
 
     completed.bring_production_back()
     names = {"dsm_confirm": "dr1,spare1,spare2", "dsm_attested_by": "Ada", "dsm_accepted_by": "Ada"}
-    # The simulated site has no SFTP, so both productions deliver to one directory of the store.
-    names |= {"dsm_former_sources": [], "dsm_accept": "SHARED_DIRECTORY"}
     for playbook, given in (
         ("fail_back", {**names, "dsm_open_service": True}),
         ("discover", {}),
@@ -154,8 +120,10 @@ def test_the_inventory_follows_production_home(completed: Site) -> None:
 
 @pytest.mark.nightly
 def test_the_groups_are_printed_for_an_inventory_of_another_kind(replaced: Site) -> None:
-    replaced.groups["dsm_backup_sources"] = ["store1"]
+    hosts = replaced.top / "inventory" / "hosts.yml"
+    own = yaml.safe_dump(yaml.safe_load(hosts.read_text()))
+    hosts.write_text(own)
     played = replaced.play("discover")
-    assert played.code == 0 and "inventory.json was not written by discover" in played.output, played.output
+    assert played.code == 0 and "was not written by discover" in played.summary, played.output
     assert "\ndsm_nodes: dr1\n" in played.output and "hunter2" not in played.output
-    assert not (replaced.top / "inventory").exists()
+    assert hosts.read_text() == own

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import re
 import shlex
-import shutil
 import signal
 import subprocess
 import sys
@@ -14,7 +13,8 @@ from pathlib import Path
 
 import pytest
 import yaml
-from playbook_site import API_KEY, BACKUP, DROP, NODES, Host, Site, opened
+from guide_site import LANDING, SCP_PASSWORD, SECRETS, SIMULATION, VAULT_FILE, UndiscoveredSite, examples
+from playbook_site import API_KEY, NODES, Site, opened
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
 
@@ -22,7 +22,7 @@ ROOT = Path(__file__).resolve().parents[2]
 PAGES = [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]
 FENCED = re.compile(r"```console\n(.*?)```", re.DOTALL)
 #: Names on the pages, and on the simulated site
-NAMES = {"fra-dsm1": "dc1-n1", "oor-dsm1": "dr1", "oor-store": "store1"}
+NAMES = {"fra-dsm1": "dc1-n1", "oor-dsm1": "dr1", "fra-landing": LANDING, "oor-store": "store1"}
 
 
 def commands(page: str, section: str = "") -> list[list[str]]:
@@ -45,6 +45,8 @@ def succeeded(site: Site, found: list[list[str]]) -> str:
     for words in found:
         typed = [re.sub("|".join(NAMES), lambda name: NAMES[name[0]], word) for word in words[1:]]
         typed = [word.replace("YOUR-NAME", "Ada Example") for word in typed]
+        # Nobody types here, so the password of the vault comes from a file.
+        typed = [word for word in typed if word != "--ask-vault-pass"]
         site.prepare()
         code, output = site.run_ansible([site.inventory if word == "inventory" else word for word in typed])
         with opened(site.top) as world:
@@ -56,28 +58,22 @@ def succeeded(site: Site, found: list[list[str]]) -> str:
 
 
 @pytest.mark.nightly
-def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(site: Site) -> None:
-    page, usual = (ROOT / "docs/first-day.md").read_text("utf-8"), site._variables()
+def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(undiscovered: UndiscoveredSite) -> None:
+    site, page = undiscovered, (ROOT / "docs/first-day.md").read_text("utf-8")
     appliance, discover, check, *others = commands("docs/first-day.md")
-    site.world.hosts["fra-landing"] = Host("fra-landing", BACKUP["scp"]["server_ip"], production=True)
-    shutil.copytree(site.file("store1", "/etc/ssh"), site.file("fra-landing", "/etc/ssh"))
-    for name in ("fra-landing", "store1"):
-        site.fail("sh", name, "DSM_NOT_INSTALLED")
     for name in {"dr1", *NODES} - {"dc2-n1"}:
         site.file(name, "/etc/dsm/config.yaml").unlink()
-    # The simulated site has no SSH and no sudo.
-    simulated = {name: value for name, value in usual.items() if not name.startswith("dsm_")}
-    (site.top / "simulated.yml").write_text(yaml.safe_dump({**simulated, "ansible_become": False}))
+    (site.top / "simulated.yml").write_text(yaml.safe_dump(SIMULATION))
     site.inventory, reach = "inventory", ["-e", "@simulated.yml"]
     assert "other members may: set dsm_config_path" in succeeded(site, [appliance + reach])
     assert "marked UNKNOWN" in succeeded(site, [discover + reach])
 
-    simulated_page = page.partition("\n## 7. ")[0].replace("/opt/site/", "").replace("/home/dsmbackup/backup", DROP)
-    examples = re.findall(r"(?m)^\| `(dsm_\w+)` \| `(.*?)` \|", simulated_page)
-    filled = {name: yaml.safe_load(value) for name, value in examples}
+    filled = examples(page.partition("\n## 7. ")[0])
     assert set(filled) == {"dsm_backup", *variables.NEEDED["a DR node"], *variables.NEEDED["a rehearsal"]}
-    filled |= {"vault_dsm_api_key": API_KEY, "vault_dsm_scp_password": "hunter2"}
     (site.top / "inventory/group_vars/all/site.yml").write_text(yaml.safe_dump(filled))
+    (site.top / "inventory" / VAULT_FILE).write_text(
+        site.encrypted({**SECRETS, "vault_dsm_scp_password": SCP_PASSWORD})
+    )
     findings = re.findall(r"(?m)^([A-Z_]+): ", succeeded(site, [check + reach]))
     assert set(findings) == set(re.findall(r"\(`([A-Z_]+)`\)", page))
 
@@ -102,7 +98,7 @@ def test_the_commands_of_summaries_lead_through_a_rehearsal_and_a_disaster(prepa
     told = succeeded(prepared, [redirect])
     assert told.startswith("Clients reach dr1.\nProduction is dr1, spare1, spare2")
     discover = [words for words in printed(told) if words[-1].endswith(".discover")]
-    assert "dsm_home_nodes: dc1-n1" in succeeded(prepared, discover)
+    assert "now has the new production" in " ".join(succeeded(prepared, discover).split())
 
 
 @pytest.mark.nightly

@@ -12,7 +12,8 @@ from typing import NamedTuple
 
 import pytest
 import yaml
-from playbook_site import DROP, NODES, ROOT, STORE, Played, Site
+from guide_site import GuideSite
+from playbook_site import NODES, ROOT, STORE, Played, Site
 
 #: What the examples name -> what the simulated site has
 NAMES = {
@@ -24,7 +25,6 @@ NAMES = {
     "oor-spare": "spare",
     "oor-store": "store1",
     "dsm.example.com": "dsm.example.test",
-    "/home/dsmbackup/backup": DROP,
     "/usr/local/sbin/isolate": "isolate",
     "/usr/local/sbin/move-vip": "lead",
 }
@@ -94,9 +94,9 @@ def with_a_delivery(site: Site) -> None:
     site.deliver_scheduled("today")
 
 
-def with_own_restore_steps(site: Site) -> None:
+def with_own_restore_steps(site: GuideSite) -> None:
     site.lose_production()
-    steps = site._variables()["dsm_restore_steps"]
+    steps = site.setting("dsm_restore_steps")
     site.variables.update(my_restore_steps=steps, dsm_restore_steps=None, dsm_isolate_argv=None)
 
 

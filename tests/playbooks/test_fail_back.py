@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 
 import pytest
+from guide_site import GuideSite
 from playbook_site import NODES, Site
 
 OUT = ["dr1", "spare1", "spare2"]
@@ -47,11 +48,8 @@ def test_the_way_home_keeps_what_both_productions_had(replaced: Site) -> None:
 
 
 @pytest.mark.nightly
-def test_the_printed_commands_lead_from_the_last_stage_to_ready(site: Site) -> None:
-    """The site is no copy of another one, because the store knows delivery places by their paths."""
-    assert site.play("prepare_dr_node", dsm_confirm="dr1").code == 0
-    site.lose_production()
-    assert site.play("fail_over", dsm_confirm="dr1", **WHOLE).code == 0
+def test_the_printed_commands_lead_from_the_last_stage_to_ready(replaced: Site) -> None:
+    site = replaced
     site.bring_production_back()
     saved = site.play("save_former_production")
     assert saved.code == 0 and "as the last backup" in saved.summary, saved.output
@@ -103,11 +101,12 @@ def test_a_planned_move_has_three_stages_and_is_continued_after_a_crash(prepared
 
 
 @pytest.mark.nightly
-def test_the_copies_follow_if_dsm_does_not_adapt_them(replaced: Site) -> None:
+def test_the_copies_follow_if_dsm_does_not_adapt_them(replaced: GuideSite) -> None:
     """Home has new machines, clients use a virtual address, and no node leaves while its copy counts."""
     for name in NODES:
         replaced.exchange(name)
         replaced.hostvars[name] = {"dsm_datacenter": "home"}
+        replaced.enter_serial(name)
     cluster = replaced.world.clusters[replaced.world.service]
     cluster.copies, cluster.labels = {"dc1": 1}, {"dr1": "dc1"}
     replaced.world.decommissions = replaced.world.virtual_address = True

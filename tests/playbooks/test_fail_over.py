@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 
 import pytest
+from guide_site import GuideSite
 from playbook_site import API_CA, NODES, OUT_OF_REGION, STORE, Played, Site
 
 CHANGES = ("isolate", "cluster_reset", "cluster_create", "restore")
@@ -77,8 +78,9 @@ def test_clients_are_led_to_the_recovery_once_and_backups_begin_again(recovered:
 
 
 @pytest.mark.nightly
-def test_backups_begin_again_although_the_lost_production_delivered_one_more(recovered: Site) -> None:
+def test_backups_begin_again_although_the_lost_production_delivered_one_more(recovered: GuideSite) -> None:
     """The delivery host had it, and the inventory already calls the recovery production."""
+    recovered.let_delivery_host_survive()
     recovered.deliver_scheduled("last hour")
     recovered.groups["dsm_nodes"], recovered.groups["dsm_dr_nodes"] = ["dr1"], ["dr2"]
     assert recovered.play("ship_backups").code == 0 and len(recovered.events("shipped")) == 2

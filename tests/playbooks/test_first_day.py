@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from playbook_site import BACKUP, NODES, Site
+from guide_site import BACKUP
+from playbook_site import NODES, Site
 
 CONFIG = "/etc/dsm/config.yaml"
 

@@ -14,14 +14,14 @@ from typing import NamedTuple
 from xml.etree import ElementTree
 
 import pytest
-from playbook_site import API_KEY, BACKUP, ROOT, Played, Site, opened
+from guide_site import RECOVERY_PASSWORD, SCP_PASSWORD, VAULT_PASSWORD, GuideSite
+from playbook_site import API_KEY, ROOT, Played, Site, opened
 
 pytest.importorskip("molecule", reason="tests/compat/run installs ansible-core alone")
 
 BIN = Path(sys.executable).parent
 SCENARIO = ROOT / "extensions" / "molecule" / "default"
-VAULT_PASSWORD = "correct-horse-battery-staple"
-SECRETS = (API_KEY, BACKUP["scp"]["password"], VAULT_PASSWORD)
+SECRETS = (API_KEY, SCP_PASSWORD, RECOVERY_PASSWORD, VAULT_PASSWORD)
 UNFINISHED = {"test_the_rehearsal_passed": "failure"}
 
 
@@ -37,8 +37,8 @@ class Run(NamedTuple):
         return {name for name, outcome in self.checks.items() if outcome in ("failure", "error")}
 
 
-def set_up_project(site: Site) -> None:
-    """Copy the scenario, put the API key into a vault, and let Ansible's commands run on the simulated site."""
+def set_up_project(site: GuideSite) -> None:
+    """Copy the scenario, name the password of the vault, and let Ansible's commands run on the simulated site."""
     shutil.copytree(SCENARIO, site.top / "molecule" / "default", dirs_exist_ok=True)
     (site.top / "bin").mkdir(exist_ok=True)
     for command, program in (("ansible-playbook", "site_playbook.py"), ("ansible", "site_adhoc.py")):
@@ -49,19 +49,14 @@ def set_up_project(site: Site) -> None:
         )
         script.chmod(0o755)
     (site.top / "ansible.cfg").write_text("[defaults]\nvault_password_file = vault-password\n")
-    (site.top / "vault-password").write_text(VAULT_PASSWORD)
-    vault = site.top / "inventory" / "group_vars" / "all.yml"
-    vault.parent.mkdir(parents=True, exist_ok=True)
-    vault.write_text(json.dumps({"dsm_api_key": API_KEY}))
-    subprocess.run([BIN / "ansible-vault", "encrypt", vault], cwd=site.top, env=site.environment(), check=True)
-    site.variables["dsm_api_key"] = None
+    site.vault_is_open = False
 
 
 def molecule(site: Site, *arguments: str) -> Run:
     """Run molecule in the directory of the site, and check that it has shown no secret."""
     site.prepare()
-    if (site.top / "inventory").is_dir():
-        shutil.copy(site.top / "inventory.json", site.top / "inventory" / "hosts.json")
+    if site.inventory != "inventory":
+        (site.top / "inventory").rename(site.top / site.inventory)
     environment = {**site.environment(), "NO_COLOR": "1", "MOLECULE_EPHEMERAL_DIRECTORY": str(site.top / "ephemeral")}
     environment["PATH"] = f"{site.top}/bin:{BIN}:{environment['PATH']}"
     done = subprocess.run(
@@ -82,8 +77,6 @@ def rehearsal(preparation: tuple[Site, Played], tmp_path_factory: pytest.TempPat
     site = preparation[0].copy(tmp_path_factory.mktemp("molecule"))
     site.rename_groups()
     site.variables.update(dsm_rehearsal_host="dr1", dsm_target_recovery_time=3600)
-    # As discover writes it. Molecule adds an inventory of its own before this one.
-    site.variables["dsm_api_ca"] = "{{ inventory_dir }}/../dsm-ca.pem"
     set_up_project(site)
     return site, molecule(site, "test")
 
@@ -158,7 +151,7 @@ def with_an_unknown_node(site: Site) -> None:
 
 
 def without_inventory(site: Site) -> None:
-    shutil.rmtree(site.top / "inventory")
+    site.inventory = "elsewhere"
 
 
 def without_a_store(site: Site) -> None:

@@ -8,6 +8,7 @@ import re
 import time
 
 import pytest
+from guide_site import GuideSite
 from playbook_site import NODES, RELEASE, Played, Site
 
 NEWER = "5.6.1000"
@@ -137,7 +138,8 @@ def test_a_rotation_that_is_recorded_after_a_fallback_brings_back_the_backups_be
 
 
 @pytest.mark.nightly
-def test_nobody_is_told_to_start_over_on_a_spare_node(expanded: Site) -> None:
+def test_nobody_is_told_to_start_over_on_a_spare_node(expanded: GuideSite) -> None:
+    expanded.let_delivery_host_survive()
     expanded.wait(3600)
     expanded.deliver_scheduled("last minute")
     expanded.world.hosts["dr1"].alive = False
@@ -169,7 +171,8 @@ def test_a_node_that_opens_only_golden_backups_is_prepared_again_in_time(site: S
 
 
 @pytest.mark.nightly
-def test_what_the_delivery_host_still_has_is_shipped_without_production(prepared: Site) -> None:
+def test_what_the_delivery_host_still_has_is_shipped_without_production(prepared: GuideSite) -> None:
+    prepared.let_delivery_host_survive()
     prepared.deliver_scheduled("last minute")
     prepared.lose_production()
     ship(prepared)

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from guide_site import GuideSite
 from playbook_site import NODES, Played, Site
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
@@ -187,7 +188,7 @@ def test_after_a_rotation_of_the_master_key_all_nodes_are_prepared_again_one_at_
 
 
 @pytest.mark.nightly
-def test_a_new_machine_with_the_name_of_a_former_member_gets_its_own_golden_backup(prepared: Site) -> None:
+def test_a_new_machine_with_the_name_of_a_former_member_gets_its_own_golden_backup(prepared: GuideSite) -> None:
     prepared.variables["dsm_version_argv"] = ["dsm-release"]
     prepared.world.hosts["dc3-n1"].alive = False
     prepared.groups.update(dsm_nodes=[*prepared.groups["dsm_nodes"], "spare1"], dsm_spare_nodes=["spare2"])
@@ -195,6 +196,7 @@ def test_a_new_machine_with_the_name_of_a_former_member_gets_its_own_golden_back
     assert played.code == 0, played.output
 
     prepared.exchange("dc3-n1")
+    prepared.enter_serial("dc3-n1")
     prepared.groups["dsm_nodes"].remove("dc3-n1")
     prepared.groups["dsm_dr_nodes"].append("dc3-n1")
     prepared.deliver_scheduled("before the join")

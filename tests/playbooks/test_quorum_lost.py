@@ -32,7 +32,9 @@ cd '%(top)s' && exec '%(python)s' '%(support)s/site_playbook.py' "$@"
 
 @pytest.mark.nightly
 @pytest.mark.skipif(not PROGRAM.exists(), reason="ansible-rulebook is not installed")
-def test_each_loss_of_quorum_starts_cluster_status_once(site: Site, tmp_path: Path) -> None:
+def test_each_loss_of_quorum_starts_cluster_status_once(tmp_path: Path) -> None:
+    # ansible-rulebook copies the inventory to a directory outside of the site, so it has to be one file.
+    site = Site(tmp_path)
     site.groups.update(dsm_dr_nodes=[], dsm_spare_nodes=[])
     for name in ("dc1-n1", "dc2-n1"):
         site.world.hosts[name].alive = False

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from guide_site import GuideSite
 from playbook_site import Site
 
 
@@ -50,16 +51,15 @@ def test_a_host_that_replaced_a_node_is_no_longer_being_prepared(site: Site) -> 
 
 
 @pytest.mark.nightly
-def test_new_hardware_takes_the_place_of_the_old_under_its_name(site: Site) -> None:
+def test_new_hardware_takes_the_place_of_the_old_under_its_name(site: GuideSite) -> None:
     """The inventory still has the serial number of the old machine, as discover wrote it."""
     site.variables["dsm_version_argv"] = ["dsm-release"]
-    site.hostvars["dc2-n1"] = {"dsm_serial": "SN-dc2-n1"}
     site.exchange("dc2-n1")
     refused = site.play("replace_node", dsm_broken_node="dc2-n1")
     assert refused.code != 0 and refused.codes == {"SERIAL_MISMATCH"}, refused.output
     assert refused.ran("cluster_remove") == []
 
-    site.hostvars = {}
+    site.enter_serial("dc2-n1")
     played = site.play("replace_node", dsm_broken_node="dc2-n1")
     assert played.code == 0 and site.cluster_on("dc2-n1") == site.production, played.output
 

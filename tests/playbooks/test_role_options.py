@@ -8,6 +8,7 @@ import json
 from typing import Any
 
 import pytest
+from guide_site import SOURCE, GuideSite
 from playbook_site import API_KEY, NODES, STORE, Played, Site
 
 NIGHTLY = pytest.mark.nightly
@@ -69,7 +70,7 @@ def test_options_reach_the_roles_that_a_role_calls(site: Site) -> None:
         "store_path": STORE,
         "backup_now_argv": ["backup-now"],
         "kubeconfig": "/etc/kubernetes/admin.conf",
-        "backup_sources": [site._variables()["dsm_backup_source"]],
+        "backup_sources": [SOURCE],
     }
     played = own(site, role("dr_node", options))
     assert played.code == 0 and len(site.events("shipped", "verified")) == 2, played.output
@@ -82,8 +83,8 @@ def test_the_options_of_one_run_of_a_role_do_not_count_for_the_next(prepared: Si
     assert played.code == 0 and "3. restore backup" in played.output, played.output
 
 
-def test_variables_of_a_play_count_like_those_of_the_inventory(prepared: Site) -> None:
-    usual = {name: prepared._variables()[name] for name in ("dsm_restore_steps", "dsm_isolate_argv", "dsm_api_key")}
+def test_variables_of_a_play_count_like_those_of_the_inventory(prepared: GuideSite) -> None:
+    usual = {name: prepared.setting(name) for name in ("dsm_restore_steps", "dsm_isolate_argv", "dsm_api_key")}
     prepared.variables.update(dict.fromkeys(usual))
     played = own(prepared, role("dr_restore", {}, vars=usual), check=True)
     assert played.code == 0 and "1. isolate dr1" in played.output, played.output
@@ -128,12 +129,13 @@ def test_a_preparation_checks_its_options_before_the_join(site: Site) -> None:
 
 
 @NIGHTLY
-def test_a_run_tries_no_more_backups_than_it_may(prepared: Site) -> None:
+def test_a_run_tries_no_more_backups_than_it_may(prepared: GuideSite) -> None:
     """No backup opens, because the hardware is new."""
     for value in ("monday", "tuesday"):
         prepared.deliver_scheduled(value)
     assert prepared.play("ship_backups").code == 0
     prepared.exchange("dr1")
+    prepared.enter_serial("dr1")
     prepared.lose_production()
     played = prepared.play("fail_over", dsm_confirm="dr1", dsm_accept="NO_BACKUP", dsm_tries=1)
     assert "TOO_MANY_TRIES" in played.codes and len(played.ran("restore")) == 1, played.output

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from guide_site import LANDING, LANDING_ADDRESS
 from playbook_site import Site
 
 
@@ -31,15 +32,12 @@ def test_check_mode_shows_the_steps_of_the_planner(prepared: Site) -> None:
 
 @pytest.mark.nightly
 def test_a_delivery_host_in_fips_mode_has_no_ed25519_key(site: Site) -> None:
-    site.groups["dsm_backup_sources"] = ["dr2"]
-    drop = {"name": "dr2", "address": "203.0.113.12", "user": "root", "path": "/srv/dsm-drop/*"}
-    site.hostvars["dr2"] = {"dsm_backup_source": drop}
-    usual = site.file("dr2", "/etc/ssh/ssh_host_ed25519_key.pub")
+    usual = site.file(LANDING, "/etc/ssh/ssh_host_ed25519_key.pub")
     usual.unlink()
-    usual.with_name("ssh_host_ecdsa_key.pub").write_text("ecdsa-sha2-nistp256 AAAA root@dr2\n")
+    usual.with_name("ssh_host_ecdsa_key.pub").write_text("ecdsa-sha2-nistp256 AAAA root@landing\n")
     site.play("ship_backups")
     pinned = site.file("store1", "/etc/kmsops/known_hosts").read_text().splitlines()
-    assert pinned[1:] == ["203.0.113.12 ecdsa-sha2-nistp256 AAAA"]
+    assert pinned[1:] == [f"{LANDING_ADDRESS} ecdsa-sha2-nistp256 AAAA"]
     usual.with_name("ssh_host_ecdsa_key.pub").unlink()
     played = site.play("ship_backups")
     assert "HOST_KEY_MISSING" in played.codes and "host_key_file" in played.output

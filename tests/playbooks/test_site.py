@@ -11,8 +11,31 @@ import time
 from pathlib import Path
 
 import pytest
-from playbook_site import DROP, ROOT, STORE, Site
+from guide_site import (
+    DELIVERED,
+    FILLED_IN,
+    HOSTS_FILE,
+    LANDING,
+    RECOVERED,
+    SCP_PASSWORD,
+    SECRETS,
+    VARIABLES_FILE,
+    GuideSite,
+    examples,
+)
+from playbook_site import API_KEY, ROOT, STORE, Site
 from site_playbook import watch
+
+#: Variables that the guide names for some sites only, or for jobs that a recovery does not need
+OPTIONAL = {
+    "dsm_audit_backup",
+    "dsm_backup_source",
+    "dsm_datacenter",
+    "dsm_escrow_recipients",
+    "dsm_max_age",
+    "dsm_report_directory",
+    "dsm_source_clean_older_than",
+}
 
 
 def test_nothing_is_changed_outside_of_the_site(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -59,8 +82,9 @@ def test_playbooks_have_the_clock_of_the_site(prepared: Site) -> None:
     assert time.strftime("-%Y%m%d", time.gmtime(prepared.world.now())) in newest
 
 
-def test_an_exchanged_machine_opens_no_backup_of_the_one_before(prepared: Site) -> None:
+def test_an_exchanged_machine_opens_no_backup_of_the_one_before(prepared: GuideSite) -> None:
     prepared.exchange("dr1")
+    prepared.enter_serial("dr1")
     prepared.lose_production()
     played = prepared.play("fail_over", dsm_confirm="dr1")
     assert played.code != 0
@@ -72,17 +96,75 @@ def test_clients_write_and_the_schedule_delivers_while_a_quorum_lives(site: Site
     site.world.hosts["dc3-n1"].alive = False
     assert site.write("today")
     assert site.back_up("dc1-n1", "scheduled")
-    delivery = site.file("store1", DROP) / "scheduled"
+    delivery = site.file(LANDING, DELIVERED) / "scheduled"
     assert "today" in json.loads(delivery.read_text())[0]
     site.world.hosts["dc2-n1"].alive = False
     assert not site.write("tomorrow")
     assert not site.back_up("dc1-n1", "late")
 
 
-def test_the_site_sets_no_variable_that_a_customer_would_leave_out(site: Site) -> None:
+def test_a_cluster_delivers_to_where_its_config_yaml_says(recovered: GuideSite) -> None:
+    """Until clients are redirected, the recovery has no destination that it could reach."""
+    before = recovered.deliveries()
+    assert not recovered.back_up("dr1", "nowhere") and recovered.deliveries() == before
+    assert recovered.play("fail_over", dsm_confirm="dr1", dsm_open_service=True, dsm_accepted_by="Ada").code == 0
+    assert recovered.back_up("dr1", "new") and (recovered.file("store1", RECOVERED) / "new").exists()
+    recovered.bring_production_back()
+    assert recovered.back_up("dc1-n1", "old") and (recovered.file(LANDING, DELIVERED) / "old").exists()
+    recovered.world.hosts[LANDING].alive = False
+    assert not recovered.back_up("dc1-n1", "lost")
+    recovered.world.clusters[recovered.cluster_on("dr1")].backup = {}
+    assert not recovered.back_up("dr1", "without a section")
+
+
+CLOCKS = """
+- hosts: landing,store1
+  gather_facts: false
+  tasks:
+    - {ansible.builtin.command: {argv: [date, +%s]}, register: date}
+    - {ansible.builtin.lineinfile: {path: /etc/written, create: true, line: "{{ date.stdout }}"}}
+"""
+
+
+def test_a_wrong_clock_shifts_the_time_and_the_files_of_its_host_alone(site: GuideSite) -> None:
+    day = 24 * 3600
+    site.wait(day)
+    site.shift_delivery_clock(-day)
+    site.deliver_scheduled("today")
+    (site.top / "clocks.yml").write_text(CLOCKS)
+    assert site.play("clocks.yml").code == 0
+
+    def days_ahead(moment: float) -> int:
+        return round((moment - site.world.now()) / day)
+
+    for host, wanted in ((LANDING, -1), ("store1", 0)):
+        written = site.file(host, "/etc/written")
+        assert days_ahead(float(written.read_text())) == days_ahead(written.stat().st_mtime) == wanted
+    assert [days_ahead(path.stat().st_mtime) for path in site.deliveries()] == [-1]
+
+
+def test_secrets_are_in_a_vault_that_can_be_closed(site: GuideSite) -> None:
+    task = {"ansible.builtin.assert": {"that": f"dsm_api_key == '{API_KEY}'"}}
+    (site.top / "own.yml").write_text(json.dumps([{"hosts": "dr1", "gather_facts": False, "tasks": [task]}]))
+    assert site.play("own.yml").code == 0
+    texts = [path.read_text() for path in (site.top / "inventory").rglob("*") if path.is_file()]
+    assert [secret for secret in (*SECRETS.values(), SCP_PASSWORD) if secret in "".join(texts)] == []
+    site.vault_is_open = False
+    assert "no vault secrets" in site.play("own.yml").output
+
+
+def test_the_site_fills_in_what_the_guide_asks_for_and_nothing_else(site: GuideSite) -> None:
     """A variable that is always set here hides the faults of its default."""
-    asked_for = set(re.findall(r"`(dsm_\w+)`", (ROOT / "docs/first-day.md").read_text("utf-8")))
-    # Only sites that back up their audit log, have labelled nodes, or want pages have these.
-    asked_for -= {"dsm_audit_backup", "dsm_datacenter", "dsm_report_directory"}
-    written_by_discover = {"dsm_api_ca", "dsm_service_name", "dsm_backup_source"}
-    assert {name for name in site._variables() if name.startswith("dsm_")} == asked_for | written_by_discover
+    page = (ROOT / "docs/first-day.md").read_text("utf-8")
+    asked_for = examples(page)
+    # DSM already makes backups, so discover has written the section, and it needs no password.
+    del asked_for["dsm_backup"]["scp"]["password"]
+    assert {name: site.setting(name) for name in asked_for} == asked_for
+    assert FILLED_IN.keys() <= asked_for.keys()
+    assert set(re.findall(r"(?m)^\| `(vault_\w+)`", page)) == {*SECRETS, "vault_dsm_scp_password"}
+    assert set(re.findall(r"`(dsm_\w+)[`:]", page)) - asked_for.keys() == OPTIONAL
+
+    site.prepare()
+    for name in (HOSTS_FILE, VARIABLES_FILE):
+        _header, _line_end, text = (site.top / "inventory" / name).read_text().partition("\n")
+        assert "UNKNOWN" not in text

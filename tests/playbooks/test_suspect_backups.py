@@ -5,14 +5,14 @@
 from __future__ import annotations
 
 import pytest
-from playbook_site import DROP, Site
+from guide_site import SOURCE, GuideSite
 
 
 @pytest.mark.nightly
-def test_a_failover_passes_over_a_suspect_backup_and_names_it(prepared: Site) -> None:
-    prepared.variables["dsm_backup_source"] = {"path": f"{prepared.file('store1', DROP)}/*", "audit_log": True}
+def test_a_failover_passes_over_a_suspect_backup_and_names_it(prepared: GuideSite) -> None:
+    prepared.variables["dsm_backup_source"] = {**SOURCE, "audit_log": True}
+    prepared.let_delivery_host_survive()
     prepared.deliver_scheduled("suspect")
-    prepared.wait(600)
     prepared.lose_production()
     shipped = prepared.play("ship_backups")
     assert shipped.code != 0

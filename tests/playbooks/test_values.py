@@ -61,8 +61,9 @@ def test_variables_of_the_store_count_for_playbooks_on_other_hosts(site: Site) -
 
 def test_the_time_of_the_disaster_needs_no_quotes(prepared: Site) -> None:
     prepared.lose_production()
-    (prepared.top / "group_vars").mkdir()
-    (prepared.top / "group_vars" / "all.yml").write_text("dsm_disaster_at: 2026-03-04T10:07:00Z\ndsm_run_id: 42\n")
+    (prepared.top / "inventory/group_vars/all/today.yml").write_text(
+        "dsm_disaster_at: 2026-03-04T10:07:00Z\ndsm_run_id: 42\n"
+    )
     played = prepared.play("fail_over", dsm_confirm="dr1")
     assert played.code == 0 and played.ran("restore"), played.output
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from guide_site import GuideSite
 from playbook_site import NODES, STORE, Site
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import fold
@@ -41,7 +42,7 @@ def test_a_failed_redirection_is_called_off(recovered: Site, balancer: bool) -> 
     recovered.world.balancer = balancer
     recovered.fail("lead", "localhost", "DNS_API_DOWN")
     failed = recovered.play("fail_over", **OPENING)
-    assert failed.code != 0 and "has failed: lead clients there" in failed.summary, failed.output
+    assert failed.code != 0 and "has failed: switch DNS" in failed.summary, failed.output
     recovered.bring_production_back()
     played = recovered.play("abort_recovery", **NAMED)
     assert played.code == 0 and not recovered.world.hosts["dr1"].cluster, played.output
@@ -71,7 +72,8 @@ def test_an_opened_recovery_is_started_over_behind_a_load_balancer(replaced: Sit
     assert production(replaced) == (replaced.cluster_on("dr1"), {"dr1"})
 
 
-def test_a_recovery_stays_when_the_store_gets_a_newer_backup(recovered: Site) -> None:
+def test_a_recovery_stays_when_the_store_gets_a_newer_backup(recovered: GuideSite) -> None:
+    recovered.let_delivery_host_survive()
     recovered.wait(7200)
     recovered.deliver_scheduled("last hour")
     refused = recovered.play("fail_over", **OPENING)

@@ -4,14 +4,14 @@
 
 from __future__ import annotations
 
+from guide_site import RECOVERED
 from playbook_site import API_KEY, SERVICE, Site
 
 
 def test_a_site_with_its_own_names_is_prepared_restored_expanded_and_opened(site: Site) -> None:
-    """The store pulls from the host that ``dsm_backup`` names, and the service name was pasted with a blank."""
+    """The service name was pasted with a blank."""
     site.rename_groups()
-    site.variables.update(dsm_backup_source=None, dsm_service_name=f"{SERVICE} ")
-    site.variables["dsm_recovery_sources"] = [{"address": "192.0.2.50", "user": "dsm", "path": "/srv/dsm-drop/*"}]
+    site.variables["dsm_service_name"] = f"{SERVICE} "
     assert site.write("before the disaster")
     played = [site.play("prepare_dr_node", dsm_confirm="dr1")]
     site.lose_production()
@@ -29,3 +29,4 @@ def test_a_site_with_its_own_names_is_prepared_restored_expanded_and_opened(site
     (accepted,) = [call.args for call in played[3].calls if call.args.get("kind") == "accepted"]
     assert accepted["data"]["by"] == "Ada Example"
     assert played[3].ran("backup_run") == [("backup_run", "dr1")]
+    assert len(list(site.file("store1", RECOVERED).iterdir())) == 1 and len(site.events("shipped")) == 2

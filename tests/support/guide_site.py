@@ -39,7 +39,7 @@ LANDING, LANDING_ADDRESS = "landing", "192.0.2.50"
 #: Where production delivers on the delivery host, and where a recovery delivers on the store
 DELIVERED, RECOVERED = "/home/dsmbackup/backup", "/home/dsmbackup/recovery"
 SCP_PASSWORD, RECOVERY_PASSWORD = "hunter2", "hunter2-of-the-store"
-VAULT_PASSWORD = "correct-horse-battery-staple"
+VAULT_PASSWORD, PASSWORD_FILE = "correct-horse-battery-staple", "vault-password"
 #: Seconds between a scheduled delivery and what happens next, which may be the pull of the store
 PULL_DELAY = 25 * 60
 #: The backup section that production has on the first day
@@ -53,6 +53,8 @@ BACKUP: dict[str, Any] = {
         "path": DELIVERED,
     },
 }
+#: What the store pulls from, as the collection derives it from that section
+SOURCE = {"name": LANDING, "address": LANDING_ADDRESS, "user": "dsmbackup", "path": f"{DELIVERED}/*"}
 #: The examples of the guide, with the programs of the simulated site. ``test_site.py`` compares them with the page.
 FILLED_IN: dict[str, Any] = {
     "dsm_apply_config_argv": ["apply-config", "{config}"],
@@ -96,6 +98,9 @@ class UndiscoveredSite(Site):
     def __init__(self, top: Path) -> None:
         super().__init__(top)
         self.inventory = HOST_LIST
+        #: whether Ansible gets the password of the vault
+        self.vault_is_open = True
+        (top / PASSWORD_FILE).write_text(VAULT_PASSWORD)
         self.world.delivers_as_configured = True
         self.world.hosts[LANDING] = Host(LANDING, LANDING_ADDRESS, True, has_dsm=False, scp_password=SCP_PASSWORD)
         store = self.world.hosts["store1"]
@@ -142,7 +147,22 @@ class UndiscoveredSite(Site):
         self.world.hosts[LANDING].clock_ahead = seconds
 
     def environment(self) -> dict[str, str]:
-        return {**super().environment(), "ANSIBLE_REMOTE_TMP": str(self.top / "tmp")}
+        password = {"ANSIBLE_VAULT_PASSWORD_FILE": str(self.top / PASSWORD_FILE)} if self.vault_is_open else {}
+        return {**super().environment(), **password, "ANSIBLE_REMOTE_TMP": str(self.top / "tmp")}
+
+    def encrypted(self, secrets: Mapping[str, str]) -> str:
+        """Return variables as ``ansible-vault encrypt_string`` prints them."""
+        known = tuple(secrets.items())
+        if secrets and known not in _encrypted:
+            # With one salt, Ansible derives the key once for all secrets.
+            environment = {**self.environment(), "ANSIBLE_VAULT_ENCRYPT_SALT": "of the simulated site"}
+            environment["ANSIBLE_VAULT_PASSWORD_FILE"] = str(self.top / PASSWORD_FILE)
+            names = [f"--name={name}" for name in secrets]
+            argv = [sys.executable, "-m", "ansible.cli.vault", "encrypt_string", *names, *secrets.values()]
+            done = subprocess.run(argv, env=environment, input="", capture_output=True, text=True, check=False)
+            assert done.returncode == 0, done.stderr
+            _encrypted[known] = done.stdout
+        return _encrypted.get(known, "")
 
     def _send(self, name: str, delivery: str) -> bool:
         has_arrived = self.world.send_backup(self.world.hosts[name], delivery, self.top)
@@ -171,8 +191,6 @@ class GuideSite(UndiscoveredSite):
         self.inventory = "inventory"
         #: the variables in the vault
         self.vault = dict(SECRETS)
-        #: whether Ansible gets the password of the vault
-        self.vault_is_open = True
         found = _discover(top)
         #: the files of the inventory without the changes in ``groups``, ``hostvars`` and ``variables``
         self._files = {name: text.replace(found.fingerprint, self.production) for name, text in found.files.items()}
@@ -188,17 +206,20 @@ class GuideSite(UndiscoveredSite):
     def rotate_api_key(self) -> None:
         self.world.clusters[self.production].api_key = self.vault["vault_dsm_api_key"] = ROTATED_API_KEY
 
+    def enter_serial(self, name: str) -> None:
+        """Write the serial number of a host's present machine into the inventory, as people do after an exchange."""
+        self.hostvars.setdefault(name, {})["dsm_serial"] = f"SN-{self.world.hosts[name].machine}"
+
     def share_directory(self) -> None:
         """Let a recovery deliver into the directory of production, on a delivery host that survives."""
         self.let_delivery_host_survive()
         self.vault["vault_dsm_scp_password"] = SCP_PASSWORD
         scp = {**BACKUP["scp"], "password": "{{ vault_dsm_scp_password }}"}
-        source = {"name": LANDING, "address": LANDING_ADDRESS, "user": scp["username"], "path": f"{DELIVERED}/*"}
-        self.variables.update(dsm_recovery_backup={**BACKUP, "scp": scp}, dsm_recovery_sources=[source])
+        self.variables.update(dsm_recovery_backup={**BACKUP, "scp": scp}, dsm_recovery_sources=[SOURCE])
 
     def deliver_to_store(self) -> None:
         """Let production deliver into a directory of its own on the store. There is no delivery host then."""
-        self.file("store1", DELIVERED).mkdir(mode=0o700)
+        self.file("store1", DELIVERED).mkdir(mode=0o700, exist_ok=True)
         scp = {**BACKUP["scp"], "server_ip": OUT_OF_REGION["store1"], "password": RECOVERY_PASSWORD}
         self._configure_production({**BACKUP, "scp": scp})
         scp["password"] = "{{ vault_dsm_recovery_scp_password }}"
@@ -206,10 +227,6 @@ class GuideSite(UndiscoveredSite):
         self.groups = {
             group: ["store1" if name == LANDING else name for name in names] for group, names in self.groups.items()
         }
-
-    def environment(self) -> dict[str, str]:
-        password = {"ANSIBLE_VAULT_PASSWORD_FILE": str(self.top / "vault-password")} if self.vault_is_open else {}
-        return {**super().environment(), **password}
 
     def _played(self, arguments: list[str]) -> Played:
         played = super()._played(arguments)
@@ -221,12 +238,11 @@ class GuideSite(UndiscoveredSite):
 
     def _write_inventory(self) -> None:
         self._keep_edits()
-        (self.top / "vault-password").write_text(VAULT_PASSWORD)
         self._written = {
             **self._files,
             HOSTS_FILE: self._hosts_text(),
             VARIABLES_FILE: _changed(self._files[VARIABLES_FILE], self.variables),
-            VAULT_FILE: self._vault_text(),
+            VAULT_FILE: self.encrypted(self.vault),
             SIMULATION_FILE: yaml.safe_dump(SIMULATION),
         }
         for name, text in self._written.items():
@@ -265,19 +281,11 @@ class GuideSite(UndiscoveredSite):
             lines += [f"        {name}: {_one_line(of_host(name))}" for name in names]
         return "\n".join(lines) + "\n"
 
-    def _vault_text(self) -> str:
-        """Return the secrets as ``ansible-vault encrypt_string`` prints them."""
-        secrets = tuple(self.vault.items())
-        if secrets and secrets not in _encrypted:
-            # With one salt, Ansible derives the key once for all secrets.
-            environment = {**self.environment(), "ANSIBLE_VAULT_ENCRYPT_SALT": "of the simulated site"}
-            environment["ANSIBLE_VAULT_PASSWORD_FILE"] = str(self.top / "vault-password")
-            names = [f"--name={name}" for name in self.vault]
-            argv = [sys.executable, "-m", "ansible.cli.vault", "encrypt_string", *names, *self.vault.values()]
-            done = subprocess.run(argv, env=environment, input="", capture_output=True, text=True, check=False)
-            assert done.returncode == 0, done.stderr
-            _encrypted[secrets] = done.stdout
-        return _encrypted.get(secrets, "")
+
+def examples(page: str) -> dict[str, Any]:
+    """Return the examples in the tables of the guide by variable, with the programs of the simulated site."""
+    simulated = page.replace("/opt/site/redirect", "lead").replace("/opt/site/", "")
+    return {name: yaml.safe_load(text) for name, text in re.findall(r"(?m)^\| `(dsm_\w+)` \| `(.*?)` \|", simulated)}
 
 
 def _discover(top: Path) -> Discovered:
