@@ -127,13 +127,13 @@ class Paster:
         return last.line if has_acted and last.played.code else ""
 
     def _act(self, text: str) -> bool:
-        """Do what a text asks of a person, and return whether that changed anything. Lost nodes cannot be started."""
+        """Do what a text asks of a person, and return whether that changed anything. Lost hosts cannot be started."""
         hosts = self._site.world.hosts
         off = set(re.findall(r"ssh (\S+) sudo poweroff", text))
         if re.search(r"[Ss]witch (the )?old production off", text):
             off.update(NODES)
         named = " ".join(re.findall(r"\b[Ss]tart ((?:[\w-]+(?:, | and )?)+)", text))
-        on = set(re.findall(r"[\w-]+", named)) - set(NODES)
+        on = set(re.findall(r"[\w-]+", named)) - {name for name, host in hosts.items() if host.production}
         switched = [host for name, host in hosts.items() if name in (off if host.alive else on)]
         for host in switched:
             host.alive = not host.alive

@@ -26,6 +26,11 @@ MANUAL = (
     f"prepare dr1; write; fail_over dr1; backup of dc1-n1; production lost; {GO_ON}",
     f"prepare dr1; write; fail_over dr1; production lost; store1 dies; {GO_ON}",
     f"prepare dr1; production lost; spare1 dies; {GO_ON}",
+    # Other ways of delivery
+    f"delivery to the store; prepare dr1; write; backup of dc1-n1; production lost; {GO_ON}",
+    f"landing survives; prepare dr1; write; backup of dc1-n1; production lost; {GO_ON}",
+    f"clock of landing behind; prepare dr1; write; backup of dc1-n1; ship; production lost; {GO_ON}",
+    "shared directory; prepare dr1; production lost; open dr1; write; backup of dr1; production back; backup of dc1-n1",
     # Regression tests for lost data
     "prepare dr1; controller cut off; open dr1",
     "prepare dr1; prepare dr2; production lost; open dr1; write; open dr2",

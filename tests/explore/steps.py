@@ -12,8 +12,9 @@ import copy
 from collections.abc import Callable
 from typing import Any, NamedTuple
 
-from explore.view import View, key_of
-from playbook_site import NODES, Played, Site
+from explore.view import View, key_of, look
+from guide_site import LANDING, GuideSite
+from playbook_site import Played
 
 DR_NODES, SPARES = ("dr1", "dr2"), ("spare1", "spare2")
 STANDBY = (*DR_NODES, *SPARES)
@@ -102,7 +103,7 @@ class Step(NamedTuple):
         return self.name + accepting + (f" cut at {self.cut}" if self.cut else "")
 
 
-def play(site: Site, step: Step) -> Played:
+def play(site: GuideSite, step: Step) -> Played:
     """Run a command. A new node is in ``dsm_nodes`` for this run only."""
     command, groups = step.command, copy.deepcopy(site.groups)
     new = command.variables.get("dsm_new_node")
@@ -124,8 +125,8 @@ def play(site: Site, step: Step) -> Played:
 # -- events -----------------------------------------------------------------------------------------------------------
 
 
-def _power(alive: bool, *names: str) -> Callable[[Site], bool]:
-    def change(site: Site) -> bool:
+def _power(alive: bool, *names: str) -> Callable[[GuideSite], bool]:
+    def change(site: GuideSite) -> bool:
         hosts = [site.world.hosts[name] for name in names]
         happens = any(host.alive != alive for host in hosts)
         for host in hosts:
@@ -135,28 +136,47 @@ def _power(alive: bool, *names: str) -> Callable[[Site], bool]:
     return change
 
 
-def _write(site: Site) -> bool:
+def _region(alive: bool) -> Callable[[GuideSite], bool]:
+    """Switch the nodes of production, and the delivery host if it is in their region."""
+    return lambda site: _power(alive, *(name for name, host in site.world.hosts.items() if host.production))(site)
+
+
+def _trait(give: Callable[[GuideSite], None]) -> Callable[[GuideSite], bool]:
+    """Give the site a trait. That is only possible before the first backup."""
+
+    def change(site: GuideSite) -> bool:
+        before = look(site)
+        if before.stored or site.deliveries() or not all(host.alive for host in site.world.hosts.values()):
+            return False
+        give(site)
+        return look(site) != before
+
+    return change
+
+
+def _write(site: GuideSite) -> bool:
     written = [int(key.split()[1]) for one in site.world.clusters.values() for key in one.keys if key[:6] == "write "]
     return site.write(key_of(max(written, default=0) + 1, site.world.service))
 
 
-def _scheduled(name: str) -> Callable[[Site], bool]:
+def _scheduled(name: str) -> Callable[[GuideSite], bool]:
     return lambda site: site.back_up(name, f"scheduled_{int(site.world.now())}")
 
 
-def _exchange(name: str) -> Callable[[Site], bool]:
-    def change(site: Site) -> bool:
+def _exchange(name: str) -> Callable[[GuideSite], bool]:
+    def change(site: GuideSite) -> bool:
         # People replace broken or unused machines only.
         if site.cluster_on(name) or site.world.hosts[name].exchanged:
             return False
         site.exchange(name)
+        site.enter_serial(name)
         return True
 
     return change
 
 
-def _redirect(name: str) -> Callable[[Site], bool]:
-    def change(site: Site) -> bool:
+def _redirect(name: str) -> Callable[[GuideSite], bool]:
+    def change(site: GuideSite) -> bool:
         there = site.cluster_on(name)
         happens = there != site.world.service and site.world.works(there) and not site.world.hosts[name].isolated
         site.world.service = there if happens else site.world.service
@@ -165,8 +185,8 @@ def _redirect(name: str) -> Callable[[Site], bool]:
     return change
 
 
-def _cut_controller_off(hidden: bool) -> Callable[[Site], bool]:
-    def change(site: Site) -> bool:
+def _cut_controller_off(hidden: bool) -> Callable[[GuideSite], bool]:
+    def change(site: GuideSite) -> bool:
         happens = site.world.cut_off != hidden
         site.world.cut_off = hidden
         return happens
@@ -174,7 +194,7 @@ def _cut_controller_off(hidden: bool) -> Callable[[Site], bool]:
     return change
 
 
-def _update_inventory(site: Site) -> bool:
+def _update_inventory(site: GuideSite) -> bool:
     """Write the nodes that clients use into ``dsm_nodes``, and remove them from the other groups.
 
     While some production nodes remain, DR nodes keep their group: they may be members for their preparation only.
@@ -190,14 +210,14 @@ def _update_inventory(site: Site) -> bool:
 
 
 #: Events that no playbook causes. Each function returns False if its event cannot happen now, or changes nothing.
-EVENTS: dict[str, Callable[[Site], bool]] = {
+EVENTS: dict[str, Callable[[GuideSite], bool]] = {
     "write": _write,
     "backup of dc1-n1": _scheduled("dc1-n1"),
     "backup of dr1": _scheduled("dr1"),
-    "production lost": _power(False, *NODES),
-    "production back": _power(True, *NODES),
-    **{f"{name} dies": _power(False, name) for name in (BROKEN, "dr1", "spare1", "store1")},
-    **{f"{name} returns": _power(True, name) for name in (BROKEN, "dr1", "spare1", "store1")},
+    "production lost": _region(False),
+    "production back": _region(True),
+    **{f"{name} dies": _power(False, name) for name in (BROKEN, "dr1", "spare1", "store1", LANDING)},
+    **{f"{name} returns": _power(True, name) for name in (BROKEN, "dr1", "spare1", "store1", LANDING)},
     "clients to dr1": _redirect("dr1"),
     "clients to dc1-n1": _redirect("dc1-n1"),
     "new machine for dr1": _exchange("dr1"),
@@ -205,10 +225,15 @@ EVENTS: dict[str, Callable[[Site], bool]] = {
     "controller cut off": _cut_controller_off(True),
     "controller back": _cut_controller_off(False),
     "inventory updated": _update_inventory,
+    "delivery to the store": _trait(GuideSite.deliver_to_store),
+    "shared directory": _trait(GuideSite.share_directory),
+    "landing survives": _trait(GuideSite.let_delivery_host_survive),
+    "clock of landing ahead": _trait(lambda site: site.shift_delivery_clock(5 * HOUR)),
+    "clock of landing behind": _trait(lambda site: site.shift_delivery_clock(-5 * HOUR)),
 }
 
 
-def happen(site: Site, event: str) -> bool:
+def happen(site: GuideSite, event: str) -> bool:
     """Let an event happen one hour later."""
     site.wait(HOUR)
     return EVENTS[event](site)

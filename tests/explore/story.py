@@ -17,14 +17,15 @@ from explore.judgement import RECOVERING, Finding, Outcome, again, judge
 from explore.paster import Paster, Shift
 from explore.steps import DR_NODES, EVENTS, STANDBY, Step, happen, play
 from explore.view import View, look
-from playbook_site import Played, Saved, Site
+from guide_site import GuideSite
+from playbook_site import Played, Saved
 
 #: A step of a story after a failed command or a loss: can a person continue with documented or printed commands?
 GO_ON = "(go on)"
 TRIES = 5
 
 
-class ServedSite(Site):
+class ServedSite(GuideSite):
     """A site with a server process that has Ansible in memory and forks for each playbook. :meth:`close` ends it."""
 
     _server: subprocess.Popen[str] | None = None
@@ -47,7 +48,7 @@ class ServedSite(Site):
 
 
 def new_site(top: Path) -> ServedSite:
-    """Return the site on which every story begins, with two DR nodes."""
+    """Return the site on which every story begins: that of the first day, with two DR nodes."""
     site = ServedSite(top)
     site.groups["dsm_dr_nodes"] = list(DR_NODES)
     site.variables["dsm_version_argv"] = ["dsm-release"]
@@ -83,7 +84,7 @@ class Told(NamedTuple):
 class Teller:
     """Plays steps on one site. ``plays`` counts the playbooks that ran."""
 
-    def __init__(self, site: Site) -> None:
+    def __init__(self, site: GuideSite) -> None:
         self._site, self.plays = site, 0
         self.beginning = Moment(site.save(), look(site))
 
@@ -153,6 +154,7 @@ class Teller:
         """Production is healthy, but a command failed: repeating or cancelling it must succeed."""
         last = moment.last
         healthy = len(moment.view.served.living) == len(moment.view.served.nodes)
+        healthy = healthy and all(moment.view.machines[name].alive for name in moment.view.groups["dsm_backup_sources"])
         if last is None or not last.code or not healthy:
             return []
         # A refusal that changed nothing can be right, but shipping backups must always work.

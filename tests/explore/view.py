@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from playbook_site import DROP, STORE, Site
+from playbook_site import STORE, Site
 
 #: Numbers of the values that clients wrote. The name of a key also tells in which cluster it was written.
 Writes = frozenset[int]
@@ -77,6 +77,8 @@ class View:
     #: kind, subject and cluster of each event in the log
     events: tuple[tuple[str, str, str], ...] = ()
     controller_cut_off: bool = False
+    #: differs between sites with different traits
+    traits: tuple[object, ...] = ()
 
     @property
     def served(self) -> Group:
@@ -131,7 +133,7 @@ class View:
         said = frozenset((kind, names.get(about, -1) if about else who) for kind, who, about in self.events)
         stored = copies(self.stored)
         told = (stored, copies(self.delivered) - stored, said, tuple(sorted(self.groups.items())))
-        return (names.get(self.service), machines, clusters, *told, self.controller_cut_off)
+        return (names.get(self.service), machines, clusters, *told, self.controller_cut_off, self.traits)
 
     def _order(self) -> list[str]:
         """Return the clusters that are served or on a disk, oldest first."""
@@ -167,11 +169,18 @@ def look(site: Site) -> View:
         machines,
         clusters,
         {path.parents[1].name: _copy(site, path) for path in sorted(store.glob("*/backups/*/data/*")) if _whole(path)},
-        {path.name: _copy(site, path) for path in sorted(site.file("store1", DROP).iterdir())},
+        {path.name: _copy(site, path) for path in site.deliveries() if not _is_lost(site, path)},
         {group: tuple(hosts) for group, hosts in site.groups.items()},
         tuple(events),
         world.cut_off,
+        (*sorted(site.variables), *((host.production, host.clock_ahead) for host in world.hosts.values())),
     )
+
+
+def _is_lost(site: Site, delivery: Path) -> bool:
+    """Whether a delivery is on a host that went down with production."""
+    host = site.world.hosts[delivery.relative_to(site.top / "hosts").parts[0]]
+    return host.production and not host.alive
 
 
 def _whole(path: Path) -> bool:
