@@ -128,9 +128,18 @@ def test_after_ctrl_c_the_same_command_continues(site: Site) -> None:
 
 @pytest.mark.nightly
 def test_the_runbook_recovers_from_a_disaster(prepared: Site) -> None:
-    prepared.deliver_scheduled("written today")
+    """The delivery host is lost, too, with a backup that the store has not pulled."""
+    prepared.deliver_scheduled("pulled")
+    assert prepared.play("ship_backups").code == 0
+    prepared.deliver_scheduled("not pulled")
     prepared.lose_production()
-    succeeded(prepared, commands("docs/disaster-runbook.md"))
+    status, ship, *others = commands("docs/disaster-runbook.md")
+    succeeded(prepared, [status])
+    shipped = prepared.paste(shlex.join(ship))
+    print(*shipped.summary_lines, sep="\n")
+    assert shipped.code != 0 and LANDING in shipped.summary, shipped.output
+    succeeded(prepared, others)
+    assert {"pulled", "not pulled"} & prepared.world.clusters[prepared.served_by()].keys.keys() == {"pulled"}
     assert [kind for kind, _subject in prepared.events("restored", "accepted")] == ["restored", "accepted"]
 
 

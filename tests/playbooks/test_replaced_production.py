@@ -8,6 +8,7 @@ import json
 import shutil
 
 import pytest
+from guide_site import RECOVERED
 from playbook_site import NODES, STORE, Played, Site
 
 
@@ -85,6 +86,9 @@ def test_an_old_copy_of_the_store_does_not_take_clients_from_the_first(
     replaced.groups["dsm_dr_nodes"] = ["dr1", "dr2"]
     replaced.variables.update(dsm_api_key=None, dsm_store_path=str(replaced.file("store1", "/srv/old-store")))
     shutil.copytree(preparation[0].file("store1", STORE), replaced.variables["dsm_store_path"])
+    # The first backup of the recovery was lost with the store.
+    for delivery in replaced.file("store1", RECOVERED).iterdir():
+        delivery.unlink()
     opening = {"dsm_confirm": "dr2", "dsm_open_service": True, "dsm_accept": ["NO_BACKUP", "CANARY_NOT_PROVED"]}
     refused = replaced.play("fail_over", **opening)
     assert refused.code == 2 and "PRODUCTION_ELSEWHERE" in refused.codes, refused.output

@@ -72,7 +72,6 @@ def test_a_site_goes_back_to_what_it_was(site: Site) -> None:
 
 def test_playbooks_have_the_clock_of_the_site(prepared: Site) -> None:
     """After some days the newest backup is stale, and a new backup has the date of the simulated clock."""
-    prepared.variables["dsm_backup"] = None
     prepared.wait(4 * 24 * 3600)
     stale = prepared.play("verify_backups")
     assert stale.code != 0
