@@ -88,7 +88,7 @@ def ended(rc: int | None, running: bool = False) -> OperationResult:
 
 @pytest.mark.parametrize(
     "token",
-    [ARTICLES_TOKEN, "FC853C.6FD193BA34870DDF", "fc853c6fd193ba34870ddf", "fc853c.6fd193ba34870ddf\n", "fc853c.é"],
+    [ARTICLES_TOKEN, "FC853C.6FD193BA34870DDF", "fc853c6fd193ba34870ddf", "fc853c.6fd193ba\n34870ddf", "fc853c.é"],
 )
 def test_wrong_use_malformed_token(make: Make, token: str) -> None:
     answer = refused(make(ClusterJoin), ["TOKEN_MALFORMED"], token=token)
