@@ -165,5 +165,5 @@ def time_between(older: Backup, newer: Backup) -> str:
         return "an unknown time"
     if older.taken.is_newer_than(newer.taken):
         return "an unknown time, because a clock was wrong"
-    minutes = int(older.taken.age(newer.taken.latest)) // 60
+    minutes = max(0, int(older.taken.age(newer.taken.earliest))) // 60
     return f"{minutes // 60} h {minutes % 60} min"

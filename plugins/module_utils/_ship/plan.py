@@ -288,7 +288,7 @@ def report(result: Result, node: str = "", requested_at: str = "") -> dict[str, 
 
     :param requested_at: the start of the snapshot that the run has waited for
     :returns: the ``cluster_id``, ids that were ``published`` now, ids that are ``golden`` for the node, the id of the
-        ``requested`` backup or else whether it ``is_in_doubt``, and ``lines`` for people
+        ``requested`` backup, or of one that is ``in_doubt`` instead, and ``lines`` for people
     """
     returns = _returns(result)
     backups = returns.get("backups", ())
@@ -299,10 +299,11 @@ def report(result: Result, node: str = "", requested_at: str = "") -> dict[str, 
     trusted = [backup for backup in backups if not backup.get("suspect")]
     kinds = {backup["id"]: pair["kind"] for backup in trusted for pair in backup["pairs"] if pair["node"] == node}
     requested = [backup for backup in new if requested_at and backup.get("snapshot_started") == requested_at]
-    doubts = [why for backup in requested for why in backup.get("suspect") or () if why["code"] == IN_DOUBT]
+    requested_id = requested[-1]["id"] if requested else ""
+    is_in_doubt = any(why["code"] == IN_DOUBT for backup in requested for why in backup.get("suspect") or ())
     return {
-        "requested": requested[-1]["id"] if requested and not doubts else "",
-        "is_in_doubt": bool(doubts),
+        "requested": "" if is_in_doubt else requested_id,
+        "in_doubt": requested_id if is_in_doubt else "",
         "cluster_id": returns.get("cluster_id") or "",
         "published": [backup["id"] for backup in new if backup["published"]],
         "golden": [name for name, kind in kinds.items() if kind in ("golden", "proved")],

@@ -26,6 +26,8 @@ from .floods import flood, flood_in_the_past
 from .history import History
 from .sources import HEAD, Delivery, Source
 
+#: Deliveries that are so many seconds older than the newest backup, or older than all, displace no recent one.
+_ARCHIVED_AFTER = 30 * 86400
 #: Files of one backup whose format is looked at
 _MOST_READ = 32
 _MAY_BE_AUDIT_LOG = Problem(
@@ -53,9 +55,7 @@ class Screening:
         self._familiar: set[Delivery] = set()
         if new and schedule_of(options["cron_schedule"]):
             known = history.names_and_sizes()
-            self._familiar = {
-                delivery for delivery in new if (posixpath.basename(delivery.name), delivery.size) in known
-            }
+            self._familiar = {delivery for delivery in new if _name_and_size(delivery) in known}
             for source in dict.fromkeys(delivery.source for delivery in new):
                 self._find_floods(source, [delivery for delivery in new if delivery.source is source])
 
@@ -135,8 +135,8 @@ class Screening:
             return
         oldest, newest = backup_time.of_manifest(trusted[0]), backup_time.of_manifest(trusted[-1])
         written = {delivery: self._arrivals.written(delivery) for delivery in arrived}
-        # Those that are older than all trusted backups take the place of none.
-        ancient = {delivery: at for delivery, at in written.items() if oldest.is_newer_than(at)}
+        long_ago = max(oldest.latest, newest.latest - _ARCHIVED_AFTER)
+        ancient = {delivery: taken for delivery, taken in written.items() if taken.is_before(long_ago)}
         others = [delivery for delivery in arrived if delivery not in ancient]
         unknown = [delivery for delivery in others if delivery not in self._familiar]
         continuing = [delivery for delivery in unknown if not newest.is_newer_than(written[delivery])]
@@ -153,6 +153,10 @@ class Screening:
         # Files that are suspect anyway may stay at the source for long. They make no good backup suspect.
         usual = [delivery for delivery in fit if not self._differences(delivery, _peek(delivery))]
         return flood(len(usual), trusted, schedules)
+
+
+def _name_and_size(delivery: Delivery) -> tuple[str, int]:
+    return posixpath.basename(delivery.name), delivery.size
 
 
 def _of_delivery(delivery: Delivery, heads: t.Sequence[bytes]) -> Shape:

@@ -9,6 +9,12 @@
       What to do: give each cluster a directory of its own, and run this playbook again.
   when: __backup_ship_attempt | int >= __backup_ship_most_attempts
 
+- name: Show why another backup is taken
+  kmsops.fortanix_dsm.show:
+    msg: >-
+      SHARED_DIRECTORY: backup {{ __backup_ship_report.in_doubt }} is kept as suspect, because another cluster that delivers to the same
+      directory may have made it. Another backup was requested.
+
 - name: Take, ship and verify another backup
   ansible.builtin.include_tasks:
     file: main.yml

@@ -155,9 +155,9 @@
     - not ansible_check_mode
     - backup_ship_golden_for | length > 0
     - __backup_ship_report.golden | length == 0
-    - not __backup_ship_report.is_in_doubt
+    - __backup_ship_report.in_doubt | length == 0
 
 - name: Take another backup if this one may be from another cluster
   ansible.builtin.include_tasks:
     file: again.yml
-  when: __backup_ship_report.is_in_doubt
+  when: __backup_ship_report.in_doubt | length > 0

@@ -235,6 +235,8 @@ def test_old_files_that_are_touched_make_no_flood_of_a_new_backup(empty: Place, 
 
 
 def test_a_month_that_returns_from_an_archive_is_no_flood_and_not_the_newest(place: Place) -> None:
+    place.deliver(archive(), hours_ago=9000)
+    place.ship()
     for day in range(30):
         place.deliver(archive(), hours_ago=4000 + day * 24)
     assert not place.ship(cron_schedule="10 0 * * *").get("failed")
