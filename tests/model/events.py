@@ -351,6 +351,7 @@ EVENTS: dict[str, Event] = {
     "copies named by hand": _named_by_hand,
     "no command to change replication": _lost("dsm_replication_steps"),
     "no command to redirect clients": _lost("dsm_open_service_steps"),
+    "no source for the backups of a recovery": _lost("dsm_recovery_sources"),
     "d1 has no config.yaml": lambda world: None if world.hosts["d1"].cluster else _lost("config.yaml on d1")(world),
     "empty hosts tell no release": lambda world: world._replace(tells=False),
     "the job template keeps what is accepted": lambda world: world._replace(habit=world.habit or NONE),

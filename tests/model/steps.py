@@ -315,6 +315,7 @@ class Tasks:
 
     def _do_enable_backups(self) -> None:
         need(self.world.works(self._host().cluster), "the cluster does not work")
+        need("dsm_recovery_sources" not in self.world.unset, "the store has no source for its backups")
         if f"config.yaml on {self._host().name}" in self.world.unset:
             raise Stopped("CONFIG_MISSING")
         self._change_cluster(delivers=True, destination="B", configured_for="")

@@ -68,7 +68,8 @@ def _recovered(goal: Goal, before: World, after: World, store: str, accept: Acce
         return "clients are led elsewhere"
     # The run says that no backups are made while the store takes nothing, or its disk is not mounted.
     can_deliver = after.stores[store].takes and not after.stores[store].disk
-    if goal.kind == "open" and can_deliver and not here.delivers:
+    goes_without = "dsm_recovery_sources" in after.unset and any(code.startswith("TEMPLATE_MISSING") for code in accept)
+    if goal.kind == "open" and can_deliver and not goes_without and not here.delivers:
         return "it makes no backups"
     restored = next((one for one in after.stores[store].backups if one.content == here.restored), None)
     if restored is None or not after.stores[store].up:
