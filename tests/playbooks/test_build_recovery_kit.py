@@ -45,6 +45,7 @@ def kit(preparation: tuple[Site, Played], tmp_path_factory: pytest.TempPathFacto
     (site.top / "firewall").write_text("#!/bin/sh\nexit 0\n")
     (site.top / "firewall").chmod(0o755)
     site.variables.update(
+        ansible_remote_tmp=str(site.top / "tmp"),
         ansible_ssh_private_key_file="keys/login",
         dsm_check_firewall_token=CANARY,
         dsm_isolate_argv=["isolate", "{{ inventory_hostname }}", str(site.top / "firewall")],

@@ -13,7 +13,16 @@ from pathlib import Path
 
 import pytest
 import yaml
-from guide_site import LANDING, SCP_PASSWORD, SECRETS, SIMULATION, VAULT_FILE, UndiscoveredSite, examples
+from guide_site import (
+    LANDING,
+    LANDING_ADDRESS,
+    SCP_PASSWORD,
+    SECRETS,
+    SIMULATION,
+    VAULT_FILE,
+    UndiscoveredSite,
+    examples,
+)
 from playbook_site import API_KEY, NODES, Site, opened
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
@@ -136,8 +145,7 @@ def test_the_runbook_recovers_from_a_disaster(prepared: Site) -> None:
     status, ship, *others = commands("docs/disaster-runbook.md")
     succeeded(prepared, [status])
     shipped = prepared.paste(shlex.join(ship))
-    print(*shipped.summary_lines, sep="\n")
-    assert shipped.code != 0 and LANDING in shipped.summary, shipped.output
+    assert shipped.code != 0 and LANDING_ADDRESS in shipped.summary, shipped.output
     succeeded(prepared, others)
     assert {"pulled", "not pulled"} & prepared.world.clusters[prepared.served_by()].keys.keys() == {"pulled"}
     assert [kind for kind, _subject in prepared.events("restored", "accepted")] == ["restored", "accepted"]

@@ -92,9 +92,15 @@ def shown(site: Site, output: str) -> str:
 
 @pytest.fixture
 def printing(just_prepared: Site) -> Iterator[Site]:
-    """A prepared site in a directory whose name has the same length in each run, since lines are wrapped."""
+    """A prepared site in a directory whose name has the same length in each run, since lines are wrapped.
+
+    Its inventory has another name than in the guides, which shows whether commands name the inventory of the run.
+    """
     with tempfile.TemporaryDirectory(prefix="site-", dir="/tmp") as top:
-        yield just_prepared.copy(Path(top))
+        site = just_prepared.copy(Path(top))
+        site.inventory = "our-inventory"
+        (site.top / site.inventory).symlink_to("inventory")
+        yield site
 
 
 def compare(site: Site, name: str, playbook: str, **variables: Any) -> None:

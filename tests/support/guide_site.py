@@ -171,7 +171,7 @@ class UndiscoveredSite(Site):
 
     def _configure_production(self, backup: Mapping[str, Any], *others: str) -> None:
         """Put a backup section in force, and write it into the ``config.yaml`` of the members and of other hosts."""
-        self.world.clusters[self.production].backup = dict(backup)
+        self.world.clusters[self.production].backup = copy.deepcopy(dict(backup))
         scp = "".join(f"    {key}: {value}\n" for key, value in backup["scp"].items())
         text = f'cluster:\n  name: acme\nbackup:\n  cron_schedule: "{backup["cron_schedule"]}"\n  scp:\n{scp}'
         for name in (*NODES, *others):
