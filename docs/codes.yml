@@ -346,7 +346,7 @@ The store and its documents:
 
 Verification:
   BAD_CONTENTS: A table of contents in the archive is larger than any that Cassandra writes.
-  CLOCK_SKEW: The clock of the store differs from that of the controller, or a backup was published in the future.
+  CLOCK_SKEW: The clock of the store differs from that of the controller or of a delivery host, or a backup is dated in the future.
   COMPONENT_MISSING: A table in the archive lacks one of its files.
   CONTRADICTED: Another run has since found the backup damaged.
   CORRUPT: The SHA-256 of a file has changed since it was published.

@@ -381,10 +381,13 @@ def _wrong_values(hosts: t.Mapping[str, t.Mapping[str, t.Any]], names: t.Iterabl
     """Find names that YAML has changed, and wrong variables that the user set for this run."""
     named = {host: _variables.read(known, values.NAMES) for host, known in hosts.items()}
     nodes = [str(host_names["dsm_node_name"]) for host_names in named.values() if host_names.get("dsm_node_name")]
-    said = _variables.read(next(iter(hosts.values()), {}), values.TYPED)
+    first = next(iter(hosts.values()), {})
+    said = _variables.read(first, values.TYPED)
+    mistyped = [] if said.get("dsm_backup_id") else values.like_backup_id(first)
     # A name in a closed vault would count as not set, and the check that needs it would be skipped.
     closed = {host: _in_closed_vault(known, _READ_LENIENTLY) for host, known in hosts.items()}
     wrong = [reason for reason in check.variable_problems(named, closed) if reason.hard]
+    wrong += values.mistyped_choice(_variables.read(first, mistyped))
     return wrong + values.typed_problems(said, [*names, *nodes])
 
 

@@ -39,6 +39,8 @@ def of_a_restore(site: Site, node: Node, number: int | None, choice: BackupChoic
         yield f"What was written after {chosen.name} is lost: {_time_lost(chosen, newer)}."
     if delivery := newer_delivery(chosen, choice, site):
         yield f"Not shipped yet: {delivery_waits(delivery, chosen)}."
+    if site.unshipped is None and not newer and not site.production_with_quorum():
+        yield "The delivery host does not respond. If it comes back, it may have newer backups."
     if stray := _later_of_another_cluster(chosen, choice, site):
         yield (
             f"Backup {stray.name} was taken later, and counts as one of a former production. If both clusters "
@@ -67,6 +69,8 @@ def _may_be_good(newer: t.Sequence[PassedOver], choice: BackupChoice) -> t.Itera
     """
     if not choice.before_time:
         return
+    if not choice.too_late:
+        yield f"No backup in the store is from after {choice.before_time}. Check that time if data was damaged earlier."
     last_good = utc_seconds(choice.before_time)
     too_late = [other.backup for other in reversed(newer) if other.code == "NOT_ASKED" and not other.backup.is_damaged]
     for backup in too_late:

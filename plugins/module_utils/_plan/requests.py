@@ -66,6 +66,11 @@ def asked_for(wanted: str) -> list[str]:
     return [f"Backups from before {moment:%Y-%m-%dT%H:%M:%SZ} were requested."] if moment else []
 
 
+def asks_for_older(wanted: str) -> bool:
+    """Return whether a text has the form of a request for anything but the newest backup."""
+    return bool(_BEFORE.match(wanted.strip()) or BACKUP_ID.match(wanted.strip()))
+
+
 def wish_problems(wanted: str) -> list[Reason]:
     """Return why a request is neither ``latest``, nor the ID of a backup, nor ``before:`` and a time."""
     before = _BEFORE.match(wanted.strip())

@@ -14,7 +14,7 @@ from .._api import canary_rules, watch_rules
 from .._base import appliance, names, unquoted, variables
 from .._base.reasons import Reason, Reasons
 from .._lifecycle import backup_job_rules
-from .._plan.requests import wish_problems
+from .._plan.requests import asks_for_older, wish_problems
 from .._readiness import scenarios
 from . import entries
 
@@ -100,6 +100,24 @@ def typed_problems(given: Known, hosts: t.Iterable[str]) -> list[Reason]:
                 f"dsm_disaster_at is {given['dsm_disaster_at']}, which is not a time with a time zone",
                 "write the time in UTC, with a Z at its end: 2026-11-22T01:02:03Z",
             )
+    return found
+
+
+def like_backup_id(given: t.Iterable[t.Any]) -> list[str]:
+    """Return the names of variables that no playbook reads, and that are similar to ``dsm_backup_id``."""
+    candidates = [str(name) for name in given if str(name).lower().startswith("dsm") and name not in variables.BY_NAME]
+    return [name for name in candidates if difflib.get_close_matches(name.lower(), ["dsm_backup_id"], 1, 0.8)]
+
+
+def mistyped_choice(similar: Known) -> list[Reason]:
+    """Find a request for an older backup under a mistyped name. A failover would restore the newest one.
+
+    :param similar: the values of :func:`like_backup_id`
+    """
+    found = Reasons()
+    for name, value in similar.items():
+        if isinstance(value, str) and asks_for_older(value):
+            found.add("VARIABLE_UNKNOWN", f"{name} asks for a backup, but no playbook reads it", "write dsm_backup_id")
     return found
 
 

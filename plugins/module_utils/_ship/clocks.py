@@ -9,8 +9,8 @@ from __future__ import annotations
 import typing as t
 
 from .._base.documents import utc_seconds
-from .._store.backup_time import MAX_SKEW
-from .._store.freshness import spoken
+from .._store.backup_time import MAX_SKEW, Taken
+from .._store.freshness import is_in_the_future, spoken
 from .._store.manifest import Manifest
 
 Result = t.Mapping[str, t.Any]
@@ -64,6 +64,11 @@ def skew_when_written(written: int, measured: int | None, last: Manifest | None,
     since = utc_seconds(last.published_at) - MAX_SKEW
     fitting = (skew for skew in (*known, 0) if since <= written - skew <= now + MAX_SKEW)
     return next(fitting, known[0])
+
+
+def is_dated_in_the_future(written: Taken, measured: int | None, now: float) -> bool:
+    """Return whether files were written by a clock that has been set back since, so that their times tell nothing."""
+    return measured is not None and is_in_the_future(written.latest, now)
 
 
 def warning(host: str, skew: int | None) -> str:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import posixpath
+import time
 import typing as t
 from dataclasses import replace
 from pathlib import Path
@@ -19,7 +20,7 @@ from .._store.freshness import schedule_of
 from .._store.manifest import Manifest
 from .._store.store import ClusterStore
 from .._store.suspects import Shape
-from . import owners
+from . import clocks, owners
 from .arguments import Options
 from .deliveries import Arrivals
 from .floods import flood, flood_in_the_past
@@ -34,6 +35,7 @@ _MAY_BE_AUDIT_LOG = Problem(
     "MAY_BE_AUDIT_LOG",
     "backups of the audit log are delivered to the same directory, and dsm_backup_exclude does not name them",
 )
+_UNDATED = Problem("CLOCK_SKEW", "its files are dated in the future, so it may be older than those that came with it")
 
 
 class Screening:
@@ -51,6 +53,7 @@ class Screening:
         self._names = {manifest.source["path"] for manifest in history.trusted}
         self._contents = {manifest.content for manifest in history.trusted}
         self._floods: dict[Delivery, list[Problem]] = {}
+        self._undated = self._find_undated(new)
         #: deliveries with the name and the size of a good backup, which are probably that one with another time
         self._familiar: set[Delivery] = set()
         if new and schedule_of(options["cron_schedule"]):
@@ -95,6 +98,8 @@ class Screening:
             # It was refused for its size, and a person has accepted that.
             return []
         found = self._differences(delivery, heads) or list(self._floods.get(delivery, ()))
+        if delivery in self._undated:
+            found.append(_UNDATED)
         are_excluded = bool(self._options["extend_exclude"] or delivery.source.audit_logs)
         if delivery.source.shared_with_audit_log and not are_excluded:
             found.append(_MAY_BE_AUDIT_LOG)
@@ -124,6 +129,17 @@ class Screening:
                     manifest.source["path"], manifest.bytes, [file.path for file in manifest.files], heads
                 )
         return [self._shapes[manifest.id] for manifest in last]
+
+    def _find_undated(self, new: t.Sequence[Delivery]) -> set[Delivery]:
+        """Return the deliveries of an unknown age that would count as newer than others, which came with them."""
+        now = time.time()
+        undated = {
+            delivery
+            for delivery in new
+            if clocks.is_dated_in_the_future(self._arrivals.written(delivery), delivery.source.clock_skew, now)
+        }
+        with_dated = {delivery.source for delivery in new if delivery not in undated}
+        return {delivery for delivery in undated if delivery.source in with_dated}
 
     def _find_floods(self, source: Source, arrived: t.Sequence[Delivery]) -> None:
         """Note which of the new deliveries of a source are one of too many.

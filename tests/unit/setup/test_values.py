@@ -114,3 +114,18 @@ def test_one_data_centre_in_two_spellings() -> None:
     assert [one.code for one in found] == ["NAME_SPELLING"]
     found = check.place_problems(["Paris", "paris"], {})
     assert [one.code for one in found] == ["NAME_SPELLING"]
+
+
+@pytest.mark.parametrize(
+    ("given", "is_refused"),
+    [
+        ({"dsm_backupid": "before:2026-11-22T12:00:00Z"}, True),
+        ({"DSM_backup-id": "00000007-20261122T005300Z"}, True),
+        ({"backup_id": "00000007-20261122T005300Z"}, False),
+        ({"dsm_backup_dir": "/srv/backups"}, False),
+        ({"last_good_backup": "00000007-20261122T005300Z"}, False),
+    ],
+)
+def test_a_mistyped_request_for_an_older_backup_is_not_ignored(given: dict[str, str], is_refused: bool) -> None:
+    similar = {name: given[name] for name in values.like_backup_id(given)}
+    assert bool(values.mistyped_choice(similar)) is is_refused

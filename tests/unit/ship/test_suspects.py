@@ -245,6 +245,15 @@ def test_a_month_that_returns_from_an_archive_is_no_flood_and_not_the_newest(pla
     assert backups.best(site, Node("dr1", "SN-1")) == site.backup_number(3)
 
 
+def test_a_backup_of_a_clock_that_was_ahead_does_not_outrank_those_after_it(place: Place) -> None:
+    place.deliver(archive(), hours_ago=-24)
+    assert not place.ship().get("failed"), "alone, it is the newest"
+    place.deliver(archive(), hours_ago=-24)
+    place.deliver(archive(), hours_ago=-0.01)
+    place.ship()
+    assert place.suspicions()[3:] == ["", "", "CLOCK_SKEW"]
+
+
 def test_a_backup_from_before_an_upgrade_that_arrives_late_has_no_known_release(place: Place) -> None:
     def ship(version: str) -> str:
         place.ship(cluster={"fingerprint": FINGERPRINT, "members": list(MEMBERS), "version": version})
