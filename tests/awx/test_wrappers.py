@@ -102,6 +102,7 @@ def run(site: Site, wrapper: Path, **variables: Any) -> tuple[Played, Path]:
 def test_a_wrapper_runs_in_an_execution_environment(prepared: Site, wrapper: Path) -> None:
     if wrapper.stem == "quorum_watch":
         pytest.skip("it needs systemd, which the simulated site does not have")
+    prepared.share_wheels()
     prepared.hostvars = {name: {"dsm_datacenter": name[:3]} for name in NODES}
     prepared.world.controllers = ["localhost", "store1"]
     variables = {**objects("dr1", "store1")["job_templates"][0]["extra_vars"], **CONFIRMED}

@@ -60,6 +60,8 @@ OF_THE_RUNBOOK = ("cluster_status", "ship_backups", "fail_over", "expand_cluster
 RUNBOOK_ALWAYS = [pytest.param(name, marks=() if name in OF_THE_RUNBOOK else pytest.mark.nightly) for name in PLAYBOOKS]
 #: Patterns of text that differs in each run, with a fixed replacement.
 VARYING = (
+    (r"recovery-kit-[\d-]{11}[0-9a-f]{8}", "recovery-kit-2030-01-01-01234567"),
+    (r"\(\d+ MiB\)", "(14 MiB)"),
     (r"\d{8}T\d{6}Z", "20300101T000000Z"),
     (r"(?<=:)\d{4}-\d\d-\d\d\b(?!T)", "2030-01-01"),
     (r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ", "2030-01-01T00:00:00Z"),
@@ -134,6 +136,8 @@ def test_where_nothing_responds(printing: Site, playbook: str) -> None:
 
 @pytest.mark.parametrize("playbook", PLAYBOOKS)
 def test_on_a_healthy_site(printing: Site, playbook: str) -> None:
+    printing.share_wheels()
+    printing.wait(3600)
     printing.deliver_scheduled("first")
     compare(printing, "healthy", playbook)
 

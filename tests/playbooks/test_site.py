@@ -19,6 +19,7 @@ from guide_site import (
     RECOVERED,
     SCP_PASSWORD,
     SECRETS,
+    SOURCE,
     VARIABLES_FILE,
     GuideSite,
     examples,
@@ -72,6 +73,7 @@ def test_a_site_goes_back_to_what_it_was(site: Site) -> None:
 
 def test_playbooks_have_the_clock_of_the_site(prepared: Site) -> None:
     """After some days the newest backup is stale, and a new backup has the date of the simulated clock."""
+    prepared.variables.update(dsm_backup=None, dsm_backup_source=SOURCE)
     prepared.wait(4 * 24 * 3600)
     stale = prepared.play("verify_backups")
     assert stale.code != 0
