@@ -268,7 +268,8 @@ answer:
   type: list
   elements: str
 alarm:
-  description: With V(move), what to say first if the run ends before its next plan. Empty unless both sites are equal.
+  description: What to say first if the run ends before its next plan. Empty unless both sites of a move are equal, or
+    clients use a recovery whose backups are not enabled yet.
   returned: success
   type: str
 around:

@@ -116,7 +116,11 @@ def seen(task_vars: Variables, settings: Settings, params: Variables, window: Wi
         "today": str(today()),
         "api_port": appliance.read(settings.of_play(["dsm_appliance"]).get("dsm_appliance")).api_port,
         "people": {**_people(settings), "at_home": at_home, "home_commands": leads_home},
-        "inventory": {**inventory, "destination_problems": [reason.as_dict() for reason in recovery.risks]},
+        "inventory": {
+            **inventory,
+            "destination_problems": [reason.as_dict() for reason in recovery.risks],
+            "recovery_directories": list(recovery.directories),
+        },
         "has_key": _is_set(CANARY, command_sources),
         "has_secrets": restore_needs_secrets,
         "times": _times(known, is_move),

@@ -26,6 +26,7 @@ class Problems(t.NamedTuple):
 
     refused: t.Sequence[Reason] = ()  # a failover would stop at them
     risks: t.Sequence[Reason] = ()
+    directories: t.Sequence[str] = ()  # that have to exist, which only the store can tell
 
 
 def of_plan(task_vars: Known, settings: Settings, host: str, store: str, reports: ByHost) -> Problems:
@@ -48,7 +49,9 @@ def of_plan(task_vars: Known, settings: Settings, host: str, store: str, reports
         return Problems([unreadable.reason(name, error) for name, error in errors.items()])
     known = places(hostvars, store, group("dsm_backup_sources_group"), group("dsm_nodes_group"), reports)
     return Problems(
-        recovery_backups.refused_settings(given, known.production), recovery_backups.destination_problems(given, known)
+        refused=recovery_backups.refused_settings(given, known.production),
+        risks=recovery_backups.destination_problems(given, known),
+        directories=recovery_backups.directories_on_the_store(given),
     )
 
 

@@ -62,9 +62,23 @@ def test_the_site_of_the_guide_has_a_destination_for_its_recovery(guide: GuideSi
 def test_a_recovery_that_delivers_past_its_source_is_at_risk(guide: GuideSite) -> None:
     guide.variables["dsm_recovery_backup"] = changed_scp(guide, server_ip="198.51.100.7")
     guide.file("store1", RECOVERED).rmdir()
-    assert "SOURCE_MISSING" in risks(guide)
+    assert {"SOURCE_MISSING", "SOURCE_UNREADABLE"} <= risks(guide)
     checked = guide.play("check_setup")
     assert checked.code == 0 and {"SOURCE_MISSING", "SOURCE_UNREADABLE"} <= checked.codes, checked.output
+
+
+@pytest.mark.nightly
+def test_a_failed_first_backup_does_not_hide_that_clients_are_served(guide: GuideSite) -> None:
+    opening = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada"}
+    guide.file("store1", RECOVERED).rmdir()
+    guide.lose_production()
+    failed = guide.play("fail_over", **opening)
+    assert failed.code != 0 and "CLIENTS ARE SERVED WITHOUT A BACKUP" in failed.summary, failed.output
+
+    guide.file("store1", RECOVERED).mkdir()
+    played = guide.play("fail_over", **opening)
+    assert played.code == 0 and "WITHOUT A BACKUP" not in played.summary, played.output
+    assert len(guide.events("shipped")) == 2
 
 
 def test_without_a_destination_the_default_is_at_risk_and_lacks_its_password(guide: GuideSite) -> None:

@@ -17,6 +17,7 @@ from .site_facts import current_recovery, store_takes_backups
 from .steps.host_steps import RESET
 from .steps.member_steps import JOIN, JOIN_AS_GUEST
 from .steps.recovery_steps import CHECK_KEYS, RESTORE
+from .steps.service_steps import ENABLE_BACKUPS
 
 _SAVE_FORMER = Remedy(Action.SAVE_FORMER).text
 
@@ -56,6 +57,17 @@ def warning(goal: Goal, planned: Plan, site: Site) -> str:
     if planned.refusals:
         return _former_is_not_saved(goal, site)
     return _no_backups_are_made(goal, site) or _newer_data(goal, planned, site)
+
+
+def before_first_backup(goal: Goal, planned: Plan) -> str:
+    """Return what a run says first if it fails while it enables the backups of a cluster that clients use already."""
+    is_next = bool(planned.steps) and planned.steps[0].kind is ENABLE_BACKUPS
+    if goal.kind != "open" or not is_next or planned.refusals:
+        return ""
+    return (
+        f"CLIENTS ARE SERVED WITHOUT A BACKUP: they reach {goal.host}, whose first backup is not in the store. "
+        f"Repair what has failed, then: {Remedy(Action.OPEN, goal.host).text}"
+    )
 
 
 def _production_is_alive(goal: Goal, site: Site) -> str:

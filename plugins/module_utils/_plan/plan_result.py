@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.reasons import Reason
-from . import move_wording, next_look, plan_options, plan_wording
+from . import move_wording, next_look, plan_notes, plan_options, plan_wording
 from .identities import Host
 from .next_round import After, Chores, Position, next_round
 from .observed import observed
@@ -85,7 +85,7 @@ def _for_people(goal: Goal, planned: Plan, site: Site, move_to: str) -> Data:
         "outline": plan_wording.lines(planned._replace(refusals=()), site) if is_a_move else notes,
         "lines": plan_wording.lines(planned, site),
         "answer": move_wording.answer(goal, site, planned, move_to),
-        "alarm": move_wording.alarm(goal, site, planned),
+        "alarm": move_wording.alarm(goal, site, planned) or plan_notes.before_first_backup(goal, planned),
     }
 
 

@@ -31,6 +31,7 @@ class Inventory(t.NamedTuple):
     stores: t.Mapping[str, str] = {}  # the store and the second store -> their data centres
     watchers: t.Sequence[str] = ()
     destination_problems: t.Sequence[Result] = ()  # of the backups of a restored cluster, as reasons
+    recovery_directories: t.Sequence[str] = ()  # on the store, to which a restored cluster would deliver
 
 
 class Surroundings:
@@ -106,6 +107,8 @@ class Surroundings:
             "is_configured": self._is_configured(members),
             "to_enable_backups": self._to_enable_backups(self._production),
             "destination_problems": list(inventory.destination_problems),
+            # Without the store, a second one makes the report.
+            "recovery_directories": list(inventory.recovery_directories) if self._site.store else [],
             "unsaved": sorted(name for cluster in former for name in cluster.up),
         }
 

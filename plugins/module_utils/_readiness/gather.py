@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import os
 import time
 import typing as t
 from dataclasses import replace
@@ -38,6 +39,7 @@ def reports(
     now = time.time()
     # Of two clocks the later one counts, so that no backup looks younger than it is.
     behind = seen.now - now if freshness.is_in_the_future(seen.now, now) else 0.0
+    recovery_directories = seen.surroundings.get("recovery_directories") or ()
     for store in stores:
         chain = store.ledger.chain()
         folded = ledger.fold(chain.events).as_dict()
@@ -57,6 +59,7 @@ def reports(
             backups=info(root, store.identity.cluster_id, "", require=require)["backups"],
             drills=drills.read_all(store),
             recovery_kit=kits.newest(store),
+            missing_directories=[path for path in recovery_directories if not os.path.isdir(path)],
         )
         if known.schedule and (published := freshness.latest(store.entries())):
             late = freshness.problems(published, now=known.now, schedule=cron.parse(known.schedule), grace=known.grace)

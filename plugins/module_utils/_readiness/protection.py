@@ -134,6 +134,10 @@ class Protection:
         for reason in self._around.get("destination_problems", ()):
             remedy = f"{_capitalised(reason['remedy'])}."
             yield Fact(reason["code"], "dsm_recovery_backup", AT_RISK, OBSERVED, reason["message"], remedy)
+        for path in self._known.missing_directories:
+            message = f"the store lacks the directory to which a restored cluster would deliver: {path}"
+            remedy = "Create it there, for the account that dsm_recovery_backup names."
+            yield Fact("SOURCE_UNREADABLE", "dsm_recovery_sources", AT_RISK, OBSERVED, message, remedy)
 
     def _rehearsal(self, dr_node: str) -> Fact:
         # The record of a real recovery has another ID.

@@ -48,6 +48,7 @@ class Situation:
     :param behind: how far the clock of the store is behind that of the controller (s), which ``now`` is from then
     :param inventory: whether the inventory has this cluster, so that ``standby`` is complete
     :param surroundings: what is set up around production, as :mod:`_plan.surroundings` describes it
+    :param missing_directories: those on the store to which a restored cluster would deliver, if they do not exist
     """
 
     now: float = 0.0
@@ -73,6 +74,7 @@ class Situation:
     behind: float = 0.0
     inventory: bool = True
     surroundings: Result = field(default_factory=dict)
+    missing_directories: t.Sequence[str] = ()
 
     @property
     def allowed_loss(self) -> int:
