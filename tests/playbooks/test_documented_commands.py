@@ -79,6 +79,8 @@ def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(undiscovered:
 
     filled = examples(page.partition("\n## 7. ")[0])
     assert set(filled) == {"dsm_backup", *variables.NEEDED["a DR node"], *variables.NEEDED["a rehearsal"]}
+    # With the schedule that is in force, configure_backup would have nothing to do.
+    filled["dsm_backup"]["cron_schedule"] = "40 * * * *"
     (site.top / "inventory/group_vars/all/site.yml").write_text(yaml.safe_dump(filled))
     (site.top / "inventory" / VAULT_FILE).write_text(
         site.encrypted({**SECRETS, "vault_dsm_scp_password": SCP_PASSWORD})

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from guide_site import PULL_DELAY
 from playbook_site import Site
 
 OUTPUTS = Path(__file__).with_name("outputs")
@@ -137,8 +138,11 @@ def test_where_nothing_responds(printing: Site, playbook: str) -> None:
 @pytest.mark.parametrize("playbook", PLAYBOOKS)
 def test_on_a_healthy_site(printing: Site, playbook: str) -> None:
     printing.share_wheels()
-    printing.wait(3600)
+    for golden in printing.deliveries():
+        golden.unlink()
     printing.deliver_scheduled("first")
+    # If time passed, the minute of the hour would decide whether backups are late.
+    printing.wait(-PULL_DELAY)
     compare(printing, "healthy", playbook)
 
 
