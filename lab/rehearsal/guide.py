@@ -58,7 +58,8 @@ class Inventory:
         )
         if "dsm_api_ca" not in found:
             self.set(dsm_api_ca=lab["dsm_api_ca"])
-        if audit := found.get("dsm_audit_backup"):
+        audit = found.get("dsm_audit_backup")
+        if audit and audit["scp"]["path"] == scp["path"]:
             self.set(dsm_audit_backup={**audit, "scp": {**audit["scp"], "path": f"{audit['scp']['path']}-audit"}})
         for name, host in self.hosts("dsm_dr_nodes").items():
             self._set_host("dsm_dr_nodes", name, dsm_datacenter=host["dsm_datacenter"])

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Runs the commands of docs/first-day.md like a new user who has only host names and SSH access. The appliances
-# contradict the guesses of the collection. After a passed rehearsal, it ends with a failover.
+# contradict the guesses of the collection. After a passed rehearsal, data is corrupted, and the
+# commands of docs/disaster-runbook.md bring back the last good state.
 scenario:
   test_sequence:
     - syntax

@@ -133,7 +133,25 @@ def test_lost_rows_are_noticed(load: Any, state: Path, store: Any, capsys: Any) 
 def test_nothing_to_prove_is_no_success(load: Any, capsys: Any) -> None:
     assert load("--prove", "n1") == 1
     assert "run lab/lab load first" in capsys.readouterr().err
+    assert load("--keys", "1") == 0
     assert load("--prove", "nowhere") == 1
+    assert "no host of this lab: nowhere" in capsys.readouterr().err
+
+
+def test_a_corruption_is_noticed(load: Any, capsys: Any) -> None:
+    def printed(*words: str, code: int = 0) -> Any:
+        capsys.readouterr()
+        assert load(*words) == code
+        return json.loads(capsys.readouterr().out)
+
+    assert load("--corrupt") == 1
+    assert load("--keys", "1") == load("--more", "1") == 0
+    before = set(printed("--list", "service"))
+    done = printed("--corrupt")
+    after = set(printed("--list", "n1"))
+    assert (before - after, after - before) == ({done["deleted"]}, {done["created"]})
+    (problem,) = printed("--prove", "service", code=1)["problems"]
+    assert done["deleted"] in problem
 
 
 def test_writing_goes_on_and_notes_what_failed(load: Any, state: Path, store: Any) -> None:

@@ -8,6 +8,8 @@ import json
 import os
 import pathlib
 
+PLACE = pathlib.Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"], "first-day", "checkout")
+
 
 def test_the_rehearsal_passed(host, of):
     of("store")
@@ -19,9 +21,15 @@ def test_the_rehearsal_passed(host, of):
 
 def test_the_new_cluster_was_not_trusted(of):
     of("dr1")
-    answers = pathlib.Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"], "first-day/checkout/appliance-test.json")
+    answers = PLACE / "appliance-test.json"
     (port,) = json.loads(answers.read_text(encoding="utf-8"))["hosts"]["dr1"]["ports"]
     assert port["is_api"] and port["failure"]
+
+
+def test_the_answers_of_the_appliances_lack_the_password_of_their_database(of):
+    of("dr1")
+    for name in ("appliance-answers.json", "appliance-test.json"):
+        assert "stand-in-jmx-password" not in (PLACE / name).read_text(encoding="utf-8")
 
 
 def test_every_command_ran_as_often_as_it_had_to_and_no_more(commands):
