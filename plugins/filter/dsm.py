@@ -206,6 +206,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_clock_hosts": clocks.hosts_to_ask,
     "_clock_skews": clocks.skews,
     "_duration": formatting.duration,
+    "_former_cluster": ship_plan.former_cluster,
     "_named_endpoints": _inventory.named_endpoints,
     "_scenario": scenarios.understood,
     "_scenario_problems": scenario_problems,

@@ -11,7 +11,7 @@ import time
 from pathlib import Path
 
 import pytest
-from guide_site import GuideSite
+from guide_site import LANDING, GuideSite
 from playbook_site import NODES, STORE
 
 HOUR = 3600
@@ -58,6 +58,35 @@ def test_the_last_good_backup_is_restored_although_it_is_shipped_late(prepared: 
     in_the_plan = re.search(r"Selected backup \S+ taken \S+T(\d\d:\d\d)", played.summary)
     assert for_people and in_the_plan, played.summary
     assert for_people[1] == in_the_plan[1]
+
+
+@pytest.mark.nightly
+def test_a_clock_that_is_set_while_backups_wait_lets_no_damage_through(prepared: GuideSite) -> None:
+    wait_until_minute(prepared, 12)
+    prepared.deliver_scheduled("good key")
+    last_good = before_now(prepared)
+    prepared.wait(35 * 60)
+    prepared.deliver_scheduled("corruption")
+    prepared.shift_delivery_clock(45 * 60)
+    assert prepared.play("ship_backups").code == 0
+    played = prepared.play("fail_over", dsm_confirm="dr1", dsm_backup_id=last_good)
+    assert restored(prepared) & {"good key", "corruption"} == {"good key"}, played.output
+
+
+@pytest.mark.nightly
+def test_a_backup_that_waited_at_the_lost_site_is_saved_although_its_nodes_are_gone(prepared: GuideSite) -> None:
+    prepared.deliver_scheduled("last key")
+    prepared.lose_production()
+    played = prepared.play("fail_over", **OPENING)
+    assert "cannot read the delivery host" in played.summary, played.output
+    prepared.world.hosts[LANDING].alive = True
+    assert "save_former_production" in prepared.play("ship_backups").summary
+    assert prepared.play("discover").code == 0
+
+    saved = prepared.play("save_former_production")
+    assert "NO_FORMER_PRODUCTION" in saved.codes
+    assert f"too: {id_of(prepared, 'scheduled last key')}." in saved.summary, saved.output
+    assert prepared.play("ship_backups").code == 0
 
 
 def test_a_mistyped_name_does_not_restore_the_newest_backup(prepared: GuideSite) -> None:

@@ -35,12 +35,14 @@ def of_a_restore(site: Site, node: Node, number: int | None, choice: BackupChoic
     newer = list(passed_over(site, node, number, choice))
     yield from _why_skipped(newer)
     yield from _may_be_good(newer, choice)
+    yield from _may_be_newer(chosen, choice, site)
     if newer:
         yield f"What was written after {chosen.name} is lost: {_time_lost(chosen, newer)}."
     if delivery := newer_delivery(chosen, choice, site):
         yield f"Not shipped yet: {delivery_waits(delivery, chosen)}."
-    if site.unshipped is None and not newer and not site.production_with_quorum():
-        yield "The delivery host does not respond. If it comes back, it may have newer backups."
+    may_wait_unseen = site.unshipped is None or bool(site.delivery_problems)
+    if may_wait_unseen and not newer and not site.production_with_quorum():
+        yield "The store cannot read the delivery host, which may have newer backups."
     if stray := _later_of_another_cluster(chosen, choice, site):
         yield (
             f"Backup {stray.name} was taken later, and counts as one of a former production. If both clusters "
@@ -80,6 +82,22 @@ def _may_be_good(newer: t.Sequence[PassedOver], choice: BackupChoice) -> t.Itera
             yield f"Backup {backup.name} may be good: it was taken {between}. {take_it}"
         elif backup is too_late[0]:
             yield f"The next backup is {backup.name}{_taken(backup)}."
+
+
+def _may_be_newer(chosen: Backup, choice: BackupChoice, site: Site) -> t.Iterator[str]:
+    """Yield the backup that counts as older than the newest one, although a wrong clock may be the cause."""
+    if choice.is_given or not chosen.taken:
+        return
+    own = [backup for backup in site.backups if backup.cluster == chosen.cluster]
+    last_arrival = max(backup.number for backup in own)
+    for backup in reversed(own[: own.index(chosen)]):
+        has_later_start = backup.taken is not None and backup.taken.earliest > chosen.taken.earliest
+        if (has_later_start or backup.number == last_arrival) and not backup.suspect and not backup.is_damaged:
+            yield (
+                f"Backup {backup.name}{_taken(backup)}, counts as older. If the clock of the delivery host was wrong, "
+                f"it may be newer. To restore it instead, add -e dsm_backup_id={backup.name}"
+            )
+            return
 
 
 def _named(skipped: t.Sequence[PassedOver]) -> str:

@@ -8,10 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base.documents import utc_seconds
-from .._store.backup_time import MAX_SKEW, Taken
-from .._store.freshness import is_in_the_future, spoken
-from .._store.manifest import Manifest
+from .._store.backup_time import MAX_SKEW
+from .._store.freshness import spoken
 
 Result = t.Mapping[str, t.Any]
 
@@ -49,26 +47,52 @@ def _difference(time: int, before: int, after: int) -> int:
     return min(0, time - before)
 
 
-def skew_when_written(written: int, measured: int | None, last: Manifest | None, now: float) -> int | None:
-    """Return how far the clock of a source was ahead when it wrote a file, or None if it was never measured.
+class Skew(t.NamedTuple):
+    """How far a clock was ahead (s) when it dated a file. The two differ if it was set around that time."""
 
-    The clock may have been set since the last shipment. So the difference counts by which the file was written
-    between then and now.
-
-    :param last: the last backup that came from that host
-    """
-    earlier = last.source["clock_skew"] if last else None
-    known = [skew for skew in (measured, earlier) if skew is not None]
-    if not known or not last:
-        return measured
-    since = utc_seconds(last.published_at) - MAX_SKEW
-    fitting = (skew for skew in (*known, 0) if since <= written - skew <= now + MAX_SKEW)
-    return next(fitting, known[0])
+    at_least: int
+    at_most: int
+    is_wrong: bool = False  # the clock was set back by an unknown amount: the file is dated in the future
 
 
-def is_dated_in_the_future(written: Taken, measured: int | None, now: float) -> bool:
-    """Return whether files were written by a clock that has been set back since, so that their times tell nothing."""
-    return measured is not None and is_in_the_future(written.latest, now)
+class Clock(t.NamedTuple):
+    """What is known about the clock of a source. It may have been set since the last shipment."""
+
+    measured: int | None  # how far it is ahead now
+    earlier: int | None  # and at the last measurement before that
+    last_shipment: float | None  # when the last backup came from there
+    now: float
+
+    def skew_at(self, mtime: int, later: t.Iterable[int] = ()) -> Skew | None:
+        """Return how far the clock was ahead when it dated a file, or None if it was never measured.
+
+        Those differences count by which the file was written between the last shipment and now.
+
+        :param later: the higher times of other files at that source
+        """
+        known = [skew for skew in (self.measured, self.earlier) if skew is not None]
+        if not known:
+            return None
+        fitting = [skew for skew in known if self._fits(mtime - skew)]
+        if not fitting and self._fits(mtime):
+            # The clock is right again, or was.
+            return Skew(0, 0)
+        if not fitting:
+            is_wrong = self.measured is not None and mtime - self.measured > self.now + MAX_SKEW
+            return Skew(known[0], known[0], is_wrong)
+        if max(fitting) - min(fitting) <= MAX_SKEW:
+            return Skew(fitting[0], fitting[0])
+        at_least, at_most = min(fitting), max(fitting)
+        if self.measured == at_most:
+            # A clock that was set forward keeps the order of files, so this one is older than those with higher times.
+            after_the_step = [time - at_most for time in later if not self._fits(time - at_least)]
+            at_least = max([at_least, *(mtime - time + 1 for time in after_the_step)])
+        return Skew(min(at_least, at_most), at_most)
+
+    def _fits(self, written: float) -> bool:
+        if self.last_shipment is None:
+            return False
+        return self.last_shipment - MAX_SKEW <= written <= self.now + MAX_SKEW
 
 
 def warning(host: str, skew: int | None) -> str:

@@ -101,15 +101,26 @@ class Arrivals:
             self._find_requested(sound)
         return [delivery for delivery in sound if self._is_known_as_ours(delivery) or self._is_ours(delivery)]
 
-    def clock_skew(self, delivery: Delivery) -> int | None:
+    def clock(self, source: Source) -> clocks.Clock:
+        host = source.endpoint.host
+        last = self._last_from.get(host)
+        earlier = self.history.clocks.get(host, last.source["clock_skew"] if last else None)
+        return clocks.Clock(source.clock_skew, earlier, utc_seconds(last.published_at) if last else None, time.time())
+
+    def clock_skew(self, delivery: Delivery) -> clocks.Skew | None:
         """Return how far the clock of its source was ahead when a delivery was written, None if that is unknown."""
-        last = self._last_from.get(delivery.source.endpoint.host)
-        return clocks.skew_when_written(delivery.newest, delivery.source.clock_skew, last, time.time())
+        beside = self.listed.get(delivery.source, ())
+        later = (other.newest for other in beside if other.newest > delivery.newest)
+        return self.clock(delivery.source).skew_at(delivery.newest, later)
 
     def written(self, delivery: Delivery) -> Taken:
-        """Return when the files of a delivery were written. If its source reports no times, that is now."""
+        """Return between which times a delivery was written. If its source reports no times, that is now."""
         files = [(item.path, item.attributes.mtime) for item in delivery.core]
-        return of_files(files, self.clock_skew(delivery)) or Taken.at(time.time())
+        skew = self.clock_skew(delivery) or clocks.Skew(0, 0)
+        earliest, latest = of_files(files, skew.at_least) or Taken.at(time.time())
+        if skew.is_wrong:
+            return Taken(self.clock(delivery.source).last_shipment or earliest, latest)
+        return Taken(earliest - (skew.at_most - skew.at_least), latest)
 
     def _is_known_as_ours(self, delivery: Delivery) -> bool:
         """Return whether a delivery is in the store already, or is the one that this run has requested."""

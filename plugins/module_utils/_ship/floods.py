@@ -36,7 +36,7 @@ def flood(arrived: int, trusted: t.Sequence[Manifest], schedules: t.Mapping[str,
         (trusted[-1], arrived, suspects.BY_HAND_AT_ONCE),
         (earlier[-1], arrived + len(today), suspects.BY_HAND_IN_A_DAY),
     ):
-        since = max(0.0, backup_time.of_manifest(last).earliest)
+        since = max(0.0, backup_time.of_manifest(last).latest)
         if found := suspects.flood(number, _scheduled(schedules, since, number), by_hand, utc_text(since)):
             return found
     return []

@@ -45,8 +45,10 @@ class History:
         #: deliveries whose content was refused, each with the code of the reason
         self.unfit = _texts(note.get("unfit"))
         #: schedules of the backups, and clusters that ran beside production, each with the time until which it did
-        self._schedules = _ends(note.get("schedules"))
-        self._running = _ends(note.get("running"))
+        self._schedules = _numbers(note.get("schedules"))
+        self._running = _numbers(note.get("running"))
+        #: seconds by which the clock of each host was ahead when it was last measured
+        self.clocks = {host: skew for host, skew in _numbers(note.get("clocks")).items() if skew is not None}
         self._noted = self._note()
         names = store.backup_names()
         records = store.ledger.state().backups
@@ -182,6 +184,7 @@ class History:
             "unfit": dict(list(self.unfit.items())[-_MOST_UNFIT:]),
             "schedules": self._schedules,
             "running": self._running,
+            "clocks": dict(self.clocks),
         }
 
 
@@ -189,7 +192,7 @@ def _texts(table: object) -> dict[str, str]:
     return {key: str(value) for key, value in table.items()} if isinstance(table, dict) else {}
 
 
-def _ends(table: object) -> Ends:
+def _numbers(table: object) -> Ends:
     if not isinstance(table, dict):
         return {}
     return {name: end for name, end in table.items() if end is None or isinstance(end, int)}

@@ -57,6 +57,18 @@ def cluster(
     }
 
 
+def former_cluster(folded: Result) -> dict[str, t.Any]:
+    """Return the production that was replaced last, as :func:`cluster` takes it in ``seen``; empty if there is none."""
+    log = EventLog(folded)
+    retired = [record for record in folded.get("generations") or () if log.is_retired(record["fingerprint"])]
+    if not retired:
+        return {}
+    former = max(retired, key=lambda record: int(record["generation"]))
+    backups = [record for _id, record in sorted(folded["backups"].items())]
+    releases = [record.get("version") for record in backups if record.get("fingerprint") == former["fingerprint"]]
+    return {"fingerprint": former["fingerprint"], "version": releases[-1] if releases else "", "nodes": []}
+
+
 def _has_one_of(folded: Result, endpoints: t.Iterable[Result]) -> bool:
     """Return whether the event log knows a member by the name or the address of one of the endpoints."""
     names: list[str] = []
@@ -298,17 +310,23 @@ def report(result: Result, node: str = "", requested_at: str = "") -> dict[str, 
     lines += [note for note in returns.get("notes", ()) if note.startswith(("SOURCE_SKIPPED", "SUSPECT", "CLOCK_SKEW"))]
     trusted = [backup for backup in backups if not backup.get("suspect")]
     kinds = {backup["id"]: pair["kind"] for backup in trusted for pair in backup["pairs"] if pair["node"] == node}
-    requested = [backup for backup in new if requested_at and backup.get("snapshot_started") == requested_at]
-    requested_id = requested[-1]["id"] if requested else ""
-    is_in_doubt = any(why["code"] == IN_DOUBT for backup in requested for why in backup.get("suspect") or ())
     return {
-        "requested": "" if is_in_doubt else requested_id,
-        "in_doubt": requested_id if is_in_doubt else "",
+        **_requested(new, requested_at),
         "cluster_id": returns.get("cluster_id") or "",
         "published": [backup["id"] for backup in new if backup["published"]],
         "golden": [name for name, kind in kinds.items() if kind in ("golden", "proved")],
         "lines": lines,
     }
+
+
+def _requested(new: t.Sequence[Result], requested_at: str) -> dict[str, str]:
+    """Return the ID of the backup that a run has waited for, under ``in_doubt`` if another cluster may have made it."""
+    found = {"requested": "", "in_doubt": ""}
+    for backup in new:
+        if requested_at and backup.get("snapshot_started") == requested_at:
+            is_in_doubt = any(why["code"] == IN_DOUBT for why in backup.get("suspect") or ())
+            found["in_doubt" if is_in_doubt else "requested"] = backup["id"]
+    return found
 
 
 def _line(backup: Result) -> str:

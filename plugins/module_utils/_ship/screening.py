@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import contextlib
 import posixpath
-import time
 import typing as t
 from dataclasses import replace
 from pathlib import Path
@@ -20,7 +19,7 @@ from .._store.freshness import schedule_of
 from .._store.manifest import Manifest
 from .._store.store import ClusterStore
 from .._store.suspects import Shape
-from . import clocks, owners
+from . import owners
 from .arguments import Options
 from .deliveries import Arrivals
 from .floods import flood, flood_in_the_past
@@ -132,12 +131,8 @@ class Screening:
 
     def _find_undated(self, new: t.Sequence[Delivery]) -> set[Delivery]:
         """Return the deliveries of an unknown age that would count as newer than others, which came with them."""
-        now = time.time()
-        undated = {
-            delivery
-            for delivery in new
-            if clocks.is_dated_in_the_future(self._arrivals.written(delivery), delivery.source.clock_skew, now)
-        }
+        skews = {delivery: self._arrivals.clock_skew(delivery) for delivery in new}
+        undated = {delivery for delivery, skew in skews.items() if skew and skew.is_wrong}
         with_dated = {delivery.source for delivery in new if delivery not in undated}
         return {delivery for delivery in undated if delivery.source in with_dated}
 

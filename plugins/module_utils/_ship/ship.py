@@ -139,7 +139,7 @@ class Shipment(Intake):
                     self._report(delivery, self.history.stored[delivery.key], already=True)
                     self._check_late_sums(delivery, self.history.stored[delivery.key])
         self._report_suspects()
-        self._report_clocks()
+        self._note_clocks()
         if self.write:
             with self.attempt():
                 self.history.save()
@@ -263,9 +263,15 @@ class Shipment(Intake):
             if is_repeated or self.passes([Reason("SUSPECT", what, remedy, hard=False)]):
                 self.notes.append(f"SUSPECT: {what}")
 
-    def _report_clocks(self) -> None:
-        warnings = (clocks.warning(source.endpoint.label, source.clock_skew) for source in self.arrivals.listed)
-        self.notes += filter(None, dict.fromkeys(warnings))
+    def _note_clocks(self) -> None:
+        """Note the clocks that were measured, for later shipments, and warn of those that are wrong."""
+        for source in self.arrivals.listed:
+            if source.clock_skew is None or not source.endpoint.host:
+                continue
+            self.history.clocks[source.endpoint.host] = source.clock_skew
+            warning = clocks.warning(source.endpoint.label, source.clock_skew)
+            if warning and warning not in self.notes:
+                self.notes.append(warning)
 
     def _admit(self, new: list[Delivery]) -> dict[Delivery, str]:
         """Return the ids for the newest deliveries that fit, and discard unfinished transfers that are of no use."""
@@ -427,6 +433,7 @@ class Shipment(Intake):
         head = self.store.ledger.chain().head
         snapshot_source = self._snapshot_source(delivery)
         written = self.arrivals.written(delivery)
+        skew = self.arrivals.clock_skew(delivery)
         # After an upgrade, a backup may be older than it. A wrong release would hide the backup to go back with.
         release_is_unsure = self._may_have_another_release(written.earliest) and snapshot_source != "observed"
         accepted = {reason.code for reason in delivery.reasons}
@@ -450,14 +457,18 @@ class Shipment(Intake):
             sealed_for=tuple(sealed_for),
             provenance="by_template" if self.identify else "by_source",
             structure="unknown",
-            source=self._origin(delivery),
+            source=self._origin(delivery, skew.at_least if skew else None),
             files=tuple(files),
             accepted=tuple(sorted(accepted)),
             ledger={"sequence": head.sequence, "hash": head.hash} if head else {"sequence": 0, "hash": "0" * 64},
         )
         if self.arrivals.is_later(delivery) or manifest.content in self.history.contents:
             return manifest
-        return _scheduled(manifest, self._scheduled_start(delivery, written.earliest), written.earliest)
+        started = self._scheduled_start(delivery, written.earliest)
+        if skew and (skew.is_wrong or skew.at_least != skew.at_most):
+            # The times of its files only give the latest time.
+            started = started or utc_text(min(written.earliest, time.time()))
+        return _with_assumed_start(manifest, started, written.earliest)
 
     def _scheduled_start(self, delivery: Delivery, written: float) -> str | None:
         """Return the last scheduled time before a delivery was written, unless that is the time of another backup."""
@@ -482,7 +493,7 @@ class Shipment(Intake):
         releases = [str(event.data.get("version") or "") for event in records[max(0, earlier - 1) :]]
         return any(versions.differ(release, self.cluster["version"]) for release in releases)
 
-    def _origin(self, delivery: Delivery) -> dict[str, t.Any]:
+    def _origin(self, delivery: Delivery, clock_skew: int | None) -> dict[str, t.Any]:
         """Return the field ``source`` of a manifest: where the delivery came from, and what was known of it there."""
         is_hashed_at_source = all(item.source in delivery.hashes for item in delivery.core)
         return {
@@ -491,7 +502,7 @@ class Shipment(Intake):
             "layout": delivery.source.layout,
             "key": delivery.key,
             "hash": "sha256" if is_hashed_at_source else "none",
-            "clock_skew": self.arrivals.clock_skew(delivery),
+            "clock_skew": clock_skew,
         }
 
     def _report(self, delivery: Delivery, manifest: Manifest, already: bool) -> None:
@@ -508,8 +519,8 @@ class Shipment(Intake):
         self.backups.append(backup)
 
 
-def _scheduled(manifest: Manifest, started: str | None, written: float) -> Manifest:
-    """Add the scheduled start of the snapshot, unless a node joined since: the backup would seem too old for it.
+def _with_assumed_start(manifest: Manifest, started: str | None, written: float) -> Manifest:
+    """Add the earliest start of the snapshot, unless a node joined since: the backup would seem too old for it.
 
     The schedule does not prove that a node was a member at that time. Only a requested backup can prove it.
     """

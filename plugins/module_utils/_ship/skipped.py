@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 
 from .._base.errors import DsmError
+from .._base.playbooks import command
 from .._base.reasons import Reason
 from .._store.backup_time import of_manifest
 from . import arguments
@@ -43,7 +44,8 @@ def report(run: Intake, history: History, arrivals: Arrivals) -> None:
             last = arrivals.written(new[-1])
             what = (
                 f"{source.label} is skipped, because only another cluster has delivered there. It has {len(new)} "
-                f"deliveries that the store lacks, the last from {last.text}."
+                f"deliveries that the store lacks, the last from {last.text}. To keep them as backups of the "
+                f"former production: {command('save_former_production')}"
             )
             is_newest = last.latest > max(times, default=0) and not run.options["snapshot_started"]
             if not is_newest or run.passes([Reason("SOURCE_SKIPPED", what, _REMEDY, hard=False)]):

@@ -3,15 +3,17 @@
 ---
 # A string is accepted in place of a list.
 __backup_ship_members: "{{ [backup_ship_members] | select | flatten(levels=1) }}"
+# The cluster as a member describes it. A playbook may name one whose members are gone.
+__backup_ship_seen: "{{ __backup_ship_silent_cluster | default(witnesses_cluster) }}"
 __backup_ship_whose: >-
   {{ witnesses_ledger.folded | default({}) | kmsops.fortanix_dsm.dsm_ship_cluster(
-       witnesses_cluster, only=(__backup_ship_only | default({})).folded | default({}),
+       __backup_ship_seen, only=(__backup_ship_only | default({})).folded | default({}),
        endpoints=__backup_ship_members | kmsops.fortanix_dsm.dsm_endpoints(hostvars)) }}
 __backup_ship_from: >-
   {{ backup_ship_sources | kmsops.fortanix_dsm.dsm_ship_sources(
        groups['all'], login={'key_file': backup_ship_key_file, 'known_hosts': backup_ship_known_hosts},
        hashes=__backup_ship_hashes | default({}), skews=__backup_ship_skews | default({}), folded=witnesses_ledger.folded | default({}),
-       fingerprint=witnesses_cluster.fingerprint | default(''), accept=[backup_ship_accept] | select | flatten(levels=1),
+       fingerprint=__backup_ship_seen.fingerprint | default(''), accept=[backup_ship_accept] | select | flatten(levels=1),
        former=__backup_ship_former | default([])) }}
 # The backups on the delivery hosts before the new backup was started. Not used if a running backup was joined, because it may
 # have been delivered before the list was made. If a backup was discarded and started again, the list counts as unknown.

@@ -4,12 +4,10 @@
 
 from __future__ import annotations
 
-from types import SimpleNamespace
 from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import clocks
 
 HOUR, NOW = 3600, 1798545600
@@ -31,25 +29,41 @@ def test_a_clock_that_was_not_read_has_no_difference(printed: tuple[Any, ...]) -
     assert measured(*printed) == {}
 
 
-@pytest.mark.parametrize(
-    ("file_time", "now_ahead", "earlier_ahead", "ahead"),
-    [
-        (23.5, 24, 24, 24),
-        (23.5, None, 24, 24),  # a timer, which cannot measure
-        (-0.5, None, 24, 0),  # and the clock was corrected
-        (-24.5, 0, -24, -24),  # written before the clock was corrected
-        (-0.5, -24, 0, 0),  # written before the clock went back
-        (-900, 24, 0, 24),  # an old backup
-        (-0.5, None, None, None),
-    ],
-)
-def test_a_clock_may_have_been_set_since_a_file_was_written(
-    file_time: float, now_ahead: int | None, earlier_ahead: int | None, ahead: int | None
-) -> None:
-    """In hours. The last shipment was an hour ago."""
+#: In hours: the time of a file, how far the clock is ahead and was at the last shipment, and at least and at most then
+SET_SINCE = {
+    "always ahead": (23.5, 24, 24, (24, 24)),
+    "a timer cannot measure": (23.5, None, 24, (24, 24)),
+    "a timer, and the clock was corrected": (-0.5, None, 24, (0, 0)),
+    "written before the clock was corrected": (-24.5, 0, -24, (-24, -24)),
+    "written before the clock went back": (-0.5, -24, 0, (0, 0)),
+    "written before or after the clock went forward": (-1, 2, 0, (0, 2)),
+    "written before or after the clock went back": (-3, -2, 0, (-2, 0)),
+    "an old backup": (-900, 24, 0, (24, 24)),
+    "measured for the first time": (-1, 2, None, (2, 2)),
+}
 
-    def seconds(hours: int | None) -> int | None:
-        return None if hours is None else hours * HOUR
 
-    last: Any = SimpleNamespace(source={"clock_skew": seconds(earlier_ahead)}, published_at=utc_text(NOW - HOUR))
-    assert clocks.skew_when_written(int(NOW + file_time * HOUR), seconds(now_ahead), last, NOW) == seconds(ahead)
+def seconds(hours: float | None) -> int | None:
+    return None if hours is None else int(hours * HOUR)
+
+
+def clock(now_ahead: float | None, earlier_ahead: float | None) -> clocks.Clock:
+    return clocks.Clock(seconds(now_ahead), seconds(earlier_ahead), last_shipment=NOW - 4 * HOUR, now=NOW)
+
+
+@pytest.mark.parametrize("case", SET_SINCE)
+def test_a_clock_may_have_been_set_since_a_file_was_written(case: str) -> None:
+    file_time, now_ahead, earlier_ahead, ahead = SET_SINCE[case]
+    assert clock(now_ahead, earlier_ahead).skew_at(int(NOW + file_time * HOUR)) == (*map(seconds, ahead), False)
+
+
+def test_a_clock_that_went_forward_keeps_the_order_of_files() -> None:
+    first, second = NOW - HOUR // 4, NOW + HOUR
+    skew = clock(2, 0).skew_at(first, later=[second])
+    assert skew and first - skew.at_least < second - 2 * HOUR
+
+
+def test_only_a_measured_clock_shows_that_a_file_is_dated_in_the_future() -> None:
+    assert clock(0, 0).skew_at(NOW + HOUR) == (0, 0, True)
+    assert clock(None, 0).skew_at(NOW + HOUR) == (0, 0, False)
+    assert clock(None, None).skew_at(NOW + HOUR) is None
