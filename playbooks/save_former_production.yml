@@ -5,6 +5,7 @@
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:
+    dsm_if_outdated: follow
     dsm_needed_groups: "{{ [__dsm_store_group] }}"
     dsm_runs_on:
       - "{{ groups[__dsm_store_group] | default(['localhost'], true) | first }}"
