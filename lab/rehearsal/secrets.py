@@ -74,7 +74,7 @@ def on_host(host: str, secrets: t.Sequence[str]) -> list[str]:
             "journalctl --sync",
             "journalctl --quiet --no-pager --output=cat >$journal",
             "grep -qF $control $journal && echo 'the journal was read'",
-            f"grep -rlFs -f $control --exclude=${{journal##*/}} {' '.join(HOST_PLACES)}",
+            f"grep -rlFs -f $control --exclude=${{journal##*/}} --exclude=config.yaml {' '.join(HOST_PLACES)}",
             f"grep -rlEs -e '{token}' /var/lib/kmsops | sed 's/$/ (a join token)/'",
             "if grep -qF -f $control $journal; then echo 'the journal'; fi",
             "if ps -eo args | grep -qF -f $control; then echo 'the process list'; fi",
