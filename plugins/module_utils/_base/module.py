@@ -228,6 +228,11 @@ def reported_identity_reasons(
 class RefusingModule(AnsibleModule):  # type: ignore[misc]
     """An ``AnsibleModule`` that also refuses invalid arguments with a code, all reasons and a remedy."""
 
+    def _log_invocation(self) -> None:
+        """Also mask secrets that end with a line break. Ansible logs that as an escape, and then misses them."""
+        self.no_log_values.update(filter(None, [line_ends.trimmed(value) for value in self.no_log_values]))
+        super()._log_invocation()
+
     def fail_json(self, msg: str, **result: t.Any) -> None:
         if "error_code" not in result:
             checked = getattr(self, "validation_result", None)
