@@ -4,7 +4,12 @@
 
 from __future__ import annotations
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import line_ends, runner
+from unittest import mock
+
+import module_run
+from ansible.module_utils import basic
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import line_ends, module, runner
 
 SECRET = {"no_log": True}
 PEM = "-----BEGIN KEY-----\nabc\n-----END KEY-----\n"
@@ -30,3 +35,17 @@ def test_only_secrets_of_one_line_are_trimmed_and_they_are_masked() -> None:
 def test_an_argument_with_a_line_end_is_refused_without_showing_it() -> None:
     (reason,) = runner.argv_reasons(["restore", "sesame\n"])
     assert reason.code == "ARGV_NOT_ASCII" and "sesame" not in repr(reason)
+
+
+def test_a_secret_with_a_line_break_stays_out_of_the_system_log() -> None:
+    def main() -> None:
+        module.run_module(
+            {"scp": {"type": "dict", "options": {"password": SECRET}}}, lambda _shell: module.Outcome(False)
+        )
+
+    with mock.patch.object(module.RefusingModule, "_log_to_syslog") as logged, mock.patch.object(
+        basic, "has_journal", False
+    ):
+        module_run.call(main, {"scp": {"password": "hunter22\n"}})
+    assert "Invoked with" in str(logged.call_args_list)
+    assert "hunter22" not in str(logged.call_args_list)
