@@ -89,7 +89,7 @@ def test_whatever_speaks_against_it_is_said(drop: Path, tmp_path: Path) -> None:
         deliver(drop, 8, directory=True),
         deliver(drop, 9),
         deliver(drop, 10),
-        deliver(drop, 11),
+        deliver(drop, 11, mtime=int(time.time()) - 900),
     ]
     backups[5]["source"]["layout"] = "merged"
     (drop / "backup_7").write_bytes(b"y" * 7)
@@ -112,7 +112,7 @@ def test_whatever_speaks_against_it_is_said(drop: Path, tmp_path: Path) -> None:
         "b6": ["LAYOUT", "TOO_YOUNG"],
         "b7": ["CHANGED"],
         "b9": ["UNREADABLE"],
-        "b11": ["NEWEST"],
+        "b11": ["NEWEST", "TOO_YOUNG"],
     }
 
 
