@@ -473,6 +473,7 @@ def succeeded(text: str, cluster: Result, successor: Successor) -> str | None:
 
     Returns None if that is impossible, because the variable is in another file or refers to ``dsm_backup``.
     """
+    text = _without_overridden_proposals(text)
     lines = text.split("\n")
     if successor.backup:
         try:
@@ -491,6 +492,16 @@ def succeeded(text: str, cluster: Result, successor: Successor) -> str | None:
         lines += [f"{FORMER}: {json.dumps(successor.former_sources)}", ""]
     comments = "\n".join(_cluster_lines(cluster))
     return _CLUSTER_LINES.sub(lambda _found: comments, "\n".join(lines), 1)
+
+
+def _without_overridden_proposals(text: str) -> str:
+    """Remove what was proposed for a recovery if the same variable was added below it. Ansible reads the last one."""
+    for name in _RECOVERY_VARIABLES:
+        block = re.compile(rf"^{name}:.*\n?(?:[ -].*\n?)*", re.MULTILINE)
+        overridden = len(block.findall(text)) - 1
+        if overridden > 0:
+            text = block.sub("", text, count=overridden)
+    return text
 
 
 def conflicts(foreign: t.Mapping[str, str], directory: str) -> list[Reason]:
@@ -782,9 +793,7 @@ def _recovery_lines(found: Inventory, set_already: t.Container[str]) -> list[str
     server = f"server_ip: {scalar(found.store_address)}  # the store"
     if not found.store_address:
         server = "# server_ip: UNKNOWN, the address of the store"
-    return [
-        "# Where a restored cluster delivers its backups: out of region, and not into the directory of production.",
-        "# Create this account and this directory on the store.",
+    proposal = [
         "dsm_recovery_backup:",
         f"  cron_schedule: {scalar(schedule)}  # in UTC",
         "  scp:",
@@ -795,6 +804,11 @@ def _recovery_lines(found: Inventory, set_already: t.Container[str]) -> list[str
         f"    path: {_RECOVERY_PATH}",
         "dsm_recovery_sources:  # where the store finds them; without an address, in a directory of its own",
         f"  - path: {_RECOVERY_PATH}/*",
+    ]
+    return [
+        "# Where a restored cluster delivers its backups: out of region, and not into the directory of production.",
+        "# Create this account and this directory on the store.",
+        *(proposal if found.hosts["dsm_store"] else (f"# {line}" for line in proposal)),
     ]
 
 

@@ -141,3 +141,11 @@ def test_arguments_from_the_help_and_a_file_to_write_are_pointed_out() -> None:
     assert "[--accept-eula]  # CHECK" in text and yaml.safe_load(text)["dsm_appliance"]["create_args"]
     arguments, file = discovery.appliance_steps(appliance)
     assert "--accept-eula" in arguments and file.startswith("Write /etc/dsm/dr.yaml on each DR node")
+
+
+def test_a_destination_that_was_added_below_the_proposal_becomes_that_of_production() -> None:
+    text = "dsm_recovery_backup:\n  scp: {path: /proposed}\ndsm_keep: 3\ndsm_recovery_backup: {scp: {path: /own}}\n"
+    cluster = {"fingerprint": "ab", "nodes": []}
+    known = yaml.safe_load(discovery.succeeded(text, cluster, discovery.Successor(["dr1"], backup=True)) or "")
+    assert known["dsm_backup"] == known["dsm_recovery_backup"] == {"scp": {"path": "/own"}}
+    assert known["dsm_keep"] == 3
