@@ -38,7 +38,7 @@ class Section(t.NamedTuple):
 
 
 def renewed(new: t.Mapping[str, str], there: t.Mapping[str, str], found: discovery.Inventory) -> dict[str, str]:
-    """Return the existing files, with the new text for those that nobody has edited.
+    """Return the existing files, with the new text for those that were not edited.
 
     They all stay if they are about another cluster, or if this run knows fewer hosts than they do.
     """

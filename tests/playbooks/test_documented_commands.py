@@ -54,7 +54,7 @@ def succeeded(site: Site, found: list[list[str]]) -> str:
     for words in found:
         typed = [re.sub("|".join(NAMES), lambda name: NAMES[name[0]], word) for word in words[1:]]
         typed = [word.replace("YOUR-NAME", "Ada Example") for word in typed]
-        # Nobody types here, so the password of the vault comes from a file.
+        # There is no terminal here, so the password of the vault comes from a file.
         typed = [word for word in typed if word != "--ask-vault-pass"]
         site.prepare()
         code, output = site.run_ansible([site.inventory if word == "inventory" else word for word in typed])

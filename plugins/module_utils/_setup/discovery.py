@@ -47,7 +47,7 @@ _WORDS = ("y", "n", "yes", "no", "on", "off", "true", "false", "null")
 HOSTS_FILE, VARIABLES_FILE, CA_FILE = "hosts.yml", "group_vars/all/dsm.yml", "group_vars/dsm-ca.pem"
 #: First line of files that playbook ``discover`` writes. Files without it belong to the user.
 _HEADER = "# Written by playbook discover."
-#: The end of that line, which shows whether anybody has edited the lines below it
+#: The end of that line, which shows whether the lines below it were edited
 _CHECKSUM = re.compile(r" \(as written: ([0-9a-f]{12})\)$")
 EXAMPLE = "# UNKNOWN, for example:  hosts: "
 #: Matches the output of :func:`_cluster_lines`.

@@ -21,7 +21,7 @@ _DAY, _HOUR = 86400, 3600
 def flood(arrived: int, trusted: t.Sequence[Manifest], schedules: t.Mapping[str, float]) -> list[Problem]:
     """Return a problem if far more backups came than were scheduled: since the last trusted one, or in a day.
 
-    Times of new files are whatever their sender wants, so only those of trusted backups and this clock count.
+    A sender can give new files any time, so only those of trusted backups and this clock count.
 
     :param arrived: the number of new deliveries at a source
     :param trusted: the backups from there, oldest first

@@ -55,7 +55,7 @@ def is_set_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 
 def _in_closed_vault(name: str, site: Site) -> Refusal | None:
-    """Return the refusal for a variable that only lacks the password of its vault. Nobody is offered to do without."""
+    """Return the refusal for a variable that only lacks the password of its vault. It cannot be accepted."""
     reason = dict(site.unreadable).get(name)
     if not reason or not unreadable.asks_for_the_vault(reason.remedy):
         return None
