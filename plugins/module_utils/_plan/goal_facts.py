@@ -10,7 +10,7 @@ import typing as t
 
 from .._cluster.quorum import is_majority
 from .plan_types import Goal
-from .site import NONE, RECOVERY, Cluster, Site
+from .site import NONE, RECOVERY, UNACCEPTED, Cluster, Site
 from .site_facts import is_former_production, lacks_last_backup
 
 
@@ -21,7 +21,7 @@ def is_given_up(goal: Goal, cluster: Cluster, site: Site) -> bool:
         # A cancellation that was interrupted has made the replaced cluster production again.
         was_taken_back = cluster.replaces == site.production().generation
         is_named_production = is_on_host and (site.is_production(cluster) or was_taken_back)
-        return cluster.is_unaccepted or (bool(cluster.purpose) and is_named_production)
+        return cluster.stage in UNACCEPTED or (bool(cluster.purpose) and is_named_production)
     if goal.is_failover and goal.start_over and is_on_host:
         return cluster.purpose == RECOVERY and (not cluster.generation or site.is_production(cluster))
     return False

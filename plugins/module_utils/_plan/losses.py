@@ -13,7 +13,7 @@ from .._base.playbooks import ATTESTED, YOUR_NAME, command
 from .backups import PassedOver, newer_delivery, opens_golden_only, opens_nothing, passed_over, should_open
 from .plan_types import BackupChoice, Goal
 from .remedies import Action, Remedy
-from .site import Backup, Cluster, Node, Site
+from .site import Backup, Cluster, Node, Site, Stage
 
 
 def record(site: Site, node: Node, chosen: Backup, choice: BackupChoice) -> dict[str, t.Any]:
@@ -145,7 +145,7 @@ def how_to_get_newer_data(goal: Goal, site: Site, restored: int | None) -> str:
     if site.production_with_quorum() or (cluster and cluster.backup_was_chosen):
         return ""
     backup = site.backup_number(restored)
-    if not backup and cluster and cluster.awaits_acceptance:
+    if not backup and cluster and cluster.stage is Stage.RESTORED:
         backup = site.backup_with(cluster.restored)
     delivery = newer_delivery(backup, goal.choice, site) if backup else None
     if not backup or not delivery:

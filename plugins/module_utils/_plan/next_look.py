@@ -11,7 +11,7 @@ import typing as t
 from .goal_facts import is_given_up
 from .plan_types import Observe, Plan, Step, StepKind
 from .run_facts import Run
-from .site import NONE, Cluster, Site
+from .site import NONE, UNACCEPTED, Cluster, Site
 from .steps.host_steps import LIFT_ISOLATION, RESET
 from .steps.member_steps import JOIN, JOIN_AS_GUEST, REMOVE
 from .steps.recovery_steps import AWAIT_START, CHECK_KEYS, CREATE, RESTORE
@@ -141,7 +141,7 @@ def _is_too_early(cluster: Cluster, planned: Plan, check_mode: bool) -> bool:
     """Return whether a value cannot be written on a cluster yet, or would be outdated by the step that needs it."""
     first_kinds = [step.kind for step in planned.steps[:2]]
     # No app can log in before the restore, and the check of the keys needs the canary as the backup has it.
-    keys_are_unchecked = cluster.is_unaccepted and (not cluster.restored or first_kinds[:1] == [CHECK_KEYS])
+    keys_are_unchecked = cluster.stage in UNACCEPTED and (not cluster.restored or first_kinds[:1] == [CHECK_KEYS])
     # Reading a backup takes long, and clients may be led to a recovery meanwhile.
     reads_first = first_kinds == [VERIFY, RESET] and not planned.refusals and not check_mode
     return keys_are_unchecked or reads_first or _has(planned, AWAIT_START)

@@ -21,7 +21,7 @@ from .observed_cluster import ObservedCluster, Sources
 from .observed_service import ServiceName
 from .reports import NodeReport, Reports, Result, endpoints_in, marker_of
 from .requests import contents
-from .site import CONFIG, NEVER, UNKNOWN_CLUSTER, Accepted, Cluster, Node, Site, Store
+from .site import CONFIG, NEVER, UNKNOWN_CLUSTER, Accepted, Cluster, Node, Site, Stage, Store
 
 
 def observed(
@@ -186,7 +186,7 @@ class _Observer:
         # A former production, or the cluster of somebody else, has other API keys.
         with_other_keys: set[str] = set()
         for cluster in site.clusters.values():
-            if not site.is_production(cluster) and not cluster.awaits_acceptance:
+            if not site.is_production(cluster) and cluster.stage is not Stage.RESTORED:
                 with_other_keys |= cluster.members
         remedy = "check dsm_api_key, dsm_api_ca and dsm_api_host"
         found: list[Reason] = []

@@ -12,7 +12,7 @@ import typing as t
 
 from .identities import Identities
 from .reports import Endpoint, Result
-from .site import NONE, Site
+from .site import NONE, Site, Stage
 
 #: States of an endpoint that answers read requests.
 READS = frozenset(("full", "degraded", "read_only"))
@@ -105,7 +105,7 @@ def _by_the_records(site: Site, redirected: frozenset[str]) -> frozenset[str]:
     """Return the nodes that clients were led to last: those of a recovery that was opened, else of production."""
     production = site.production()
     for cluster in site.clusters.values():
-        if cluster.name in redirected and cluster.awaits_acceptance and cluster.replaces >= production.generation:
+        if cluster.name in redirected and cluster.stage is Stage.RESTORED and cluster.replaces >= production.generation:
             return cluster.members
     living = site.clusters.get(production.cluster)
     if living and living.purpose and living.name not in redirected:

@@ -14,7 +14,7 @@ from .plan_types import Goal
 from .planner import plan
 from .reports import Reports, endpoints_in
 from .rules.goal_rules import hosts_of_recoveries
-from .site import NONE, RECOVERY, Cluster, Site
+from .site import NONE, RECOVERY, Cluster, Site, Stage
 from .site_facts import is_abandoned
 from .steps.host_steps import LIFT_ISOLATION
 from .steps.service_steps import ENABLE_BACKUPS, REDIRECT
@@ -60,7 +60,7 @@ def is_led_to(nodes: frozenset[str], site: Site) -> bool:
 
 def is_left_behind(cluster: Cluster, site: Site) -> bool:
     """Return whether a cluster is an abandoned recovery. It stays one if the service name leads there by mistake."""
-    return cluster.awaits_acceptance and is_abandoned(cluster, site._replace(service=NONE))
+    return cluster.stage is Stage.RESTORED and is_abandoned(cluster, site._replace(service=NONE))
 
 
 def _production(site: Site, hosts: t.Sequence[Host], reports: Reports) -> Data:
@@ -81,7 +81,7 @@ def _kind(cluster: Cluster, site: Site) -> str:
     """Return what a cluster with production's keys is, or "" if it is production or a rehearsal."""
     if site.is_production(cluster):
         return ""
-    if cluster.awaits_acceptance:
+    if cluster.stage is Stage.RESTORED:
         return ABANDONED if is_left_behind(cluster, site) else RECOVERY
     return REPLACED if cluster.generation else ""
 
@@ -105,7 +105,7 @@ def _undone(site: Site) -> dict[str, str]:
     if not production or not production.purpose:
         return {}
     hosts = [host for host in site.hosts_with(production.name) if site.nodes[host].name in production.up]
-    steps = plan(Goal("open", hosts[0], keep_cluster=True), site).steps if hosts else ()
+    steps = plan(Goal("open", hosts[0], may_restore=False), site).steps if hosts else ()
     # Only a backup in the store shows that a cluster makes them.
     visible = (LIFT_ISOLATION, REDIRECT, ENABLE_BACKUPS) if site.backups else (LIFT_ISOLATION, REDIRECT)
     return {step.summary(site): step.kind.name for step in steps if step.kind in visible}

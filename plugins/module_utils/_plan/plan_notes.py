@@ -12,7 +12,7 @@ from .goal_facts import holds_last_writes
 from .plan_types import Goal, Plan, Step
 from .remedies import Action, Remedy
 from .rules.setup_rules import goes_without_backups, how_to_enable_backups
-from .site import Site
+from .site import Site, Stage
 from .site_facts import current_recovery, store_takes_backups
 from .steps.host_steps import RESET
 from .steps.member_steps import JOIN, JOIN_AS_GUEST
@@ -32,7 +32,7 @@ def about_the_site(goal: Goal, site: Site) -> list[str]:
     if goal.kind in ("prepare", "rehearse"):
         notes += losses.how_often_to_prepare(site, goal.host)
     recovery = site.cluster_on(goal.host)
-    if goal.is_failover and recovery and recovery.awaits_acceptance:
+    if goal.is_failover and recovery and recovery.stage is Stage.RESTORED:
         notes += losses.what_it_has(goal, recovery, site)
         if not recovery.keys_proved and goal.did(CHECK_KEYS, since=(RESTORE,)):
             notes.append(f"The keys on {goal.host} are not proved: the check of the canary has failed.")
@@ -88,7 +88,7 @@ def _production_is_alive(goal: Goal, site: Site) -> str:
 def _production_works_beside(goal: Goal, site: Site) -> str:
     """Return the warning for people who add nodes to a recovery while production takes writes."""
     recovery = current_recovery(site) if goal.kind == "expand" else None
-    if not recovery or not recovery.awaits_acceptance or not site.production_with_quorum():
+    if not recovery or recovery.stage is not Stage.RESTORED or not site.production_with_quorum():
         return ""
     # The operator chose this backup to discard later writes, for example after data corruption.
     if recovery.backup_was_chosen and not recovery.is_old:

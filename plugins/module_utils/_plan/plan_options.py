@@ -64,6 +64,7 @@ def goal_of(params: Result, site: Site, check_mode: bool) -> Goal:
         choice=choice_of(params["backup"], catalogue, site),
         rehearsal_ended=params["ended"],
         keep_cluster=params["keep"],
+        may_restore=not (params["goal"] == "open" and params["keep"]),
         max_tries=params["tries"],
         inventory_is_outdated=params["replaced"],
         broken_node=params["broken"] or "",

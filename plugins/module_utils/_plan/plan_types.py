@@ -36,7 +36,6 @@ DATA_LOSS: t.Final = "lost"
 OLDER_DATA: t.Final = "older"  # clients do not have the newest data for a while
 DELAY: t.Final = "time"
 
-#: Higher than any number of a backup
 #: Characters of the fingerprint of a cluster that people have to type
 TYPED_LENGTH = 32
 
@@ -81,7 +80,8 @@ class Goal(t.NamedTuple):
     accept: frozenset[str] = NONE  # codes of refusals, or their tokens
     choice: BackupChoice = NEWEST
     rehearsal_ended: bool = False  # the keys were checked, or the run has failed, so that a rehearsal only cleans up
-    keep_cluster: bool = False  # a rehearsal does not wipe the cluster on the host, and an opening restores none
+    keep_cluster: bool = False  # a rehearsal does not wipe the cluster on the host
+    may_restore: bool = True  # otherwise an opening only redirects clients to a recovery that is there
     max_tries: int = 0  # backups that this run may try to restore, 0 if all
     inventory_is_outdated: bool = False  # a recovery has replaced the production that it lists
     broken_node: str = ""  # the member that the host replaces

@@ -10,6 +10,7 @@ that nobody knows, which is never the same as "no".
 
 from __future__ import annotations
 
+import enum
 import typing as t
 
 from .._base.reasons import Reason
@@ -24,6 +25,24 @@ NONE: frozenset[str] = frozenset()
 Purpose = t.Literal["recovery", "rehearsal"]
 RECOVERY: t.Final = "recovery"
 REHEARSAL: t.Final = "rehearsal"
+
+
+class Stage(enum.Enum):
+    """Where a cluster is in its life. A recovery goes from ``EMPTY`` to ``ACCEPTED``."""
+
+    FOREIGN = enum.auto()  # this collection did not create it, and nothing has recorded it as production
+    REHEARSAL = enum.auto()  # it is that of a rehearsal, or a recovery that was cancelled
+    EMPTY = enum.auto()  # it was created for a recovery, and no run has begun a restore
+    RESTORING = enum.auto()  # its restore has begun, and can go on
+    FAILED = enum.auto()  # its creation or its restore has failed
+    RESTORED = enum.auto()  # it has the data of production, and nobody has accepted it
+    ACCEPTED = enum.auto()  # it is production, or has been
+
+
+#: The stages of a recovery that has not become production
+RECOVERING = frozenset({Stage.EMPTY, Stage.RESTORING, Stage.FAILED, Stage.RESTORED})
+#: The stages of a cluster that this collection has created, and that has not become production
+UNACCEPTED = RECOVERING | {Stage.REHEARSAL}
 
 ClusterState = t.Literal["serving", "starting", "no majority", "unknown"]
 SERVING: t.Final = "serving"  # DSM reports a quorum
@@ -139,25 +158,19 @@ class Cluster(t.NamedTuple):
         return self.restored or self.restoring
 
     @property
-    def is_unaccepted(self) -> bool:
-        """Whether this collection created it, for a recovery or a rehearsal, and it never became production."""
-        return bool(self.purpose) and not self.generation
-
-    @property
-    def is_unaccepted_recovery(self) -> bool:
-        """Whether it was created for a recovery, and never became production. It may still be empty."""
-        return self.purpose == RECOVERY and not self.generation
-
-    @property
-    def awaits_acceptance(self) -> bool:
-        """Whether it is such a recovery, and has the data of production."""
-        return self.is_unaccepted_recovery and bool(self.restored)
-
-    @property
-    def is_starting_recovery(self) -> bool:
-        """Whether it is a restored recovery without a quorum, which may get one by itself soon."""
-        is_restored_recovery = self.purpose == RECOVERY and bool(self.restored)
-        return is_restored_recovery and self.state in (STARTING, UNKNOWN)
+    def stage(self) -> Stage:
+        """Where it is in its life, as its nodes and the event log say. People may have done more by hand."""
+        if self.generation:
+            return Stage.ACCEPTED
+        if not self.purpose:
+            return Stage.FOREIGN
+        if self.purpose == REHEARSAL:
+            return Stage.REHEARSAL
+        if self.restored:
+            return Stage.RESTORED
+        if self.has_failed:
+            return Stage.FAILED
+        return Stage.RESTORING if self.restoring else Stage.EMPTY
 
     def is_joined_by(self, node: Node) -> bool:
         """Return whether the join of a node is unfinished, and nothing says that it leads to another cluster."""

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from .backups import newest_first
-from .site import NO_MAJORITY, NONE, RECOVERY, Cluster, Site
+from .site import NO_MAJORITY, NONE, RECOVERY, STARTING, UNKNOWN, Cluster, Site, Stage
 
 # -- clients -----------------------------------------------------------------------------------------------------------
 
@@ -44,9 +44,15 @@ def current_recovery(site: Site) -> Cluster | None:
     def rank(cluster: Cluster) -> tuple[bool, bool, bool, int]:
         # A backup that this store does not know may be the newest.
         age = contents.index(cluster.restored) if cluster.restored in contents else -1
-        return not cluster.awaits_acceptance, not serves_clients(cluster, site), not cluster.has_quorum, age
+        return cluster.stage is Stage.ACCEPTED, not serves_clients(cluster, site), not cluster.has_quorum, age
 
     return min(usable, key=rank, default=None)
+
+
+def is_starting_recovery(cluster: Cluster) -> bool:
+    """Return whether a cluster is a restored recovery without a quorum, which may get one by itself soon."""
+    is_restored_recovery = cluster.purpose == RECOVERY and bool(cluster.restored)
+    return is_restored_recovery and cluster.state in (STARTING, UNKNOWN)
 
 
 def is_abandoned(recovery: Cluster, site: Site) -> bool:

@@ -19,7 +19,7 @@ from .plan_types import Goal, GoalKind, Plan, Refusal
 from .planner import expected_after, plan
 from .remedies import Action, Remedy, in_words
 from .reports import Reports
-from .site import CANARY, REHEARSAL, Site
+from .site import CANARY, REHEARSAL, UNACCEPTED, Site
 from .site_facts import current_recovery, serves_clients
 from .steps.host_steps import RESET
 
@@ -113,7 +113,7 @@ def _kind(host: str, site: Site) -> str:
         return "unknown"
     if not cluster:
         return "standby" if best(site, node) else "empty"
-    if cluster.is_unaccepted:
+    if cluster.stage in UNACCEPTED:
         return DRILL if cluster.purpose == REHEARSAL else RECOVERY
     if not site.is_production(cluster):
         return "retired"

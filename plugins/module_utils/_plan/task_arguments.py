@@ -15,7 +15,7 @@ from .plan_types import Step, StepKind
 from .reports import Marker, Member, first_address, journal_of, marker_of, view_of
 from .requests import contents
 from .run_facts import Run
-from .site import LAST_BACKUP, REHEARSAL, Backup, Cluster, Node, Purpose
+from .site import LAST_BACKUP, REHEARSAL, UNACCEPTED, Backup, Cluster, Node, Purpose, Stage
 from .steps.host_steps import RESET
 from .steps.member_steps import REMOVE
 from .steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
@@ -151,7 +151,7 @@ def _of_wipe(run: Run, step: Step) -> Data:
     """Return the events that are recorded ``before`` and ``after`` a wipe. Both may be empty."""
     node = run.site.nodes[step.host]
     cluster = run.site.cluster_on(step.host)
-    if cluster and cluster.awaits_acceptance and run.goal.kind == "abort":
+    if cluster and cluster.stage is Stage.RESTORED and run.goal.kind == "abort":
         # Noted first, so that an interrupted cancellation can be completed.
         data = {"fingerprint": cluster.name, "called_off": True, "by": run.given.attested_by}
         return {"before": {"kind": "trial_reset", "subject": run.goal.host or node.name, "data": data}, "after": {}}
@@ -163,7 +163,7 @@ def _after_a_wipe(run: Run, host: str, cluster: Cluster) -> Data:
     machine = {"platform_id": node.machine, "version": node.release}
     if run.goal.kind == "abort" and marker_of(run.report(host)).get("purpose") != "drill":
         return {}
-    if cluster.is_unaccepted:
+    if cluster.stage in UNACCEPTED:
         journal = journal_of(run.report(host))
         key_did_not_open = cluster.has_failed and journal.get("key_opens") is False
         backup = journal.get("candidate") if key_did_not_open else ""

@@ -17,7 +17,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_backups import Times
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import BackupChoice
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import choice_of
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Accepted, SealTarget, Site
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Accepted, SealTarget, Site, Stage
 
 OLD, NEW = "a" * 64, "b" * 64
 ADDRESSES = {"n1": "192.0.2.1", "n2": "192.0.2.2", "n3": "192.0.2.3", "dr1": "203.0.113.1"}
@@ -111,7 +111,9 @@ def test_without_the_store_hosts_tell_what_they_know() -> None:
     assert site.store is None and site.silent == {"n2", "n3"}
     assert site.production() == Accepted(1, OLD, frozenset({"n1", "n2"}))
     assert (
-        site.clusters[NEW].keys_proved and site.clusters[NEW].awaits_acceptance and site.clusters[NEW].restored == "7"
+        site.clusters[NEW].keys_proved
+        and site.clusters[NEW].stage is Stage.RESTORED
+        and site.clusters[NEW].restored == "7"
     )
     opened = observe(info("n1"), {**recovery, "marker": {**MARKER, "opened": True}})
     assert opened.production().cluster == NEW

@@ -11,8 +11,8 @@ import typing as t
 from ..._base.names import alike
 from ..goal_facts import sides
 from ..plan_types import Goal, Step
-from ..site import Cluster, Site
-from ..site_facts import current_recovery, serves_clients
+from ..site import UNACCEPTED, Cluster, Site
+from ..site_facts import current_recovery, is_starting_recovery, serves_clients
 from ..steps.host_steps import ISOLATE, LIFT_ISOLATION, RESET
 from ..steps.member_steps import AWAIT_QUORUM, JOIN, KEEP_MEMBER, LOWER_COPIES, RAISE_COPIES, REMOVE, REPAIR
 from ..steps.recovery_steps import AWAIT_START
@@ -25,7 +25,7 @@ def expand(goal: Goal, site: Site) -> Step | None:
     cluster = site.cluster_on(goal.peer) if goal.peer else current_recovery(site)
     if not cluster:
         return Step(JOIN, goal.host)
-    if cluster.is_starting_recovery:
+    if is_starting_recovery(cluster):
         return Step(AWAIT_START, site.hosts_with(cluster.name)[0], cluster=cluster.name)
     is_large_enough = not goal.peer and len(cluster.up) >= goal.wanted_size
     if is_large_enough and site.nodes[goal.host].name not in cluster.members:
@@ -88,9 +88,9 @@ def to_be_member(host: str, cluster: Cluster, site: Site) -> Step | None:
         return Step(RESET, host, cluster=node.cluster)
     # The command may be meant for the DR node alone. No client knows the others yet.
     can_be_isolated = "dsm_isolate_argv" not in dict(node.command_problems)
-    if cluster.is_unaccepted and can_be_isolated and not node.isolated:
+    if cluster.stage in UNACCEPTED and can_be_isolated and not node.isolated:
         return Step(ISOLATE, host)
-    if node.isolated and not cluster.is_unaccepted:
+    if node.isolated and cluster.stage not in UNACCEPTED:
         return Step(LIFT_ISOLATION, host)
     return Step(JOIN, host, cluster=cluster.name)
 

@@ -10,9 +10,10 @@ from ..backups import has_another_backup
 from ..goal_facts import is_given_up
 from ..plan_types import Goal, Step
 from ..rules.setup_rules import goes_without_backups
-from ..site import RECOVERY, Cluster, Site
+from ..site import RECOVERING, RECOVERY, Cluster, Site, Stage
 from ..site_facts import (
     any_cluster_serves_clients,
+    is_starting_recovery,
     replaced_by,
     serves_clients,
     store_knows_members,
@@ -41,15 +42,15 @@ def fail_over(goal: Goal, site: Site) -> Step | None:
         )
 
     another_is_requested = has_another_backup(cluster, goal.choice, site)
-    if is_given_up(goal, cluster, site) or (cluster.awaits_acceptance and another_is_requested):
+    if is_given_up(goal, cluster, site) or (cluster.stage is Stage.RESTORED and another_is_requested):
         return _to_verify_again(goal, site) or _to_wipe_all_hosts(cluster, goal.host, site)
 
     is_member = site.nodes[goal.host].name in cluster.permanent_members
-    if is_member and cluster.is_unaccepted_recovery:
+    if is_member and cluster.stage in RECOVERING:
         return to_restore(goal, cluster, site)
 
     is_production = bool(cluster.generation) and site.is_production(cluster)
-    may_start = cluster.is_starting_recovery and not goal.accepts("STRANDED_MEMBER")
+    may_start = is_starting_recovery(cluster) and not goal.accepts("STRANDED_MEMBER")
     if is_member and is_production and not another_is_requested and (cluster.has_quorum or may_start):
         return to_have_started(goal, cluster, site)
     # The host is used for something else. If that is a production with a quorum, the rules always refuse.

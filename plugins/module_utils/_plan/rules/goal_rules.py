@@ -14,7 +14,7 @@ from ..copies import ENOUGH
 from ..goal_facts import is_given_up, may_leave, sides
 from ..plan_types import DELAY, Goal, Refusal, joined
 from ..remedies import Action, Remedy, in_words
-from ..site import Cluster, Site
+from ..site import Cluster, Site, Stage
 from ..site_facts import current_recovery, replaced_by, serves_clients
 from .service_rules import newer_backups
 
@@ -71,7 +71,7 @@ def can_be_cancelled(goal: Goal, site: Site) -> t.Iterator[Refusal]:
 
 def hosts_of_recoveries(site: Site) -> list[str]:
     """Return the hosts that have a restored recovery that nobody has accepted."""
-    recoveries = {cluster.name for cluster in site.clusters.values() if cluster.awaits_acceptance}
+    recoveries = {cluster.name for cluster in site.clusters.values() if cluster.stage is Stage.RESTORED}
     return [host for host, node in site.nodes.items() if node.cluster in recoveries]
 
 
@@ -138,7 +138,7 @@ def _if_clients_are_elsewhere(site: Site) -> Remedy | None:
         return Remedy(Action.OPEN, hosts[0])
 
     # Behind a load balancer, people may have led clients to a recovery by hand.
-    a_recovery_runs = any(cluster.has_quorum and cluster.awaits_acceptance for cluster in site.clusters.values())
+    a_recovery_runs = any(cluster.has_quorum and cluster.stage is Stage.RESTORED for cluster in site.clusters.values())
     if site.service_answers and a_recovery_runs and not site.production_with_quorum():
         return Remedy(Action.FIND_CLIENTS)
 

@@ -46,7 +46,7 @@ def can_start(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 
 def restore_is_meant(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """People have asked for a restore, and not only for opening a recovery that is there."""
-    if goal.kind == "open" and goal.keep_cluster:
+    if not goal.may_restore:
         why = f"{step.host} has no recovery that clients could be redirected to"
         yield Refusal("NOT_RESTORED", step.host, why, Remedy(Action.FAIL_OVER, step.host))
 

@@ -12,7 +12,7 @@ from .. import losses
 from ..backups import best, is_newer, newer_delivery, newer_in_store, opens_nothing
 from ..plan_types import OLDER_DATA, Goal, Refusal, Risk, Step, joined
 from ..remedies import Action, Remedy, in_words
-from ..site import Backup, Cluster, Site
+from ..site import Backup, Cluster, Site, Stage
 from ..site_facts import any_cluster_serves_clients, serves_clients
 from .host_rules import commands_are_for_the_host
 from .shared_refusals import use_another_store
@@ -144,7 +144,7 @@ def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
 def newer_backups(goal: Goal, host: str, site: Site) -> t.Iterator[Refusal]:
     """Yield that a newer backup exists than the recovery on a host has, or may exist in a silent store."""
     recovery = site.cluster_on(host)
-    if not goal.is_failover or not recovery or not recovery.awaits_acceptance or serves_clients(recovery, site):
+    if not goal.is_failover or not recovery or recovery.stage is not Stage.RESTORED or serves_clients(recovery, site):
         return
     # What a person has chosen stays chosen. But a recovery that was left over may be from another emergency.
     if recovery.backup_was_chosen and not recovery.is_old and not goal.choice.is_given:
@@ -177,7 +177,7 @@ def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
         return
     for host in site.nodes:
         other = site.cluster_on(host)
-        if not other or not other.awaits_acceptance or not other.has_quorum or other.restored == cluster.restored:
+        if not other or other.stage is not Stage.RESTORED or not other.has_quorum or other.restored == cluster.restored:
             continue
         # A recovery that was made for this production is older than it, unless both stem from the one before.
         is_alternative = goal.is_failover and _has_backup_of_another(other, cluster, site)

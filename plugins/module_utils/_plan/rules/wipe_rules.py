@@ -14,7 +14,7 @@ from ..backups import can_be_restored_again, has_another_backup, opens_nothing
 from ..goal_facts import holds_last_writes, is_given_up
 from ..plan_types import DATA_LOSS, DELAY, Goal, Refusal, Risk, Step, joined
 from ..remedies import Action, Remedy, in_words
-from ..site import NO_MAJORITY, RECOVERY, REHEARSAL, Cluster, Node, Site
+from ..site import NO_MAJORITY, RECOVERING, RECOVERY, REHEARSAL, UNACCEPTED, Cluster, Node, Site, Stage
 from ..site_facts import reached_by_clients
 from .shared_refusals import allow_last_backup, bring_back, bring_back_former
 
@@ -25,7 +25,7 @@ def serves_nobody(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if not cluster or site.nodes[step.host].name not in cluster.members:
         return
     code = "NODE_SERVES" if site.is_production(cluster) else "SERVICE_LEADS_HERE"
-    is_recovery = cluster.awaits_acceptance or is_given_up(goal, cluster, site)
+    is_recovery = cluster.stage is Stage.RESTORED or is_given_up(goal, cluster, site)
     if not is_recovery:
         if reached_by_clients(cluster, site):
             why = f"clients use the cluster on {step.host}"
@@ -66,7 +66,7 @@ def a_person_allows_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     node = site.nodes[step.host]
     if not cluster or _is_disposable(cluster, node, site):
         return
-    if cluster.is_unaccepted_recovery or is_given_up(goal, cluster, site):
+    if cluster.stage in RECOVERING or is_given_up(goal, cluster, site):
         yield from _against_wiping_a_recovery(goal, step.host, cluster, site)
     elif site.is_production(cluster):
         yield _against_wiping_a_member(step.host, cluster, site)
@@ -82,7 +82,7 @@ def a_person_allows_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
 
 def _is_disposable(cluster: Cluster, node: Node, site: Site) -> bool:
     """Return whether a host has a rehearsal, a new cluster without data, or what its removal from production left."""
-    if cluster.is_unaccepted:
+    if cluster.stage in UNACCEPTED:
         return cluster.purpose == REHEARSAL or not cluster.content
     return site.is_production(cluster) and node.name not in cluster.members
 
