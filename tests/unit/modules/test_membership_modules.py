@@ -791,6 +791,17 @@ def test_a_removal_that_did_nothing_is_not_believed(make):
     assert (answer.result["error_code"], answer.result["details"]["node"]["name"]) == ("REMOVE_INCOMPLETE", "dr1")
 
 
+def test_a_removal_that_the_database_does_not_confirm_is_not_believed(make):
+    world = make(ClusterRemove)
+
+    def effect(name, argv):
+        world.effect(name, argv)
+        databases_answer(world, REFUSED)
+
+    world.operations = FakeOperations(effect=effect)
+    assert world.call().result["error_code"] == "REMOVE_INCOMPLETE"
+
+
 def test_a_removal_that_worked_in_spite_of_its_exit_code_is_believed(make):
     world = make(ClusterRemove)
     world.operations = FakeOperations(ends={"remove": 9}, effect=world.effect)

@@ -110,8 +110,9 @@ def place(empty: Place) -> Place:
         (bz2.compress(encrypted()), "", "OTHER_FORMAT"),
         (archive(SIZE // 10), "", "SHRUNK"),
         (encrypted(), "backup_1.locked", "OTHER_FORMAT RENAMED"),
+        (encrypted(), "backup_1", "OTHER_FORMAT"),
     ],
-    ids=["encrypted", "packed again", "shrunk", "renamed"],
+    ids=["encrypted", "packed again", "shrunk", "renamed", "encrypted in place"],
 )
 def test_an_unlike_delivery_is_kept_and_the_runs_are_red(place: Place, content: bytes, name: str, codes: str) -> None:
     place.deliver(content, name=name)

@@ -1,0 +1,170 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Small sites for the tests of single rules. These tests build a ``Cluster`` nowhere else.
+
+| cluster | nodes    | generation                                |
+|---------|----------|-------------------------------------------|
+| old     | o1 o2 o3 | 1: the former production                  |
+| prod    | p1 p2 p3 | 2: production, as the event log says      |
+| rec     | d1       | none, or 3 once it was accepted           |
+
+Several names are written in one text, with blanks between them.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+import pytest
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Refusal, Risk
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Action, Remedy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
+    NO_MAJORITY,
+    RECOVERY,
+    REHEARSAL,
+    Accepted,
+    Backup,
+    Cluster,
+    Node,
+    SealTarget,
+    Site,
+    Store,
+)
+
+
+def names(text: str) -> frozenset[str]:
+    return frozenset(text.split())
+
+
+# -- clusters ----------------------------------------------------------------------------------------------------------
+
+
+def _cluster(
+    name: str, members: str, down: str = "", guests: str = "", quorum: bool = True, **fields: t.Any
+) -> Cluster:
+    """``down``: members on which DSM does not run. Their hosts respond, unless the site calls them ``silent``."""
+    if not quorum:
+        fields["state"] = NO_MAJORITY
+    return Cluster(name, names(members), names(members) - names(down), guests=names(guests), **fields)
+
+
+def production(members: str = "p1 p2 p3", **fields: t.Any) -> Cluster:
+    return _cluster("prod", members, generation=2, **fields)
+
+
+def former(members: str = "o1 o2 o3", **fields: t.Any) -> Cluster:
+    return _cluster("old", members, generation=1, **fields)
+
+
+def unknown(members: str = "d1", **fields: t.Any) -> Cluster:
+    """Return a cluster that this collection did not create, and that was never recorded as production."""
+    return _cluster("other", members, **fields)
+
+
+def recovery(
+    members: str = "d1", name: str = "rec", restored: str = "b1", replaces: int = 2, **fields: t.Any
+) -> Cluster:
+    """Return a recovery that has the data of production, and that nobody has accepted."""
+    return _cluster(name, members, purpose=RECOVERY, restored=restored, replaces=replaces, **fields)
+
+
+def empty_recovery(members: str = "d1", restoring: str = "", **fields: t.Any) -> Cluster:
+    """Return a cluster that was created for a recovery, and in which no restore has ended."""
+    return _cluster("rec", members, purpose=RECOVERY, restoring=restoring, **fields)
+
+
+def accepted_recovery(
+    members: str = "d1",
+    name: str = "rec",
+    restored: str = "b1",
+    replaces: int = 2,
+    generation: int = 3,
+    **fields: t.Any,
+) -> Cluster:
+    """Return a recovery that became production. With a generation below 2, it has been replaced since."""
+    return _cluster(
+        name, members, purpose=RECOVERY, restored=restored, replaces=replaces, generation=generation, **fields
+    )
+
+
+def rehearsal(members: str = "d1", **fields: t.Any) -> Cluster:
+    return _cluster("trial", members, purpose=REHEARSAL, restored="b1", replaces=2, **fields)
+
+
+# -- sites -------------------------------------------------------------------------------------------------------------
+
+
+def backup(
+    number: int = 1, of: str = "prod", opens_on: str = "d1", verified: bool | None = True, **fields: t.Any
+) -> Backup:
+    """Return a backup whose content is ``b`` and its number."""
+    sealed = frozenset(SealTarget(node) for node in names(opens_on))
+    known = {"content": f"b{number}", "name": f"backup-{number}", "verified": verified}
+    return Backup(number, of, sealed_for=sealed, may_open_on=sealed, **known, **fields)
+
+
+RECORDED = (Accepted(2, "prod", names("p1 p2 p3")),)
+
+
+def site(
+    *clusters: Cluster,
+    service: str = "",
+    isolated: str = "",
+    silent: str = "",
+    empty: str = "",
+    backups: t.Sequence[Backup] = (),
+    recorded: t.Sequence[Accepted] = RECORDED,
+    **fields: t.Any,
+) -> Site:
+    """Return a site with a host for each member. ``empty``: hosts without a cluster, even if one lists them."""
+    on_disk = {name: cluster.name for cluster in clusters for name in sorted(cluster.members - names(silent))}
+    on_disk.update(dict.fromkeys(empty.split(), ""))
+    nodes = {name: Node(name, name, cluster=own, isolated=name in names(isolated)) for name, own in on_disk.items()}
+    fields.setdefault("store", Store(tuple(backups), tuple(recorded)))
+    by_name = {cluster.name: cluster for cluster in clusters}
+    return Site(nodes, by_name, service=names(service), silent=names(silent), **fields)
+
+
+def with_host(seen: Site, host: str, **fields: t.Any) -> Site:
+    """Return a site in which a host has other fields, or with one more host."""
+    node = seen.nodes.get(host, Node(host, host))
+    return seen._replace(nodes={**seen.nodes, host: node._replace(**fields)})
+
+
+# -- tables ------------------------------------------------------------------------------------------------------------
+
+
+def cases(columns: str, rows: dict[str, tuple[t.Any, ...]]) -> pytest.MarkDecorator:
+    """Run a test for each row, under its name."""
+    return pytest.mark.parametrize(tuple(columns.split()), list(rows.values()), ids=list(rows))
+
+
+class Refused(t.NamedTuple):
+    """A refusal without its wording."""
+
+    code: str
+    about: str
+    risk: Risk | None
+    action: Action
+    hosts: str = ""
+
+
+HARD = None
+IN_WORDS = Action.OTHER
+
+
+def words(refusals: t.Iterable[Refusal]) -> str:
+    """Return all that people read."""
+    return " ".join(f"{refusal.why}. {refusal.remedy.text}." for refusal in refusals)
+
+
+def verdict(refusals: t.Iterable[Refusal]) -> list[Refused]:
+    """Return refusals without their wording, which only has to be there."""
+    found = []
+    for refusal in refusals:
+        remedy: Remedy = refusal.remedy
+        assert refusal.why and remedy.text
+        assert "None" not in words([refusal])
+        found.append(Refused(refusal.code, refusal.about, refusal.risk, remedy.action, remedy.hosts))
+    return found
