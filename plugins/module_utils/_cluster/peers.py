@@ -34,6 +34,16 @@ class HostReport:
         return any(entry.is_same_as(party) for entry in self.listed)
 
 
+class PlannedStep(t.NamedTuple):
+    """The next step of the last plan in this run, as ``TaskArguments`` names it. All is empty without a plan."""
+
+    name: str = ""
+    #: the name of its host in Kubernetes
+    node: str = ""
+    #: the fingerprint of the cluster that it is about
+    cluster: str = ""
+
+
 @dataclass(frozen=True)
 class Observations:
     """Results of all queried members, and the event log. ``ledger`` is None if it was not read in this run."""
@@ -43,8 +53,7 @@ class Observations:
     unusable: tuple[str, ...] = ()
     #: host that sent requests -> API addresses that it could not connect to
     silent: t.Mapping[str, frozenset[str]] = field(default_factory=dict)
-    #: the next step of the last plan in this run
-    planned: t.Mapping[str, t.Any] = field(default_factory=dict)
+    planned: PlannedStep = field(default_factory=PlannedStep)
 
     def members_of(self, fingerprint: str | None) -> list[HostReport]:
         """Return the hosts that are members of the cluster with this fingerprint, or of any cluster if it is None."""
@@ -100,7 +109,11 @@ def read(raw: t.Mapping[str, t.Any] | None) -> Observations | None:
     folded = ledger.get("folded") if isinstance(ledger, dict) else None
     silent = {str(host): _unreachable(result) for host, result in (raw.get("health") or {}).items()}
     folded = folded if isinstance(folded, dict) else None
-    return Observations(tuple(reports), folded, tuple(unusable), silent, raw.get("planned") or {})
+    return Observations(tuple(reports), folded, tuple(unusable), silent, _planned(raw.get("planned") or {}))
+
+
+def _planned(step: t.Mapping[str, t.Any]) -> PlannedStep:
+    return PlannedStep(*(str(step.get(name) or "") for name in PlannedStep._fields))
 
 
 def _unreachable(result: t.Mapping[str, t.Any]) -> frozenset[str]:

@@ -67,6 +67,29 @@ def test_own_membership_over_the_whole_table(present, answer, status):
     assert ("other nodes may be responding in its place" in why) is (status == 204 and answer in own_membership.OUT)
 
 
+# -- reset because planned ---------------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("step", "found", "expected"),
+    [
+        ({"name": "reset", "node": "dr1", "cluster": TRIAL}, TRIAL, []),
+        ({"name": "reset", "node": "dr1", "cluster": TRIAL}, None, []),
+        ({"name": "reset", "node": "dr1", "cluster": "unknown on dr1"}, None, []),
+        ({"name": "reset", "node": "dr1", "cluster": TRIAL}, OTHER, ["OTHER_CLUSTER"]),
+        ({"name": "reset", "node": "dr1", "cluster": "unknown on dr1"}, OTHER, ["OTHER_CLUSTER"]),
+        ({"name": "reset", "node": "dr1", "cluster": "", "what": OTHER}, OTHER, ["OTHER_CLUSTER"]),
+        ({"name": "reset", "node": "dr2", "cluster": TRIAL}, TRIAL, ["NOT_PLANNED"]),
+        ({"name": "create", "do": "reset", "node": "dr1", "cluster": TRIAL}, TRIAL, ["NOT_PLANNED"]),
+        (None, TRIAL, ["NOT_PLANNED"]),
+    ],
+)
+def test_a_planned_reset_wipes_only_the_cluster_that_the_plan_has_seen(step, found, expected):
+    observations = peers.read({"witnesses": {}, "planned": step})
+    case = guards.ResetCase(DR, "dr", "member", "", found, None, False, (), (), None, observations)
+    assert codes(guards.reset_reasons("planned", case), hard=True) == expected
+
+
 # -- reset because removed ---------------------------------------------------------------------------------------------
 
 
@@ -490,7 +513,7 @@ def test_a_healthy_node_below_the_minimum_is_a_soft_reason():
     ("state", "planned", "expected"), [("up", "n0", []), ("down", "n0", ["QUORUM_LOST"]), ("up", "n9", ["QUORUM_LOST"])]
 )
 def test_a_node_that_is_up_counts_for_its_own_planned_removal(state, planned, expected):
-    observations = Observations(planned={"do": "remove", "node": planned})
+    observations = Observations(planned=peers.PlannedStep("remove", planned))
     assert codes(removal([state, "up"], minimum=1, observations=observations)) == expected
 
 

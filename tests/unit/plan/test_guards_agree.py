@@ -11,11 +11,14 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import model
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.peers import HostReport, Observations
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.peers import (
+    HostReport,
+    Observations,
+    PlannedStep,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import guards
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.copies import ENOUGH, Copies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.released_steps import as_released
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import (
     NO_MAJORITY,
     SERVING,
@@ -76,7 +79,7 @@ class Production(NamedTuple):
         responding = [party for party in listed if party.name in self.up]
         reports = [HostReport(party.name, party, "member", PRODUCTION, listed, (), None) for party in responding]
         log = {"production_fingerprint": PRODUCTION, "members": [{"name": party.name} for party in listed]}
-        next_step: dict[str, Any] = {**as_released(planned), "node": planned.subject} if planned else {}
+        next_step = PlannedStep(planned.kind.name, planned.subject, planned.cluster) if planned else PlannedStep()
         return Observations(tuple(reports), log, planned=next_step)
 
 
