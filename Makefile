@@ -24,6 +24,8 @@ RULEBOOK := build/ansible-rulebook/.installed-$(shell cat requirements/ansible-r
 DEMO := build/demo-venv/.installed-$(shell { cat requirements/demo.txt; pwd; } | $(DIGEST))
 # make docs has antsibull-docs and Sphinx.
 DOCS := build/docs-venv/.installed-$(shell { cat requirements/docs.txt; pwd; } | $(DIGEST))
+# make mutations has mutmut.
+MUTMUT := build/mutations-venv/.installed-$(shell { cat requirements/mutations.txt; pwd; } | $(DIGEST))
 LINK := build/collections/ansible_collections/kmsops/fortanix_dsm
 LAB := lab/lab
 # Debian packages
@@ -55,7 +57,7 @@ export PYTHONDONTWRITEBYTECODE := 1
 export LC_ALL := C.UTF-8
 
 .PHONY: help demo docs venv machine rehearsal test nightly check lint types units contract reuse sanity integration compat compat-ends
-.PHONY: search explore conform outputs payload variables codes guesses bench-test short-stories stories lab lab-build lab-down lab-selftest truth bench bench-playbooks bench-store release awx-test lock clean
+.PHONY: search explore conform mutations outputs payload variables codes guesses bench-test short-stories stories lab lab-build lab-down lab-selftest truth bench bench-playbooks bench-store release awx-test lock clean
 
 ##@ Start here
 
@@ -125,6 +127,9 @@ compat: venv ## The tests without the lab, under each other supported ansible-co
 
 compat-ends: venv ## A whole disaster on a simulated site, under the oldest ansible-core and the newest that this Python supports
 	@tests/compat/run --ends
+
+mutations: $(MUTMUT) ## Put small faults into the rules that guard data, and show those that no test notices (FILES=wipe_rules.py: only these)
+	@build/mutations-venv/bin/python tests/mutations/run $(FILES)
 
 bench-test: venv ## Test the benchmark harness
 	@requirements/system $(FOR_INTEGRATION)
@@ -214,7 +219,7 @@ outputs: venv ## Write what playbooks print to tests/playbooks/outputs, to look 
 
 lock: venv ## Regenerate the locks requirements/*.txt from requirements/*.in
 	$(BIN)/python -m pip install --quiet 'pip==24.2' pip-tools
-	for name in dev demo docs vendor-client ansible-rulebook importer; do \
+	for name in dev demo docs vendor-client ansible-rulebook importer mutations; do \
 	  $(BIN)/pip-compile --quiet --upgrade --generate-hashes --allow-unsafe --strip-extras --no-emit-index-url \
 	    --no-emit-trusted-host --no-emit-find-links --output-file requirements/$$name.txt requirements/$$name.in; \
 	done
@@ -251,6 +256,10 @@ $(DEMO):
 
 $(DOCS):
 	@requirements/make-venv "$(PYTHON)" build/docs-venv requirements/docs.txt
+	@touch $@
+
+$(MUTMUT):
+	@requirements/make-venv "$(PYTHON)" build/mutations-venv requirements/mutations.txt
 	@touch $@
 
 $(LINK):
