@@ -141,12 +141,14 @@ Creating, joining, removing and restoring:
   HASH: The copy of the backup on the node differs from the one that was verified on the store.
   JOIN_FAILED: The command that joins ended, and the host is not a member.
   JOIN_HALF_DONE: The node is in the cluster, and did not become a full member in time.
+  KEPT_COPY_LOST: The command that wipes a node has also deleted or changed the copy of its database.
+  NOT_KEPT: The database of the node cannot be copied before the wipe, for another reason than space.
   NOT_SERVING: The service on the node did not come up in time.
   NOT_SINGLE_NODE: A restore needs a cluster that has this node only.
   NOT_STAGED: The backup has not been copied to the node.
   NO_CANDIDATE: No backup was given that could be restored.
   NO_CLUSTER: No cluster responds on the node that is to be restored.
-  NO_SPACE: The node has too little free space for the backup, or that cannot be read.
+  NO_SPACE: The node has too little free space for the backup or for the copy of its database, or that cannot be read.
   REMOVE_INCOMPLETE: The command that removes a node ended, and a part of the node is still in the cluster.
   REPAIR_FAILED: The repair of the database failed.
   REPLICATION_FAILED: A step that changes the number of copies in the database failed.

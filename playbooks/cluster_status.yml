@@ -41,6 +41,11 @@
         msg: "{{ hostvars.localhost.__dsm_advice.told }}"
       when: hostvars.localhost.__dsm_advice.told | length > 0
 
+    - name: Show the copies of wiped databases
+      kmsops.fortanix_dsm.show:
+        msg: "{{ __dsm_planned.state.kept }}"
+      when: __dsm_planned.state.kept | default([]) | length > 0
+
 # With localhost, the run goes on to the status even if all other hosts fail here.
 - name: Show the state of the DR nodes and spare nodes, and whether production could be recovered now
   hosts: "{{ __dsm_dr_nodes_group }}:{{ __dsm_spare_nodes_group }}:{{ __dsm_store_group }}:localhost"

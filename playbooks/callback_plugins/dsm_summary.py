@@ -65,6 +65,8 @@ REPEATED = {
 }
 #: Options that only a repetition of this run gets
 OWN = {"subset": "--limit", "tags": "--tags", "skip_tags": "--skip-tags"}
+#: The variable of the loop in which role carry_out deletes copies of databases
+EXPIRED_COPY = "__carry_out_expired_copy"
 #: The directory of the collection's playbooks
 PLAYBOOKS = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
 
@@ -132,6 +134,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         """A task failed. If the run goes on with this host, this is not told."""
         self._run.failures[_part(result, "host").name] = _message(_part(result, "result"))
         self._note_response(result)
+        if _part(result, "task").action.endswith(".cluster_reset"):
+            self._run.note_copies(_host(result), _part(result, "result").get("details") or {})
         # It is not listed among the changes, because it has not done what its name says.
         self._run.touched = self._run.touched or bool(_part(result, "result").get("changed"))
 
@@ -197,6 +201,10 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         if not _part(result, "result").get("changed") or task.action.endswith((".ledger", *ON_CONTROLLER)):
             return
         self._run.touched = True
+        if task.action.endswith(".cluster_reset"):
+            self._run.note_copies(_host(result), _part(result, "result"))
+        if expired := _part(result, "result").get(EXPIRED_COPY):
+            self._run.note_deleted_copy(expired["host"], expired["path"])
         self._run.created = self._run.created or (task.action.endswith(".cluster_create") and not self._run.check)
         # Changes of a cluster, of backups or of AWX are listed, but not what a run needs for itself.
         if task.action.startswith(("kmsops.fortanix_dsm.", "awx.awx.")) and "{{" not in _host(result):

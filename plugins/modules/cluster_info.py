@@ -212,6 +212,16 @@ isolated:
   description: Whether a playbook has isolated this host from clients and has not lifted that yet.
   returned: success
   type: bool
+kept_copies:
+  description:
+    - The copies of wiped databases that M(kmsops.fortanix_dsm.cluster_reset) has kept on this host, the oldest first.
+    - Each has its C(path), the C(fingerprint) of its cluster, the C(source) directory, C(made_at) and C(until) in UTC,
+      its C(bytes), the number of C(linked) files, C(notes) on what it may lack, and whether it has C(expired) by the
+      clock of this host. If its manifest is damaged, only C(path) has a value.
+  returned: success
+  type: list
+  elements: dict
+  version_added: 0.2.0
 free:
   description: Free space for O(staging), in bytes. Null if it cannot be read.
   returned: success
@@ -219,6 +229,7 @@ free:
 """
 
 import os
+import time
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
@@ -227,7 +238,13 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.disk imp
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import Runner
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import misfits, node, schedule, versions
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import (
+    kept_copies,
+    misfits,
+    node,
+    schedule,
+    versions,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config_file import ConfigFile
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Party
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.own_membership import MEMBER, NONE
@@ -258,6 +275,7 @@ def body(shell: module.Shell) -> module.Outcome:
             unfit += misfits.of_api(cluster.member(*me.names), shell.params["api_port"], is_connected)
         # The API of a host that is no member may be that of another one, behind a load balancer.
         release = version.result()[0] if version is not None and membership == MEMBER else None
+    copies = kept_copies.listed(shell.appliance.kept_path)
     return module.Outcome(
         False,
         host=host.as_dict(),
@@ -273,6 +291,7 @@ def body(shell: module.Shell) -> module.Outcome:
         release=release or printed.result(),
         generation=described["generation"] if described is not None else None,
         free=free_bytes(shell.params["staging"]),
+        kept_copies=[dict(copy._asdict(), expired=copy.has_expired(time.time())) for copy in copies],
         misfits=[reason.as_dict() for reason in unfit],
         state_files=node.files_of(node.cluster_files(shell.params["state_paths"])),
         **(_of_config(shell, config, membership) if config else {}),

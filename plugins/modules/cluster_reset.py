@@ -25,6 +25,12 @@ description:
     restored data also requires O(approval).
   - V(retired) requires O(approval) and an event log with a newer, accepted generation that has three healthy nodes and
     a verified backup.
+  - Whatever the cause, the module first puts a copy of the database into C(kept_path) of O(appliance), where only root
+    can read it. It makes none of a cluster that the same run of Ansible has created on the node and has kept isolated,
+    and none if a majority of the members has reported in this play that the node was removed. If the copy cannot be
+    made, the reset is refused with the soft reason V(NO_SPACE) or V(NOT_KEPT). The message has the value for O(accept),
+    which names the host, the cluster and the day.
+  - Expired copies are deleted, also on a clean node.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
@@ -65,6 +71,12 @@ options:
           - Reason for the approval.
         type: str
         required: true
+  keep_days:
+    description:
+      - Days for which the copy of the database stays. With V(0), none is made.
+    type: int
+    default: 30
+    version_added: 0.2.0
   timeout:
     default: 900
 """
@@ -109,15 +121,37 @@ accepted:
   returned: success
   type: list
   elements: dict
+kept:
+  description:
+    - The copy of the database, as in RV(kmsops.fortanix_dsm.cluster_info#module:kept_copies). Null if none was made.
+    - If the module fails after it has made the copy, this is in C(details).
+  returned: success
+  type: dict
+  version_added: 0.2.0
+expired:
+  description: Paths of the expired copies that were deleted.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.2.0
+tried:
+  description:
+    - Private. What the reset did to a copy of the empty cluster that this run has created, which is deleted again. Null
+      for other clusters.
+  returned: success
+  type: dict
+  version_added: 0.2.0
 """
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import appliance, errors, module, runner
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import node
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Party
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.peers import Observations, required
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Party, Pod
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.peers import required
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import guards, vendor
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guard_parts import ResetCase
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.keeping import Keeping
 
 
 def holding(shell: module.Shell) -> dict[str, list[str]]:
@@ -126,9 +160,10 @@ def holding(shell: module.Shell) -> dict[str, list[str]]:
     return {"state": list(node.cluster_files(shell.params["state_paths"])), "markers": node.present_state(markers)}
 
 
-def decide(shell: module.Shell, host: module.HostIdentity, observations: Observations) -> list[Reason]:
-    """Return the accepted reasons against the reset. Raises Refused if there are others."""
+def examine(shell: module.Shell, host: module.HostIdentity) -> tuple[ResetCase, tuple[Pod, ...]]:
+    """Return the facts about this node, and its pods."""
     params = shell.params
+    observations = required(params)
     me = Party(host.name, tuple(host.addresses), observations.log.joined(host.name).get("host_id"))
     reader = _cluster.reader_of(shell)
     api = _cluster.api_of(params, host.addresses)
@@ -136,7 +171,7 @@ def decide(shell: module.Shell, host: module.HostIdentity, observations: Observa
     members = cluster.members if cluster else ()
     fingerprint = node.local_fingerprint(params["kubeconfig"])
     restored = node.read_restore()
-    case = guards.ResetCase(
+    case = ResetCase(
         subject=me,
         host_role=params["host_role"],
         membership=standing,
@@ -150,6 +185,13 @@ def decide(shell: module.Shell, host: module.HostIdentity, observations: Observa
         observations=observations,
         restored=restored is not None and restored["state"] == "restored" and restored["fingerprint"] == fingerprint,
     )
+    member = cluster.member(*me.names) if cluster else None
+    return case, tuple(member.pods) if member else ()
+
+
+def decide(shell: module.Shell, host: module.HostIdentity, case: ResetCase) -> list[Reason]:
+    """Return the accepted reasons against the reset. Raises Refused if there are others."""
+    params = shell.params
     reasons = shell.wrong_host_reasons(host)
     reasons += guards.reset_reasons(params["because"], case)
     reasons += runner.argv_reasons(params["extra_args"])
@@ -159,10 +201,10 @@ def decide(shell: module.Shell, host: module.HostIdentity, observations: Observa
     )
 
 
-def act(shell: module.Shell) -> None:
+def act(shell: module.Shell, note: dict[str, str]) -> None:
     """Run the vendor's command, or attach to it, and check that no cluster state is left."""
     arguments = [*vendor.filled(shell, shell.appliance.reset_args), *shell.params["extra_args"]]
-    ended = vendor.run(shell, vendor.reset(arguments))
+    ended = vendor.run(shell, vendor.reset(arguments), note=note)
     left = node.cluster_files(shell.params["state_paths"])
     if left:
         found = f"but data remains in {', '.join(left)} ({', '.join(node.files_of(left))})"
@@ -174,26 +216,49 @@ def act(shell: module.Shell) -> None:
     vendor.warn_of_exit_code(shell, "reset", ended, "this node is clean")
 
 
+def wipe(shell: module.Shell, keeping: Keeping, under_way: bool) -> list[Reason]:
+    """Check the node, keep its database and reset it, or attach to such a reset. Return the accepted reasons."""
+    host = shell.host_identity()
+    accepted = []
+    if under_way:
+        keeping.resume()
+    else:
+        case, pods = examine(shell, host)
+        accepted = decide(shell, host, case)
+        shell.require_confirmed_host()
+        accepted += keeping.before_reset(case, pods)
+    if not shell.check_mode:
+        shell.require_confirmed_host()
+        act(shell, keeping.note())
+        node.remove_markers()
+        for name in vendor.EXCLUDES["reset"]:
+            shell.operations.forget(name)
+        keeping.after_reset(host.name)
+    return accepted
+
+
 def body(shell: module.Shell) -> module.Outcome:
     params = shell.params
     before = holding(shell)
     under_way = bool(shell.operations.running("reset"))
     clean: dict[str, list[str]] = {"state": [], "markers": []}
+    keeping = Keeping(shell)
     has_nothing_to_wipe = not before["state"] and not under_way
     if has_nothing_to_wipe and not vendor.conflict_reasons(shell, "reset"):
-        changed = bool(before["markers"])
+        changed = bool(before["markers"] or keeping.expired())
         if changed and not shell.check_mode:
             shell.require_confirmed_host()
             node.remove_markers()
-        return module.Outcome(changed, before, clean, state="clean", because=None, witnesses=[], accepted=[])
+        keeping.delete_expired()
+        return module.Outcome(
+            changed, before, clean, state="clean", because=None, witnesses=[], accepted=[], **keeping.returns()
+        )
     observations = required(params)
-    accepted = [] if under_way else decide(shell, shell.host_identity(), observations)
-    if not shell.check_mode:
-        shell.require_confirmed_host()
-        act(shell)
-        node.remove_markers()
-        for name in vendor.EXCLUDES["reset"]:
-            shell.operations.forget(name)
+    try:
+        accepted = wipe(shell, keeping, under_way)
+    except errors.DsmError as error:
+        keeping.add_to(error)
+        raise
     return module.Outcome(
         True,
         before,
@@ -202,6 +267,7 @@ def body(shell: module.Shell) -> module.Outcome:
         because=params["because"],
         witnesses=sorted(report.host for report in observations.reports),
         accepted=[reason.as_dict() for reason in accepted],
+        **keeping.returns(),
     )
 
 
@@ -212,6 +278,7 @@ def main() -> None:
         because={"type": "str", "required": True, "choices": ["planned", "removed", "own_trial", "retired"]},
         trial_hosts={"type": "list", "elements": "str", "default": []},
         approval={"type": "dict", "options": person},
+        keep_days={"type": "int", "default": 30},
         extra_args={"type": "list", "elements": "str", "default": []},
     )
     for more in (module.confirmed_spec(), module.accept_spec(), node.state_paths_spec(), _cluster.api_spec()):

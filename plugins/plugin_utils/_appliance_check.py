@@ -54,6 +54,7 @@ def tested(inspected: t.Sequence[Data], host: str, variables: Data, created_in: 
     during, after = _variables.evaluated({"inspected": inspected}, ["inspected"])["inspected"]
     content = appliance_answers.document({host: during["answers"]}, {}, _variables.evaluated(variables, _KNOWN))
     content["test"] = {"after": after["answers"], "created_in": float(created_in), "started_in": during["waited"]}
+    content["test"]["copy"] = after.get("tried_copy")
     return _report(content)
 
 

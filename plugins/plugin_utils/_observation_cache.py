@@ -132,6 +132,8 @@ class ObservationCache:
         """Return the option ``testimony``, with the valid results. ``outdated``: older than the last change."""
         changed = self._changed()
         found: dict[str, t.Any] = {"witnesses": {}, "health": {}, "ledger": None, "planned": self.last("plan", "")}
+        # Ansible gives the directory of each run a random name.
+        found.update(process=hashlib.sha256(os.fsencode(self.directory)).hexdigest()[:16], time=time.time())
         for entry in self._entries():
             if not 0 <= self._clock() - entry["at"] <= MAX_AGE:
                 continue

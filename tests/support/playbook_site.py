@@ -183,6 +183,8 @@ class Host:
     scp_password: str = ""
     #: seconds that its clock is ahead of the clock of the site
     clock_ahead: float = 0.0
+    #: the free space of its disks; None for that of this machine
+    free_bytes: int | None = None
 
     @property
     def machine(self) -> str:
@@ -532,6 +534,16 @@ class Site:
         """The fingerprint of the cluster that a host is a node of, empty if there is none."""
         host = self.world.hosts[name]
         return host.cluster if self.world.cluster_of(host) else ""
+
+    def kept(self, name: str) -> dict[str, set[str]]:
+        """The complete copies of wiped databases on a host: the names of the keys in each, by its path there."""
+        root = self.file(name, "/")
+        found = {}
+        for checksums in sorted(root.rglob("[0-9]*Z-*/SHA256SUMS")):
+            texts = [path.read_text() for path in (checksums.parent / "database").rglob("*") if path.is_file()]
+            keys = {key for text in texts if text.startswith("[") for key in json.loads(text)[0]}
+            found[f"/{checksums.parent.relative_to(root)}"] = keys
+        return found
 
     def events(self, *kinds: str) -> list[tuple[str, str]]:
         """Kind and subject of the events of these kinds in the store's ledger."""

@@ -60,6 +60,14 @@ class Appliance:
     backend_needs_data: bool = False
     #: what ``join`` prints when it fails after a few seconds; empty if it works
     join_error: str = ""
+    #: directories that a reset deletes besides those of the cluster
+    also_deletes: tuple[str, ...] = ()
+    #: whether a reset empties the files of the database before it deletes them
+    shreds: bool = False
+
+    @property
+    def database_path(self) -> str:
+        return SETTINGS["database_path"] if self.contrary else "/var/lib/cassandra"
 
     @property
     def port(self) -> int:
@@ -83,9 +91,22 @@ class Appliance:
         for path in _DATA if self.contrary else ():
             _write(root / path, "data")
 
+    def write_database(self, root: Path, content: str, flushed: bool) -> None:
+        """Write what a database holds to its commit log, or move it from there to an SSTable."""
+        top = root / self.database_path.strip("/")
+        _write(top / "commitlog/CommitLog-7-1.log", "" if flushed else content)
+        if flushed:
+            for old in top.glob("data/public/keys/*"):
+                old.unlink()
+            _write(top / "data/public/keys/nb-1-big-Data.db", content)
+            _write(top / "data/public/keys/nb-1-big-TOC.txt", "Data.db\n")
+
     def wipe(self, root: Path) -> None:
         """Delete them. Like kubeadm, a reset leaves what it does not know."""
-        shutil.rmtree(root / "data", ignore_errors=True)
+        for file in (root / self.database_path.strip("/")).rglob("*.*") if self.shreds else ():
+            file.write_text("")
+        for directory in ("/data", self.database_path, *self.also_deletes):
+            shutil.rmtree(root / directory.strip("/"), ignore_errors=True)
         _write(root / "etc/kubernetes/tmp/kubeadm-backup-manifests/etcd.yaml", "left behind")
 
     def help(self, argv: Sequence[str]) -> str:

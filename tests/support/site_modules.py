@@ -462,10 +462,17 @@ class Commands(module_run.FakeRunner):
             keyspace = f"Keyspaces:\n\tpublic -> Replication class: NetworkTopologyStrategy {{{named}}}\n"
             self.answers[(*ring[:-1], "describecluster")] += keyspace
             self.answers[(*ring[:-1], "tablestats")] = TABLES
+            self.answers[(*ring[:-1], "flush")] = self._flush
         usual = self._world.appliance.in_pod(words)
         if isinstance(usual, tuple):
             return usual
         return super()._answer([re.sub("^cassandra-[0-9]+$", "cassandra-0", word) for word in usual])
+
+    def _flush(self, _argv: list[str]) -> str | tuple[int, str, str]:
+        if not self._here.database:
+            return 1, "", "nodetool: Failed to connect to '127.0.0.1:7199' - ConnectException: 'Connection refused'."
+        write_database(self._world, self._here, flushed=True)
+        return ""
 
     def _of_appliance(self, cluster: Cluster | None) -> dict[tuple[str, ...], Any]:
         """Return the answers that depend on the kind of appliance."""
@@ -526,6 +533,15 @@ def end_failing_join(here: Host) -> None:
     join = here.operations.get("join")
     if join is not None and join.running:
         here.operations["join"] = replace(join, running=False, rc=2)
+
+
+def write_database(world: World, here: Host, flushed: bool) -> None:
+    """Put the keys of a host's cluster on its disk. Only a reset reads them there, so they are written for it alone."""
+    if here.cluster in world.clusters:
+        cluster = world.clusters[here.cluster]
+        world.appliance.write_database(
+            TOP / "hosts" / here.name, json.dumps([cluster.keys, cluster.sealed_for]), flushed
+        )
 
 
 def take_up_config(world: World, here: Host, path: str) -> None:
@@ -710,6 +726,12 @@ def run(world: World, here: Host, name: str, args: dict[str, Any], check: bool) 
             )
             operations.complaint = lambda argv: complaint_of(world, operations, argv)
             end_failing_join(here)
+            if name == "cluster_reset" and not check:
+                write_database(world, here, flushed=False)
+            if here.free_bytes is not None:
+                patches.enter_context(
+                    mock.patch.object(shutil, "disk_usage", lambda _path: mock.Mock(free=here.free_bytes))
+                )
             runner = Commands(world, here)
             return module_run.run(name, args, check=check, runner=runner, operations=operations).result
         # The users and groups of the site do not exist on this machine.

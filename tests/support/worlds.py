@@ -491,7 +491,11 @@ class ClusterReset(ClusterInfo):
         self.answers.update({key: value for key, value in commands("dr1", DR).items() if key[0] != "kubectl"})
         marker = {"schema": 1, "run_id": "run-1", "host": "dr1", "fingerprint": self.fingerprint}
         (self.state / "trial.json").write_text(json.dumps(dict(marker, production_fingerprint=PRODUCTION)))
+        self.database, self.place = self.root / "cassandra", self.root / "kept"
+        (self.database / "commitlog").mkdir(parents=True)
+        (self.database / "commitlog" / "CommitLog-7-1.log").write_text("a key")
         self.params.update(
+            appliance={"database_path": str(self.database), "kept_path": str(self.place)},
             because="own_trial",
             confirm="dr1",
             host_role="dr",
@@ -501,6 +505,7 @@ class ClusterReset(ClusterInfo):
 
     def effect(self, name: str, argv: list[str]) -> None:
         Path(self.params["kubeconfig"]).unlink(missing_ok=True)
+        shutil.rmtree(self.database, ignore_errors=True)
 
 
 class ClusterCreate(ClusterInfo):

@@ -34,6 +34,8 @@ class Appliance(t.NamedTuple):
 
     state_paths: tuple[str, ...]
     database_path: str
+    kept_path: str
+    reset_unlinks: bool
     namespace: str
     database_pods: str
     backend_label: str

@@ -67,6 +67,25 @@ GUESSES = (
         "/var/lib/cassandra",
     ),
     Guess(
+        "kept_path",
+        "A reset spares this directory.",
+        "`kubeadm reset` deletes only its own directories",
+        f"{TESTING}, and each reset that keeps a copy",
+        "Directory for the [copies of wiped databases](kept-copies.md). On the file system of the database, they "
+        "need little time and no more space than it had.",
+        PATH,
+        "/var/lib/kmsops-kept",
+    ),
+    Guess(
+        "reset_unlinks",
+        "A reset deletes the files of the database without overwriting them.",
+        _INFERRED,
+        f"{TESTING}, and each reset that keeps a copy",
+        "If `false`, the copy of a wiped database has no hard links.",
+        FLAG,
+        True,
+    ),
+    Guess(
         "namespace",
         "Only one namespace has pods that look like those of DSM.",
         "the vendor's commands name no namespace",

@@ -25,18 +25,25 @@ FORMER_CODES = {
 class Reason:
     """One reason for a refusal.
 
-    A hard reason always refuses. A soft one can be accepted, by its code in the option ``accept``.
+    A hard reason always refuses. A soft one can be accepted, by its :attr:`token` in the option ``accept``.
     """
 
     code: str
     message: str
     remedy: str = ""
     hard: bool = True
+    #: what people have to name to accept it; with that, the bare code does not count
+    about: str = ""
+
+    @property
+    def token(self) -> str:
+        """What people type to accept it."""
+        return f"{self.code}:{self.about}" if self.about else self.code
 
     def is_accepted(self, accepted: t.Container[str]) -> bool:
-        """Whether the reason is soft, and its code or its former code is among the accepted ones."""
-        former_code = FORMER_CODES.get(self.code, self.code)
-        return not self.hard and (self.code in accepted or former_code in accepted)
+        """Whether the reason is soft, and its token or its former code is among the accepted ones."""
+        former_code = FORMER_CODES.get(self.token, self.token)
+        return not self.hard and (self.token in accepted or former_code in accepted)
 
     def as_dict(self) -> dict[str, t.Any]:
         """Return the reason as plain data for the result of a module."""
@@ -67,7 +74,7 @@ def codes(given: str | t.Iterable[str] | None) -> list[str]:
 
 def accepting(reasons: t.Iterable[Reason], accepted: str | t.Iterable[str] | None = ()) -> str:
     """Return the option that accepts all soft reasons and the codes accepted so far; "" without a soft reason."""
-    soft = [reason.code for reason in reasons if not reason.hard]
+    soft = [reason.token for reason in reasons if not reason.hard]
     return f"-e dsm_accept={','.join(codes([*codes(accepted), *soft]))}" if soft else ""
 
 

@@ -103,6 +103,22 @@ class Run(Start):
     pages: list[str] = field(default_factory=list)
     #: host -> what the last plan with a restore says about its backup
     restore_notes: dict[str, list[str]] = field(default_factory=dict)
+    #: a line for each copy of a wiped database that was kept or deleted
+    copies: list[str] = field(default_factory=list)
+
+    def note_copies(self, host: str, result: t.Mapping[str, t.Any]) -> None:
+        """Note which copies of databases a reset has kept and deleted."""
+        for path in result.get("expired") or ():
+            self.note_deleted_copy(host, path)
+        if kept := result.get("kept"):
+            verb = "Would keep" if self.check else "Kept"
+            notes = "".join(f"; {note}" for note in kept["notes"])
+            self.copies.append(f"{verb} the database of {host} until {kept['until'][:10]} in {kept['path']}{notes}")
+
+    def note_deleted_copy(self, host: str, path: str) -> None:
+        """Note that the copy of a database has expired."""
+        verb = "Would delete" if self.check else "Deleted"
+        self.copies.append(f"{verb} the expired copy of a database on {host}: {path}")
 
     def note_restore(self, host: str, notes: list[str]) -> None:
         """Note which backup a plan restores. This replaces what was shown of an earlier one, which may have failed."""
@@ -168,6 +184,7 @@ def lines(run: Run, failed: t.Collection[str]) -> list[str]:
     summary += with_remedy_commands(_new_lines(_causes(run, failed), said))
     summary += _new_lines((*alarms, *answers, *others), said)
     summary += [f"Report: {page}" for page in dict.fromkeys(run.pages)]
+    summary += dict.fromkeys(run.copies)
     summary += _changes(run)
     summary += _silence(run, failed)
     summary += _what_comes_next(run, has_failed=bool(failed), has_alarm=bool(alarms))

@@ -605,6 +605,12 @@ VARIABLES = (
         "although its database is up, it cannot open the master key.",
     ),
     Variable(
+        "dsm_keep_wiped_days",
+        "int",
+        30,
+        "Days for which a node keeps the [copy of a database that is wiped](kept-copies.md). With 0, none is made.",
+    ),
+    Variable(
         "dsm_start_over",
         "bool",
         False,

@@ -29,6 +29,8 @@ class HostReport:
     marker: dict[str, t.Any] | None
     #: whether a cluster was changed after this result
     outdated: bool = False
+    #: whether ``listed`` also has the nodes that only the database knows
+    ring_known: bool = False
 
     def lists(self, party: Party) -> bool:
         return any(entry.is_same_as(party) for entry in self.listed)
@@ -54,6 +56,10 @@ class Observations:
     #: host that sent requests -> API addresses that it could not connect to
     silent: t.Mapping[str, frozenset[str]] = field(default_factory=dict)
     planned: PlannedStep = field(default_factory=PlannedStep)
+    #: names this process of Ansible. Unlike a run ID, people cannot choose it, and no later run has it.
+    process: str = ""
+    #: seconds since the epoch by the clock of the controller; 0 if unknown
+    time: float = 0.0
 
     def members_of(self, fingerprint: str | None) -> list[HostReport]:
         """Return the hosts that are members of the cluster with this fingerprint, or of any cluster if it is None."""
@@ -109,7 +115,9 @@ def read(raw: t.Mapping[str, t.Any] | None) -> Observations | None:
     folded = ledger.get("folded") if isinstance(ledger, dict) else None
     silent = {str(host): _unreachable(result) for host, result in (raw.get("health") or {}).items()}
     folded = folded if isinstance(folded, dict) else None
-    return Observations(tuple(reports), folded, tuple(unusable), silent, _planned(raw.get("planned") or {}))
+    planned = _planned(raw.get("planned") or {})
+    process, time = str(raw.get("process") or ""), float(raw.get("time") or 0)
+    return Observations(tuple(reports), folded, tuple(unusable), silent, planned, process, time)
 
 
 def _planned(step: t.Mapping[str, t.Any]) -> PlannedStep:
@@ -138,6 +146,7 @@ def _report(host: str, result: t.Mapping[str, t.Any]) -> HostReport:
         tuple(str(node["name"]) for node in nodes if node.get("up")),
         marker if isinstance(marker, dict) else None,
         bool(result.get("outdated")),
+        bool(cluster.get("ring_known")),
     )
 
 

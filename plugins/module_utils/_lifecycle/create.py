@@ -164,6 +164,7 @@ class Creating:
         marker = {
             "schema": 1,
             "run_id": self._params["run_id"],
+            "process": self._observations.process,
             "host": self._host.name,
             "purpose": self._params["purpose"],
             "created_at": utc_text(time.time()),

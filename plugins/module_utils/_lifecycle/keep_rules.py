@@ -6,7 +6,11 @@
 
 from __future__ import annotations
 
+from .._cluster.model import Party
+from .._cluster.own_membership import MEMBER
+from .._cluster.peers import HostReport
 from .._cluster.quorum import is_majority
+from .guard_parts import ResetCase
 
 
 def needs_a_copy(
@@ -24,3 +28,42 @@ def needs_a_copy(
     never_had_clients = created_by_this_run and isolated and not opened
     was_removed = not listed and is_majority(confirming, members)
     return not (never_had_clients or was_removed)
+
+
+def is_kept(case: ResetCase, isolated: bool) -> bool:
+    """Return :func:`needs_a_copy` for what the module has found on its node, and what other nodes have reported."""
+    of_its_cluster = case.observations.members_of(case.fingerprint) if case.fingerprint else []
+    # A report from before the last change may also be from before the node has joined.
+    reports = [report for report in of_its_cluster if not report.outdated]
+    members = _other_members(case, reports)
+    confirming = [report.party for report in reports if report.ring_known]
+    return needs_a_copy(
+        created_by_this_run=is_created_by_this_run(case),
+        isolated=isolated,
+        opened=case.opened,
+        listed=case.membership == MEMBER or any(report.lists(case.subject) for report in reports),
+        members=len(members),
+        confirming=sum(any(map(member.is_same_as, confirming)) for member in members),
+    )
+
+
+def is_created_by_this_run(case: ResetCase) -> bool:
+    """Return whether the marker is from this process of Ansible, and is about the cluster that this node has now."""
+    marker = case.marker or {}
+    is_of_this_process = bool(case.observations.process) and marker.get("process") == case.observations.process
+    # A node that has joined has a copy of the marker. One whose creation has failed has no fingerprint in it.
+    is_the_creator = marker.get("host") == case.subject.name and not marker.get("created_on")
+    return is_of_this_process and is_the_creator and marker.get("fingerprint") in (None, case.fingerprint)
+
+
+def _other_members(case: ResetCase, reports: list[HostReport]) -> list[Party]:
+    """Return the other nodes that members list or that the event log has, so that a remnant is no majority."""
+    log = case.observations.log
+    is_recorded = case.fingerprint in (log.production, log.newest)
+    named = case.observations.recorded_members(case.fingerprint) if is_recorded else []
+    named += [party for report in reports for party in report.listed]
+    members: list[Party] = []
+    for party in named:
+        if not any(map(party.is_same_as, [case.subject, *members])):
+            members.append(party)
+    return members

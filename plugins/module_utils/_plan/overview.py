@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._cluster.event_log import EventLog
+from . import kept_report
 from .identities import Host, Identities
 from .plan_types import Goal
 from .planner import plan
@@ -33,7 +34,7 @@ def overview(site: Site, hosts: t.Sequence[Host], reports: Reports) -> Data:
     :returns: ``production`` and the ``others`` (see :class:`advice.Seen`); the ``generation`` of production; the
         addresses of the ``service`` name, and whether it is only ``assumed`` where it leads; the steps that an opening
         has left ``undone``; the ``correction`` if clients use something else; whether the ``store`` responds;
-        hosts of a lost production on which a recovery was ``restarted``
+        hosts of a lost production on which a recovery was ``restarted``; lines about the ``kept`` databases
     """
     production = site.production()
     cluster = site.production_cluster()
@@ -50,6 +51,7 @@ def overview(site: Site, hosts: t.Sequence[Host], reports: Reports) -> Data:
         "correction": elsewhere[0].remedy.text if elsewhere else "",
         "store": site.store is not None,
         "restarted": [] if cluster else restarted,
+        "kept": kept_report.lines(reports["cluster_info"]),
     }
 
 

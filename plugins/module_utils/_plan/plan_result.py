@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.reasons import Reason
-from . import move_wording, next_look, plan_notes, plan_options, plan_wording
+from . import kept_report, move_wording, next_look, plan_notes, plan_options, plan_wording
 from .identities import Host
 from .next_round import After, Chores, Position, next_round
 from .observed import observed
@@ -66,7 +66,7 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
         "done": [released_name(step) for step in goal.done],
         "members": sorted(_members_after(planned, goal, site)),
         "state": _state(run, hosts) if goal.kind == "status" else {},
-        "around": {**around, "running": running_clusters(site)},
+        "around": {**around, "running": running_clusters(site), "expired": _expired(run, planned, seen["today"])},
         "previous": params["after"],
         "progress": after.step,
         "news": news,
@@ -74,6 +74,12 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
         **_for_people(goal, planned, site, params["move"].get("target", "")),
         **_for_tasks(run, planned),
     }
+
+
+def _expired(run: Run, planned: Plan, today: str) -> list[dict[str, str]]:
+    """Return the expired copies of databases on the hosts that a run is about."""
+    hosts = {run.subject(), *run.goal.hosts, *(step.host for step in planned.steps)}
+    return kept_report.expired(run.reports["cluster_info"], hosts, today)
 
 
 def _for_people(goal: Goal, planned: Plan, site: Site, move_to: str) -> Data:

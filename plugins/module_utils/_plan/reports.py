@@ -95,6 +95,7 @@ class NodeReport(t.TypedDict, total=False):
     requested: str | None
     free: int | None
     state_files: list[str]
+    kept_copies: list[Result]
 
 
 class Endpoint(t.TypedDict, total=False):

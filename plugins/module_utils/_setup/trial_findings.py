@@ -34,6 +34,7 @@ def findings(answers: Answers) -> t.Iterator[Finding]:
     yield _backend(answers)
     yield _new_cluster(answers, test)
     yield _empty_again(test["after"])
+    yield from _kept_copy(test.get("copy"))
     yield from (Finding(name, UNKNOWN, "it takes production to show that") for name in _UNTRIED)
 
 
@@ -84,3 +85,22 @@ def _empty_again(after: Data) -> Finding:
     if left:
         return Finding("empty_node", DIFFERS, f"the reset has left {', '.join(left)}: check dsm_appliance.reset_args")
     return Finding("empty_node", EXPECTED, "the reset has left no data")
+
+
+def _kept_copy(tried: Data | None) -> t.Iterator[Finding]:
+    """Yield what the reset has done to a copy of the database. ``tried``: as ``cluster_reset`` returns it."""
+    if not tried:
+        yield Finding("kept_path", UNKNOWN, "no copy of the database was made")
+    elif tried["problem"]:
+        yield Finding("kept_path", DIFFERS, tried["problem"].rstrip("."))
+    elif tried["wrong"] == "kept_path":
+        yield Finding("kept_path", DIFFERS, "the reset has not spared a copy of the database: choose another directory")
+    else:
+        yield Finding("kept_path", EXPECTED, "the reset has spared that directory")
+
+    if tried and tried["wrong"] == "reset_unlinks":
+        yield Finding("reset_unlinks", DIFFERS, "the reset has changed files of the copy that were hard links", False)
+    elif tried and tried["linked"] and not tried["wrong"]:
+        yield Finding("reset_unlinks", EXPECTED, "hard links have kept their content")
+    else:
+        yield Finding("reset_unlinks", UNKNOWN, "no hard link was tried")

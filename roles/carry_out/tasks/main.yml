@@ -67,6 +67,18 @@
 - name: Carry out the plan
   when: carry_out_goal.goal != 'status' and not ansible_check_mode
   block:
+    - name: Delete expired copies of wiped databases
+      ansible.builtin.file:
+        path: "{{ __carry_out_expired_copy.path }}"
+        state: absent
+      delegate_to: "{{ __carry_out_expired_copy.host | default(inventory_hostname) }}"
+      loop: "{{ carry_out_plan.around.expired }}"
+      loop_control:
+        loop_var: __carry_out_expired_copy
+      # No recovery waits for that.
+      failed_when: false
+      ignore_unreachable: true
+
     # A condition of the block would count for every task in it, and skip the refusal of a later plan that has no steps.
     - name: Carry out the first step
       ansible.builtin.include_tasks: next.yml

@@ -159,3 +159,15 @@ def test_silent_hosts_are_named_once_in_a_refusal() -> None:
 
 def test_the_path_of_a_page_is_named() -> None:
     assert summary.lines(Run("x", pages=["/srv/a.html", "/srv/a.html"]), [])[1:] == ["Report: /srv/a.html"]
+
+
+def test_copies_of_databases_are_named_once_even_if_the_run_fails():
+    kept = {"path": "/k/2", "until": "2026-01-31T12:00:00Z", "notes": ["odd"]}
+    for check, verbs in ((False, ("Deleted", "Kept")), (True, ("Would delete", "Would keep"))):
+        run = summary.Run("fail_over", check=check)
+        for result in ({"kept": kept, "expired": ["/k/1"]}, {"kept": kept}, {"kept": None}):
+            run.note_copies("dr1", result)
+        assert summary.lines(run, ["dr1"])[1:] == [
+            f"{verbs[0]} the expired copy of a database on dr1: /k/1",
+            f"{verbs[1]} the database of dr1 until 2026-01-31 in /k/2; odd",
+        ]

@@ -30,4 +30,7 @@
 - name: Keep the answers for the report
   ansible.builtin.set_fact:
     __carry_out_inspected: >-
-      {{ __carry_out_inspected | default([]) + [{'answers': __carry_out_read.answers, 'waited': __carry_out_started.elapsed | default(none)}] }}
+      {{ __carry_out_inspected | default([]) + [{
+           'answers': __carry_out_read.answers,
+           'waited': __carry_out_started.elapsed | default(none),
+           'tried_copy': __carry_out_wiped.tried | default(none)}] }}

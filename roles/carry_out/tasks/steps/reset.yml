@@ -17,6 +17,7 @@
     confirm: "{{ __carry_out_step.node }}"
     host_role: dr
     timeout: 900
+    keep_days: "{{ 'dsm_keep_wiped_days' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
     accept: "{{ __carry_out_accept_in_step }}"
     expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | default(omit, true) }}"
     kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"

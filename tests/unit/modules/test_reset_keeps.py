@@ -1,0 +1,333 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""``cluster_reset`` keeps the database that it wipes."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shutil
+import time
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from ansible.module_utils import basic
+from worlds import ClusterReset
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import TimedOut
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import kept_copies
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import database_copy
+
+DAY = 86400
+NOW = 1_800_000_000
+LOG = "commitlog/CommitLog-7-1.log"
+FLUSH = ("kubectl", "exec", "-n", "default", "cassandra-0", "--", "nodetool", "flush")
+
+
+class Node(ClusterReset):
+    """A node with a cluster of an earlier run. Its clock stands still."""
+
+    def make(self):
+        super().make()
+        self.now = NOW
+        self.answers[FLUSH] = self._flush
+
+    def _flush(self, _argv):
+        for name in ("nb-1-big-Data.db", "nb-1-big-TOC.txt"):
+            if self.database.exists():
+                (self.database / name).write_text("flushed")
+        return ""
+
+    def copies(self):
+        return kept_copies.listed(str(self.place))
+
+    def make_own(self):
+        """Let this run have created the cluster."""
+        marker = self.state / "trial.json"
+        marker.write_text(json.dumps({**json.loads(marker.read_text()), "process": "this"}))
+        (self.state / "isolated").touch()
+        self.params["testimony"]["process"] = "this"
+
+    def fail_to_reset(self, **options):
+        self.operations.effect = None
+        result = self.call(**options).result
+        assert result["error_code"] == "RESET_INCOMPLETE"
+        self.operations.effect = self.effect
+        return result
+
+    def also_on_reset(self, harm):
+        self.operations.effect = lambda name, argv: (harm(), self.effect(name, argv))
+
+    def shred(self):
+        (self.database / "nb-1-big-Data.db").write_text("")
+
+
+@pytest.fixture
+def node(tmp_path, monkeypatch):
+    made = Node(tmp_path, monkeypatch)
+    made.warned = []
+    monkeypatch.setattr(basic.AnsibleModule, "warn", lambda _self, text: made.warned.append(text))
+    monkeypatch.setattr(time, "time", lambda: made.now)
+    return made
+
+
+@pytest.fixture
+def full(monkeypatch):
+    monkeypatch.setattr(database_copy, "free_bytes", lambda _path: 0)
+
+
+def token_of(result):
+    return re.search(r"-e dsm_accept=(\S+)", result["msg"])[1]
+
+
+def test_the_copy_is_complete_before_the_reset_begins(node):
+    seen = []
+    node.also_on_reset(lambda: seen.extend(map(database_copy.is_intact, node.copies())))
+    result = node.call().result
+    kept = result["kept"]
+    assert seen == [True]
+    assert (kept["fingerprint"], kept["notes"], kept["linked"]) == (node.fingerprint, [], 1)
+    assert (kept["made_at"], kept["until"]) == (utc_text(NOW), utc_text(NOW + 30 * DAY))
+    assert Path(kept["path"], "database", LOG).read_text() == "a key"
+    assert node.place.stat().st_mode & 0o777 == 0o700
+    assert (result["tried"], result["expired"], result["accepted"]) == (None, [], [])
+
+
+def hangs(_argv):
+    raise TimedOut("no end")
+
+
+@pytest.mark.parametrize("answer", [(1, "", "refused"), hangs, None])
+def test_a_flush_that_fails_stops_nothing(node, answer):
+    node.answers[FLUSH] = answer
+    if answer is None:
+        del node.answers[FLUSH]
+    kept = node.call().result["kept"]
+    assert "not flushed" in kept["notes"][0]
+    assert Path(kept["path"], "database", LOG).read_text() == "a key"
+
+
+def test_the_database_of_another_node_is_not_flushed(node):
+    node.nodes = {"dr2": "203.0.113.12", **node.nodes}
+    assert "not flushed" in node.call(trial_hosts=["dr2"]).result["kept"]["notes"][0]
+
+
+def test_check_mode_predicts_the_copy_and_touches_nothing(node):
+    before = node.observe()
+    assert node.call(check=True).result["kept"]["until"] == utc_text(NOW + 30 * DAY)
+    assert node.observe() == before
+
+
+def test_a_reset_that_is_refused_copies_nothing(node):
+    result = node.call(confirm="dr2").result
+    assert (result["failed"], result["changed"], node.place.exists()) == (True, False, False)
+    assert "kept" not in result["details"]
+
+
+def test_zero_days_leave_nothing_and_fewer_are_refused(node):
+    assert node.call(keep_days=-1).result["error_code"] == "BAD_ARGUMENTS"
+    assert node.call(keep_days=0).result["kept"] is None
+    assert not node.place.exists()
+
+
+def test_without_room_only_the_printed_token_wipes(node, full):
+    refused = node.call().result
+    token = token_of(refused)
+    assert token == f"NO_SPACE:dr1:{node.fingerprint[:12]}:{utc_text(NOW)[:10]}"
+    assert (refused["error_code"], refused["reasons"][0]["hard"]) == ("NO_SPACE", False)
+    assert node.call(check=True).result["error_code"] == "NO_SPACE"
+    others = (token.replace("dr1", "dr2"), token.replace(node.fingerprint[:12], "0" * 12))
+    for other in ("NO_SPACE", "NO_SPACE:dr1", token.replace("NO_SPACE", "NOT_KEPT"), *others):
+        assert token_of(node.call(accept=[other]).result) == token
+    node.now = NOW + 2 * DAY
+    assert node.call(accept=[token]).failed
+    assert node.operations.started == []
+
+    node.now = NOW + DAY
+    done = node.call(accept=[token]).result
+    assert (done["state"], done["kept"], done["accepted"][0]["code"]) == ("clean", None, "NO_SPACE")
+
+
+def test_an_accepted_reason_that_is_gone_spares_no_copy(node, monkeypatch):
+    with monkeypatch.context() as patches:
+        patches.setattr(database_copy, "free_bytes", lambda _path: 0)
+        token = token_of(node.call().result)
+    assert node.call(accept=[token]).result["kept"]
+
+
+@pytest.mark.parametrize("wrong", ["missing", "hidden", "inside", "linked inside", "in state", "around", "a file"])
+def test_other_obstacles_are_refused_and_can_be_accepted(node, wrong):
+    del node.answers[FLUSH]
+    places = {"inside": node.database / "kept", "in state": node.root / "etc/kept", "around": node.root}
+    node.params["appliance"]["kept_path"] = str(places.get(wrong, node.place))
+    if wrong == "missing":
+        shutil.rmtree(node.database)
+    elif wrong == "hidden":
+        (node.database / LOG).rename(node.database / "commitlog/.keep")
+    elif wrong == "linked inside":
+        node.place.symlink_to(node.database / "commitlog")
+    elif wrong == "a file":
+        node.place.touch()
+    refused = node.call().result
+    assert (refused["error_code"], node.operations.started) == ("NOT_KEPT", [])
+    assert "dsm_appliance.database_path or dsm_appliance.kept_path" in refused["remedy"]
+    assert node.call(accept=[token_of(refused)]).result["state"] == "clean"
+
+
+def test_what_a_killed_run_has_left_is_redone(node):
+    (node.place / ".incomplete/database").mkdir(parents=True)
+    path = node.call().result["kept"]["path"]
+    assert [str(one) for one in node.place.iterdir()] == [path]
+
+
+@pytest.mark.parametrize("gone", ["nothing", "a file", "the database", "the fingerprint"])
+def test_after_a_reset_that_failed_the_first_copy_counts(node, gone):
+    failed = node.fail_to_reset()
+    first = failed["details"]["kept"]
+    assert failed["changed"]
+    if gone == "a file":
+        (node.database / LOG).unlink()
+    elif gone != "nothing":
+        shutil.rmtree(node.database)
+    if gone == "the fingerprint":
+        Path(node.params["kubeconfig"]).write_text("apiVersion: v1\nclusters:\n- cluster:\n    server: x\n")
+    node.now += DAY
+    assert node.call(check=True).result["kept"]["path"] == first["path"]
+    assert node.copies()[0].until == first["until"]
+    kept = node.call().result["kept"]
+    assert kept == {**first, "until": utc_text(NOW + 31 * DAY)}
+    assert [(copy.path, copy.until) for copy in node.copies()] == [(first["path"], kept["until"])]
+
+
+def test_a_copy_that_counts_again_does_not_expire_earlier(node):
+    first = node.fail_to_reset()["details"]["kept"]
+    assert node.call(keep_days=1).result["kept"] == first
+
+
+@pytest.mark.parametrize("why", ["written since", "damaged"])
+def test_a_second_copy_is_made_beside_the_first(node, why):
+    first = node.fail_to_reset()["details"]["kept"]["path"]
+    (node.database / LOG if why == "written since" else Path(first, "database", LOG)).write_text("other")
+    kept = node.call().result["kept"]
+    assert [copy.path for copy in node.copies()] == [first, kept["path"]]
+    assert first in kept["notes"][0]
+
+
+@pytest.mark.parametrize("other", [{"fingerprint": "another"}, {"source": "/another"}])
+def test_the_copy_of_something_else_explains_no_empty_database(node, other):
+    node.fail_to_reset()
+    (copy,) = node.copies()
+    database_copy.write_manifest(copy._replace(**other), copy.path)
+    shutil.rmtree(node.database)
+    assert node.call().result["error_code"] == "NOT_KEPT"
+
+
+def test_the_refusal_for_room_names_earlier_copies(node, monkeypatch):
+    first = node.fail_to_reset()["details"]["kept"]["path"]
+    (node.database / LOG).write_text("more")
+    monkeypatch.setattr(database_copy, "free_bytes", lambda _path: 0)
+    assert first in node.call().result["remedy"]
+
+
+@pytest.mark.parametrize("days", [30, 0])
+def test_a_run_that_attaches_makes_no_copy_and_names_the_one_before(node, days):
+    first = node.fail_to_reset(keep_days=days)["details"].get("kept")
+    node.operations.records["reset"] = replace(node.operations.records["reset"], running=True)
+    node.effect("reset", [])
+    assert node.call().result["kept"] == first
+    assert len(node.copies()) == bool(days)
+
+
+@pytest.mark.parametrize("key", ["kept_path", "reset_unlinks"])
+def test_a_reset_that_harms_the_copy_fails_the_run_once(node, key):
+    node.also_on_reset(node.shred if key == "reset_unlinks" else lambda: shutil.rmtree(node.place))
+    result = node.call().result
+    assert (result["error_code"], result["changed"]) == ("KEPT_COPY_LOST", True)
+    assert f"dsm_appliance.{key} to {'false' if key == 'reset_unlinks' else 'a directory'}" in result["remedy"]
+    assert not result["details"].get("kept")
+    assert [copy.notes for copy in node.copies()] == [("the reset has damaged it",)] * (key == "reset_unlinks")
+    assert not node.call().failed
+
+
+def test_without_links_a_copy_survives_a_reset_that_overwrites(node):
+    node.also_on_reset(node.shred)
+    node.params["appliance"]["reset_unlinks"] = False
+    assert node.call().result["kept"]["linked"] == 0
+
+
+def test_harm_to_a_copy_without_links_is_not_blamed_on_them(node):
+    node.also_on_reset(lambda: Path(node.copies()[0].path, "database", LOG).unlink())
+    node.params["appliance"]["reset_unlinks"] = False
+    assert "dsm_appliance.kept_path" in node.call().result["remedy"]
+
+
+@pytest.mark.parametrize("wrong", ["", "kept_path", "reset_unlinks"])
+def test_the_own_empty_cluster_shows_what_a_reset_does_to_a_copy(node, wrong):
+    node.make_own()
+    harm = {"": list, "kept_path": lambda: shutil.rmtree(node.place), "reset_unlinks": node.shred}
+    node.also_on_reset(harm[wrong])
+    assert node.call(check=True).result["tried"] is None
+    result = node.call().result
+    assert (result["kept"], result["tried"]) == (None, {"problem": "", "linked": 1, "wrong": wrong})
+    assert (node.copies(), node.warned) == ([], [])
+
+
+def test_trying_a_copy_stops_no_wipe(node, full):
+    node.make_own()
+    result = node.call().result
+    assert result["state"] == "clean"
+    assert "0 are free" in result["tried"]["problem"]
+
+
+def test_trying_a_copy_never_deletes_a_real_one(node):
+    first = node.fail_to_reset()["details"]["kept"]["path"]
+    node.make_own()
+    assert node.call().result["tried"]
+    assert [copy.path for copy in node.copies()] == [first]
+
+
+def test_the_own_rehearsal_is_not_copied_at_all(node):
+    node.make_own()
+    (node.state / "restore.json").write_text(json.dumps({"fingerprint": node.fingerprint, "state": "failed"}))
+    result = node.call().result
+    assert (result["kept"], result["tried"], node.place.exists()) == (None, None, False)
+
+
+@pytest.mark.parametrize(("own", "controller", "deleted"), [(31, 31, True), (31, 29, False), (29, 31, False)])
+def test_a_copy_is_deleted_once_both_clocks_say_so(node, own, controller, deleted):
+    path = node.call().result["kept"]["path"]
+    node.now, node.params["testimony"]["time"] = NOW + own * DAY, NOW + controller * DAY
+    for check in (True, False):
+        assert node.call(confirm="dr2").failed is deleted
+        assert os.path.exists(path)
+        result = node.call(check=check).result
+        assert (result["changed"], result["expired"]) == (deleted, [path] * deleted)
+    assert os.listdir(node.place) == [os.path.basename(path)] * (not deleted)
+
+
+@pytest.mark.parametrize(("own", "controller"), [(0, NOW), (NOW, 1)])
+def test_a_clock_that_is_behind_does_not_shorten_the_days(node, own, controller):
+    node.now, node.params["testimony"]["time"] = own, controller
+    assert node.call(keep_days=2).result["kept"]["until"] == utc_text(NOW + 2 * DAY)
+
+
+def test_a_wipe_deletes_expired_copies_and_says_so_even_if_it_fails(node):
+    first = node.fail_to_reset()["details"]["kept"]["path"]
+    node.now += 31 * DAY
+    result = node.fail_to_reset(keep_days=0)
+    assert (result["details"]["expired"], node.copies()) == ([first], [])
+
+
+def test_a_copy_that_cannot_be_deleted_is_only_a_warning(node, monkeypatch):
+    path = node.call().result["kept"]["path"]
+    node.now += 31 * DAY
+
+    def refuse(_copy):
+        raise OSError(30, "Read-only file system")
+
+    monkeypatch.setattr(database_copy, "delete", refuse)
+    assert node.call().result["expired"] == []
+    assert path in node.warned[0]
