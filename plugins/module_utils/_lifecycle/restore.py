@@ -21,6 +21,7 @@ from .._base.errors import CommandFailed, DsmError, Refused, TimedOut, reasons_o
 from .._base.files import read_json, write_json
 from .._base.reasons import Reason, Reasons, split
 from .._base.runner import Operations, fill_template
+from .._cluster import kept_copies
 from .._store.bundle_rules import LARGEST, is_encrypted
 from .._store.manifest import FileEntry, tree_digest
 from . import restore_rules
@@ -124,7 +125,8 @@ def choose(
         reasons = restore_rules.candidate_reasons(candidate, host, params["expected_version"], ledger.get("cluster_id"))
         standing, accepted = split(reasons, params["accept"])
         if not standing:
-            standing = staged_reasons(candidate, params["data_path"], params["free_factor"])
+            kept_path = appliance.read(params.get("appliance")).kept_path
+            standing = staged_reasons(candidate, params["data_path"], params["free_factor"], kept_path)
         if not standing:
             return candidate, accepted, passed_over
         passed_over.append({"id": candidate.id, "reasons": [reason.as_dict() for reason in standing]})
@@ -160,7 +162,7 @@ def follow_appliance(params: dict[str, Any], settings: appliance.Appliance) -> N
         params["data_path"] = settings.database_path
 
 
-def staged_reasons(candidate: Candidate, data_path: str, factor: float) -> list[Reason]:
+def staged_reasons(candidate: Candidate, data_path: str, factor: float, kept_path: str) -> list[Reason]:
     """Return hard reasons if a staged backup differs from the verified one or does not fit. Reads every byte."""
     if not os.path.exists(candidate.path):
         return [Reason("NOT_STAGED", f"{candidate.id}: there is nothing at {candidate.path}", "Stage it again.")]
@@ -186,7 +188,8 @@ def staged_reasons(candidate: Candidate, data_path: str, factor: float) -> list[
         reasons.add(
             "NO_SPACE",
             f"{candidate.id} has {size} bytes and {data_path} {free} free; {factor:g} times the size is needed",
-            f"Free space on {data_path}. If the database is elsewhere, set {appliance.named('database_path')}.",
+            f"Free space on {data_path}. If the database is elsewhere, set {appliance.named('database_path')}."
+            + kept_copies.hint(kept_path),
         )
     return reasons
 

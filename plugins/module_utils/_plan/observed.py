@@ -122,6 +122,7 @@ class _Observer:
             isolated=bool(report.get("isolated")),
             datacenter=host.datacenter,
             free_bytes=report.get("free"),
+            kept_copies=tuple(str(copy["path"]) for copy in report.get("kept_copies") or ()),
             identity_problems=host.identity_problems,
             join_problems=_reasons(self._reports.get("cluster_join", {}).get(host.name, {})),
             restore_problems=tuple(reason for reason in against_restore if "SECRETS" in reason.code),

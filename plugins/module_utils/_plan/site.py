@@ -92,6 +92,7 @@ class Node(t.NamedTuple):
     isolated: bool = False  # a playbook has cut it off from clients and other clusters
     datacenter: str = ""
     free_bytes: int | None = None  # for a backup
+    kept_copies: tuple[str, ...] = ()  # paths of wiped databases, which take some of that space
     identity_problems: tuple[Reason, ...] = ()  # why it may be another machine than the inventory says
     join_problems: tuple[Reason, ...] = ()  # what it found against a join, such as a closed port
     restore_problems: tuple[Reason, ...] = ()  # what it found against a restore, such as missing secrets

@@ -149,6 +149,8 @@ def host_can_restore(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     backup = site.backup_number(step.backup)
     if backup and node.free_bytes is not None and node.free_bytes < backup.size:
         why = f"{step.host} has {node.free_bytes} bytes free, and the backup has {backup.size}"
+        if node.kept_copies:
+            why += f". Copies of wiped databases take space there, and you may move them: {', '.join(node.kept_copies)}"
         yield Refusal("NO_SPACE", step.host, why, Remedy(Action.FREE_SPACE, step.host))
 
 
