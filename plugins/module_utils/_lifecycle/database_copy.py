@@ -21,6 +21,8 @@ from .._cluster.kept_copies import CHECKSUMS, DATABASE, INCOMPLETE, MANIFEST, Ke
 
 #: A file of an SSTable, such as nb-1-big-Data.db. Cassandra never changes it once it has written nb-1-big-TOC.txt.
 _OF_SSTABLE = re.compile(r"(.+)-\w+\.db")
+#: A file that has data of Cassandra
+_WITH_DATA = re.compile(r"CommitLog-.+\.log|.+-Data\.db")
 #: The most passes over a database whose files keep coming and going
 _PASSES = 5
 #: Bytes that a large copy leaves free, because a full disk harms the node
@@ -70,6 +72,11 @@ def _walk(top: str, below: str, above: frozenset[tuple[int, int]]) -> t.Iterator
                 os.path.join(below, name),
                 File(found.st_dev, found.st_ino, found.st_size, found.st_mtime_ns, is_final),
             )
+
+
+def has_data(files: t.Iterable[str]) -> bool:
+    """Return whether these are the files of a database, and not only its logs or settings."""
+    return any(_WITH_DATA.fullmatch(os.path.basename(name)) for name in files)
 
 
 def check_room(files: t.Mapping[str, File], place: str, may_link: bool) -> None:

@@ -22,7 +22,7 @@ from .._base.reasons import Reason
 from .._cluster import kept_copies, node, peers
 from .._cluster.cluster_reader import reader_of
 from .._cluster.kept_copies import KeptCopy
-from .._cluster.model import Pod
+from .._cluster.model import DATABASE, Pod
 from . import database_copy, keep_rules
 from .guard_parts import ResetCase
 
@@ -87,13 +87,15 @@ class Keeping:
         return []
 
     def note(self) -> dict[str, str]:
-        """Return the note for a run that attaches to the reset."""
-        return {"kept": self._kept.path} if self._kept else {}
+        """Return what later runs learn from the record of this reset: its copy, and where a database was seen."""
+        is_known_place = self._was_database_seen()
+        with contextlib.suppress(OSError):
+            is_known_place = is_known_place or database_copy.has_data(database_copy.files_in(self._source))
+        return {"kept": self._kept.path if self._kept else "", "database": self._source if is_known_place else ""}
 
     def resume(self) -> None:
         """Take up the copy that was made before the reset that is running."""
-        running = self._shell.operations.status("reset")
-        path = ((running.note if running else None) or {}).get("kept")
+        path = self._last_note().get("kept")
         self._kept = kept_copies.read(path) if path else None
 
     def after_reset(self, host: str) -> None:
@@ -114,6 +116,14 @@ class Keeping:
                 f"Set {named(key)} {setting} before another node is wiped, then run this again.",
             )
 
+    def _last_note(self) -> t.Mapping[str, t.Any]:
+        last = self._shell.operations.status("reset")
+        return (last.note if last else None) or {}
+
+    def _was_database_seen(self) -> bool:
+        """Return whether an earlier reset has found a database in ``database_path``, which proves that setting."""
+        return self._last_note().get("database") == self._source
+
     def _keep(self, host: str, fingerprint: str, pods: t.Sequence[Pod]) -> list[Reason]:
         try:
             self._kept = self._copy(fingerprint, pods, self._days)
@@ -124,6 +134,8 @@ class Keeping:
                 return [today]
             message = f"{host} was not reset, because without a copy of its database the wipe would be final."
             raise Refused(message, today.code, reasons=[today]) from None
+        if not self._kept:
+            self._shell.warn(f"No copy was kept on {host}, because {self._source} has no database at present.")
         return []
 
     def _try_out(self, fingerprint: str, pods: t.Sequence[Pod]) -> None:
@@ -142,26 +154,34 @@ class Keeping:
             return False
         return True
 
-    def _copy(self, fingerprint: str, pods: t.Sequence[Pod], days: int) -> KeptCopy:
-        """Return a copy that has all of the database. In check mode, that is only predicted."""
+    def _copy(self, fingerprint: str, pods: t.Sequence[Pod], days: int) -> KeptCopy | None:
+        """Return a copy that has all of the database, or None if there is none. In check mode, that is predicted."""
         self._check_place()
         notes = () if self._shell.check_mode else self._flush(pods)
         until = utc_text(self._latest + days * DAY)
         may_link = self._shell.appliance.reset_unlinks
         with contextlib.nullcontext() if self._shell.check_mode else self._own_place():
             files = database_copy.files_in(self._source)
+            has_data = database_copy.has_data(files)
+            if not has_data and self._may_be_elsewhere(pods):
+                raise FileNotFoundError(errno.ENOENT, "it has no database, although the node has a cluster")
             earlier = self._earlier(fingerprint)
             # A copy that is tried out gets deleted, so it must be a new one.
             if days and (sufficient := _sufficient(earlier, files)):
                 return self._renewed(sufficient, until)
-            if all(os.path.basename(name).startswith(".") for name in files):
-                raise FileNotFoundError(errno.ENOENT, "it has no files, although the node has a cluster")
+            if not has_data:
+                return None
             database_copy.check_room(files, self._place, may_link)
             if earlier:
                 notes += (f"if a wipe was interrupted, {earlier[0].path} has more",)
             path = kept_copies.new_path(self._place, fingerprint, self._latest)
             wanted = KeptCopy(path, fingerprint, self._source, utc_text(self._latest), until, notes=notes)
             return wanted if self._shell.check_mode else database_copy.make(wanted, may_link)
+
+    def _may_be_elsewhere(self, pods: t.Iterable[Pod]) -> bool:
+        """Return whether a missing database may mean a wrong setting, and not a half-done creation or reset."""
+        is_running = any(pod.app == DATABASE and pod.ready for pod in pods)
+        return is_running or not self._was_database_seen()
 
     def _check_place(self) -> None:
         place = os.path.realpath(self._place)

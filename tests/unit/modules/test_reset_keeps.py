@@ -58,6 +58,9 @@ class Node(ClusterReset):
         self.operations.effect = self.effect
         return result
 
+    def stop(self):
+        self.answers["kubectl", "get", "nodes"] = (1, "", "The connection to the server was refused")
+
     def also_on_reset(self, harm):
         self.operations.effect = lambda name, argv: (harm(), self.effect(name, argv))
 
@@ -158,15 +161,15 @@ def test_an_accepted_reason_that_is_gone_spares_no_copy(node, monkeypatch):
     assert node.call(accept=[token]).result["kept"]
 
 
-@pytest.mark.parametrize("wrong", ["missing", "hidden", "inside", "linked inside", "in state", "around", "a file"])
+@pytest.mark.parametrize("wrong", ["missing", "only logs", "inside", "linked inside", "in state", "around", "a file"])
 def test_other_obstacles_are_refused_and_can_be_accepted(node, wrong):
     del node.answers[FLUSH]
     places = {"inside": node.database / "kept", "in state": node.root / "etc/kept", "around": node.root}
     node.params["appliance"]["kept_path"] = str(places.get(wrong, node.place))
     if wrong == "missing":
         shutil.rmtree(node.database)
-    elif wrong == "hidden":
-        (node.database / LOG).rename(node.database / "commitlog/.keep")
+    elif wrong == "only logs":
+        (node.database / LOG).rename(node.database / "system.log")
     elif wrong == "linked inside":
         node.place.symlink_to(node.database / "commitlog")
     elif wrong == "a file":
@@ -188,6 +191,7 @@ def test_after_a_reset_that_failed_the_first_copy_counts(node, gone):
     failed = node.fail_to_reset()
     first = failed["details"]["kept"]
     assert failed["changed"]
+    node.stop()
     if gone == "a file":
         (node.database / LOG).unlink()
     elif gone != "nothing":
@@ -217,12 +221,37 @@ def test_a_second_copy_is_made_beside_the_first(node, why):
 
 
 @pytest.mark.parametrize("other", [{"fingerprint": "another"}, {"source": "/another"}])
-def test_the_copy_of_something_else_explains_no_empty_database(node, other):
+def test_the_copy_of_something_else_does_not_count(node, other):
     node.fail_to_reset()
     (copy,) = node.copies()
     database_copy.write_manifest(copy._replace(**other), copy.path)
+    kept = node.call().result["kept"]
+    assert (kept["path"], kept["notes"]) == (f"{copy.path}-2", [])
+
+
+def test_a_node_without_a_database_is_wiped_if_an_earlier_reset_has_seen_where_that_is(node):
+    node.fail_to_reset(keep_days=0)
     shutil.rmtree(node.database)
+    assert node.call().result["error_code"] == "NOT_KEPT", "its database runs, so it is elsewhere"
+    node.stop()
+    moved = {**node.params["appliance"], "database_path": str(node.root / "other")}
+    assert node.call(appliance=moved).result["error_code"] == "NOT_KEPT"
+    node.fail_to_reset()
+    assert node.call().result["kept"] is None
+    assert "has no database" in node.warned[-1]
+
+
+def test_a_reset_that_has_seen_no_database_proves_nothing(node):
+    shutil.rmtree(node.database)
+    node.stop()
+    node.fail_to_reset(keep_days=0)
     assert node.call().result["error_code"] == "NOT_KEPT"
+
+
+def test_sstables_without_a_commit_log_are_a_database(node):
+    (node.database / LOG).unlink()
+    assert node.call().result["kept"]["linked"] == 1
+    assert node.warned == []
 
 
 def test_the_refusal_for_room_names_earlier_copies(node, monkeypatch):
