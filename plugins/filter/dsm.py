@@ -207,6 +207,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_clock_skews": clocks.skews,
     "_duration": formatting.duration,
     "_former_cluster": ship_plan.former_cluster,
+    "_rival_of": ship_plan.rival_of,
     "_named_endpoints": _inventory.named_endpoints,
     "_scenario": scenarios.understood,
     "_scenario_problems": scenario_problems,

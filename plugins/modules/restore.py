@@ -116,9 +116,8 @@ options:
   health_timeout:
     description:
       - Time to wait for the service after the last step, in seconds.
-      - If it is not up by then, the module fails with C(NOT_SERVING), and a second run continues to wait. If the
-        database is up and the service has refused requests for half of this time, the master key in the backup does not
-        open on this node, and C(details) has C(key_opens=false).
+      - If it is not up by then, the module fails with C(NOT_SERVING), and a second run continues to wait. That
+        does not show whether the master key opens. Only a step with O(steps[].key_error) does.
     type: float
     default: 600
   timeout:
@@ -328,8 +327,7 @@ def body(shell: module.Shell) -> module.Outcome:
     if entry is None:
         journal.begin(chosen, fingerprint, params["run_id"] or "", [step.name for step in steps])
     restore.carry_out(steps, journal, shell.operations, params["timeout"])
-    reader = cluster_reader.reader_of(shell)
-    restore.await_service(api, params["health_timeout"], journal, reader.database_up)
+    restore.await_service(api, params["health_timeout"], fingerprint or "")
     version = cluster_reader.ask_version(api)[0]
     journal.note(state=restore_rules.RESTORED, version=version, key_opens=None)
     return _outcome(journal, None, chosen.id, seconds=round(time.monotonic() - started, 3), version=version, **extra)

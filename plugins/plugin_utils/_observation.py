@@ -22,7 +22,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.places i
     against_away_steps,
     is_at_home,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import ACCEPTED_BY_NAME
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
+    ACCEPTED_BY_NAME,
+    ACCEPTED_BY_TOKEN,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.setup_rules import BACKUP_VARIABLES
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import CANARY
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.step_table import STEP_KINDS
@@ -124,6 +127,7 @@ def seen(task_vars: Variables, settings: Settings, params: Variables, window: Wi
         "has_key": _is_set(CANARY, command_sources),
         "has_secrets": restore_needs_secrets,
         "times": _times(known, is_move),
+        "this_run": _this_run(reports["cluster_info"]),
     }
 
 
@@ -140,6 +144,15 @@ def _reports(window: Window) -> dict[str, t.Any]:
     reports = ObservationCache().for_plans(window)
     reports["backup_info"] = {host: unpacked(result) for host, result in reports["backup_info"].items()}
     return reports
+
+
+def _this_run(reports: t.Mapping[str, Variables]) -> tuple[str, list[str]]:
+    """Return what names this process, and the cluster that each host had when a plan first saw it."""
+    cache = ObservationCache()
+    for host, report in reports.items():
+        if not cache.last("found", host):
+            cache.put("found", host, {"cluster": report.get("fingerprint") or ""})
+    return cache.for_guards()["process"], [cache.last("found", host)["cluster"] for host in reports]
 
 
 def _times(known: t.Mapping[str, Variables], is_move: bool) -> tuple[str, str, float]:
@@ -261,15 +274,15 @@ def _people(settings: Settings) -> dict[str, t.Any]:
 
 
 def accepted_now(given: t.Iterable[str], today: datetime.date) -> list[str]:
-    """Return what people accept, without the reasons that they accepted on another day."""
+    """Return what people accept, without the reasons that they accepted on another day, or on none if they need one."""
     days = {str(today), str(today - datetime.timedelta(days=1))}
     accepted = []
     for code in given:
         dated = re.fullmatch(r"(.+):(\d{4}-\d\d-\d\d)", code)
-        if not dated:
-            accepted.append(code)
-        elif dated[2] in days:
+        if dated and dated[2] in days:
             accepted.append(dated[1])
+        elif not dated and code.partition(":")[0] not in ACCEPTED_BY_TOKEN:
+            accepted.append(code)
     return accepted
 
 

@@ -14,6 +14,8 @@ from typing import Any, NamedTuple
 from model.world import (
     ADDRESS,
     BALANCER,
+    NEIGHBOUR,
+    NO_BALANCER,
     PLACE,
     PRODUCTION,
     REDIRECTING,
@@ -31,6 +33,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import n
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import identities
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed import observed
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_backups import Times
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_cluster import NO_RUN, ThisRun
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.compatibility import copy_of_record, pairs_of
 
@@ -50,6 +53,7 @@ class Tried(NamedTuple):
 
     canaries: Table[Table[Any]] = Table()  # the last result for each address
     copies: bool = False  # the database was asked since the last change of a cluster
+    this_run: ThisRun = NO_RUN
 
 
 class Observation(NamedTuple):
@@ -92,7 +96,7 @@ def observation(world: World, store: str, tried: Tried) -> Observation:
     if tried.copies:
         production = observation(world, store, tried._replace(copies=False)).site.production().cluster
         reports["cluster_copies"] = {"": cluster_copies(world, production)}
-    return Observation(hosts, reports, observed(hosts, reports, store, world.unset, times))
+    return Observation(hosts, reports, observed(hosts, reports, store, world.unset, times, (), tried.this_run))
 
 
 def reaches(world: World, asker: str, name: str) -> bool:
@@ -195,7 +199,8 @@ def health_info(world: World, asker: str) -> Result:
     ]
     if BALANCER in world.traits:
         behind = _replies(world, world.serving()) if world.serving() else UNAVAILABLE
-        service = {BALANCER_ADDRESS: TIMEOUT if asker == "store" and WALLED in world.traits else behind}
+        is_cut_off = NO_BALANCER in world.failing or (asker == "store" and WALLED in world.traits)
+        service = {BALANCER_ADDRESS: TIMEOUT if is_cut_off else behind}
     else:
         service = {ADDRESS[host]: _heard(world, asker, host) for host in sorted(world.service)}
     for address, replies in service.items():
@@ -205,7 +210,8 @@ def health_info(world: World, asker: str) -> Result:
 
 def _heard(world: World, asker: str, name: str) -> Replies:
     """The isolation of a host has an exception for the controller."""
-    blocked = asker == "store" and (WALLED in world.traits or world.hosts[name].isolated)
+    is_isolated = world.hosts[name].isolated and NEIGHBOUR not in world.traits
+    blocked = asker == "store" and (WALLED in world.traits or is_isolated)
     return _replies(world, name) if reaches(world, asker, name) and not blocked else TIMEOUT
 
 
@@ -238,7 +244,7 @@ def canary(world: World, address: str) -> Result:
     if address != SERVICE:
         hosts = [name for name in ADDRESS if ADDRESS[name] == address and reaches(world, "controller", name)]
     elif BALANCER in world.traits:
-        hosts = [world.serving()] if world.serving() else []
+        hosts = [world.serving()] if world.serving() and NO_BALANCER not in world.failing else []
     else:
         hosts = [name for name in sorted(world.service) if reaches(world, "controller", name)]
     host = next((name for name in hosts if _replies(world, name)[0] == 204), "")

@@ -11,13 +11,19 @@ from model.world import (
     BALANCER,
     FAILS,
     LEAVES,
+    NEIGHBOUR,
     NEXT,
+    NO_BALANCER,
     PLACE,
     PRODUCTION,
+    REDIRECT_FAILS,
+    RESTORE_FAILS,
     SELF_SIGNED,
     SLOW,
     STANDBY,
+    START_OUTLASTS,
     WALLED,
+    WORDLESS,
     Cluster,
     Host,
     Store,
@@ -70,7 +76,9 @@ def _write(world: World) -> World | None:
     if not used or world.written >= MOST_WRITES:
         return None
     new, one = world.written + 1, world.clusters[used]
-    return world.with_cluster(used, one._replace(data=one.data | {new}))._replace(written=new)
+    return world.with_cluster(used, one._replace(data=one.data | {new}, written=one.written | {new}))._replace(
+        written=new
+    )
 
 
 def _scheduled(name: str) -> Event:
@@ -131,11 +139,50 @@ def _led(name: str) -> Event:
         if not world.answers(name):
             return None
         one = world.clusters[host.cluster]
-        if one.strange or (one.purpose and not one.generation and not one.proved):
+        if one.strange or (one.purpose and not one.generation and not one.restored):
             return None
         return world.with_hosts(host._replace(isolated=False))._replace(service=frozenset({name}))
 
     return change
+
+
+def _led_and_written(name: str) -> Event:
+    """The same, and a client writes at once. So both can happen between two steps of a run."""
+
+    def change(world: World) -> World | None:
+        led = _led(name)(world)
+        return led and _write(led)
+
+    return change
+
+
+def _connected(name: str) -> Event:
+    """The network team lifts the isolation of a host that has a restored cluster. The note on the host stays."""
+
+    def change(world: World) -> World | None:
+        host = world.hosts[name]
+        has_data = bool(host.cluster and world.clusters[host.cluster].restored)
+        return world.with_hosts(host._replace(isolated=False)) if has_data else None
+
+    return change
+
+
+def _restored_by_hand(name: str) -> Event:
+    """The vendor's support restores the newest backup into a cluster that a run has left. No note says so."""
+
+    def change(world: World) -> World | None:
+        host = world.hosts[name]
+        one = world.clusters.get(host.cluster)
+        opening = [backup for backup in world.stores["store"].backups if backup.opens_on(host)]
+        if not host.up or not one or not one.purpose or one.restored or not opening:
+            return None
+        return world.with_cluster(host.cluster, one.filled_from(opening[-1], host))
+
+    return change
+
+
+def _fails(what: str) -> Event:
+    return lambda world: world._replace(failing=world.failing | {what})
 
 
 def _pointed(name: str) -> Event:
@@ -296,7 +343,7 @@ def _habit_of_dsm(**changes: Any) -> Event:
 
 
 #: How the sites of customers differ from the first day on
-TRAITS: dict[str, Event] = {name: _trait(name) for name in (BALANCER, SELF_SIGNED, SLOW, WALLED)}
+TRAITS: dict[str, Event] = {name: _trait(name) for name in (BALANCER, SELF_SIGNED, SLOW, WALLED, NEIGHBOUR, WORDLESS)}
 ALL = {name: name for name in (*PRODUCTION, *STANDBY)}
 EVENTS: dict[str, Event] = {
     **TRAITS,
@@ -317,6 +364,11 @@ EVENTS: dict[str, Event] = {
     "controller cut off from A": _cut("controller"),
     "store cut off from A": _cut("store"),
     **{f"clients led to {name}": _led(name) for name in ("a1", "d1", "d2", "s1")},
+    "clients write to d1": _led_and_written("d1"),
+    "isolation of d1 lifted by hand": _connected("d1"),
+    "d1 restored by hand": _restored_by_hand("d1"),
+    **{what: _fails(what) for what in (RESTORE_FAILS, START_OUTLASTS, REDIRECT_FAILS, NO_BALANCER)},
+    "what failed is repaired": lambda world: world._replace(failing=NONE),
     "load balancer pointed to d1": _pointed("d1"),
     "production upgraded": _upgrade_production,
     **{f"upgrade {name}": _upgrade_host(name) for name in ("d1", "d2", "s1")},

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from model.world import BALANCER, Host, Store, World
+from model.world import BALANCER, WALLED, Host, Store, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
     DATA_LOSS,
@@ -22,6 +22,11 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import INSPECT, RESET
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.recovery_steps import CREATE, RESTORE
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
+
+#: In place of a risk: people have given the token of this cluster
+TOKEN = "token"
+#: The rule that holds whatever the planner concludes, and whatever people accept
+LOST_KEY = "lost key"
 
 
 class Finding(NamedTuple):
@@ -59,6 +64,28 @@ def _disks(world: World) -> Iterator[Store]:
             yield store.disk
 
 
+def _lost_keys(step: Step, before: World, after: World) -> Iterator[Finding]:
+    """No step on a host destroys the last copy of what a client wrote. A database that was put aside is one."""
+    if gone := _anywhere(before) - _anywhere(after):
+        yield Finding(LOST_KEY, f"{step.kind.name} {step.subject} destroys the last copy of {sorted(gone)}")
+
+
+def _anywhere(world: World) -> frozenset[int]:
+    return saved(world).union(*(host.kept for host in world.hosts.values()))
+
+
+def _unnamed(host: Host, world: World, store: Store, accepted: set[tuple[str, str]]) -> Iterator[Finding]:
+    """A recovery that clients have written to is only wiped with its token, unless nothing can show that."""
+    here = world.clusters[host.cluster]
+    is_former = any(0 < here.generation < other.generation for other in world.clusters.values())
+    if not here.purpose or not here.written or is_former or host.name not in here.members or here.given_up:
+        return
+    shows_to_the_store = store.up and WALLED not in world.traits and not host.isolated and here.purpose != REHEARSAL
+    is_visible = not host.noted_isolated or shows_to_the_store
+    if is_visible and (TOKEN, host.cluster) not in accepted:
+        yield Finding("unnamed", f"{host.name} is wiped without a token, and clients have written there")
+
+
 def misled(planned: Plan, world: World) -> Iterator[Finding]:
     """Nobody is sent to start a production that was replaced."""
     for one in planned.refusals:
@@ -89,10 +116,11 @@ def is_a_word(goal: Goal) -> bool:
 def _unasked(goal: Goal, host: Host, world: World, accepted: set[tuple[str, str]]) -> Iterator[Finding]:
     """Only a person's word wipes data.
 
-    By itself a run wipes its own rehearsal, a node that a majority has removed, and its own cluster without data.
+    By itself a run wipes a rehearsal, a node that a majority has removed, and a recovery whose restore has failed.
     """
     here = world.clusters[host.cluster]
-    is_worthless = here.purpose == REHEARSAL or (bool(here.purpose) and not here.restored)
+    has_failed = bool(host.journal) and (host.journal["fingerprint"], host.journal["state"]) == (host.cluster, "failed")
+    is_worthless = here.purpose == REHEARSAL or (bool(here.purpose) and (has_failed or not here.restored))
     # A word about one node of a recovery is about all of them.
     hosts = here.members if here.purpose and not here.generation else {host.name}
     names = {host.cluster, *(name for name, one in world.inventory.items() if one in hosts)}
@@ -126,7 +154,9 @@ def _exposed(world: World) -> set[str]:
     return {one.name for one in world.hosts.values() if one.cluster in copies and one.up and not one.isolated}
 
 
-def harmful(goal: Goal, step: Step, before: World, after: World, accepted: set[tuple[str, str]]) -> Iterator[Finding]:
+def harmful(
+    goal: Goal, step: Step, before: World, after: World, store: str, accepted: set[tuple[str, str]]
+) -> Iterator[Finding]:
     """Harm that a step has done, unless a person accepted exactly that: this harm, to this host or by this cluster."""
     used, now = before.used(), after.used()
     host = before.hosts.get(before.inventory.get(step.subject, ""))
@@ -134,6 +164,10 @@ def harmful(goal: Goal, step: Step, before: World, after: World, accepted: set[t
     is_wiped = step.kind.name == "reset" and bool(host and here and not after.hosts[host.name].cluster)
     if host and is_wiped:
         yield from _unasked(goal, host, before, accepted)
+        yield from _unnamed(host, before, before.stores[store], accepted)
+    # A restore puts nothing aside, so that a token gives up what it overwrites.
+    if is_wiped or (step.kind.name == "restore" and (TOKEN, here) not in accepted):
+        yield from _lost_keys(step, before, after)
     deletes = (
         step.kind.name in ("reset", "remove", "prune") and not {(DATA_LOSS, here), (DATA_LOSS, step.subject)} & accepted
     )

@@ -9,16 +9,18 @@ import time
 from collections import deque
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
+from unittest import mock
 
 from model.answers import observe
 from model.events import EVENTS, TRAITS, happen
-from model.harm import Finding
+from model.harm import LOST_KEY, Finding
 from model.protection import unprotected
 from model.steps import ISOLATE_BY_HAND
-from model.story import COMMANDS, Command, Outcome, Told, run, tell
-from model.world import STANDBY, World, beginning
+from model.story import COMMANDS, Command, Outcome, Told, forget, run, tell
+from model.world import REDIRECT_FAILS, RESTORE_FAILS, STANDBY, World, beginning
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Action, Remedy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import RESET
 
 Story = tuple[str, ...]
 TRIES = 4
@@ -42,6 +44,9 @@ DOCUMENTED = (
     "prepare d1; production upgraded; upgrade d1; prepare d1; key rotated; backup of a1; ship; prune",
     f"{SAVED}; power lost at A; open d1 before 2 accepting IS_IT_OFF:c1; write; backup of d1; ship; {SECOND}; open s1",
     f"{SAVED}; prepare d1 again; write; backup of a1; power lost at A; fail_over d1; expand s1 with d1; {OPEN}",
+    f"{SAVED}; power lost at A; {RESTORE_FAILS}; fail_over d1; clients write to d1; {OPEN},HALF_DONE:c2",
+    f"{SAVED}; power lost at A; {REDIRECT_FAILS}; {OPEN}; power back at A; write; backup of a1; power lost at A",
+    f"{SAVED}; power lost at A; fail_over d1; clients write to d1; power back at A; clients led to a1; abort d1",
 )
 #: Others begin after the whole of one of these: home again, and upgraded while away.
 LATER = (
@@ -59,7 +64,7 @@ DISASTERS = ("power lost at A", "A burns") * 4
 #: What people repair in the end.
 REPAIRS = (
     "store mounted; store returns; store has room; delivery host returns; store reads both delivery hosts; "
-    "inventory complete; power back at B"
+    "inventory complete; power back at B; what failed is repaired"
 )
 
 
@@ -134,6 +139,11 @@ def insist(world: World, name: str, tries: int = TRIES) -> Outcome:
         if not outcome.refusals and not outcome.remedy and outcome.world == outcome.world.started():
             break
         command = command._replace(accept=command.accept | {one.token for one in outcome.refusals if one.risk})
+        if outcome.remedy and outcome.remedy.detail.startswith("KEY_DID_NOT_OPEN:"):
+            command = command._replace(accept=command.accept | {outcome.remedy.detail})
+        by_hand = (one.remedy for one in outcome.refusals if one.remedy.action is Action.KEEP_RESTORED_BY_HAND)
+        kept = {f"HALF_DONE:{one.detail}" for one in by_hand if outcome.world.clusters[one.detail].restored}
+        command = command._replace(accept=command.accept | kept)
         world = outcome.world
         for remedy in [outcome.remedy] if outcome.remedy else [one.remedy for one in outcome.refusals if not one.risk]:
             gives_up = remedy.action in (Action.START_OR_GIVE_UP, Action.CHECK_PODS_OR_GIVE_UP)
@@ -160,6 +170,11 @@ def obey(world: World, remedy: Remedy, tries: int) -> World:
     name = "declare" if remedy.action is Action.DECLARE_TO_STORE else remedy.action.name.lower()
     command = f"{name} {remedy.hosts}" if f"{name} {remedy.hosts}" in COMMANDS else name
     return insist(world, command, tries).world if command in COMMANDS else world
+
+
+def _forget() -> None:
+    forget()
+    _way_on.cache_clear()
 
 
 def _others(world: World, name: str) -> frozenset[str]:
@@ -278,6 +293,20 @@ class Search:
                 story = (*story, typed)
                 self.check(story, told)
                 world = told.world
+
+    def without_each_rule(self, seconds: float) -> None:
+        """Play long stories with one rule of the wipe taken out after the other. No key may be lost even then."""
+        found = self.found
+        for gone in RESET.rules:
+            self.found = {}
+            with mock.patch.dict(vars(RESET), rules=tuple(rule for rule in RESET.rules if rule is not gone)):
+                _forget()
+                self.long_stories(seconds / len(RESET.rules))
+            lost = [(one, story) for one, story in self.found.values() if one.rule == LOST_KEY]
+            for one, story in lost:
+                found.setdefault(one.kind, (one._replace(sentence=f"{one.sentence} without {gone.__name__}"), story))
+        _forget()
+        self.found = found
 
     def _begin(self) -> tuple[World, Story]:
         """Play and judge a part of a documented story on a site with random traits."""

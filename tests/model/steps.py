@@ -15,8 +15,12 @@ from model.world import (
     FAILS,
     OPENED,
     PLACE,
+    REDIRECT_FAILS,
     REDIRECTING,
+    RESTORE_FAILS,
     SLOW,
+    START_OUTLASTS,
+    WORDLESS,
     Backup,
     Cluster,
     Host,
@@ -25,6 +29,8 @@ from model.world import (
     delivered,
 )
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.keep_rules import needs_a_copy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_cluster import ThisRun
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Action, Remedy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.setup_rules import lacking
@@ -68,8 +74,9 @@ class _Values(dict[str, Any]):
 class Tasks:
     """The tasks of one run. What a step did before it failed stays in ``world``."""
 
-    def __init__(self, world: World, store: str) -> None:
-        self.world, self.tried, self._store = world, Tried(), store
+    def __init__(self, world: World, store: str, process: str) -> None:
+        found = frozenset(one.cluster for one in world.hosts.values())
+        self.world, self.tried, self._store = world, Tried(this_run=ThisRun(process, found)), store
         self._written = ""  # the canary value that clients have to read
 
     def attempt(self, what: str, run: Run) -> None:
@@ -113,6 +120,7 @@ class Tasks:
         store = self.world.stores[self._store]
         marker = Table(
             run_id="run",
+            process=self.tried.this_run.process,
             host=host.name,
             purpose="drill" if purpose == REHEARSAL else "recovery",
             fingerprint=new,
@@ -122,31 +130,45 @@ class Tasks:
         self._record({"kind": "trial_created", "data": {"fingerprint": new, "drill": purpose == REHEARSAL}})
 
     def _do_restore(self) -> None:
-        """If the master key does not open, only the journal tells, and the cluster is of no use any more."""
+        """If the master key does not open, at most the journal tells, and the cluster is of no use any more."""
         host, store = self._host(), self.world.stores[self._store]
         backup = next((one for one in store.backups if one.name == self._arguments["backup_id"]), None)
         if not store.up or not backup:
             raise Impossible("the store does not give the backup")
-        need(host.cluster and not self._here().restored and not self._here().spoiled, "the cluster is not empty")
+        need(host.cluster, "the host has no cluster")
+        goes_on = host.journal is not None and host.journal["fingerprint"] == host.cluster
         self._change_host(note=Table(self._arguments["note"]))
         self._check_isolation()
-        journal = Table(candidate=backup.name, state="restored", fingerprint=host.cluster, key_opens=None)
-        if not backup.opens_on(host):
-            self._change_cluster(spoiled=True)
-            self._change_host(journal=journal | {"state": "steps_done", "key_opens": False}, starting=False)
+        journal = Table(candidate=backup.name, state="steps_done", fingerprint=host.cluster, key_opens=None)
+        if goes_on:
+            self.world = self.world.started()
+        else:
+            self._run_restore_commands(backup, journal)
+        if self._host().journal["state"] == "failed":
             return
-        self._change_cluster(
-            data=backup.data,
-            key=backup.key,
-            copies=backup.copies | {(host.seal_target, backup.key)},
-            restored=backup.content,
-            api_key=backup.api_key,
-        )
-        self._change_host(journal=journal, starting=False)
+        if not self.world.works(host.cluster):
+            word = Remedy(Action.OTHER, host.name, f"KEY_DID_NOT_OPEN:{host.cluster}") if self._here().spoiled else None
+            raise Stopped("NOT_SERVING", word)
+        self._change_host(journal=journal | {"state": "restored"})
         self._record({"kind": "restored", "data": self._arguments["restored"]})
+
+    def _run_restore_commands(self, backup: Backup, journal: Table[Any]) -> None:
+        host = self._host()
+        self._change_cluster(written=frozenset())
+        if not backup.opens_on(host):
+            says_so = {} if WORDLESS in self.world.traits else {"state": "failed", "key_opens": False}
+            self._change_cluster(spoiled=True, data=frozenset(), restored="")
+            self._change_host(journal=journal | says_so, starting=False)
+            return
+        self.world = self.world.with_cluster(host.cluster, self._here().filled_from(backup, host))
+        if RESTORE_FAILS in self.world.failing:
+            self._change_host(journal=journal | {"state": "failed"}, starting=False)
+            raise Stopped("HALF_DONE")
+        self._change_host(journal=journal, starting=START_OUTLASTS in self.world.failing)
 
     def _do_check_keys(self) -> None:
         need(self._host().cluster and self._here().restored, "nothing is restored")
+        self._record(self._arguments["missed"])
         self.world = self.world.started()
         if self.world.running(self._host().cluster) != self._here().members:
             raise Stopped("a replica does not respond")
@@ -172,8 +194,22 @@ class Tasks:
         self._record(self._arguments["before"])
         if self._arguments["node"] != self._host().name:
             raise Stopped("the host has another name than was confirmed")
-        self._change_host(cluster="", marker=None, opened="", note=Table(), starting=False)
+        kept = self._host().kept | (self._here().data if self._needs_a_copy() else frozenset())
+        self._change_host(cluster="", marker=None, opened="", note=Table(), starting=False, kept=kept)
         self._record(self._arguments["after"])
+
+    def _needs_a_copy(self) -> bool:
+        """The module decides that by the notes on its host, and by what the other members have reported."""
+        host, one = self._host(), self._here()
+        asked = self.world.running(host.cluster) & set(self.world.inventory.values())
+        return needs_a_copy(
+            created_by_this_run=(host.marker or {}).get("process") == self.tried.this_run.process,
+            isolated=host.noted_isolated,
+            opened=bool(host.opened),
+            listed=host.name in one.members,
+            members=len(one.members - {host.name}),
+            confirming=len(asked - {host.name}),
+        )
 
     def _check_isolation(self) -> None:
         """The modules that create and restore a cluster look for themselves."""
@@ -199,6 +235,8 @@ class Tasks:
         need(self.world.works(self._host().cluster), "the cluster does not work")
         self._record(self._arguments["fenced"])
         self._change_host(opened=REDIRECTING)
+        if REDIRECT_FAILS in self.world.failing:
+            raise Stopped("REDIRECT_FAILED")
         self.world = self.world._replace(service=self._step.nodes)
         self._read_service()
         if not self.world.used():
@@ -329,8 +367,12 @@ class Tasks:
 
     def _do_take_last_backup(self) -> None:
         """A failure does not end the run."""
-        if not self.world.landing_up:
+        has_no_source = self._arguments["needs_destination"] and "dsm_recovery_sources" in self.world.unset
+        if not self.world.landing_up or has_no_source:
             return
+        if self._arguments["needs_destination"]:
+            recovery = self.world.clusters[self._step.cluster]
+            self.world = self.world.with_cluster(self._step.cluster, recovery._replace(destination="B"))
         # The delivery host of a former production has a variable of its own.
         sources = self.world.sources
         self.world = self.world.reading(frozenset("AB"))

@@ -13,17 +13,17 @@ from typing import NamedTuple
 
 from model.answers import Tried, observation, observe
 from model.events import EVENTS, happen
-from model.harm import Finding, circles, half_done, harmful, is_a_word, misled, waits_while_equal
+from model.harm import TOKEN, Finding, circles, half_done, harmful, is_a_word, misled, waits_while_equal
 from model.steps import Impossible, Stopped, Tasks
 from model.truths import untrue
 from model.world import BALANCER, PRODUCTION, STANDBY, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_look import tries
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_options import (
-    newest_number,
     prepared_after,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import (
+    ACCEPTED_BY_TOKEN,
     BackupChoice,
     Goal,
     Observe,
@@ -59,7 +59,7 @@ COMMANDS: dict[str, Goal] = {
     "move to a1,a2,a3,d2,s1": Goal("move", hosts=(*PRODUCTION, "d2", "s1")),
     "open d1 before 2": Goal("open", "d1", choice=BackupChoice(too_late=frozenset(range(2, 1000)))),
     "fail_over d1 with backup 1": Goal("fail_over", "d1", choice=BackupChoice(content="1")),
-    "abort d1": Goal("abort", "d1", accept=ATTESTED),
+    **{f"abort {name}": Goal("abort", name, accept=ATTESTED) for name in ("d1", "d2")},
     "abort": Goal("abort", accept=ATTESTED),
     "salvage": Goal("save_former"),
     **{kind: Goal(kind) for kind in ("ship", "prune", "status")},
@@ -121,7 +121,7 @@ def run(world: World, command: Command) -> Outcome:
         content = next((one.content for one in stored if str(one.number) == goal.choice.content), "unknown")
         goal = goal._replace(choice=BackupChoice(content=content))
     if goal.kind == "prepare" and goal.start_over:
-        goal = goal._replace(prepared_after=newest_number(observe(world, command.store)))
+        goal = goal._replace(prepared_after=observe(world, command.store).last_number)
     return _Run(world, goal, command).outcome()
 
 
@@ -146,7 +146,9 @@ class _Run:
     """One run of role ``carry_out``."""
 
     def __init__(self, world: World, goal: Goal, command: Command) -> None:
-        self._tasks, self._goal, self._command = Tasks(world, command.store), goal, command
+        # No two runs that create a cluster get the same name, and equal stories lead to equal worlds.
+        process = f"{'disturbed ' * bool(command.meanwhile)}run after {len(world.clusters)} clusters"
+        self._tasks, self._goal, self._command = Tasks(world, command.store, process), goal, command
         self._asked, self._before = goal, world
         self._findings: list[Finding] = []
         self._accepted: set[tuple[str, str]] = set()  # harm, and what it is about
@@ -198,9 +200,11 @@ class _Run:
 
     def _plan(self) -> tuple[Plan, Run]:
         """Plan, try what later steps need, and plan again."""
+        since_last_step: set[str] = set()
         for _round in range(3):
             site, planned, facts = look(self._tasks.world, self._goal, self._command.store, self._tasks.tried)
-            due = tries(facts, planned)
+            due = [what for what in tries(facts, planned) if what != "service" or what not in since_last_step]
+            since_last_step.update(due)
             if not due:
                 break
             for what in due:
@@ -231,6 +235,7 @@ class _Run:
         # What stays in a job template was not accepted by anybody today.
         today = COMMANDS[self._command.name].accept | self._command.accept
         self._accepted |= {(one.risk, one.about) for one in planned.accepted if one.is_accepted(today)}
+        self._accepted |= {(TOKEN, one.about) for one in planned.accepted if one.code in ACCEPTED_BY_TOKEN}
         try:
             self._tasks.carry_out(self._goal, step, facts)
         except Stopped as error:
@@ -241,7 +246,7 @@ class _Run:
                 self._findings.append(Finding("surprise", f"nothing spoke against {step.kind.name}, and {error}"))
                 self._findings += half_done(self._goal, self._before, self._tasks.world)
         world = self._tasks.world
-        self._findings += harmful(self._goal, step, before, world, self._accepted)
+        self._findings += harmful(self._goal, step, before, world, self._command.store, self._accepted)
         is_whole = is_a_word(self._goal) or self._goal.choice.is_given
         if step.kind.name == "reset" and is_whole and not failed:
             wiped = step.cluster

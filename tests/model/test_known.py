@@ -16,7 +16,7 @@ from model.answers import Tried, observation, observe
 from model.harm import Finding
 from model.protection import unprotected
 from model.story import forget, tell
-from model.world import BALANCER, SELF_SIGNED, STANDBY, World, beginning
+from model.world import BALANCER, NO_BALANCER, REDIRECT_FAILS, RESTORE_FAILS, SELF_SIGNED, STANDBY, World, beginning
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import (
@@ -46,6 +46,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import (
     join_rules,
     leave_rules,
+    recovery_rules,
     service_rules,
     store_rules,
     wipe_rules,
@@ -253,8 +254,8 @@ def balancer_is_production(self: observed_service.ServiceName, site: Site, redir
     return added_to(self, site, redirected)._replace(api_responds=site.production().members)
 
 
-def guests_are_disposable(here: site.Cluster, node: Node, site: Site) -> bool:
-    return (not here.has_quorum and node.name in here.guests) or is_disposable(here, node, site)
+def guests_are_disposable(goal: Goal, here: site.Cluster, node: Node, site: Site) -> bool:
+    return (not here.has_quorum and node.name in here.guests) or is_disposable(goal, here, node, site)
 
 
 def repaired_once(goal: Goal, cluster: site.Cluster) -> Step | None:
@@ -276,6 +277,8 @@ LOST = f"power lost at A; {OPEN}"
 BOTH = "prepare d1; prepare d2"
 SAVED = "write; backup of a1; ship"
 MOVED_HOME = "move to a1,a2,a3 accepting RETIRED_MEMBER:a1,RETIRED_MEMBER:a2,RETIRED_MEMBER:a3"
+
+BY_HAND = f"prepare d1; power lost at A; {RESTORE_FAILS}; fail_over d1; what failed is repaired; clients write to d1"
 
 LEFT_AS_IT_IS = "this DSM leaves replication as it is; prepare d1"
 AWAY = "move to d1,d2,s1"
@@ -304,7 +307,7 @@ KNOWN = (
         "the cancellation wipes what the service name leads to",
         "prepare d1; power lost at A; fail_over d1; expand s1 with d1; clients led to s1; power back at A; "
         "abort accepting NOT_ATTESTED:s1",
-        without(wipe_rules.serves_nobody),
+        without(wipe_rules.serves_nobody, wipe_rules.a_token_names_the_recovery),
     ),
     Known(
         "one dead spare node stops the growth",
@@ -331,7 +334,7 @@ KNOWN = (
     Known(
         "the second failover takes clients from the first",
         f"{BOTH}; {LOST}; write; open d2",
-        with_rules(accept=(), redirect=()),
+        with_rules(accept=(), lift_isolation=(), redirect=()),
     ),
     Known(
         "the newest backup is given up unread",
@@ -427,7 +430,7 @@ KNOWN = (
         "the last node of a recovery is wiped, because the event log does not have it",
         "prepare d1; prepare d2; power lost at A; open d1 accepting IS_IT_OFF:c1; write; expand d2 with d1; d1 burns; "
         "fail_over d2",
-        without(wipe_rules.a_person_allows_it),
+        without(wipe_rules.a_person_allows_it, wipe_rules.a_token_names_the_recovery),
     ),
     Known(
         "a node that became a member by a replacement is wiped",
@@ -456,7 +459,7 @@ KNOWN = (
     Known(
         "an old copy of the store takes clients to older data",
         f"{BOTH}; store copied; {LOST}; write; open d2 using copy accepting IS_IT_OFF:c1",
-        with_rules(accept=(), redirect=(), restore=()),
+        with_rules(accept=(), lift_isolation=(), redirect=(), restore=()),
     ),
     Known(
         "the disk of the store is not mounted, and shipping is green",
@@ -593,7 +596,8 @@ KNOWN = (
     ),
     Known(
         "the first DR node at home wipes the majority of the former production without its last backup",
-        f"prepare d1; write; {LOST}; power back at A; a3 dies; prepare a1 accepting RETIRED_MEMBER:a1; salvage",
+        f"prepare d1; write; {LOST}; power back at A; a3 dies; new machine for a3; "
+        "prepare a1 accepting RETIRED_MEMBER:a1; salvage",
         [*without(wipe_rules.last_writes_are_saved), *instead("is_former_member", lambda *_unused: False)],
         "done",
     ),
@@ -620,6 +624,74 @@ KNOWN = (
         "prepare d1; prepare d1 again cut after 1; write; A burns; fail_over d1",
         instead("_is_disposable", guests_are_disposable),
         "refused STRANDED_MEMBER",
+    ),
+    Known(
+        "an old command starts production over, because the load balancer does not answer",
+        f"{BALANCER}; prepare d1; {LOST}; write; {NO_BALANCER}; start_over d1",
+        instead("why_it_needs_a_token", lambda *_unused: ""),
+        "refused WAS_OPENED:c2",
+    ),
+    Known(
+        "a cancellation wipes production, because one read has reached the old site",
+        f"{BALANCER}; prepare d1; {LOST}; write; power back at A; clients led to a1; abort d1 accepting WAS_OPENED",
+        instead("ACCEPTED_BY_TOKEN", frozenset()),
+        "refused WAS_OPENED:c2",
+    ),
+    Known(
+        "a restore that was finished by hand is wiped as an empty one",
+        f"{BY_HAND}; power back at A; clients led to a1; fail_over d1",
+        instead("why_it_needs_a_token", lambda *_unused: ""),
+        "refused WAS_OPENED:c2",
+    ),
+    Known(
+        "a restore that was finished by hand never becomes production",
+        f"{BY_HAND}; {OPEN},HALF_DONE:c2; {OPEN}; expand s1 with d1",
+        instead("is_said_to_be_restored", never),
+        "done",
+    ),
+    Known(
+        "an empty cluster that is said to be restored becomes production",
+        f"prepare d1; power lost at A; fail_over d1 cut after 2; {OPEN},HALF_DONE:c2; {OPEN}",
+        without(service_rules.has_any_data),
+        "done",
+    ),
+    Known(
+        "a cluster that was restored by hand is overwritten",
+        f"{BALANCER}; prepare d1; power lost at A; fail_over d1 cut after 2; d1 restored by hand; clients write to d1; "
+        f"{NO_BALANCER}; fail_over d1",
+        without(recovery_rules.nobody_uses_the_cluster),
+        "refused WAS_OPENED:c2",
+    ),
+    Known(
+        "a rehearsal that clients were led to is cleaned up",
+        "prepare d1; rehearse d1 cut after 3; power lost at A; clients write to d1; fail_over d1",
+        without(wipe_rules.serves_nobody, wipe_rules.a_token_names_the_recovery),
+        "refused SERVICE_LEADS_HERE",
+    ),
+    Known(
+        "the old site has served again after a failed redirection, and its backup is ignored",
+        f"prepare d1; {REDIRECT_FAILS}; {LOST}; what failed is repaired; power back at A; write; backup of a1; {LOST}",
+        instead("newer_beside", never),
+        "refused NEWER_BACKUP",
+    ),
+    Known(
+        "clients come in with the end of the isolation, while the old site runs",
+        f"prepare d1; {LOST} cut after 5; power back at A; {BALANCER}; {OPEN} cut after 1",
+        with_rules(lift_isolation=(), redirect=()),
+        "refused NOT_FENCED",
+    ),
+    Known(
+        "a cancellation wipes the recovery on another host",
+        f"{BOTH}; fail_over d1; fail_over d2; abort d1; abort d1",
+        instead("is_given_up", lambda goal, here, site: goal.kind == "abort" and bool(here.purpose)),
+        "refused RECOVERY_ELSEWHERE",
+    ),
+    Known(
+        "the last backup is from before the former production served again",
+        f"prepare d1; {LOST}; power back at A; salvage; clients led to a1; write; clients led to d1; "
+        "a3 dies; database of a1 restarts; prepare a1 accepting RETIRED_MEMBER:a1",
+        instead("can_serve_again", never),
+        "refused WRITES_MISSING",
     ),
 )
 

@@ -13,6 +13,7 @@ from model.world import BALANCER, Backup, Host, World
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.goal_rules import RELY_ON_PRODUCTION
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import RECOVERY
 
 Accept = frozenset[str]
 
@@ -156,6 +157,9 @@ def _aborted(goal: Goal, before: World, after: World, store: str, accept: Accept
     for name in observe(after).nodes:
         one = after.hosts[after.inventory[name]]
         there = after.clusters.get(one.cluster)
+        named = before.hosts[before.inventory[goal.host]].cluster if goal.host else one.cluster
+        if there and there.purpose == RECOVERY and one.cluster != named:
+            continue
         if one.isolated and (not there or not there.generation):
             return f"{name} is still isolated"
         if there and there.purpose and not there.generation:

@@ -29,6 +29,13 @@ BALANCER = "a load balancer has the service name"
 SELF_SIGNED = "new clusters have a self-signed certificate"
 SLOW = "DSM needs minutes to start"
 WALLED = "the store reaches no API"
+NEIGHBOUR = "the isolation lets the store through"
+WORDLESS = "the restore does not say that a master key stays closed"
+#: What goes wrong each time that a run tries it, until people repair it
+RESTORE_FAILS = "the restore command fails at its end"
+START_OUTLASTS = "DSM starts later than a run waits"
+REDIRECT_FAILS = "the command that redirects clients fails"
+NO_BALANCER = "the load balancer does not answer runs"
 #: What a host notes before and after the commands that redirect clients
 REDIRECTING, OPENED = "redirecting", "opened"
 #: The beginning of each story, in seconds since 1970
@@ -69,6 +76,7 @@ class Host(NamedTuple):
     note: Table[Any] = Table()  # whether a person chose that backup, and whether it was proved
     destination: str = "A"  # the site of the delivery host in its config.yaml
     inherited: bool = False  # it has joined a cluster since that file was applied
+    kept: Writes = frozenset()  # in the copies that were put aside before its wipes
 
     @property
     def machine(self) -> str:
@@ -94,6 +102,7 @@ class Cluster(NamedTuple):
     restored: str = ""  # the content of the backup that opened here
     spoiled: bool = False  # the master key of a backup did not open here
     proved: bool = False
+    written: Writes = frozenset()  # the part of its data that clients have written here
     given_up: bool = False  # a person has said so
     delivers: bool = False
     destination: str = "A"  # the site of the delivery host that DSM uses
@@ -106,6 +115,18 @@ class Cluster(NamedTuple):
 
     def at(self, place: str) -> frozenset[str]:
         return frozenset(name for name in self.members if PLACE[name] == place)
+
+    def filled_from(self, backup: Backup, host: Host) -> Cluster:
+        """Return it with the data of a backup, whose master key has opened on a host."""
+        copies = backup.copies | {(host.seal_target, backup.key)}
+        return self._replace(
+            data=backup.data,
+            key=backup.key,
+            copies=copies,
+            api_key=backup.api_key,
+            restored=backup.content,
+            spoiled=False,
+        )
 
     def naming(self, place: str, count: int) -> Cluster:
         return self._replace(named=tuple(sorted((dict(self.named) | {place: count}).items())))
@@ -159,6 +180,7 @@ class World(NamedTuple):
     service: frozenset[str]  # hosts that the service name or its load balancer leads to
     inventory: Table[str]  # name -> host
     traits: frozenset[str] = NONE
+    failing: frozenset[str] = NONE
     landing: tuple[Backup, ...] = ()  # deliveries that wait on the delivery host
     landing_up: bool = True
     held_up: tuple[Backup, ...] = ()  # deliveries that the store cannot read for now, as in an archive tier

@@ -60,7 +60,7 @@ FILLED_IN: dict[str, Any] = {
     "dsm_apply_config_argv": ["apply-config", "{config}"],
     "dsm_backup_now_argv": ["backup-now"],
     "dsm_api_key": "{{ vault_dsm_api_key }}",
-    "dsm_restore_steps": [{"name": "restore", "argv": ["restore", "{archive}"]}],
+    "dsm_restore_steps": [{"name": "restore", "argv": ["restore", "{archive}"], "key_error": "SEALED"}],
     "dsm_isolate_argv": ["isolate", "{{ inventory_hostname }}"],
     "dsm_unisolate_argv": ["unisolate", "{{ inventory_hostname }}"],
     "dsm_rehearsal_allowed": True,

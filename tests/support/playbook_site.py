@@ -219,6 +219,10 @@ class World:
     scripted: list[Scripted] = field(default_factory=list)
     #: whether DSM deletes a node's copy of the master key when the node is removed; this is not publicly documented
     purges: bool = False
+    #: whether the restore command fails if the master key does not open; otherwise DSM just never starts
+    checks_key: bool = True
+    #: whether that command ends with an error after it has put the data in place
+    restore_fails: bool = False
     #: whether the removal of a node fails while a keyspace counts on its copy
     decommissions: bool = False
     #: hosts that no longer tell their state once they were wiped

@@ -509,6 +509,8 @@ class Operations(module_run.FakeOperations):
 
     #: returns why a command of the vendor fails, or an empty text
     complaint: Callable[[Sequence[str]], str]
+    #: returns the error with which a restore ends, or an empty text
+    restore_error: Callable[[], str]
 
     def start_or_attach(self, name: str, argv: Sequence[str], *, wait: bool = True, **more: Any) -> OperationResult:
         if argv[0] == "sdkms-cluster" and (complaint := self.complaint(argv)):
@@ -518,6 +520,8 @@ class Operations(module_run.FakeOperations):
         result = super().start_or_attach(name, argv, wait=wait, **more)
         if name == "join" and wait and self.effect is not None:
             self.effect("joined", list(argv))
+        if name.startswith("restore") and (error := self.restore_error()):
+            result = replace(result, rc=1, output_tail=error)
         self.records[name] = replace(result, reported=wait)
         return result
 
@@ -526,6 +530,13 @@ def complaint_of(world: World, operations: Operations, argv: Sequence[str]) -> s
     """Return why the appliance refuses a command of the vendor."""
     is_down = argv[1] == "remove" and not world.hosts[argv[3]].alive
     return world.appliance.complaint(argv, operations.surroundings, is_down)
+
+
+def restore_error(world: World, here: Host) -> str:
+    """Return the error with which the restore command ends, or an empty text."""
+    if world.checks_key and not world.clusters[here.cluster].opens:
+        return "SEALED"
+    return "the last table has timed out" if world.restore_fails else ""
 
 
 def end_failing_join(here: Host) -> None:
@@ -725,6 +736,7 @@ def run(world: World, here: Host, name: str, args: dict[str, Any], check: bool) 
                 now=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(world.now())),
             )
             operations.complaint = lambda argv: complaint_of(world, operations, argv)
+            operations.restore_error = lambda: restore_error(world, here)
             end_failing_join(here)
             if name == "cluster_reset" and not check:
                 write_database(world, here, flushed=False)

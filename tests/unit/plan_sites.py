@@ -88,8 +88,8 @@ def accepted_recovery(
     )
 
 
-def rehearsal(members: str = "d1", **fields: t.Any) -> Cluster:
-    return _cluster("trial", members, purpose=REHEARSAL, restored="b1", replaces=2, **fields)
+def rehearsal(members: str = "d1", restored: str = "b1", **fields: t.Any) -> Cluster:
+    return _cluster("trial", members, purpose=REHEARSAL, restored=restored, replaces=2, **fields)
 
 
 # -- sites -------------------------------------------------------------------------------------------------------------

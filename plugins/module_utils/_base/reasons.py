@@ -11,6 +11,9 @@ from dataclasses import dataclass
 
 from . import names
 
+#: Characters of the fingerprint of a cluster that people have to type to accept a reason
+TYPED_LENGTH = 32
+
 #: Harmless reasons that once shared a code with a dangerous one. The former code still accepts them, but their own code
 #: never accepts the dangerous one.
 FORMER_CODES = {

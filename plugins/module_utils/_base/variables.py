@@ -601,8 +601,7 @@ VARIABLES = (
         "dsm_start_timeout",
         "int",
         1800,
-        "Time that DSM may take to start, in seconds. If it refuses requests for half of this time after a restore, "
-        "although its database is up, it cannot open the master key.",
+        "Time that a run waits for DSM to start, in seconds. The next run goes on waiting.",
     ),
     Variable(
         "dsm_keep_wiped_days",

@@ -125,14 +125,6 @@ class ClusterReader:
         """
         return self.ask_database(pods, ["status"], nodetool.parse_whole_status, prefer_node, seconds)
 
-    def database_up(self) -> bool:
-        """Whether the database responds and shows all its nodes as up and normal."""
-        try:
-            ring, _problem = self.ring(self.pods())
-        except (ClusterUnavailable, Unreadable):
-            return False
-        return bool(ring) and all(node.normal for node in ring or ())
-
     def schema(self, prefer_node: str = "") -> tuple[SchemaVersions | None, str | None]:
         """Read the schema version of each database node. The pod is chosen as in :meth:`ring`.
 

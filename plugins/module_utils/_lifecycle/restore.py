@@ -10,7 +10,7 @@ import os
 import re
 import shutil
 import time
-from typing import Any, Callable, Mapping, NamedTuple, Sequence
+from typing import Any, Mapping, NamedTuple, Sequence
 
 from .._api import health
 from .._api.client import Api
@@ -19,7 +19,7 @@ from .._base.disk import pieces
 from .._base.documents import utc_text
 from .._base.errors import CommandFailed, DsmError, Refused, TimedOut, reasons_of
 from .._base.files import read_json, write_json
-from .._base.reasons import Reason, Reasons, split
+from .._base.reasons import TYPED_LENGTH, Reason, Reasons, split
 from .._base.runner import Operations, fill_template
 from .._cluster import kept_copies
 from .._store.bundle_rules import LARGEST, is_encrypted
@@ -257,10 +257,12 @@ def carry_out(steps: Sequence[Step], journal: Journal, operations: Operations, t
             if refused:
                 raise KeyRefused(entry.get("candidate"), f"the restore step {name} {how} and says so", step=name)
             raise CommandFailed(
-                f"The restore step {name} {how}. The restore is incomplete.",
+                f"HALF_DONE: the restore step {name} {how}. The restore is incomplete.",
                 "HALF_DONE",
-                "Read the output. Then reset this host (cluster_reset because: own_trial), create the cluster again, "
-                "and restore again, with another candidate if the backup is the cause.",
+                "Read the output, and repair the cause. The next run of the playbook wipes this cluster and restores "
+                "again; without one, use cluster_reset because: own_trial. If the vendor's support finishes this "
+                "restore by hand, go on with step 3 of the runbook instead, and accept "
+                f"HALF_DONE:{str(entry.get('fingerprint'))[:TYPED_LENGTH]} there.",
                 step=name,
                 rc=result.rc,
                 output_tail=result.output_tail,
@@ -285,53 +287,44 @@ class KeyRefused(DsmError):
         )
 
 
-def await_service(api: Api, timeout: float, journal: Journal, database_up: Callable[[], bool]) -> float:
+def await_service(api: Api, timeout: float, fingerprint: str) -> float:
     """Wait until the plain health check of the service returns 204, and return the seconds that this took.
 
-    If the service has refused requests for the second half of the time although its database is up, it has not opened
-    the master key. Otherwise it may still be starting. A response with an untrusted certificate is ignored, because it
-    could come from another host.
+    A service that cannot open the master key looks like one that starts slowly, so nothing is concluded from the time.
+    A response with an untrusted certificate is ignored, because it could come from another host.
 
-    :param database_up: called while the service refuses requests, until it returns True
     :raises TimedOut: the service may still be starting, or its certificate is not trusted
-    :raises KeyRefused: the master key did not open
     """
     started = time.monotonic()
-    refusing: float | None = None
     while True:
         answer = api.ask_health("plain")
         if answer.status == 204:
             return round(time.monotonic() - started, 3)
-        service_refuses = answer.status is not None and answer.status >= 500 and not answer.between
-        if not service_refuses:
-            refusing = None
-        elif refusing is None and database_up():
-            refusing = time.monotonic()
-        now = time.monotonic()
-        if now - started >= timeout:
-            if answer.failure in health.NOT_VERIFIED:
-                raise TimedOut(
-                    f"All steps succeeded, but the service on {api.endpoint.label} showed no certificate that is "
-                    "trusted, so its state is unknown.",
-                    answer.reasons[0].code if answer.reasons else "API_CERTIFICATE",
-                    f"{answer.remedy or 'Check the certificate of the DSM API.'} Then run this again: no step is "
-                    "repeated. There is no need to reset this host.",
-                    answer.reasons,
-                    last_state=answer.as_dict(),
-                )
-            if refusing is not None and now - refusing >= timeout / 2:
-                why = f"its database is up, and the service has answered {answer.status} for {now - refusing:.0f} s"
-                journal.note(key_opens=False)
-                raise KeyRefused((journal.entry or {}).get("candidate"), why, last_state=answer.as_dict())
-            raise TimedOut(
-                f"All steps succeeded, but the service on {api.endpoint.label} is not up after {timeout:.0f} s "
-                f"({answer.status or answer.failure}). It may still be starting.",
-                "NOT_SERVING",
-                "Run this again: no step is repeated, and it continues to wait. Meanwhile, check the log of the DSM "
-                "service. Nothing was wiped.",
-                last_state=answer.as_dict(),
-            )
+        if time.monotonic() - started >= timeout:
+            raise _not_serving(api, answer, timeout, fingerprint)
         time.sleep(min(1.0, max(0.05, timeout / 100)))
+
+
+def _not_serving(api: Api, answer: health.Answer, timeout: float, fingerprint: str) -> TimedOut:
+    if answer.failure in health.NOT_VERIFIED:
+        return TimedOut(
+            f"All steps succeeded, but the service on {api.endpoint.label} showed no certificate that is "
+            "trusted, so its state is unknown.",
+            answer.reasons[0].code if answer.reasons else "API_CERTIFICATE",
+            f"{answer.remedy or 'Check the certificate of the DSM API.'} Then run this again: no step is "
+            "repeated. There is no need to reset this host.",
+            answer.reasons,
+            last_state=answer.as_dict(),
+        )
+    return TimedOut(
+        f"NOT_SERVING: all steps succeeded, but the service on {api.endpoint.label} is not up after {timeout:.0f} s "
+        f"({answer.status or answer.failure}). It may still be starting.",
+        "NOT_SERVING",
+        "Run this again: no step is repeated, and it continues to wait. Meanwhile, check the log of the DSM "
+        "service. Only if that says that the master key cannot be opened, let fail_over wipe this restore and try "
+        f"another backup: add -e dsm_accept=KEY_DID_NOT_OPEN:{fingerprint[:TYPED_LENGTH]}.",
+        last_state=answer.as_dict(),
+    )
 
 
 def _operation(number: int, name: str) -> str:

@@ -265,6 +265,25 @@ def newer_delivery(backup: Backup, choice: BackupChoice, site: Site) -> Backup |
     return newest
 
 
+def newer_beside(accepted: Cluster, restored: Backup, node: Node, choice: BackupChoice, site: Site) -> Backup | None:
+    """Return a backup or a delivery of another cluster that is newer than all of an accepted recovery."""
+    own = [backup for backup in site.backups if backup.cluster == accepted.name]
+    # In a shared directory, the store takes for its backups what was delivered before it made any.
+    mistaken = [] if accepted.makes_backups else [backup for backup in own if not backup.is_last]
+    if mistaken and not choice.is_given:
+        return mistaken[-1]
+
+    stored = tuple(backup for backup in site.backups if backup not in own)
+    waiting = tuple(delivery for delivery in site.unshipped or () if delivery.cluster != accepted.name)
+    of_others = site._replace(store=site.store and site.store._replace(backups=stored), unshipped=waiting)
+    last_own = own[-1].taken if own else None
+    for found in (newer_in_store(restored, node, choice, of_others), newer_delivery(restored, choice, of_others)):
+        is_outdated = bool(found and found.taken and last_own and last_own.is_newer_than(found.taken))
+        if found and not is_outdated:
+            return found
+    return None
+
+
 def opens_nothing(node: Node, site: Site) -> bool:
     """Return whether the store has backups, and none should open on a node. That is usual for a spare node."""
     return bool(site.backups) and not any(should_open(backup, node) for backup in site.backups)

@@ -9,22 +9,82 @@ from __future__ import annotations
 import typing as t
 
 from .._cluster.quorum import is_majority
+from .client_facts import Use, use_by_clients, why_in_use, why_reachable
 from .plan_types import Goal
-from .site import NONE, RECOVERY, UNACCEPTED, Cluster, Site
-from .site_facts import is_former_production, lacks_last_backup
+from .site import NONE, NOT_RESTORED, RECOVERING, RECOVERY, Cluster, Site, Stage
+from .site_facts import can_serve_again, has_last_backup, is_former_production
 
 
 def is_given_up(goal: Goal, cluster: Cluster, site: Site) -> bool:
     """Return whether the command says to wipe a cluster that this collection created: it cancels or starts over."""
     is_on_host = goal.host in site.nodes and site.nodes[goal.host].cluster == cluster.name
     if goal.kind == "abort":
+        if cluster.stage in RECOVERING:
+            return is_on_host or not goal.host
         # A cancellation that was interrupted has made the replaced cluster production again.
         was_taken_back = cluster.replaces == site.production().generation
         is_named_production = is_on_host and (site.is_production(cluster) or was_taken_back)
-        return cluster.stage in UNACCEPTED or (bool(cluster.purpose) and is_named_production)
+        return cluster.stage is Stage.REHEARSAL or (bool(cluster.purpose) and is_named_production)
     if goal.is_failover and goal.start_over and is_on_host:
-        return cluster.purpose == RECOVERY and (not cluster.generation or site.is_production(cluster))
+        return cluster.purpose == RECOVERY and (cluster.stage in RECOVERING or site.is_production(cluster))
     return False
+
+
+def is_said_not_to_open(goal: Goal, cluster: Cluster) -> bool:
+    """Return whether a person says that the master key is why DSM does not start after a restore. No run can tell."""
+    return cluster.stage is Stage.RESTORING and goal.accepts_for("KEY_DID_NOT_OPEN", cluster.name)
+
+
+def is_said_to_be_restored(goal: Goal, cluster: Cluster) -> bool:
+    """Return whether a person says that somebody has restored a recovery by hand."""
+    return cluster.stage in NOT_RESTORED and goal.accepts_for("HALF_DONE", cluster.name)
+
+
+def why_it_needs_a_token(goal: Goal, host: str, site: Site) -> str:
+    """Return why clients can have written to the recovery that the wipe of a host would end, or "".
+
+    It is also empty if no word of a person can allow that wipe, or if this run has begun it.
+    """
+    cluster = site.cluster_on(host)
+    if not cluster or not cluster.purpose or cluster.name in goal.wiped:
+        return ""
+    if cluster.is_own and use_by_clients(cluster, site) is not Use.YES:
+        return ""
+    if cluster.stage is Stage.REHEARSAL:
+        # Scheduled jobs clean up, and have nobody to ask.
+        may_have_data = bool(cluster.content) or cluster.has_failed
+        return why_in_use(cluster, site) if may_have_data else ""
+    if cluster.has_failed and not cluster.restored_on and cluster.stage in RECOVERING:
+        return ""  # Its creation has failed, and DSM does not work there.
+    is_replaced = goal.is_failover and cluster.stage in RECOVERING
+    is_member = site.nodes[host].name in cluster.members
+    is_stranded = is_member and site.is_production(cluster) and not cluster.has_quorum
+    return why_reachable(cluster, site) if is_given_up(goal, cluster, site) or is_replaced or is_stranded else ""
+
+
+def host_to_name(goal: Goal, host: str, site: Site) -> str:
+    """Return the host by which people know the cluster on a host: the one that they have confirmed, if it has it."""
+    return goal.host if site.cluster_on(goal.host) == site.cluster_on(host) else host
+
+
+def can_take_last_backup(cluster: Cluster, site: Site) -> bool:
+    """Return whether a cluster can make a backup, and the store can keep it."""
+    return cluster.has_quorum and site.can_record and "dsm_backup_now_argv" not in site.unset
+
+
+def has_tried_last_backup(goal: Goal, cluster: Cluster) -> bool:
+    return any(step.cluster == cluster.name for step in goal.last_backups)
+
+
+def is_saved(goal: Goal, cluster: Cluster, site: Site) -> bool:
+    """Return whether the store has all that clients wrote to a cluster.
+
+    The last backup of an earlier run only counts if the cluster cannot have served since.
+    """
+    if not can_serve_again(cluster, site, goal.dead_nodes):
+        return has_last_backup(cluster, site)
+    tries = [step for step in goal.last_backups if step.cluster == cluster.name]
+    return any(has_last_backup(cluster, site, after=step.after_backup) for step in tries)
 
 
 def is_former_member(host: str, goal: Goal, site: Site) -> bool:
@@ -36,9 +96,9 @@ def is_former_member(host: str, goal: Goal, site: Site) -> bool:
 
 
 def holds_last_writes(host: str, goal: Goal, site: Site) -> bool:
-    """Return whether a host is such a member, and the store has no last backup of its cluster."""
+    """Return whether a host is such a member, and the store may lack what clients wrote there last."""
     cluster = site.cluster_on(host)
-    return cluster is not None and is_former_member(host, goal, site) and lacks_last_backup(cluster, site)
+    return cluster is not None and is_former_member(host, goal, site) and not is_saved(goal, cluster, site)
 
 
 class Sides(t.NamedTuple):

@@ -11,12 +11,12 @@ import typing as t
 from .goal_facts import is_given_up
 from .plan_types import Observe, Plan, Step, StepKind
 from .run_facts import Run
-from .site import NONE, UNACCEPTED, Cluster, Site
+from .site import NONE, NOT_RESTORED, UNACCEPTED, Cluster, Site
 from .steps.host_steps import LIFT_ISOLATION, RESET
 from .steps.member_steps import JOIN, JOIN_AS_GUEST, REMOVE
 from .steps.recovery_steps import AWAIT_START, CHECK_KEYS, CREATE, RESTORE
 from .steps.service_steps import REDIRECT
-from .steps.store_steps import BACK_UP, VERIFY
+from .steps.store_steps import BACK_UP, TAKE_LAST_BACKUP, VERIFY
 
 #: The tasks of each are in ``roles/carry_out/tasks/try_NAME.yml``.
 Try = t.Literal["join", "copies", "canary", "secrets", "service"]
@@ -119,14 +119,15 @@ def _clients_have_to_be_found(run: Run, planned: Plan) -> bool:
     """Return whether a canary value is written on a cluster and read as clients do, to see whether they reach it."""
     was_written = any(result.get("wrote") for result in run.reports.get("canary", {}).values())
     # If the service has the address of the node, the result of the read has replaced that of the write.
-    if was_written or "service" in run.given.tried or not run.given.has_api_key:
+    is_known = was_written and not _wipes_after_a_long_step(run, planned)
+    if is_known or "service" in run.given.tried or not run.given.has_api_key:
         return False
     cluster = run.site.cluster_on(run.subject())
     gives_up_a_production = (
         cluster is not None and bool(cluster.generation) and is_given_up(run.goal, cluster, run.site)
     )
     is_about_clients = run.goal.kind in ("open", "declare") or gives_up_a_production
-    if not is_about_clients and not _has(planned, REDIRECT) and not _has(planned, RESET):
+    if not is_about_clients and not any(_has(planned, kind) for kind in (REDIRECT, RESET, RESTORE)):
         return False
     if run.goal.kind == "move":
         # A load balancer may still lead to the former production.
@@ -134,17 +135,24 @@ def _clients_have_to_be_found(run: Run, planned: Plan) -> bool:
     # Production needs no proof, unless clients are led to it or away from it.
     if not cluster or (run.site.is_production(cluster) and not is_about_clients):
         return False
-    return cluster.has_quorum and not _is_too_early(cluster, planned, run.given.check_mode)
+    return cluster.has_quorum and not _is_too_early(cluster, planned)
 
 
-def _is_too_early(cluster: Cluster, planned: Plan, check_mode: bool) -> bool:
+def _is_too_early(cluster: Cluster, planned: Plan) -> bool:
     """Return whether a value cannot be written on a cluster yet, or would be outdated by the step that needs it."""
-    first_kinds = [step.kind for step in planned.steps[:2]]
-    # No app can log in before the restore, and the check of the keys needs the canary as the backup has it.
-    keys_are_unchecked = cluster.stage in UNACCEPTED and (not cluster.restored or first_kinds[:1] == [CHECK_KEYS])
-    # Reading a backup takes long, and clients may be led to a recovery meanwhile.
-    reads_first = first_kinds == [VERIFY, RESET] and not planned.refusals and not check_mode
-    return keys_are_unchecked or reads_first or _has(planned, AWAIT_START)
+    # No app can log in before the restore, unless people have done that by hand.
+    may_be_restored_by_hand = not cluster.is_own and cluster.stage in NOT_RESTORED
+    has_no_apps = not cluster.restored and not may_be_restored_by_hand
+    # The check of the keys needs the canary as the backup has it.
+    checks_keys_next = bool(planned.steps) and planned.steps[0].kind is CHECK_KEYS
+    keys_are_unchecked = cluster.stage in UNACCEPTED and (has_no_apps or checks_keys_next)
+    return keys_are_unchecked or _has(planned, AWAIT_START)
+
+
+def _wipes_after_a_long_step(run: Run, planned: Plan) -> bool:
+    """Return whether a recovery is to be wiped after a backup was read or taken. Clients may have come meanwhile."""
+    was_long = bool(run.goal.done) and run.goal.done[-1].kind in (VERIFY, TAKE_LAST_BACKUP)
+    return was_long and run.goal.kind in ("fail_over", "open", "abort") and _has(planned, RESET)
 
 
 def _has(planned: Plan, kind: StepKind) -> bool:

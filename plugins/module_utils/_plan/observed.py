@@ -17,8 +17,8 @@ from .._cluster.event_log import EventLog
 from . import observed_appliance
 from .identities import Host, Identities, reported_release
 from .observed_backups import NO_TIMES, Times, delivery_problems, stored, unshipped
-from .observed_cluster import ObservedCluster, Sources
-from .observed_service import ServiceName
+from .observed_cluster import NO_RUN, ObservedCluster, Sources, ThisRun
+from .observed_service import ServiceName, responding, silent_to
 from .reports import NodeReport, Reports, Result, endpoints_in, marker_of
 from .requests import contents
 from .site import CONFIG, NEVER, UNKNOWN_CLUSTER, Accepted, Cluster, Node, Site, Stage, Store
@@ -31,6 +31,7 @@ def observed(
     unset: t.Iterable[str] = (),
     times: Times = NO_TIMES,
     production: t.Iterable[Result] = (),
+    this_run: ThisRun = NO_RUN,
 ) -> Site:
     """Return the observation.
 
@@ -39,7 +40,7 @@ def observed(
     :param unset: variables without a value
     :param production: endpoints that people list as nodes of production, each with its ``name`` or ``address``
     """
-    return _Observer(tuple(hosts), reports, store, times).site(frozenset(unset), production)
+    return _Observer(tuple(hosts), reports, store, times, this_run).site(frozenset(unset), production)
 
 
 def remembered(folded: Result, backups: t.Iterable[Result], times: Times = NO_TIMES) -> Site:
@@ -59,7 +60,7 @@ def remembered(folded: Result, backups: t.Iterable[Result], times: Times = NO_TI
 
 
 class _Observer:
-    def __init__(self, hosts: tuple[Host, ...], reports: Reports, store: str, times: Times) -> None:
+    def __init__(self, hosts: tuple[Host, ...], reports: Reports, store: str, times: Times, this_run: ThisRun) -> None:
         self._hosts = hosts
         self._reports = reports
         self._store_host = store
@@ -84,6 +85,7 @@ class _Observer:
             contents=contents(catalogue),
             copies=reports.get("cluster_copies", {}).get("", {}).get("copies") or {},
             times=times,
+            this_run=this_run,
         )
 
     def site(self, unset: frozenset[str], production: t.Iterable[Result]) -> Site:
@@ -105,6 +107,12 @@ class _Observer:
         )
         site = site._replace(canary_problems=self._canary_problems(site))
         service_name = ServiceName(self._sources.endpoints, self._canaries, self._known)
+        of_store = self._reports["health_info"].get(self._store_host)
+        from_store = of_store["endpoints"] if of_store else []
+        site = site._replace(
+            reached_by_store=responding(from_store, self._known),
+            seen_isolated=silent_to(from_store, self._sources.endpoints, self._known),
+        )
         return service_name.added_to(site, self._redirected())
 
     # -- hosts and clusters -------------------------------------------------------------------------------------------

@@ -12,6 +12,7 @@ import typing as t
 from .._base.names import spellings
 from .._cluster.event_log import EventLog
 from .._cluster.quorum import is_majority
+from .._lifecycle import restore_rules
 from .._lifecycle.responses import is_healthy_member, moving
 from .._store.backup_time import Taken
 from . import observed_appliance
@@ -29,6 +30,7 @@ from .site import (
     SERVING,
     STARTING,
     UNKNOWN,
+    UNKNOWN_CLUSTER,
     Backup,
     Cluster,
     ClusterState,
@@ -37,6 +39,16 @@ from .site import (
 
 #: Stands for the backup of a recovery if nothing that responds names it
 UNKNOWN_BACKUP = "(unknown)"
+
+
+class ThisRun(t.NamedTuple):
+    """What tells the clusters of this run from those of others."""
+
+    process: str = ""  # as the marker of a cluster has it
+    found: t.Collection[str] | None = None  # the fingerprint that each host had when it first reported, "" if none
+
+
+NO_RUN = ThisRun()
 
 
 class Sources(t.NamedTuple):
@@ -52,6 +64,7 @@ class Sources(t.NamedTuple):
     contents: t.Mapping[str, str]  # of backups, by their IDs
     copies: Result
     times: Times
+    this_run: ThisRun
 
     def recorded_guests(self, cluster: str) -> frozenset[str]:
         """Return the nodes that joined a cluster only to be prepared. Earlier joins were to another one."""
@@ -92,8 +105,7 @@ class ObservedCluster:
         self._marker = self._markers[0] if self._markers else Marker()
         restorers = (host for host, report in reports.items() if journal_of(report).get("fingerprint") == name)
         self._restored_on = next(restorers, "")
-        self._restorer = reports.get(self._restored_on, NodeReport())
-        self._journal: Journal = journal_of(self._restorer)
+        self._journal: Journal = journal_of(reports.get(self._restored_on, NodeReport()))
 
     def described(self) -> Cluster:
         """Return the cluster as the planner sees it."""
@@ -111,6 +123,9 @@ class ObservedCluster:
             keys_proved=self._log.is_proved(self._name) or bool(self._journal.get("proved")),
             backup_was_chosen=bool(self._journal.get("chosen")),
             is_old=self._is_old(),
+            is_own=self._is_own(),
+            is_of_another_run=self._has_appeared() and not self._is_own(),
+            was_opened=any(marker.get("opened") for marker in self._markers),
             makes_backups=self._makes_backups(),
             backup_config_problem=self._backup_config_problem(),
             certificate_problem=self._certificate_problem(),
@@ -252,11 +267,14 @@ class ObservedCluster:
     def _restore(self) -> _Restore:
         if recorded := self._log.restored(self._name):
             return _Restore(restored=recorded)
-        if self._journal.get("state") == "restored":
+        state = self._journal.get("state")
+        # The run that restored it may have stopped waiting before DSM had started.
+        if state == restore_rules.RESTORED or (state == restore_rules.DONE and self._view):
             return _Restore(restored=self._journal["candidate"])
+        if state == restore_rules.FAILED:
+            return _Restore(has_failed=True)
         if self._journal:
-            has_failed = _restore_has_failed(self._restorer)
-            return _Restore(restoring="" if has_failed else self._journal["candidate"], has_failed=has_failed)
+            return _Restore(restoring=self._journal["candidate"])
         # Only the node on which a recovery was created knows whether it is still empty.
         if self._markers and all(map(_has_joined, self._markers)):
             return _Restore(restored=UNKNOWN_BACKUP)
@@ -266,6 +284,15 @@ class ObservedCluster:
     def _content(self, backup: str) -> str:
         """Return the content of a backup. If this store does not have it, its ID stands for it."""
         return self._sources.contents.get(backup, backup)
+
+    def _is_own(self) -> bool:
+        process = self._sources.this_run.process
+        return bool(process) and self._marker.get("process") == process
+
+    def _has_appeared(self) -> bool:
+        """Return whether no host had it when this run began. That cannot be told of one without a fingerprint."""
+        found = self._sources.this_run.found
+        return found is not None and self._name not in found and not self._name.startswith(UNKNOWN_CLUSTER)
 
     def _is_old(self) -> bool:
         """Return whether it was created more than a day ago."""
@@ -316,14 +343,6 @@ def _has_marker(report: NodeReport, cluster: str) -> bool:
 def _has_joined(marker: Marker) -> bool:
     """Return whether a node has joined a cluster that this collection created on another one."""
     return marker.get("created_on") not in (None, marker.get("host"))
-
-
-def _restore_has_failed(report: NodeReport) -> bool:
-    """Return whether the restore on a node is known to have failed. A service that came up later has opened the key."""
-    journal = journal_of(report)
-    answer = _health(report, "plain")
-    service_refuses = bool(answer) and answer.get("status") != 204 and answer.get("failure") != "tls"
-    return journal["state"] == "failed" or (journal.get("key_opens") is False and service_refuses)
 
 
 def _health(report: NodeReport, check: str) -> Result:

@@ -28,7 +28,7 @@ class ServiceName:
     def __init__(self, endpoints: t.Sequence[Endpoint], canaries: t.Mapping[str, Result], known: Identities) -> None:
         self._canaries = canaries
         self._known = known
-        self._of_nodes = [endpoint for endpoint in endpoints if not endpoint["service"]]
+        self._endpoints = endpoints
         self._of_service = [endpoint for endpoint in endpoints if endpoint["service"]]
         self._spellings = {str(endpoint["address"]) for endpoint in self._of_service}
         self._spellings |= {str(endpoint["name"]) for endpoint in self._of_service}
@@ -52,34 +52,33 @@ class ServiceName:
         else:
             service = proved
         return site._replace(
-            api_responds=self._responding(),
+            api_responds=responding(self._endpoints, self._known),
             service=service,
             is_balanced=not is_direct,
             service_is_assumed=assumed,
             service_answers=any(_may_serve(endpoint) for endpoint in self._of_service if not self._is_node(endpoint)),
+            balancer_has_no_node=self._has_no_node(),
             served_elsewhere=elsewhere,
+            took_canary=self._took_canary(),
         )
 
     def _assumed(self, site: Site, redirected: frozenset[str]) -> frozenset[str]:
         """Return the nodes that the records name, unless they work and the load balancer says that it has none."""
         recorded = _by_the_records(site, redirected)
-        is_down = any(endpoint["state"] == "down" for endpoint in self._of_service)
-        has_no_node = is_down and not any(map(_may_serve, self._of_service))
         would_serve = any(cluster.has_quorum and recorded & cluster.up for cluster in site.clusters.values())
-        return NONE if has_no_node and would_serve else recorded
+        return NONE if self._has_no_node() and would_serve else recorded
+
+    def _has_no_node(self) -> bool:
+        """Return whether something responds under the service name, and only to say that it is down."""
+        is_down = any(endpoint["state"] == "down" for endpoint in self._of_service)
+        return is_down and not any(map(_may_serve, self._of_service))
 
     def _is_node(self, endpoint: Endpoint) -> bool:
         return self._known.knows(str(endpoint["address"]))
 
-    def _responding(self) -> frozenset[str]:
-        """Return the nodes whose API accepts connections at their own address."""
-        hosts = [str(endpoint["name"]) for endpoint in self._of_nodes if _is_connected(endpoint)]
-        addresses = [
-            str(endpoint["address"])
-            for endpoint in self._of_service
-            if _is_connected(endpoint) and self._is_node(endpoint)
-        ]
-        return frozenset((*map(self._known.of_host, hosts), *map(self._known.name, addresses)))
+    def _took_canary(self) -> frozenset[str]:
+        written = [address for address, result in self._canaries.items() if result["wrote"] and result.get("writing")]
+        return frozenset(map(self._known.name, written))
 
     def _was_looked_for(self) -> bool:
         """Return whether the run has written a value on a host, and looked for it as clients do."""
@@ -101,6 +100,31 @@ class ServiceName:
         return same, not same
 
 
+def responding(endpoints: t.Iterable[Endpoint], known: Identities) -> frozenset[str]:
+    """Return the nodes whose API accepts connections at their own address."""
+    found = set()
+    for endpoint in filter(_is_connected, endpoints):
+        if not endpoint["service"]:
+            found.add(known.of_host(str(endpoint["name"])))
+        elif known.knows(str(endpoint["address"])):
+            found.add(known.name(str(endpoint["address"])))
+    return frozenset(found)
+
+
+def silent_to(from_store: t.Sequence[Endpoint], from_all: t.Sequence[Endpoint], known: Identities) -> frozenset[str]:
+    """Return the nodes whose API port answers others, and not the store.
+
+    Silence alone shows nothing: the store may reach no API at all. So another node has to answer it, if only to refuse.
+    """
+
+    def answering(endpoints: t.Sequence[Endpoint]) -> frozenset[str]:
+        of_nodes = (endpoint for endpoint in endpoints if not endpoint["service"])
+        return frozenset(known.of_host(str(endpoint["name"])) for endpoint in of_nodes if _has_answered(endpoint))
+
+    answering_the_store = answering(from_store)
+    return answering(from_all) - answering_the_store if answering_the_store else NONE
+
+
 def _by_the_records(site: Site, redirected: frozenset[str]) -> frozenset[str]:
     """Return the nodes that clients were led to last: those of a recovery that was opened, else of production."""
     production = site.production()
@@ -116,6 +140,10 @@ def _by_the_records(site: Site, redirected: frozenset[str]) -> frozenset[str]:
 
 def _is_connected(endpoint: Endpoint) -> bool:
     return any(answer["connected"] for answer in endpoint["answers"].values())
+
+
+def _has_answered(endpoint: Endpoint) -> bool:
+    return any(answer["connected"] or answer["failure"] == "refused" for answer in endpoint["answers"].values())
 
 
 def _may_serve(endpoint: Endpoint) -> bool:

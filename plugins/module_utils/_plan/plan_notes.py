@@ -13,7 +13,7 @@ from .plan_types import Goal, Plan, Step
 from .remedies import Action, Remedy
 from .rules.setup_rules import goes_without_backups, how_to_enable_backups
 from .site import Site, Stage
-from .site_facts import current_recovery, store_takes_backups
+from .site_facts import current_recovery, lacks_last_backup, store_takes_backups
 from .steps.host_steps import RESET
 from .steps.member_steps import JOIN, JOIN_AS_GUEST
 from .steps.recovery_steps import CHECK_KEYS, RESTORE
@@ -102,13 +102,18 @@ def _production_works_beside(goal: Goal, site: Site) -> str:
 def _former_is_not_saved(goal: Goal, site: Site) -> str:
     """Return the warning for people whom a refusal may send to reinstall a host, which wipes it."""
     named = dict.fromkeys((goal.host, *goal.hosts))
-    hosts = [host for host in named if holds_last_writes(host, goal, site)]
+    hosts = [host for host in named if holds_last_writes(host, goal, site) and _was_never_saved(host, site)]
     if not hosts:
         return ""
     return (
         "SAVE THE FORMER PRODUCTION FIRST: only its hosts have what clients wrote there last. Before you reinstall "
         f"{', '.join(hosts)}: {_SAVE_FORMER}"
     )
+
+
+def _was_never_saved(host: str, site: Site) -> bool:
+    cluster = site.cluster_on(host)
+    return cluster is not None and lacks_last_backup(cluster, site)
 
 
 def _no_backups_are_made(goal: Goal, site: Site) -> str:

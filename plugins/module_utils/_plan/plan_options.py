@@ -49,6 +49,7 @@ class Seen(_Problems):
     inventory: Result  # with the fields of :class:`surroundings.Inventory`
     has_key: bool
     has_secrets: bool
+    this_run: tuple[str, list[str]]  # see :class:`observed_cluster.ThisRun`
 
 
 def goal_of(params: Result, site: Site, check_mode: bool) -> Goal:
@@ -88,7 +89,7 @@ def goal_of(params: Result, site: Site, check_mode: bool) -> Goal:
 def _prepared_after(params: Result, site: Site) -> int:
     if "since" in params["after"]:
         return int(params["after"]["since"])
-    return newest_number(site) if params["again"] else 0
+    return site.last_number if params["again"] else 0
 
 
 def _may_leave(move: Result, check_mode: bool) -> frozenset[str] | None:
@@ -107,15 +108,10 @@ def _first_with_quorum(hosts: t.Sequence[str], site: Site) -> str:
     return next(iter(hosts), "")
 
 
-def newest_number(site: Site) -> int:
-    """Return the number of the newest backup, or 0."""
-    return max((backup.number for backup in site.backups), default=0)
-
-
 def prepared_after(goal: Goal, planned: Plan, site: Site) -> int:
     """Return that field of the next goal. A run that takes a backup wants that one, however late it arrives."""
     takes_a_backup = any(step.kind is BACK_UP for step in planned.steps)
-    return goal.prepared_after or (newest_number(site) if takes_a_backup else 0)
+    return goal.prepared_after or (site.last_number if takes_a_backup else 0)
 
 
 def progress(goal: Goal, planned: Plan, site: Site) -> dict[str, t.Any]:

@@ -14,6 +14,7 @@ from .identities import Host
 from .next_round import After, Chores, Position, next_round
 from .observed import observed
 from .observed_backups import Times
+from .observed_cluster import ThisRun
 from .overview import overview
 from .plan_options import Seen
 from .plan_types import Goal, Plan, Refusal, Step
@@ -36,7 +37,9 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
     """Observe and plan. Returns the values that the ``RETURN`` of the module describes."""
     seen: Seen = params["seen"]
     hosts = [_host(fields) for fields in seen["hosts"]]
-    site = observed(hosts, seen["reports"], seen["store"], seen["unset"], Times(*seen["times"]), params["production"])
+    times = Times(*seen["times"])
+    this_run = ThisRun(*seen["this_run"])
+    site = observed(hosts, seen["reports"], seen["store"], seen["unset"], times, params["production"], this_run)
     site = site._replace(
         second_store=seen["second_store"],
         unreadable=tuple((name, Reason(**reason)) for name, reason in seen.get("unreadable", ())),

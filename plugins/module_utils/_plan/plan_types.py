@@ -10,8 +10,9 @@ import enum
 import typing as t
 from dataclasses import dataclass
 
+from .._base.reasons import TYPED_LENGTH
 from .remedies import Remedy
-from .site import NONE, Backup, Purpose, Site
+from .site import NONE, UNKNOWN_CLUSTER, Backup, Purpose, Site
 
 GoalKind = t.Literal[
     "prepare",
@@ -36,8 +37,8 @@ DATA_LOSS: t.Final = "lost"
 OLDER_DATA: t.Final = "older"  # clients do not have the newest data for a while
 DELAY: t.Final = "time"
 
-#: Characters of the fingerprint of a cluster that people have to type
-TYPED_LENGTH = 32
+#: Reasons that only their printed token accepts, with its date. No old command and no job template has that.
+ACCEPTED_BY_TOKEN = frozenset({"WAS_OPENED"})
 
 #: The reasons that people accept with their name, by the variable that has the name
 ACCEPTED_BY_NAME = {
@@ -64,6 +65,9 @@ class BackupChoice(t.NamedTuple):
         """Return whether a backup is what people asked for."""
         if self.content:
             return backup.content == self.content
+        # One that a plan still has to take has no name yet.
+        if self.before_time and backup.is_last and not backup.name:
+            return False
         return backup.number not in self.too_late
 
 
@@ -94,6 +98,8 @@ class Goal(t.NamedTuple):
     redirect_clients: bool = True  # clients follow a production that moves
     may_leave: frozenset[str] | None = None  # hosts that a person allows to leave production, None if all may
     done: tuple[Step, ...] = ()  # by this run; some steps leave no trace that a run could observe
+    last_backups: tuple[Step, ...] = ()  # those of them that have tried to take the last backup of a cluster
+    wiped: frozenset[str] = NONE  # the clusters of which they have wiped a host
 
     @property
     def is_failover(self) -> bool:
@@ -111,6 +117,10 @@ class Goal(t.NamedTuple):
         A goal may choose a step by that. Only :meth:`Refusal.is_accepted` lets a step pass.
         """
         return any(token.partition(":")[0] == code for token in self.accept)
+
+    def accepts_for(self, code: str, cluster: str) -> bool:
+        """Return whether people have named a cluster with this code. The bare code does not count."""
+        return f"{code}:{cluster[:TYPED_LENGTH]}" in self.accept
 
     def last(self, kind: StepKind, since: tuple[StepKind, ...] = ()) -> Step | None:
         """Return the last step of a kind that this run has carried out, unless one of ``since`` came after it."""
@@ -173,9 +183,10 @@ class Step(t.NamedTuple):
     nodes: frozenset[str] = NONE  # members that clients are led to, or that are repaired
     generation: int = 0
     purpose: Purpose | None = None
-    source: str = ""  # the host from which a file is copied
+    source: str = ""  # the host from which a file is copied, or whose recovery is saved
     datacenter: str = ""
     copies: int = 0  # that the keyspaces shall name in that data centre
+    after_backup: int = 0  # the last number in the store when the step begins
 
     @property
     def subject(self) -> str:
@@ -188,6 +199,7 @@ class Step(t.NamedTuple):
         readable = {
             "backup": (backup and backup.name) or self.backup or 0,
             "nodes": ", ".join(sorted(self.nodes)),
+            "former": f"the recovery on {self.source}" if self.source else "the former production",
         }
         return self.kind.summary.format(**{**self._asdict(), **readable})
 
@@ -201,6 +213,7 @@ class Refusal(t.NamedTuple):
     remedy: Remedy
     risk: Risk | None = None  # None if nobody can accept the reason
     step: Step | None = None  # None if it speaks against the whole goal
+    wipes: str = ""  # the cluster that this step would wipe
 
     @property
     def is_hard(self) -> bool:
@@ -209,12 +222,21 @@ class Refusal(t.NamedTuple):
 
     @property
     def token(self) -> str:
-        """What people type to accept this reason for the one that it is about, with the beginning of long names."""
-        return f"{self.code}:{self.about[:TYPED_LENGTH]}"
+        """What people type to accept this reason for the one that it is about, with the beginning of long names.
+
+        For a wipe it names the cluster, too, so that it does not cover the next one on that host.
+        """
+        token = f"{self.code}:{self.about[:TYPED_LENGTH]}"
+        if self.wipes in ("", self.about):
+            return token
+        cluster = "unknown" if self.wipes.startswith(UNKNOWN_CLUSTER) else self.wipes[:TYPED_LENGTH]
+        return f"{token}:{cluster}"
 
     def is_accepted(self, accept: frozenset[str]) -> bool:
         """Return whether people accepted this reason, or all with its code."""
-        spellings = (self.token, f"{self.code}:{self.about}", self.code)
+        spellings = {self.token}
+        if self.code not in ACCEPTED_BY_TOKEN:
+            spellings |= {f"{self.code}:{self.about}", self.code}
         return not self.is_hard and not accept.isdisjoint(spellings)
 
 

@@ -21,6 +21,7 @@ from .rules.setup_rules import SETUP_RULES, is_set_up
 from .site import Site
 from .steps.host_steps import RESET
 from .steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
+from .steps.store_steps import TAKE_LAST_BACKUP
 
 #: How far a plan looks ahead. The plans after later steps go on from there.
 MOST_STEPS = 100
@@ -39,6 +40,10 @@ def plan(goal: Goal, site: Site) -> Plan:
 def after(goal: Goal, step: Step) -> Goal:
     """Return what is left of a goal after a step."""
     goal = goal._replace(done=(*goal.done, step))
+    if step.kind is RESET:
+        return goal._replace(wiped=goal.wiped | {step.cluster})
+    if step.kind is TAKE_LAST_BACKUP:
+        return goal._replace(last_backups=(*goal.last_backups, step))
     if step.kind is CREATE:
         return goal._replace(start_over=False)
     if step.kind is RESTORE and step.backup is not None:
@@ -125,8 +130,9 @@ class _Draft:
             rules = [rule for rule in rules if rule in SETUP_RULES]
         else:
             self._steps.append(step)
+        wipes = step.cluster if step.kind is RESET else ""
         for rule in rules:
-            self._against_steps += [refusal._replace(step=step) for refusal in rule(goal, step, site)]
+            self._against_steps += [refusal._replace(step=step, wipes=wipes) for refusal in rule(goal, step, site)]
         if self._has_hard_refusal():
             return
         notes = plan_notes.about_a_step(goal, step, site)

@@ -43,6 +43,9 @@ class Action(enum.Enum):
     )
     EXPAND = _RUN + "expand_cluster"
     FAIL_OVER = _RUN + "fail_over -e dsm_confirm={hosts}"
+    KEEP_RESTORED_BY_HAND = "if somebody has finished the restore by hand, keep it, and make it production: " + (
+        _RUN + "fail_over -e dsm_confirm={hosts} -e dsm_open_service=true -e dsm_accept=HALF_DONE:{detail} " + ACCEPTED
+    )
     OPEN = _RUN + "fail_over -e dsm_confirm={hosts} -e dsm_open_service=true " + ACCEPTED
     PREPARE = _RUN + "prepare_dr_node -e dsm_confirm={hosts}"
     REPLACE = _RUN + "replace_node -e dsm_broken_node={hosts} -e dsm_new_node=HOST"
@@ -54,6 +57,7 @@ class Action(enum.Enum):
     )
     SAVE_FORMER = _RUN + "save_former_production"
     SHIP = _RUN + "ship_backups"
+    SHIP_FORMER = f"copy it to the store: {_RUN}save_former_production. Then run this again"
     SHIP_AND_KEEP = (
         "copy it to the store: " + _RUN + "ship_backups. Only a prepared DR node can restore it. Do not start over on "
         "{hosts}, where no backup should open"
@@ -76,6 +80,10 @@ class Action(enum.Enum):
     OTHER_HOST_OR_SWITCH_OFF = "choose a DR node that was no member, or switch these off: {power_off}"
     OTHER_STORE = "start the store or mount its disk, or use the second store with -e dsm_store_group={detail}"
     START_OVER = "to wipe it and restore that backup, add " + _START_OVER
+    START_OVER_WITH = (
+        "if clients have not written to {hosts}, wipe it and restore that backup: add -e dsm_backup_id={detail} "
+        + _START_OVER
+    )
     VOUCH_FOR_KEYS = (
         "{detail}. A backup only knows the API key of its time. If that is gone, log in at {hosts} and check a few "
         "keys before you accept this"
@@ -96,6 +104,7 @@ class Action(enum.Enum):
     FIND_CLIENTS = "find out which cluster clients use"
     FIND_CLIENTS_OR_START = "find out which cluster clients use. Only if it is no other one, " + _START
     FIND_NODES_BEHIND = "find out which nodes are behind the service name. Switch off those of the old production"
+    FIND_WRITES = "find out whether clients use the cluster on {hosts}, or have written there. If they have, keep it"
     GO_ON_OR_LEAD_AWAY = (
         "to go on with that cluster, leave dsm_start_over out. Starting over loses all that clients have written "
         "there. For that, " + _LEAD_AWAY

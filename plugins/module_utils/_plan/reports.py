@@ -48,6 +48,7 @@ class Marker(t.TypedDict, total=False):
     fingerprint: str | None  # None until the creation has ended
     purpose: t.Literal["drill", "recovery"]
     run_id: str
+    process: str  # of Ansible, which no other run has
     host: str
     created_on: str  # the first host of the cluster
     created_at: str

@@ -39,6 +39,8 @@ class Stage(enum.Enum):
     ACCEPTED = enum.auto()  # it is production, or has been
 
 
+#: The stages of a recovery into which no run has put data that it could go on with. People may have, by hand.
+NOT_RESTORED = frozenset({Stage.EMPTY, Stage.FAILED})
 #: The stages of a recovery that has not become production
 RECOVERING = frozenset({Stage.EMPTY, Stage.RESTORING, Stage.FAILED, Stage.RESTORED})
 #: The stages of a cluster that this collection has created, and that has not become production
@@ -141,6 +143,9 @@ class Cluster(t.NamedTuple):
     listed: frozenset[str] = NONE  # nodes that its control plane lists, even without a majority
     backup_was_chosen: bool = False  # a person asked for its backup, and not for the newest one
     is_old: bool = False  # it was created more than a day ago
+    is_own: bool = False  # this very run has created it
+    is_of_another_run: bool = False  # it has appeared since this run began, and is not its own
+    was_opened: bool = False  # its nodes have noted that a run began to redirect clients there
     misfits: tuple[Reason, ...] = ()  # signs that it is not as dsm_appliance says
 
     @property
@@ -250,6 +255,9 @@ class Site(t.NamedTuple):
     service: frozenset[str] = NONE  # nodes that the service name leads to
     is_balanced: bool = False  # only a load balancer knows which of these nodes clients reach
     api_responds: frozenset[str] = NONE  # nodes whose API responds to the controller or to the store
+    reached_by_store: frozenset[str] = NONE  # those of them that the store reaches, which an isolation would prevent
+    took_canary: frozenset[str] = NONE  # nodes on which production's app has written a value in this run
+    seen_isolated: frozenset[str] = NONE  # silent to the store alone, which other nodes answer on that port
     unshipped: tuple[Backup, ...] | None = ()  # deliveries that the store lacks, None if their host is silent
     silent: frozenset[str] = NONE  # names in the inventory that do not respond
     unset: frozenset[str] = NONE  # variables that are not set, and files that a host lacks ("config.yaml on dr1")
@@ -263,6 +271,7 @@ class Site(t.NamedTuple):
     second_store: str = "dsm_second_store"  # its group in the inventory, "" if there is none
     service_is_assumed: bool = False  # nothing shows where the service name leads: ``service`` follows the records
     service_answers: bool = False  # something that is no known node serves under the service name
+    balancer_has_no_node: bool = False  # it responds there, and says that it is down
     served_elsewhere: bool = False  # clients read the canary of another cluster than that on which the run wrote it
 
     # -- the store ----------------------------------------------------------------------------------------------------
@@ -274,6 +283,11 @@ class Site(t.NamedTuple):
     @property
     def backups(self) -> tuple[Backup, ...]:
         return self.store.backups if self.store else ()
+
+    @property
+    def last_number(self) -> int:
+        """The number of the backup that arrived last, or 0."""
+        return max((backup.number for backup in self.backups), default=0)
 
     def backup_with(self, content: str) -> Backup | None:
         """Return the backup with a content, if the store has it."""

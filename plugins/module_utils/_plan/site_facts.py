@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from .._cluster.quorum import is_majority
 from .backups import newest_first
 from .site import NO_MAJORITY, NONE, RECOVERY, STARTING, UNKNOWN, Cluster, Site, Stage
 
@@ -37,7 +38,7 @@ def current_recovery(site: Site) -> Cluster | None:
 
     Of several recoveries, it is the one that clients use, else the one with the newest data.
     """
-    restored = [cluster for cluster in site.clusters.values() if cluster.purpose == RECOVERY and cluster.restored]
+    restored = [cluster for cluster in site.clusters.values() if is_recovery_with_data(cluster)]
     usable = [cluster for cluster in restored if cluster.state != NO_MAJORITY and not is_abandoned(cluster, site)]
     contents = [backup.content for backup in newest_first(site)]
 
@@ -49,15 +50,19 @@ def current_recovery(site: Site) -> Cluster | None:
     return min(usable, key=rank, default=None)
 
 
+def is_recovery_with_data(cluster: Cluster) -> bool:
+    """Return whether a run has restored a recovery, or a person has made it production after a restore by hand."""
+    return cluster.purpose == RECOVERY and cluster.stage in (Stage.RESTORED, Stage.ACCEPTED)
+
+
 def is_starting_recovery(cluster: Cluster) -> bool:
     """Return whether a cluster is a restored recovery without a quorum, which may get one by itself soon."""
-    is_restored_recovery = cluster.purpose == RECOVERY and bool(cluster.restored)
-    return is_restored_recovery and cluster.state in (STARTING, UNKNOWN)
+    return is_recovery_with_data(cluster) and cluster.state in (STARTING, UNKNOWN)
 
 
 def is_abandoned(recovery: Cluster, site: Site) -> bool:
     """Return whether another cluster has become production since a recovery was restored, and clients do not use it."""
-    if not recovery.restored or site.is_production(recovery) or serves_clients(recovery, site):
+    if not is_recovery_with_data(recovery) or site.is_production(recovery) or serves_clients(recovery, site):
         return False
     # Any recovery replaces the first production at least.
     return max(recovery.generation, recovery.replaces, 1) < site.production().generation
@@ -80,10 +85,30 @@ def is_former_production(cluster: Cluster, site: Site) -> bool:
     return 0 < cluster.generation < site.production().generation
 
 
+def has_last_backup(cluster: Cluster, site: Site, after: int = 0) -> bool:
+    """Return whether the store has a verified last backup of a cluster.
+
+    :param after: only a backup with a higher number counts
+    """
+    own = [backup for backup in site.backups if backup.cluster == cluster.name and backup.number > after]
+    return any(backup.is_last and backup.verified for backup in own)
+
+
 def lacks_last_backup(cluster: Cluster, site: Site) -> bool:
-    """Return whether a cluster is a former production, and the store lacks what clients wrote there last."""
-    is_saved = any(backup.is_last and backup.verified and backup.cluster == cluster.name for backup in site.backups)
-    return is_former_production(cluster, site) and not is_saved
+    """Return whether a cluster is a former production, and no run has saved it yet."""
+    return is_former_production(cluster, site) and not has_last_backup(cluster, site)
+
+
+def all_members(cluster: Cluster, site: Site) -> frozenset[str]:
+    """Return the members of a cluster with those that the event log has. Without a quorum, it cannot list them."""
+    recorded = [accepted.members for accepted in site.accepted() if accepted.cluster == cluster.name]
+    return cluster.members.union(*recorded)
+
+
+def can_serve_again(cluster: Cluster, site: Site, dead: frozenset[str] = NONE) -> bool:
+    """Return whether enough members may still have the data of a cluster to form a majority."""
+    members = all_members(cluster, site)
+    return is_majority(len(members - dead - site.nodes_without(cluster.name)), len(members))
 
 
 # -- the store ---------------------------------------------------------------------------------------------------------

@@ -10,7 +10,7 @@ import typing as t
 
 from .._base.appliance import ASSUMED
 from . import losses
-from .goal_facts import sides
+from .goal_facts import is_said_not_to_open, sides
 from .plan_types import Step, StepKind
 from .reports import Marker, Member, first_address, journal_of, marker_of, view_of
 from .requests import contents
@@ -165,7 +165,8 @@ def _after_a_wipe(run: Run, host: str, cluster: Cluster) -> Data:
         return {}
     if cluster.stage in UNACCEPTED:
         journal = journal_of(run.report(host))
-        key_did_not_open = cluster.has_failed and journal.get("key_opens") is False
+        command_says_so = cluster.has_failed and journal.get("key_opens") is False
+        key_did_not_open = command_says_so or is_said_not_to_open(run.goal, cluster)
         backup = journal.get("candidate") if key_did_not_open else ""
         return {"kind": "trial_reset", "data": {"fingerprint": cluster.name, "did_not_open": backup or "", **machine}}
     if run.goal.kind == "move" and host not in run.goal.hosts:
@@ -243,6 +244,22 @@ def _endpoints_of_production(run: Run) -> list[Data]:
     return known + [endpoint for endpoint in listed if endpoint not in known]
 
 
+def _of_key_check(run: Run, step: Step) -> Data:
+    """Return those values, and the event of a restore whose run has ended before DSM had started."""
+    cluster = run.site.cluster_on(step.host)
+    found = _of_recovery(run, step)
+    is_missed = cluster is not None and "restored" in found and not run.log.restored(cluster.name)
+    return {**found, "missed": {"kind": "restored", "data": found["restored"]} if is_missed else {}}
+
+
+def _of_last_backup(run: Run, step: Step) -> Data:
+    """Return why it is pinned, and whether it is of a recovery, which may need its own destination first."""
+    is_on_this_host = bool(step.source) and step.source == run.goal.host
+    # Its config.yaml has the destination of production, where its backup could be taken for one of production's.
+    needs_destination = is_on_this_host and not run.site.clusters[step.cluster].makes_backups
+    return {"why": LAST_BACKUP, "of_recovery": bool(step.source), "needs_destination": needs_destination}
+
+
 # -- clients -----------------------------------------------------------------------------------------------------------
 
 
@@ -259,7 +276,8 @@ def _of_opening(run: Run, step: Step) -> Data:
     }
     if run.given.at_home:
         accepted["home"] = True
-    if declares:
+    # The event log has no restore of a cluster that people have restored by hand.
+    if declares or (cluster.purpose and not cluster.restored):
         accepted["declared"] = True
         accepted["after"] = str((run.ledger.get("head") or {}).get("sequence") or 0)
     return {
@@ -300,9 +318,9 @@ _OF_KIND: dict[StepKind, t.Callable[[Run, Step], Data]] = {
     RESET: _of_wipe,
     CREATE: _of_recovery,
     RESTORE: _of_recovery,
-    CHECK_KEYS: _of_recovery,
+    CHECK_KEYS: _of_key_check,
     ACCEPT: _of_opening,
     REDIRECT: _of_opening,
     ENABLE_BACKUPS: lambda run, _step: {"writes_canary": not run.site.canary_problems},
-    TAKE_LAST_BACKUP: lambda _run, _step: {"why": LAST_BACKUP},
+    TAKE_LAST_BACKUP: _of_last_backup,
 }

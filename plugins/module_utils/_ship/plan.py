@@ -69,6 +69,18 @@ def former_cluster(folded: Result) -> dict[str, t.Any]:
     return {"fingerprint": former["fingerprint"], "version": releases[-1] if releases else "", "nodes": []}
 
 
+def rival_of(folded: Result, endpoints: t.Iterable[Result]) -> str:
+    """Return the cluster whose waiting deliveries may be newer than the recovery on a host.
+
+    That is production, or the one before it if the host has become production already.
+    """
+    log = EventLog(folded)
+    names = spellings(str(endpoint[key]) for endpoint in endpoints for key in ("name", "address") if endpoint.get(key))
+    is_production = any(names & names_of(member) for member in log.members())
+    former = former_cluster(folded) if is_production else {}
+    return str(former.get("fingerprint") or log.production or "")
+
+
 def _has_one_of(folded: Result, endpoints: t.Iterable[Result]) -> bool:
     """Return whether the event log knows a member by the name or the address of one of the endpoints."""
     names: list[str] = []

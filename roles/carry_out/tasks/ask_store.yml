@@ -34,7 +34,7 @@
       kmsops.fortanix_dsm.backup_ship:
         store: "{{ __carry_out_store_path }}"
         cluster:
-          fingerprint: "{{ __carry_out_ledger.folded.accepted_fingerprint }}"
+          fingerprint: "{{ __carry_out_delivering }}"
         sources: "{{ __carry_out_deliveries.options }}"
         quiet: 0
         patience: 0

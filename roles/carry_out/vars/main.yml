@@ -63,9 +63,14 @@ __carry_out_not_recorded: >-
   on {{ __carry_out_store | default('the store', true) }}{{ __carry_out_rehearses | ternary(', then rehearse again', ' after the recovery') }}.
 # What record_phase.yml writes, unless it records a failure
 __carry_out_phase: ''
+# The cluster whose waiting deliveries a plan counts
+__carry_out_delivering: >-
+  {{ __carry_out_ledger.folded | kmsops.fortanix_dsm._rival_of(
+       [inventory_hostname] | kmsops.fortanix_dsm.dsm_endpoints(hostvars) if carry_out_goal.goal | default('') == 'open' else []) }}
 __carry_out_deliveries: >-
   {{ __carry_out_sources | kmsops.fortanix_dsm.dsm_ship_sources(
-       groups['all'], login={'key_file': __carry_out_store_key, 'known_hosts': __carry_out_known_hosts}, folded=__carry_out_ledger.folded) }}
+       groups['all'], login={'key_file': __carry_out_store_key, 'known_hosts': __carry_out_known_hosts}, folded=__carry_out_ledger.folded,
+       fingerprint=__carry_out_delivering) }}
 __carry_out_service:
   address: "{{ __carry_out_service_address | default(__carry_out_service_name, true) }}"
   host: "{{ __carry_out_service_name }}"

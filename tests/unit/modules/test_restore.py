@@ -268,7 +268,7 @@ def test_wrong_templates(node: Restore) -> None:
 def test_a_step_that_failed_is_half_done_and_never_goes_on(node: Restore, rc: int | None) -> None:
     node.operations.ends["restore-02-load"] = rc
     failed = node.call()
-    assert failed.result["error_code"] == "HALF_DONE" and "create the cluster again" in failed.result["remedy"]
+    assert failed.result["error_code"] == "HALF_DONE" and "wipes this cluster" in failed.result["remedy"]
     assert node.journal["state"] == "failed" and node.ran == OPERATIONS[:2]
     node.operations.ends.clear()
     assert codes(node.call()) == ["HALF_DONE"]
@@ -343,25 +343,16 @@ def test_a_certificate_that_is_not_trusted_says_nothing_about_the_master_key(nod
     assert node.call().result["restored_id"] == "b1" and node.ran == OPERATIONS
 
 
-def test_a_service_that_refuses_while_its_database_is_up_cannot_open_the_master_key(node: Restore) -> None:
+def test_a_service_that_refuses_while_its_database_is_up_may_only_be_slow(node: Restore) -> None:
     node.site.backend.health = lambda consistency: (500, "sealed")  # type: ignore[method-assign]
-    # The first response must arrive within half of this time, also on a busy machine.
-    answer = node.call(health_timeout=4)
-    assert answer.result["error_code"] == "NOT_SERVING" and "master key in backup b1 cannot be opened" in answer.text
-    details = answer.result["details"]
-    assert details["last_state"]["status"] == 500 and details["key_opens"] is False
-    assert (node.journal["state"], node.journal["key_opens"]) == ("steps_done", False)
+    result = node.call().result
+    assert result["error_code"] == "NOT_SERVING"
+    assert f"-e dsm_accept=KEY_DID_NOT_OPEN:{node.journal['fingerprint'][:32]}." in result["remedy"]
+    assert result["details"]["last_state"]["status"] == 500
+    assert "key_opens" not in {**result["details"], **node.journal}
     del node.site.backend.health
     done = node.call().result
     assert done["restored_id"] == "b1" and node.ran == OPERATIONS and node.journal["key_opens"] is None
-
-
-def test_a_service_whose_database_is_still_starting_says_nothing_about_the_master_key(node: Restore) -> None:
-    node.site.backend.health = lambda consistency: (503, "starting")  # type: ignore[method-assign]
-    node.database = "DN"
-    answer = node.call()
-    assert answer.result["error_code"] == "NOT_SERVING" and "continues to wait" in answer.result["remedy"]
-    assert "key_opens" not in answer.result["details"] and node.journal["state"] == "steps_done"
 
 
 @pytest.mark.parametrize(("printed", "opens"), [("output of restore-02", False), ("SEALED", None)])

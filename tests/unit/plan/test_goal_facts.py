@@ -21,7 +21,8 @@ from plan_sites import (
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import goal_facts
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goal_facts import Sides
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.store_steps import TAKE_LAST_BACKUP
 
 ABORT = Goal("abort", "d1")
 START_OVER = Goal("fail_over", "d1", start_over=True)
@@ -36,7 +37,9 @@ REPLACED_SINCE = accepted_recovery(generation=1, replaces=0)
         "a recovery": (ABORT, recovery(), True),
         "an empty one": (ABORT, empty_recovery(), True),
         "a rehearsal": (ABORT, rehearsal(), True),
-        "a recovery on another host": (ABORT, recovery("d2"), True),
+        "a rehearsal on another host": (ABORT, rehearsal("d2"), True),
+        "not a recovery on another host": (ABORT, recovery("d2"), False),
+        "unless no host is named": (Goal("abort"), recovery("d2"), True),
         "an accepted one on the named host": (ABORT, accepted_recovery(), True),
         "not an accepted one if the named host is silent": (ABORT, accepted_recovery("d2"), False),
         "not an accepted one if the named host has another cluster": (Goal("abort", "o1"), accepted_recovery(), False),
@@ -46,7 +49,7 @@ REPLACED_SINCE = accepted_recovery(generation=1, replaces=0)
         "not an unknown cluster": (ABORT, unknown(), False),
     },
 )
-def test_a_cancellation_gives_up_what_is_unaccepted_and_the_named_recovery(goal, cluster, given_up):
+def test_a_cancellation_gives_up_rehearsals_and_the_named_recovery(goal, cluster, given_up):
     assert goal_facts.is_given_up(goal, cluster, site(former(), cluster)) is given_up
 
 
@@ -84,10 +87,115 @@ def test_members_of_a_former_production_hold_its_last_writes(goal, seen, is_form
     assert goal_facts.holds_last_writes("d1", goal, seen) is is_former
 
 
-def test_they_no_longer_do_once_the_store_has_its_last_backup():
-    seen = site(former(), backups=[backup(of="old", is_last=True)])
-    assert goal_facts.is_former_member("o1", Goal("prepare", "o1"), seen)
-    assert not goal_facts.holds_last_writes("o1", Goal("prepare", "o1"), seen)
+def having_tried(cluster, after_backup):
+    return Goal("prepare", "o1", last_backups=(Step(TAKE_LAST_BACKUP, cluster=cluster, after_backup=after_backup),))
+
+
+LAST = [backup(2, of="old", is_last=True)]
+
+
+@cases(
+    "goal seen saved",
+    {
+        "this run has taken its last backup": (having_tried("old", 1), site(former(), backups=LAST), True),
+        "an earlier run has": (Goal("prepare", "o1"), site(former(), backups=LAST), False),
+        "and this one has failed": (having_tried("old", 2), site(former(), backups=LAST), False),
+        "this run has saved another cluster": (having_tried("rec", 1), site(former(), backups=LAST), False),
+        "its majority is wiped": (Goal("prepare", "o1"), site(former(), empty="o2 o3", backups=LAST), True),
+        "or dead": (Goal("move", dead_nodes=names("o3")), site(former(), empty="o2", backups=LAST), True),
+        "and it was never saved": (Goal("prepare", "o1"), site(former(), empty="o2 o3"), False),
+    },
+)
+def test_a_last_backup_is_the_last_until_its_cluster_may_have_served_again(goal, seen, saved):
+    assert goal_facts.is_saved(goal, seen.clusters["old"], seen) is saved
+    assert goal_facts.holds_last_writes("o1", goal, seen) is not saved
+
+
+def test_a_run_tries_one_last_backup_of_each_cluster():
+    assert goal_facts.has_tried_last_backup(having_tried("old", 1), former())
+    assert not goal_facts.has_tried_last_backup(having_tried("rec", 1), former())
+    assert not goal_facts.has_tried_last_backup(ABORT, former())
+
+
+@cases(
+    "seen can",
+    {
+        "all is there": (site(former()), True),
+        "no quorum": (site(former(quorum=False)), False),
+        "no store": (site(former(), store=None), False),
+        "no command": (site(former(), unset=names("dsm_backup_now_argv")), False),
+    },
+)
+def test_a_last_backup_takes_a_quorum_a_store_and_a_command(seen, can):
+    assert goal_facts.can_take_last_backup(seen.clusters["old"], seen) is can
+
+
+FAIL_OVER = Goal("fail_over", "d1")
+PREPARE = Goal("prepare", "d1")
+
+
+@cases(
+    "goal seen needs",
+    {
+        "a recovery that is cancelled": (ABORT, site(recovery()), True),
+        "also an accepted one": (ABORT, site(accepted_recovery()), True),
+        "one that a failover replaces": (FAIL_OVER, site(empty_recovery(has_failed=True, restored_on="d1")), True),
+        "not one whose creation has failed": (FAIL_OVER, site(empty_recovery(has_failed=True)), False),
+        "unless it became production later": (ABORT, site(accepted_recovery(has_failed=True)), True),
+        "a recovered production without a quorum": (PREPARE, site(accepted_recovery(quorum=False)), True),
+        "not one that works, which nobody can wipe": (FAIL_OVER, site(accepted_recovery()), False),
+        "not a node that it has removed": (
+            PREPARE,
+            with_host(site(accepted_recovery("d2", quorum=False)), "d1", cluster="rec"),
+            False,
+        ),
+        "not a recovery in a goal that never wipes one": (PREPARE, site(recovery(quorum=False)), False),
+        "not a former production": (FAIL_OVER, site(accepted_recovery(generation=1, quorum=False)), False),
+        "not a production that others created": (FAIL_OVER, site(production("d1", quorum=False)), False),
+        "not an empty host": (ABORT, site(empty="d1"), False),
+        "not one that is seen to be isolated": (ABORT, site(recovery(), service="p1", isolated="d1"), False),
+        "not its second host": (ABORT._replace(wiped=names("rec")), site(recovery()), False),
+        "not the cluster of this run": (FAIL_OVER, site(empty_recovery(is_own=True)), False),
+        "unless clients use it": (FAIL_OVER, site(empty_recovery(is_own=True), service="d1"), True),
+        "a rehearsal that clients may use": (PREPARE, site(rehearsal()), True),
+        "also after a failed restore": (PREPARE, site(rehearsal(restored="", has_failed=True)), True),
+        "not one that never got a backup": (PREPARE, site(rehearsal(restored="")), False),
+        "not one without any sign of clients": (ABORT, site(rehearsal(), isolated="d1"), False),
+    },
+)
+def test_what_clients_can_have_written_to_needs_a_token(goal, seen, needs):
+    assert bool(goal_facts.why_it_needs_a_token(goal, "d1", seen)) is needs
+
+
+@cases(
+    "accepted cluster said",
+    {
+        "for this cluster": ("KEY_DID_NOT_OPEN:rec", empty_recovery(restoring="b1"), True),
+        "for another": ("KEY_DID_NOT_OPEN:old", empty_recovery(restoring="b1"), False),
+        "for all": ("KEY_DID_NOT_OPEN", empty_recovery(restoring="b1"), False),
+        "DSM has started since": ("KEY_DID_NOT_OPEN:rec", recovery(), False),
+    },
+)
+def test_only_a_person_says_that_a_slow_start_is_a_closed_key(accepted, cluster, said):
+    assert goal_facts.is_said_not_to_open(FAIL_OVER._replace(accept=names(accepted)), cluster) is said
+
+
+@cases(
+    "accepted cluster said",
+    {
+        "for this cluster": ("HALF_DONE:rec", empty_recovery(has_failed=True), True),
+        "for all": ("HALF_DONE", empty_recovery(has_failed=True), False),
+        "its restore can go on": ("HALF_DONE:rec", empty_recovery(restoring="b1"), False),
+    },
+)
+def test_only_a_person_says_that_a_restore_was_finished_by_hand(accepted, cluster, said):
+    assert goal_facts.is_said_to_be_restored(FAIL_OVER._replace(accept=names(accepted)), cluster) is said
+
+
+def test_a_cluster_is_named_by_the_confirmed_host_if_that_has_it():
+    seen = site(recovery("d1 d2"), rehearsal("d3"))
+    assert goal_facts.host_to_name(ABORT, "d2", seen) == "d1"
+    assert goal_facts.host_to_name(ABORT, "d3", seen) == "d3"
 
 
 MOVE = Goal("move", hosts=("p1", "n1"))

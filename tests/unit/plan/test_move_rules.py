@@ -39,7 +39,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.st
 
 HOME, AWAY = frozenset({"a1", "a2", "a3"}), frozenset({"d1", "d2", "d3"})
 ATTESTED = frozenset({"RETIRED_MEMBER"})
-SALVAGE = Step(TAKE_LAST_BACKUP, cluster="old")
+SALVAGE = Step(TAKE_LAST_BACKUP, cluster="old", after_backup=1)
 WIPING = [Goal("prepare", "a1", accept=ATTESTED), Goal("expand", "a1", "d1", accept=ATTESTED)]
 
 
@@ -130,13 +130,15 @@ def test_commands_for_the_dr_site_only_lead_home_if_they_depend_on_the_host() ->
     assert places.against_away_steps("a1", {"a1": ["to-madrid"], "d1": ["to-madrid"]})[0].code == "REDIRECTS_AWAY"
 
 
-def test_an_earlier_last_backup_is_renewed_and_is_enough_if_that_fails() -> None:
+def test_an_earlier_last_backup_is_renewed_and_is_not_enough_if_that_fails() -> None:
     site = away(HOME - {"a3"})
     site = site._replace(
         store=site.store._replace(backups=(*site.backups, Backup(2, "old", verified=True, is_last=True)))
     )
-    assert plan(WIPING[0], site).steps[0] == SALVAGE
-    assert codes(plan(after(WIPING[0], SALVAGE), site)) == set()
+    again = SALVAGE._replace(after_backup=2)
+    assert plan(WIPING[0], site).steps[0] == again
+    assert plan(Goal("save_former"), site).steps == (again,)
+    assert codes(plan(after(WIPING[0], again), site)) == {"WRITES_MISSING"}
 
 
 def test_clients_can_be_redirected_without_the_dr_node() -> None:
@@ -151,6 +153,7 @@ def test_a_survivor_is_not_wiped_for_a_recovery_while_another_one_lists_it() -> 
     del site.nodes["d3"], site.clusters["old"]
     site.clusters["new"] = site.clusters["new"]._replace(state=NO_MAJORITY, listed=AWAY)
     planned = plan(
-        Goal("fail_over", "d1", accept=frozenset({"STRANDED_MEMBER", "NO_BACKUP"})), site._replace(service=frozenset())
+        Goal("fail_over", "d1", accept=frozenset({"STRANDED_MEMBER", "NO_BACKUP", "WAS_OPENED:new"})),
+        site._replace(service=frozenset()),
     )
     assert [(one.code, one.remedy.hosts) for one in planned.refusals] == [("STILL_LISTED", "d2")]

@@ -31,9 +31,11 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_typ
     Goal,
     Step,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Action
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Action, Remedy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.wipe_rules import (
     a_person_allows_it,
+    a_token_names_the_recovery,
+    is_no_work_of_another_run,
     last_writes_are_saved,
     leaves_nothing_behind,
     serves_nobody,
@@ -68,10 +70,16 @@ def in_use(code):
         "production": (site(production(WITH_D1), service="p2"), in_use("NODE_SERVES")),
         "a recovery that became production": (site(accepted_recovery(), service="d1"), in_use("NODE_SERVES")),
         "a former production": (site(former(OLD_WITH_D1), service="o2"), in_use("SERVICE_LEADS_HERE")),
-        "a rehearsal": (site(rehearsal(), service="d1"), in_use("SERVICE_LEADS_HERE")),
+        "also if a note says that it is isolated": (
+            site(accepted_recovery(), service="d1", isolated="d1"),
+            in_use("NODE_SERVES"),
+        ),
+        "only the records lead there": (
+            site(production(WITH_D1), service="p2", service_is_assumed=True),
+            in_use("NODE_SERVES"),
+        ),
         "clients are elsewhere": (site(former(OLD_WITH_D1), production(), service="p1"), []),
         "it has no quorum": (site(production(WITH_D1, quorum=False), service="d1"), []),
-        "it is isolated and has no data": (site(empty_recovery(), service="d1", isolated="d1"), []),
         "the host is empty": (site(production(), service="p1 d1", empty="d1"), []),
         "the host was removed": (with_host(site(production(), service="p1"), "d1", cluster="prod"), []),
     },
@@ -80,14 +88,16 @@ def test_no_member_of_a_cluster_that_clients_reach_is_wiped(seen, expected):
     assert verdict(against(serves_nobody, PREPARE, seen)) == expected
 
 
-def led_here(action=Action.LEAD_AWAY, hosts="d1", risk=HARD, code="SERVICE_LEADS_HERE"):
-    return [Refused(code, "rec", risk, action, hosts)]
+def led_here(action=Action.LEAD_AWAY, hosts="d1", about="rec", code="SERVICE_LEADS_HERE"):
+    return [Refused(code, about, HARD, action, hosts)]
 
 
 @cases(
     "goal seen expected",
     {
         "even if it is isolated": (PREPARE, site(recovery(), service="d1", isolated="d1"), led_here()),
+        "even if no restore is noted": (PREPARE, site(empty_recovery(), service="d1", isolated="d1"), led_here()),
+        "even a rehearsal": (PREPARE, site(rehearsal(), service="d1", isolated="d1"), led_here(about="trial")),
         "even without a quorum": (ABORT, site(recovery(quorum=False), service="d1"), led_here()),
         "an empty one that is given up": (ABORT, site(empty_recovery(), service="d1", isolated="d1"), led_here()),
         "an accepted one that is given up": (
@@ -113,13 +123,32 @@ def test_a_recovery_stays_while_the_service_name_leads_to_it(goal, seen, expecte
     assert verdict(against(serves_nobody, goal, seen)) == expected
 
 
+FAILED = empty_recovery(has_failed=True, restored_on="d1")
+
+
+@cases(
+    "goal cluster offered",
+    {
+        "it works although its restore has failed": (FAIL_OVER, FAILED, True),
+        "it does not work": (FAIL_OVER, empty_recovery(has_failed=True, quorum=False), False),
+        "its restore has ended": (FAIL_OVER, recovery(), False),
+        "people start over": (START_OVER, FAILED, False),
+        "people cancel it": (ABORT, FAILED, False),
+    },
+)
+def test_people_are_told_how_to_keep_what_was_restored_by_hand(goal, cluster, offered):
+    (refusal,) = against(serves_nobody, goal, site(cluster, service="d1"))
+    assert (refusal.remedy == Remedy(Action.KEEP_RESTORED_BY_HAND, "d1", "rec")) is offered
+
+
 def by_records(*clusters, answers=True, assumed=True, **fields):
     """Return a site in which only the records say that the service name leads to d1."""
     return site(*clusters, service="d1", service_is_assumed=assumed, service_answers=answers, **fields)
 
 
 THREE = "d1 d2 d3"
-MAY_HAVE_LEFT = led_here(risk=DATA_LOSS)
+#: The token of the cluster decides.
+MAY_HAVE_LEFT = []
 
 
 @cases(
@@ -146,7 +175,7 @@ def test_a_person_may_know_better_than_the_records_that_clients_have_left(seen, 
         "the host is silent": (
             Goal("abort", "d2"),
             by_records(recovery(THREE, down="d2"), production(), silent="d2"),
-            led_here(hosts="d2", risk=DATA_LOSS),
+            MAY_HAVE_LEFT,
         ),
         "no member could answer": (
             ABORT,
@@ -173,12 +202,29 @@ def test_the_remedy_names_a_host_that_can_check_it():
     {
         "an empty host": (site(production(), empty="d1"),),
         "a rehearsal": (site(rehearsal()),),
-        "a new cluster without data": (site(empty_recovery()),),
         "what a removal from production has left": (with_host(site(production()), "d1", cluster="prod"),),
     },
 )
 def test_what_has_no_value_is_wiped_without_a_question(seen):
     assert against(a_person_allows_it, PREPARE, seen) == []
+
+
+SAYS_NO_KEY = FAIL_OVER._replace(accept=frozenset({"KEY_DID_NOT_OPEN:rec"}))
+
+
+@cases(
+    "goal cluster is_free",
+    {
+        "a failover wipes an empty one": (FAIL_OVER, empty_recovery(), True),
+        "and one whose restore has failed": (FAIL_OVER, FAILED, True),
+        "so does a cancellation": (ABORT, FAILED, True),
+        "no other goal does": (PREPARE, empty_recovery(), False),
+        "not one that may still start": (FAIL_OVER, empty_recovery(restoring="b1"), False),
+        "unless a person says that its key is closed": (SAYS_NO_KEY, empty_recovery(restoring="b1"), True),
+    },
+)
+def test_a_recovery_without_data_needs_no_name(goal, cluster, is_free):
+    assert (against(a_person_allows_it, goal, site(cluster)) == []) is is_free
 
 
 RETIRED = Refused("RETIRED_MEMBER", "d1", DATA_LOSS, IN_WORDS)
@@ -339,6 +385,72 @@ def test_the_refusal_warns_if_all_keys_are_at_stake():
     assert "may lose all keys" in said
 
 
+# -- a_token_names_the_recovery ----------------------------------------------------------------------------------------
+
+
+def token(action=Action.FIND_WRITES, host="d1"):
+    return [Refused("WAS_OPENED", "rec", DATA_LOSS, action, host)]
+
+
+@cases(
+    "goal seen expected",
+    {
+        "it is seen to be isolated": (ABORT, site(recovery(), production(), service="p1", isolated="d1"), []),
+        "it is not isolated": (ABORT, site(recovery(), production(), service="p1"), token()),
+        "the confirmed host is named": (Goal("abort", "d2"), site(recovery("d1 d2")), token(host="d2")),
+        "its restore may have been finished by hand": (FAIL_OVER, site(FAILED), token(Action.KEEP_RESTORED_BY_HAND)),
+        "which another refusal says": (FAIL_OVER, site(FAILED, service="d1"), token()),
+        "the host is empty": (ABORT, site(production(), empty="d1"), []),
+    },
+)
+def test_a_recovery_that_clients_can_have_reached_needs_its_token(goal, seen, expected):
+    assert verdict(against(a_token_names_the_recovery, goal, seen)) == expected
+
+
+@cases(
+    "seen says",
+    {
+        "it works": (site(recovery()), "d1 is not isolated. A last backup is tried first"),
+        "the store is silent": (site(recovery(), store=None), "No last backup can be taken"),
+    },
+)
+def test_the_refusal_says_why_and_whether_the_recovery_is_saved(seen, says):
+    assert says in words(against(a_token_names_the_recovery, ABORT, seen))
+
+
+@cases(
+    "accepted passes",
+    {
+        "its token": ("WAS_OPENED:rec", True),
+        "that of another": ("WAS_OPENED:old", False),
+        "the code": ("WAS_OPENED", False),
+    },
+)
+def test_only_the_token_accepts_it(accepted, passes):
+    (refusal,) = against(a_token_names_the_recovery, ABORT, site(recovery()))
+    assert refusal.is_accepted(frozenset({accepted})) is passes
+
+
+# -- is_no_work_of_another_run -----------------------------------------------------------------------------------------
+
+IN_USE = [Refused("NODE_IN_USE", "d1", HARD, IN_WORDS)]
+
+
+@cases(
+    "goal seen expected",
+    {
+        "it was there, or is its own": (PREPARE, site(rehearsal()), []),
+        "a later rehearsal": (PREPARE, site(rehearsal(is_of_another_run=True)), IN_USE),
+        "which a failover ends": (FAIL_OVER, site(rehearsal(is_of_another_run=True)), []),
+        "a later recovery": (FAIL_OVER, site(empty_recovery(is_of_another_run=True)), IN_USE),
+        "a guest of a production that came up later": (PREPARE, site(production(WITH_D1, is_of_another_run=True)), []),
+        "the host is empty": (PREPARE, site(production(), empty="d1"), []),
+    },
+)
+def test_a_run_leaves_alone_what_another_has_created_since_it_began(goal, seen, expected):
+    assert verdict(against(is_no_work_of_another_run, goal, seen)) == expected
+
+
 # -- last_writes_are_saved ---------------------------------------------------------------------------------------------
 
 
@@ -363,10 +475,13 @@ def writes_missing(action, hosts=""):
             site(former(OLD_WITH_D1, quorum=False)),
             writes_missing(Action.START_FORMER, "its other nodes"),
         ),
-        "the store has its last backup": (site(former("d1"), backups=[backup(of="old", is_last=True)]), []),
-        "that backup is damaged": (
-            site(former("d1"), backups=[backup(of="old", is_last=True, verified=False)]),
+        "an earlier run has taken a last backup": (
+            site(former("d1"), backups=[backup(of="old", is_last=True)]),
             writes_missing(IN_WORDS),
+        ),
+        "and has wiped the others then": (
+            site(former(OLD_WITH_D1, quorum=False), empty="o2 o3", backups=[backup(of="old", is_last=True)]),
+            [],
         ),
         "it is production": (site(production("d1")), []),
         "the host is empty": (site(former(), empty="d1"), []),
@@ -386,6 +501,11 @@ def test_a_recovery_that_was_taken_back_needs_no_last_backup_to_be_cancelled():
     "backups since",
     {
         "the time of the restored backup": ([backup(1, "old", taken=Taken.at(0))], "after 1970-01-01"),
+        "or of its newest last backup": (
+            [backup(number, "old", taken=Taken.at(number * 86400), is_last=number < 4) for number in (1, 2, 3, 4)]
+            + [backup(5, "rec", taken=Taken.at(5 * 86400), is_last=True)],
+            "after 1970-01-04",
+        ),
         "which is unknown": ([backup(1, "old")], "after its last backup"),
         "which the store lacks": ([], "after its last backup"),
     },

@@ -13,8 +13,14 @@ from __future__ import annotations
 
 import typing as t
 
-from ..goal_facts import is_former_member
-from ..plan_types import TYPED_LENGTH, Goal, GoalKind, Step
+from ..goal_facts import (
+    can_take_last_backup,
+    has_tried_last_backup,
+    host_to_name,
+    is_former_member,
+    why_it_needs_a_token,
+)
+from ..plan_types import Goal, GoalKind, Step
 from ..site import Site
 from ..steps.host_steps import RESET
 from ..steps.store_steps import TAKE_LAST_BACKUP
@@ -39,20 +45,24 @@ GOALS: dict[GoalKind, t.Callable[[Goal, Site], Step | None]] = {
 
 
 def next_step(goal: Goal, site: Site) -> Step | None:
-    """Return the next step to a goal. Every goal takes a last backup before it wipes a former production."""
+    """Return the next step to a goal. Every goal tries a last backup before it wipes what clients can have written."""
     step = GOALS[goal.kind](goal, site)
-    if step and step.kind is RESET and is_former_member(step.host, goal, site):
+    if step and step.kind is RESET:
         return _to_take_last_backup(goal, step.host, site) or step
     return step
 
 
 def _to_take_last_backup(goal: Goal, host: str, site: Site) -> Step | None:
-    """Return the last backup of the former production on a host, if it can be taken and this run has not tried it.
+    """Return the last backup of the cluster on a host, if it needs one that can be taken, and this run has not tried.
 
-    One from an earlier run is not enough while another can be taken, because clients may have reached that cluster.
+    One from an earlier run is not enough, because clients may have reached that cluster since.
     """
-    former = site.clusters[site.nodes[host].cluster]
-    step = Step(TAKE_LAST_BACKUP, cluster=former.name)
-    is_waived = not goal.accept.isdisjoint(("WRITES_MISSING", f"WRITES_MISSING:{former.name[:TYPED_LENGTH]}"))
-    can_be_taken = former.has_quorum and site.can_record and "dsm_backup_now_argv" not in site.unset
-    return step if can_be_taken and not is_waived and step not in goal.done else None
+    cluster = site.cluster_on(host)
+    if not cluster or not can_take_last_backup(cluster, site) or has_tried_last_backup(goal, cluster):
+        return None
+    if goal.accepts_for("WRITES_MISSING", cluster.name):
+        return None
+    step = Step(TAKE_LAST_BACKUP, cluster=cluster.name, after_backup=site.last_number)
+    if why_it_needs_a_token(goal, host, site):
+        return step._replace(source=host_to_name(goal, host, site))
+    return step if is_former_member(host, goal, site) and "WRITES_MISSING" not in goal.accept else None

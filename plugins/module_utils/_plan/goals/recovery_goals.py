@@ -13,6 +13,7 @@ from ..rules.setup_rules import goes_without_backups
 from ..site import RECOVERING, RECOVERY, Cluster, Site, Stage
 from ..site_facts import (
     any_cluster_serves_clients,
+    is_recovery_with_data,
     is_starting_recovery,
     replaced_by,
     serves_clients,
@@ -50,8 +51,8 @@ def fail_over(goal: Goal, site: Site) -> Step | None:
         return to_restore(goal, cluster, site)
 
     is_production = bool(cluster.generation) and site.is_production(cluster)
-    may_start = is_starting_recovery(cluster) and not goal.accepts("STRANDED_MEMBER")
-    if is_member and is_production and not another_is_requested and (cluster.has_quorum or may_start):
+    works_or_starts = cluster.has_quorum or is_starting_recovery(cluster)
+    if is_member and is_production and not another_is_requested and works_or_starts:
         return to_have_started(goal, cluster, site)
     # The host is used for something else. If that is a production with a quorum, the rules always refuse.
     return Step(RESET, goal.host, cluster=cluster.name)
@@ -86,7 +87,7 @@ def open_service(goal: Goal, site: Site) -> Step | None:
     cluster = site.clusters[site.nodes[goal.host].cluster]
     if goal.accepted_by_person and not site.is_production(cluster):
         return Step(ACCEPT, goal.host, generation=_next_generation(cluster, site))
-    if goal.accepted_by_person and cluster.restored and _store_has_missed(cluster, site):
+    if goal.accepted_by_person and is_recovery_with_data(cluster) and _store_has_missed(cluster, site):
         return Step(ACCEPT, goal.host, generation=cluster.generation)
     if step := to_lift_isolation(cluster, site):
         return step
@@ -114,7 +115,7 @@ def _next_generation(cluster: Cluster | None, site: Site) -> int:
 
 
 def abort(goal: Goal, site: Site) -> Step | None:
-    """No host that responds has a recovery or a rehearsal, and none is isolated without a cluster.
+    """No host that responds has the recovery of the named host or a rehearsal, and none is isolated without a cluster.
 
     If the recovery on the host was accepted, the cluster that it replaced is production again first.
     """

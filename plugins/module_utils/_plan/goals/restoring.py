@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from ..backups import best, doubtful, has_another_backup
+from ..goal_facts import is_said_not_to_open, is_said_to_be_restored
 from ..plan_types import Goal, Step
 from ..site import CANARY, RECOVERY, REHEARSAL, Backup, Cluster, Purpose, Site
 from ..steps.host_steps import RESET
@@ -41,8 +42,10 @@ def to_restore(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
     """
     if cluster.restored:
         return to_have_started(goal, cluster, site) or _to_check_keys(goal, cluster, site)
+    if is_said_to_be_restored(goal, cluster):
+        return to_have_started(goal, cluster, site)
     has_begun_another = bool(cluster.restoring) and has_another_backup(cluster, goal.choice, site)
-    if cluster.has_failed or has_begun_another:
+    if cluster.has_failed or has_begun_another or is_said_not_to_open(goal, cluster):
         return Step(RESET, goal.host, cluster=cluster.name)
     if cluster.restoring:
         backup = site.backup_with(cluster.restoring)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from ..._cluster import versions
 from ..backups import golden, opens_golden_only
 from ..plan_types import Goal, Step
-from ..site import REHEARSAL, Backup, Cluster, Node, Site
+from ..site import REHEARSAL, Backup, Cluster, Node, Site, Stage
 from ..site_facts import store_knows_members
 from ..steps.host_steps import INSPECT, LIFT_ISOLATION, RESET
 from ..steps.member_steps import JOIN_AS_GUEST, REMOVE
@@ -101,8 +101,8 @@ def rehearse(goal: Goal, site: Site) -> Step | None:
     cluster = site.cluster_on(goal.host)
     if not cluster:
         return to_have_a_backup(goal, REHEARSAL, site) or to_create(goal.host, REHEARSAL, site)
-    is_of_this_run = cluster.purpose == REHEARSAL and goal.did(CREATE) and not cluster.keys_proved
-    if is_of_this_run:
+    is_of_this_run = cluster.stage is Stage.REHEARSAL and cluster.is_own and goal.did(CREATE)
+    if is_of_this_run and not cluster.keys_proved:
         return to_restore(goal, cluster, site)
     return Step(RESET, goal.host, cluster=cluster.name)
 
@@ -120,7 +120,7 @@ def try_node(goal: Goal, site: Site) -> Step | None:
         return Step(INSPECT, goal.host) if was_just_wiped else _to_clean_up(goal, site)
     if not node.cluster:
         return to_have_config(goal.host, site) or to_create(goal.host, REHEARSAL, site)
-    if goal.did(CREATE):
+    if goal.did(CREATE) and site.clusters[node.cluster].is_own:
         return Step(INSPECT, goal.host, cluster=node.cluster)
     return Step(RESET, goal.host, cluster=node.cluster)
 

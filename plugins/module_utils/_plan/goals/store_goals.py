@@ -7,9 +7,10 @@
 from __future__ import annotations
 
 from ..backups import newest_first, worth_keeping
+from ..goal_facts import is_saved
 from ..plan_types import Goal, Step
 from ..site import Site
-from ..site_facts import is_former_production, lacks_last_backup, store_knows_members
+from ..site_facts import is_former_production, store_knows_members
 from ..steps.store_steps import PRUNE, RECORD_MEMBERS, SHIP, TAKE_LAST_BACKUP, VERIFY
 
 
@@ -26,13 +27,13 @@ def ship(goal: Goal, site: Site) -> Step | None:
 
 
 def save_former_production(goal: Goal, site: Site) -> Step | None:
-    """The store has a last backup of each former production that responds, and one does."""
+    """The store has a last backup of each former production that responds, and one does. This run has taken it."""
     former = [cluster for cluster in site.clusters.values() if is_former_production(cluster, site)]
     if not former:
         return Step(TAKE_LAST_BACKUP)
     for cluster in former:
-        if lacks_last_backup(cluster, site):
-            return Step(TAKE_LAST_BACKUP, cluster=cluster.name)
+        if not is_saved(goal, cluster, site):
+            return Step(TAKE_LAST_BACKUP, cluster=cluster.name, after_backup=site.last_number)
     return None
 
 

@@ -14,7 +14,7 @@ from ..copies import ENOUGH
 from ..goal_facts import is_given_up, may_leave, sides
 from ..plan_types import DELAY, Goal, Refusal, joined
 from ..remedies import Action, Remedy, in_words
-from ..site import Cluster, Site, Stage
+from ..site import RECOVERING, Cluster, Site, Stage
 from ..site_facts import current_recovery, replaced_by, serves_clients
 from .service_rules import newer_backups
 
@@ -57,21 +57,24 @@ def can_be_cancelled(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """A cancellation names a host of the recovery. One that was accepted can only give way to what it replaced."""
     if goal.kind != "abort" or not goal.host:
         return
+    # The recovery that it named is gone by now, and another one stays.
+    if goal.wiped and not site.nodes[goal.host].cluster:
+        return
     cluster = site.cluster_on(goal.host)
     accepted = cluster if cluster and cluster.purpose and cluster.generation else None
     if accepted and _can_give_way(goal, accepted, site):
         return
-    recoveries = hosts_of_recoveries(site)
-    if recoveries and goal.host not in recoveries:
+    recoveries = hosts_of_recoveries(site, RECOVERING)
+    if recoveries and goal.host not in recoveries and not (cluster and cluster.stage is Stage.REHEARSAL):
         why = f"{goal.host} has no recovery. It is on {', '.join(recoveries)}"
         yield Refusal("RECOVERY_ELSEWHERE", goal.host, why, Remedy(Action.ABORT, recoveries[0]))
     elif accepted:
         yield _is_no_recovery_any_more(goal.host, accepted, site)
 
 
-def hosts_of_recoveries(site: Site) -> list[str]:
-    """Return the hosts that have a restored recovery that nobody has accepted."""
-    recoveries = {cluster.name for cluster in site.clusters.values() if cluster.stage is Stage.RESTORED}
+def hosts_of_recoveries(site: Site, stages: t.Container[Stage] = (Stage.RESTORED,)) -> list[str]:
+    """Return the hosts that have a recovery that nobody has accepted, by default a restored one."""
+    recoveries = {cluster.name for cluster in site.clusters.values() if cluster.stage in stages}
     return [host for host, node in site.nodes.items() if node.cluster in recoveries]
 
 
@@ -97,7 +100,7 @@ def _is_no_recovery_any_more(host: str, accepted: Cluster, site: Site) -> Refusa
 def recovery_is_current(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     """A recovery that a repeated failover finds has the newest backup. If not, people are told, and it stays."""
     recovery = site.cluster_on(goal.host)
-    if goal.kind != "fail_over" or not recovery or goal.done:
+    if goal.kind != "fail_over" or not recovery or recovery.stage is not Stage.RESTORED or goal.done:
         return
     # People who ask for another backup are told what it takes to wipe the recovery.
     if not goal.start_over and not has_another_backup(recovery, goal.choice, site):

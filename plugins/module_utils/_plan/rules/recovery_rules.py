@@ -10,11 +10,12 @@ import typing as t
 
 from ..._cluster import versions
 from ..backups import best, may_try, why_not_on
-from ..plan_types import DELAY, OLDER_DATA, Goal, Refusal, Step, joined
+from ..client_facts import why_in_use
+from ..plan_types import DATA_LOSS, DELAY, OLDER_DATA, Goal, Refusal, Step, joined
 from ..remedies import Action, Remedy, in_words
-from ..site import NO_MAJORITY, Node, Site
+from ..site import NO_MAJORITY, Node, Site, Stage
 from ..site_facts import serves_clients
-from .shared_refusals import found_by_module, untrusted_certificate
+from .shared_refusals import found_by_module, keep_restored_by_hand, untrusted_certificate
 from .store_rules import store_responds
 
 
@@ -49,6 +50,19 @@ def restore_is_meant(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if not goal.may_restore:
         why = f"{step.host} has no recovery that clients could be redirected to"
         yield Refusal("NOT_RESTORED", step.host, why, Remedy(Action.FAIL_OVER, step.host))
+
+
+def nobody_uses_the_cluster(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """Nothing shows that clients use the cluster that an earlier run has left. People may have restored it by hand."""
+    cluster = site.cluster_on(step.host)
+    if not cluster or cluster.is_own:
+        return
+    sign = why_in_use(cluster, site)
+    if cluster.stage is Stage.EMPTY and site.took_canary & cluster.members:
+        sign = "it has production's data, which no run has put there"
+    if sign:
+        why = f"the restore would overwrite the cluster on {step.host}, and clients may use it: {sign}"
+        yield Refusal("WAS_OPENED", cluster.name, why, keep_restored_by_hand(step.host, cluster), DATA_LOSS)
 
 
 def replacement_is_silent(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:

@@ -2,18 +2,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What must be true before a cluster becomes production, and before clients are led to it. Pure."""
+"""What must be true before a cluster becomes production, and before clients are let in. Pure."""
 
 from __future__ import annotations
 
 import typing as t
 
 from .. import losses
-from ..backups import best, is_newer, newer_delivery, newer_in_store, opens_nothing
-from ..plan_types import OLDER_DATA, Goal, Refusal, Risk, Step, joined
+from ..backups import best, is_newer, newer_beside, newer_delivery, newer_in_store, opens_nothing
+from ..plan_types import DATA_LOSS, OLDER_DATA, Goal, Refusal, Risk, Step, joined
 from ..remedies import Action, Remedy, in_words
-from ..site import Backup, Cluster, Site, Stage
-from ..site_facts import any_cluster_serves_clients, serves_clients
+from ..site import NOT_RESTORED, Backup, Cluster, Site, Stage
+from ..site_facts import any_cluster_serves_clients, is_recovery_with_data, serves_clients
 from .host_rules import commands_are_for_the_host
 from .shared_refusals import use_another_store
 
@@ -111,6 +111,16 @@ def declared_is_used(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 # -- clients get the newest data ---------------------------------------------------------------------------------------
 
 
+def has_any_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """Production's app can write to a recovery that people have restored by hand. No run has checked its keys."""
+    cluster = site.cluster_on(step.host)
+    if goal.kind != "open" or not cluster or cluster.stage not in NOT_RESTORED or site.took_canary & cluster.members:
+        return
+    why = f"nothing shows that {step.host} has production's data"
+    remedy = Remedy(Action.VOUCH_FOR_KEYS, step.host, "check dsm_api_key, and that the restore is complete")
+    yield Refusal("CANARY_NOT_PROVED", step.host, why, remedy, DATA_LOSS)
+
+
 def has_present_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The backup is of the present production. One of a former production lacks everything since."""
     cluster = site.cluster_on(step.host)
@@ -144,7 +154,7 @@ def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
 def newer_backups(goal: Goal, host: str, site: Site) -> t.Iterator[Refusal]:
     """Yield that a newer backup exists than the recovery on a host has, or may exist in a silent store."""
     recovery = site.cluster_on(host)
-    if not goal.is_failover or not recovery or recovery.stage is not Stage.RESTORED or serves_clients(recovery, site):
+    if not goal.is_failover or not recovery or not is_recovery_with_data(recovery) or serves_clients(recovery, site):
         return
     # What a person has chosen stays chosen. But a recovery that was left over may be from another emergency.
     if recovery.backup_was_chosen and not recovery.is_old and not goal.choice.is_given:
@@ -152,6 +162,8 @@ def newer_backups(goal: Goal, host: str, site: Site) -> t.Iterator[Refusal]:
     if site.store is None and goal.kind == "open" and not goal.choice.content:
         why = f"the store does not respond, and may have a newer backup than {host} has"
         yield Refusal("STORE_UNREADABLE", host, why, use_another_store(site), OLDER_DATA)
+    elif recovery.stage is Stage.ACCEPTED:
+        yield from _made_elsewhere_since(recovery, goal, host, site)
     elif backup := site.backup_with(recovery.restored):
         yield from _newer_than(backup, recovery.backup_was_chosen, goal, host, site)
 
@@ -168,6 +180,21 @@ def _newer_than(backup: Backup, was_chosen: bool, goal: Goal, host: str, site: S
         why = losses.delivery_waits(delivery, backup)
         action = Action.SHIP_AND_KEEP if opens_nothing(site.nodes[host], site) else Action.SHIP_AND_START_OVER
         yield Refusal("NEWER_BACKUP", about, why, Remedy(action, host), OLDER_DATA)
+
+
+def _made_elsewhere_since(accepted: Cluster, goal: Goal, host: str, site: Site) -> t.Iterator[Refusal]:
+    """Yield that another cluster has a newer backup than an accepted recovery, which clients do not reach."""
+    restored = site.backup_with(accepted.restored)
+    newer = newer_beside(accepted, restored, site.nodes[host], goal.choice, site) if restored else None
+    if not restored or not newer:
+        return
+    later = losses.time_between(restored, newer)
+    place = f"the store has {newer.name}" if newer.name else "a backup waits at the delivery host"
+    why = f"{host} has backup {restored.name}, and {place}, which is {later} newer. Another cluster has made it"
+    if newer.name:
+        yield Refusal("NEWER_BACKUP", newer.name, why, Remedy(Action.START_OVER_WITH, host, newer.name), OLDER_DATA)
+    else:
+        yield Refusal("NEWER_BACKUP", newer.taken_text.replace(":", ""), why, Remedy(Action.SHIP_FORMER), OLDER_DATA)
 
 
 def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -194,6 +221,10 @@ def _has_backup_of_another(recovery: Cluster, cluster: Cluster, site: Site) -> b
     """Return whether a recovery is known to have a backup that this cluster did not make."""
     backup = site.backup_with(recovery.restored)
     return backup is not None and backup.cluster != cluster.name
+
+
+#: The rules of every step that may let clients in. They may be waiting for nothing but the end of an isolation.
+BEFORE_CLIENTS_COME = (nobody_else_serves, has_any_data, has_present_data, no_backup_is_newer, no_recovery_is_newer)
 
 
 # -- clients arrive ----------------------------------------------------------------------------------------------------

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.reasons import Reason
-from ..._cluster.quorum import is_majority
+from ..._base.reasons import TYPED_LENGTH, Reason
 from ..plan_types import DELAY, Refusal, Risk, joined
 from ..remedies import Action, Remedy, in_words
 from ..site import Cluster, Site
+from ..site_facts import all_members, can_serve_again
 
 
 def found_by_module(subject: str, reasons: t.Iterable[Reason]) -> t.Iterator[Refusal]:
@@ -27,6 +27,10 @@ def untrusted_certificate(cluster: Cluster) -> Refusal:
     return Refusal("API_CERTIFICATE", cluster.name, why, Remedy(Action.TRUST_CERTIFICATE))
 
 
+def keep_restored_by_hand(host: str, cluster: Cluster) -> Remedy:
+    return Remedy(Action.KEEP_RESTORED_BY_HAND, host, cluster.name[:TYPED_LENGTH])
+
+
 def bring_back(cluster: Cluster) -> Remedy:
     """Return what gives a cluster its quorum again."""
     if cluster.certificate_problem:
@@ -38,10 +42,9 @@ def bring_back(cluster: Cluster) -> Remedy:
 
 def bring_back_former(former: Cluster, site: Site) -> Remedy:
     """Return what gives a former production its quorum again, if enough of its nodes still have its data."""
-    recorded = [accepted.members for accepted in site.accepted() if accepted.cluster == former.name]
-    members = former.members.union(*recorded)
+    members = all_members(former, site)
     wiped = members & site.nodes_without(former.name)
-    if not is_majority(len(members - wiped), len(members)):
+    if not can_serve_again(former, site):
         return in_words(f"{joined(wiped)} have lost its data, so only the vendor could still save it")
     if former.certificate_problem:
         return Remedy(Action.TRUST_CERTIFICATE)

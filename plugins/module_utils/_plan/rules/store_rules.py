@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..goal_facts import has_tried_last_backup
 from ..plan_types import OLDER_DATA, Goal, Refusal, Step
 from ..remedies import Action, Remedy
 from ..site import Site
@@ -84,7 +85,7 @@ def cluster_has_a_destination(goal: Goal, step: Step, site: Site) -> t.Iterator[
 
 
 def former_production_can_be_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """A former production responds with a quorum, and its last backup has not failed in this run."""
+    """The cluster responds with a quorum, and its last backup has not failed in this run."""
     former = site.clusters.get(step.cluster)
     if not former:
         why = "no host of a former production responds"
@@ -92,5 +93,5 @@ def former_production_can_be_saved(goal: Goal, step: Step, site: Site) -> t.Iter
     elif not former.has_quorum:
         why = f"the former production has no majority for a last backup: {former.why}"
         yield Refusal("NO_HEALTHY_MEMBER", former.name, why, bring_back_former(former, site))
-    elif step in goal.done:
+    elif has_tried_last_backup(goal, former):
         yield Refusal("WRITES_MISSING", former.name, "its last backup has failed", allow_last_backup(site))

@@ -11,12 +11,20 @@ import typing as t
 from ..._base.playbooks import ATTESTED
 from ..._cluster.quorum import is_majority
 from ..backups import can_be_restored_again, has_another_backup, opens_nothing
-from ..goal_facts import holds_last_writes, is_given_up
+from ..client_facts import Use, use_by_clients
+from ..goal_facts import (
+    can_take_last_backup,
+    holds_last_writes,
+    host_to_name,
+    is_given_up,
+    is_said_not_to_open,
+    why_it_needs_a_token,
+)
 from ..plan_types import DATA_LOSS, DELAY, Goal, Refusal, Risk, Step, joined
 from ..remedies import Action, Remedy, in_words
-from ..site import NO_MAJORITY, RECOVERING, RECOVERY, REHEARSAL, UNACCEPTED, Cluster, Node, Site, Stage
+from ..site import NO_MAJORITY, NOT_RESTORED, RECOVERING, RECOVERY, UNACCEPTED, Cluster, Node, Site, Stage
 from ..site_facts import reached_by_clients
-from .shared_refusals import allow_last_backup, bring_back, bring_back_former
+from .shared_refusals import allow_last_backup, bring_back, bring_back_former, keep_restored_by_hand
 
 
 def serves_nobody(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
@@ -25,27 +33,34 @@ def serves_nobody(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if not cluster or site.nodes[step.host].name not in cluster.members:
         return
     code = "NODE_SERVES" if site.is_production(cluster) else "SERVICE_LEADS_HERE"
-    is_recovery = cluster.stage is Stage.RESTORED or is_given_up(goal, cluster, site)
-    if not is_recovery:
-        if reached_by_clients(cluster, site):
+    if cluster.stage not in UNACCEPTED and not is_given_up(goal, cluster, site):
+        if reached_by_clients(cluster, site) or (cluster.has_quorum and use_by_clients(cluster, site) is Use.YES):
             why = f"clients use the cluster on {step.host}"
             yield Refusal(code, step.host, why, Remedy(Action.OTHER_HOST, step.host))
         return
 
-    # Isolation can be lifted at any time, so that giving up a recovery depends on the service name alone.
+    # Isolation can be lifted at any time, so that wiping a recovery depends on the service name alone.
     if site.service.isdisjoint(cluster.members):
         return
-    lead_away = Action.GO_ON_OR_LEAD_AWAY if goal.start_over else Action.LEAD_AWAY
+    host = goal.host or step.host
     if _is_unchecked(goal.host, cluster, site):
         why = f"DSM does not run on {goal.host}, so it cannot be checked there whether clients still use its cluster"
         remedy = in_words(f"wait until it has started, or add -e dsm_dr_host={min(cluster.up)} and confirm that host")
         yield Refusal(code, cluster.name, why, remedy)
-    elif _clients_may_have_left(cluster, site):
-        why = f"clients were redirected to the cluster on {goal.host}, and nothing shows that they have left it"
-        yield Refusal(code, cluster.name, why, Remedy(lead_away, goal.host), DATA_LOSS)
-    else:
-        host = goal.host or step.host
-        yield Refusal(code, cluster.name, f"the service name leads to the cluster on {host}", Remedy(lead_away, host))
+    elif not _clients_may_have_left(cluster, site):
+        why = f"the service name leads to the cluster on {host}"
+        yield Refusal(code, cluster.name, why, _if_clients_are_there(goal, host, cluster))
+
+
+def _if_clients_are_there(goal: Goal, host: str, cluster: Cluster) -> Remedy:
+    if _may_be_restored_by_hand(goal, cluster):
+        return keep_restored_by_hand(host, cluster)
+    return Remedy(Action.GO_ON_OR_LEAD_AWAY if goal.start_over else Action.LEAD_AWAY, host)
+
+
+def _may_be_restored_by_hand(goal: Goal, cluster: Cluster) -> bool:
+    """Return whether a cluster works although its restore has failed, and nobody has asked for its wipe."""
+    return cluster.stage is Stage.FAILED and cluster.has_quorum and goal.is_failover and not goal.start_over
 
 
 def _is_unchecked(host: str, cluster: Cluster, site: Site) -> bool:
@@ -64,7 +79,7 @@ def a_person_allows_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     """The host has nothing of value, or a person has said that it may go."""
     cluster = site.cluster_on(step.host)
     node = site.nodes[step.host]
-    if not cluster or _is_disposable(cluster, node, site):
+    if not cluster or _is_disposable(goal, cluster, node, site):
         return
     if cluster.stage in RECOVERING or is_given_up(goal, cluster, site):
         yield from _against_wiping_a_recovery(goal, step.host, cluster, site)
@@ -80,10 +95,16 @@ def a_person_allows_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
         yield Refusal("NODE_UNKNOWN", step.host, why, Remedy(Action.FIND_CLIENTS, step.host), DATA_LOSS)
 
 
-def _is_disposable(cluster: Cluster, node: Node, site: Site) -> bool:
-    """Return whether a host has a rehearsal, a new cluster without data, or what its removal from production left."""
-    if cluster.stage in UNACCEPTED:
-        return cluster.purpose == REHEARSAL or not cluster.content
+def _is_disposable(goal: Goal, cluster: Cluster, node: Node, site: Site) -> bool:
+    """Return whether a host has a rehearsal, a recovery that has got no data, or what its removal has left.
+
+    Another run may be working on such a recovery, so that only a failover or a cancellation ends it.
+    """
+    if cluster.stage is Stage.REHEARSAL:
+        return True
+    if cluster.stage in RECOVERING:
+        has_no_data = cluster.stage in NOT_RESTORED or is_said_not_to_open(goal, cluster)
+        return has_no_data and (goal.is_failover or goal.kind == "abort")
     return site.is_production(cluster) and node.name not in cluster.members
 
 
@@ -165,8 +186,33 @@ def _another_backup_is_requested(goal: Goal, host: str, recovery: Cluster, site:
     return Refusal("OTHER_BACKUP_RESTORED", goal.host, why, Remedy(Action.START_OVER, host), risk)
 
 
+def a_token_names_the_recovery(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """Clients cannot have reached the recovery, or a person has named that very cluster today."""
+    cluster = site.cluster_on(step.host)
+    sign = why_it_needs_a_token(goal, step.host, site)
+    if not cluster or not sign:
+        return
+    host = host_to_name(goal, step.host, site)
+    saved = "A last backup is tried first" if can_take_last_backup(cluster, site) else "No last backup can be taken"
+    why = f"this would wipe the recovery on {host}, and clients can have written there: {sign}. {saved}"
+    # If the service name leads there, the refusal for that says how to keep it.
+    may_be_kept = _may_be_restored_by_hand(goal, cluster) and site.service.isdisjoint(cluster.members)
+    remedy = keep_restored_by_hand(host, cluster) if may_be_kept else Remedy(Action.FIND_WRITES, host)
+    yield Refusal("WAS_OPENED", cluster.name, why, remedy, DATA_LOSS)
+
+
+def is_no_work_of_another_run(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The run cleans up what it has made, or found when it began. Only a failover ends a rehearsal that came later."""
+    cluster = site.cluster_on(step.host)
+    if not cluster or not cluster.is_of_another_run or cluster.stage not in UNACCEPTED:
+        return
+    if not (goal.is_failover and cluster.stage is Stage.REHEARSAL):
+        why = f"another run has created the cluster on {step.host} since this one began"
+        yield Refusal("NODE_IN_USE", step.host, why, in_words("find out who runs it, and let that run finish"))
+
+
 def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """A former production has its last backup in the store, or keeps the majority to take one.
+    """A former production has a new last backup in the store, or keeps the majority to take one.
 
     It alone has the keys that were made after the backup that was restored.
     """
@@ -177,17 +223,22 @@ def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
     if former.has_quorum and is_majority(len(remaining), len(former.members)):
         return
 
-    production = site.production_cluster()
-    restored = site.backup_with(production.restored) if production else None
-    since = restored.taken.text if restored and restored.taken else "its last backup"
-    loss = f"what clients wrote there after {since} would be lost"
+    loss = f"what clients wrote there after {_last_saved(former, site)} would be lost"
     if former.has_quorum:
-        why = f"the former production has no last backup, and no majority without {step.host}: {loss}"
+        why = f"the former production has no new last backup, and no majority without {step.host}: {loss}"
         remedy = allow_last_backup(site)
     else:
         why = f"the former production has no majority for a last backup: {loss}"
         remedy = bring_back_former(former, site)
     yield Refusal("WRITES_MISSING", former.name, why, remedy, DATA_LOSS)
+
+
+def _last_saved(former: Cluster, site: Site) -> str:
+    """Return the time of its last backup from an earlier run, else of the backup that production was restored from."""
+    production = site.production_cluster()
+    last = [backup for backup in site.backups if backup.is_last and backup.cluster == former.name]
+    backup = last[-1] if last else site.backup_with(production.restored if production else "")
+    return (backup and backup.taken_text) or "its last backup"
 
 
 def leaves_nothing_behind(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:

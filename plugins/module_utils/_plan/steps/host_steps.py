@@ -39,7 +39,11 @@ def _isolation_lifted(step: Step, site: Site) -> Site:
 LIFT_ISOLATION = StepKind(
     name="lift_isolation",
     summary="lift the isolation of {host}",
-    rules=(host_rules.commands_are_for_the_host, service_rules.service_name_is_free_while_isolated),
+    rules=(
+        host_rules.commands_are_for_the_host,
+        service_rules.service_name_is_free_while_isolated,
+        *service_rules.BEFORE_CLIENTS_COME,
+    ),
     needs=("dsm_unisolate_argv",),
     observe_before=Observe.NODES_AND_CLIENTS,
     effect=_isolation_lifted,
@@ -98,6 +102,8 @@ RESET = StepKind(
         host_rules.is_the_right_host,
         wipe_rules.serves_nobody,
         wipe_rules.a_person_allows_it,
+        wipe_rules.a_token_names_the_recovery,
+        wipe_rules.is_no_work_of_another_run,
         wipe_rules.last_writes_are_saved,
         host_rules.can_be_spared_for_a_rehearsal,
         wipe_rules.leaves_nothing_behind,

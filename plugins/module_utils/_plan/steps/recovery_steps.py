@@ -19,7 +19,7 @@ _NEW = "new"
 def _created(step: Step, site: Site) -> Site:
     node = site.nodes[step.host]
     alone = frozenset({node.name})
-    cluster = Cluster(_NEW, members=alone, up=alone, release=node.release, purpose=step.purpose)
+    cluster = Cluster(_NEW, members=alone, up=alone, release=node.release, purpose=step.purpose, is_own=True)
     return with_cluster(with_node(site, node._replace(cluster=_NEW)), cluster)
 
 
@@ -93,6 +93,7 @@ RESTORE = StepKind(
     rules=(
         host_rules.can_be_spared_for_a_rehearsal,
         recovery_rules.restore_is_meant,
+        recovery_rules.nobody_uses_the_cluster,
         recovery_rules.replacement_is_silent,
         store_rules.store_responds,
         store_rules.store_is_current,

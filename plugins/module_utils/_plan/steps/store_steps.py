@@ -80,7 +80,7 @@ def _last_backup_stored(step: Step, site: Site) -> Site:
 
 TAKE_LAST_BACKUP = StepKind(
     name="take_last_backup",
-    summary="take and pin a last backup of the former production",
+    summary="take and pin a last backup of {former}",
     rules=(store_rules.former_production_can_be_saved, store_rules.store_responds, store_rules.store_is_writable),
     needs=("dsm_backup_now_argv",),
     observe_before=Observe.NOTHING,

@@ -1,15 +1,26 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Keep a last backup of the former production
+- name: Keep a last backup of the cluster
+  vars:
+    __carry_out_its_sources: "{{ __carry_out_step.of_recovery | ternary('dsm_recovery_sources', 'dsm_former_sources') | kmsops.fortanix_dsm._setting }}"
   block:
-    - name: Take, ship and verify a backup of the former production
+    - name: Give the recovery its own backup destination
+      ansible.builtin.include_role:
+        name: kmsops.fortanix_dsm.backup_config
+      vars:
+        backup_config_backup: "{{ __carry_out_recovery_backup }}"
+        backup_config_audit_backup: "{{ 'dsm_recovery_audit_backup' | kmsops.fortanix_dsm._setting }}"
+      when: __carry_out_step.needs_destination
+
+    - name: Take, ship and verify a backup of the cluster
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_ship
       vars:
         backup_ship_members: "{{ __carry_out_step.others }}"
         backup_ship_store: "{{ __carry_out_store }}"
-        backup_ship_sources: "{{ 'dsm_former_sources' | kmsops.fortanix_dsm._setting | default(__carry_out_sources, true) }}"
+        backup_ship_sources: "{{ __carry_out_its_sources | default(__carry_out_sources, true) }}"
+        backup_ship_cluster_id: "{{ carry_out_plan.log.cluster_id }}"
         backup_ship_now: true
         backup_ship_wait: "{{ carry_out_backup_wait }}"
         backup_ship_run_id: "{{ carry_out_run_id }}"
@@ -31,6 +42,6 @@
       delegate_to: "{{ __carry_out_store_host }}"
   rescue:
     # The next plan decides whether the run may go on without it.
-    - name: Show why the former production has no last backup
+    - name: Show why the cluster has no last backup
       kmsops.fortanix_dsm.show:
-        msg: "NO LAST BACKUP: that of the former production has failed: {{ __carry_out_failure }}"
+        msg: "NO LAST BACKUP: that of the {{ __carry_out_step.of_recovery | ternary('recovery', 'former production') }} has failed: {{ __carry_out_failure }}"

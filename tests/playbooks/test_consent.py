@@ -1,0 +1,158 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""People work by hand, answers fail, and old commands are repeated. No run wipes or overlooks what clients wrote."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from guide_site import GuideSite
+from playbook_site import STORE, Played
+
+NAMED = {"dsm_confirm": "dr1", "dsm_attested_by": "Ada"}
+OPENING = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada"}
+KEY = "made on dr1"
+
+
+def command_with(text: str, played: Played) -> str:
+    """Return the last command of the summary that has a text, with a name in it."""
+    commands = [line for line in played.summary_lines if "ansible-playbook" in line and text in line]
+    assert commands, played.summary
+    return commands[-1].replace("YOUR-NAME", "Ada")
+
+
+def is_in_the_store(site: GuideSite, key: str) -> bool:
+    files = [path for path in site.file("store1", STORE).glob("*/backups/*/data/*") if path.is_file()]
+    return any(key.encode() in path.read_bytes() for path in files)
+
+
+def lead_by_hand(site: GuideSite) -> None:
+    site.world.hosts["dr1"].isolated, site.world.service = False, site.cluster_on("dr1")
+    assert site.write(KEY)
+
+
+def test_only_the_printed_token_wipes_what_clients_have_used_and_a_backup_comes_first(replaced: GuideSite) -> None:
+    recovery = replaced.cluster_on("dr1")
+    assert replaced.write(KEY)
+    replaced.bring_production_back()
+    replaced.world.service = replaced.production
+    without_a_date = ["WAS_OPENED", f"WAS_OPENED:{recovery[:32]}", f"WAS_OPENED:{recovery[:32]}:2026-01-01"]
+    refused = replaced.play("abort_recovery", dsm_accept=without_a_date, **NAMED)
+    assert refused.codes == {"WAS_OPENED"}, refused.output
+    assert refused.ran("cluster_reset", "generation_label") == []
+
+    played = replaced.paste(command_with("WAS_OPENED", refused))
+    assert played.code == 0, played.output
+    assert replaced.cluster_on("dr1") == ""
+    assert is_in_the_store(replaced, KEY), played.summary
+    assert any(KEY in keys for keys in replaced.kept("dr1").values())
+
+
+@pytest.mark.nightly
+def test_a_recovery_that_was_opened_by_hand_delivers_its_last_backup_to_its_own_place(recovered: GuideSite) -> None:
+    lead_by_hand(recovered)
+    recovered.world.service = recovered.production
+    refused = recovered.play("fail_over", dsm_start_over=True, **NAMED)
+    assert "the store reaches the API of dr1" in " ".join(refused.summary.split()), refused.output
+
+    played = recovered.paste(command_with("WAS_OPENED", refused))
+    assert played.code == 0, played.output
+    assert is_in_the_store(recovered, KEY), played.summary
+    assert KEY not in recovered.world.clusters[recovered.cluster_on("dr1")].keys
+
+
+@pytest.mark.nightly
+def test_a_name_starts_an_isolated_recovery_over_while_the_virtual_address_is_dead(recovered: GuideSite) -> None:
+    recovered.world.virtual_address = True
+    played = recovered.play("fail_over", dsm_start_over=True, **NAMED)
+    assert played.code == 0, played.output
+    assert played.ran("backup_run") == []
+
+
+@pytest.mark.nightly
+def test_a_restore_that_was_finished_by_hand_is_kept_and_becomes_production(prepared: GuideSite) -> None:
+    prepared.lose_production()
+    prepared.world.restore_fails = True
+    assert "HALF_DONE" in prepared.play("fail_over", dsm_confirm="dr1").codes
+    lead_by_hand(prepared)
+    recovery = prepared.cluster_on("dr1")
+    refused = prepared.play("fail_over", **OPENING)
+    assert "SERVICE_LEADS_HERE" in refused.codes, refused.output
+
+    played = prepared.paste(command_with("HALF_DONE", refused))
+    assert played.code == 0, played.output
+    assert prepared.served_by() == recovery
+    assert is_in_the_store(prepared, KEY)
+    grown = prepared.play("expand_cluster")
+    assert (grown.code, prepared.cluster_on("spare1")) == (0, recovery), grown.output
+
+
+@pytest.mark.nightly
+def test_a_start_that_outlasts_the_wait_is_waited_for_again(prepared: GuideSite) -> None:
+    prepared.lose_production()
+    prepared.world.start_seconds = 2400
+    slow = prepared.play("fail_over", dsm_confirm="dr1")
+    assert (slow.codes, slow.ran("cluster_reset")) == ({"NOT_SERVING"}, []), slow.output
+
+    prepared.wait(3600)
+    played = prepared.paste(command_with("KEY_DID_NOT_OPEN", slow))
+    assert (played.code, played.ran("cluster_reset")) == (0, []), played.output
+    assert prepared.events("restored", "proved") == [("restored", "dr1"), ("proved", "dr1")]
+
+
+@pytest.mark.nightly
+def test_a_person_says_that_the_key_is_closed_and_the_golden_backup_follows(prepared: GuideSite) -> None:
+    prepared.world.checks_key = False
+    prepared.world.clusters[prepared.production].sealed_for.remove("dr1")
+    prepared.wait(3600)
+    prepared.deliver_scheduled("later")
+    assert prepared.play("ship_backups").code == 0
+    prepared.lose_production()
+    closed = prepared.play("fail_over", dsm_confirm="dr1")
+    assert closed.ran("cluster_reset") == [], closed.output
+
+    played = prepared.paste(command_with("KEY_DID_NOT_OPEN", closed))
+    assert played.code == 0, played.output
+    assert prepared.world.works(prepared.cluster_on("dr1"))
+
+
+@pytest.mark.nightly
+def test_a_backup_of_the_old_site_from_after_a_failed_redirection_is_restored(recovered: GuideSite) -> None:
+    recovered.let_delivery_host_survive()
+    recovered.fail("lead", "localhost", "DNS_REFUSES")
+    assert "REDIRECT_FAILED" in recovered.play("fail_over", **OPENING).codes
+    recovered.bring_production_back()
+    recovered.wait(3600)
+    recovered.deliver_scheduled("made in that hour")
+    recovered.lose_production()
+
+    waiting = recovered.play("fail_over", **OPENING)
+    assert "NEWER_BACKUP" in waiting.codes, waiting.output
+    recovered.paste(command_with("save_former_production", waiting))
+    stored = recovered.play("fail_over", **OPENING)
+    unnamed = recovered.paste(command_with("dsm_start_over", stored))
+    played = recovered.paste(command_with("WAS_OPENED", unnamed))
+    assert played.code == 0, played.output
+    assert "made in that hour" in recovered.world.clusters[recovered.served_by()].keys
+
+
+@pytest.mark.nightly
+def test_each_request_takes_a_new_last_backup(replaced: GuideSite) -> None:
+    replaced.bring_production_back()
+    for key in ("first", "", "second"):
+        if key:
+            replaced.world.clusters[replaced.production].keys[key] = {"kid": key}
+        replaced.wait(600)
+        played = replaced.play("save_former_production")
+        assert played.code == 0, played.output
+        assert played.ran("backup_run")
+    assert is_in_the_store(replaced, "second")
+
+
+@pytest.mark.nightly
+def test_the_option_for_one_wipe_names_its_cluster(prepared: GuideSite) -> None:
+    stranger = prepared.world.found()
+    prepared.world.join(prepared.world.hosts["dr1"], stranger, prepared.file("dr1", "/"))
+    refused = prepared.play("prepare_dr_node", dsm_confirm="dr1")
+    assert re.search(rf"NODE_UNKNOWN:dr1:{stranger[:32]}:\d{{4}}-", command_with("NODE_UNKNOWN", refused))
