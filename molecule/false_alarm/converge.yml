@@ -22,10 +22,14 @@
         argv: ["{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}/lab/lab", heal, oor]
       changed_when: true
 
+- name: Make the token of the recovery
+  ansible.builtin.import_playbook: ../token.yml
+
 - name: Cancel the recovery
   ansible.builtin.import_playbook: kmsops.fortanix_dsm.abort_recovery
   vars:
     dsm_attested_by: the story
+    dsm_accept: "{{ hostvars.localhost.token }}"
 
 - name: Prepare the DR node again
   ansible.builtin.import_playbook: kmsops.fortanix_dsm.prepare_dr_node

@@ -26,4 +26,4 @@ def test_every_command_ran_as_often_as_it_had_to_and_no_more(commands):
     """The DR node can still open the backup of the first recovery, so it did not have to join again."""
     recovered = ["create", "restore-all"]
     backed_up = ["apply-config", "backup-now"]
-    assert commands("dr1") == ["join", "reset", *recovered, "reset", *recovered, *backed_up]
+    assert commands("dr1") == ["join", "reset", *recovered, *backed_up, "reset", *recovered, *backed_up]
