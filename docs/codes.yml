@@ -25,7 +25,7 @@ Plans:
   NEWER_RECOVERY: Another recovery has newer data, or may have.
   NODE_HOLDS_RECOVERY: The node holds a recovery, which this run does not wipe.
   NODE_IN_PRODUCTION: The node is a member of production.
-  NODE_IN_USE: The node is not free, because it is a member of a cluster.
+  NODE_IN_USE: The node is not free, because it is a member of a cluster, or another run has created one there.
   NODE_SERVES: Clients use production on the node that would be wiped.
   NODE_UNKNOWN: The node has a cluster that neither the store nor its own nodes describe. Accepting this wipes it.
   NODE_UNREADABLE: A node that the plan needs does not respond, or its state cannot be read.
@@ -60,7 +60,7 @@ Plans:
   STRANDED_MEMBER: The node is a member of production that is cut off from the others, and may have the last copy of its data.
   TOO_FEW_COPIES: A keyspace has fewer copies than clients need, or would have after this step.
   TOO_MANY_TRIES: No backup that was tried opens on the node, and `dsm_tries` allows no more.
-  WRITES_MISSING: The former production has no last backup, so what clients wrote there last would be lost.
+  WRITES_MISSING: The former production has no new last backup, so what clients wrote there last would be lost.
 
 Ends of runs:
   APPLIANCE_DIFFERS: The test of a DR node found that the appliance differs from what the collection assumes.
@@ -129,7 +129,7 @@ Checks on a node before it is changed:
   TOKEN_NOT_OURS: The join token was not created by this collection.
   TOO_FEW_WITNESSES: Too few members have reported their state in this run.
   VIEWS_DIFFER: Two members list different nodes.
-  WAS_OPENED: The cluster on the host was opened to clients, so it is production now.
+  WAS_OPENED: Clients can have written to the cluster on the host. In a playbook, only the printed token accepts that.
   WRONG_HOST: The host is not the one that was confirmed.
 
 Creating, joining, removing and restoring:
