@@ -40,6 +40,13 @@ _FOR_PLANS = (
 )
 
 
+def _ends_with_a_change(entry: t.Mapping[str, t.Any]) -> bool:
+    """Return whether a result says nothing once a cluster has changed. A restore brings the app that was refused."""
+    result = entry.get("result") or {}
+    is_failed_write = entry["kind"] == "canary" and bool(result.get("wrote") and result.get("failed"))
+    return is_failed_write or entry["kind"] == "cluster_copies"
+
+
 class Window(t.NamedTuple):
     """The times after which results count for a plan.
 
@@ -175,7 +182,7 @@ class ObservationCache:
             if kind in ("silent", "cluster_info"):
                 found["silent"].pop(host, None)
                 found["cluster_info"].pop(host, None)
-            if kind in found and (kind != "cluster_copies" or entry["at"] > self._changed()):
+            if kind in found and (not _ends_with_a_change(entry) or entry["at"] > self._changed()):
                 found[kind][host] = entry.get("result", {})
         return found
 

@@ -39,7 +39,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.task_arguments import task_arguments
 
 Data = Mapping[str, Any]
-#: Steps after which a run forgets where the copies of the data are
+#: Steps after which a run forgets where the copies of the data are, and which writes of the canary have failed
 CHANGING = frozenset(
     {"create", "restore", "check_keys", "join_as_guest", "join", "remove", "reset", "raise_copies", "await_start"}
 )
@@ -97,7 +97,9 @@ class Tasks:
         self._goal, self._step, self._run, self._arguments = goal, step, run, _Values(task_arguments(run, step))
         need(not lacking(step, self.world.unset), "a command or a file is missing")
         if step.kind.name in CHANGING:
-            self.tried = self.tried._replace(copies=False)
+            results = self.tried.canaries.items()
+            kept = Table({address: one for address, one in results if not (one["wrote"] and one.get("failed"))})
+            self.tried = self.tried._replace(copies=False, canaries=kept)
         getattr(self, f"_do_{step.kind.name}")()
 
     # -- one host -----------------------------------------------------------------------------------------------------

@@ -89,6 +89,20 @@ def test_a_restore_that_was_finished_by_hand_is_kept_and_becomes_production(prep
 
 
 @pytest.mark.nightly
+@pytest.mark.parametrize("by_hand", [False, True])
+def test_a_run_goes_on_with_an_empty_cluster_unless_it_has_data_by_now(prepared: GuideSite, by_hand: bool) -> None:
+    prepared.lose_production()
+    prepared.kill_before("restore", "dr1")
+    prepared.play("fail_over", dsm_confirm="dr1")
+    created = prepared.world.clusters[prepared.cluster_on("dr1")]
+    if by_hand:
+        created.keys, created.has_apps = dict(prepared.world.clusters[prepared.production].keys), True
+    played = prepared.play("fail_over", **OPENING)
+    assert played.codes == ({"WAS_OPENED"} if by_hand else set()), played.output
+    assert bool(played.ran("restore")) is not by_hand
+
+
+@pytest.mark.nightly
 def test_a_start_that_outlasts_the_wait_is_waited_for_again(prepared: GuideSite) -> None:
     prepared.lose_production()
     prepared.world.start_seconds = 2400
