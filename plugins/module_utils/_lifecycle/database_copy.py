@@ -110,7 +110,8 @@ def make(wanted: KeptCopy, may_link: bool) -> KeptCopy:
         write_manifest(made, work)
         os.rename(work, made.path)
     except OSError:
-        shutil.rmtree(work, ignore_errors=True)
+        with contextlib.suppress(OSError):
+            delete_incomplete(place)
         raise
     sync_directory(place)
     sync_directory(os.path.dirname(place))
@@ -164,7 +165,7 @@ class _Taken:
         except FileNotFoundError:
             return
         _sync(new)
-        os.makedirs(os.path.dirname(target), mode=0o700, exist_ok=True)
+        os.makedirs(os.path.dirname(target), exist_ok=True)
         # A rename does nothing if both names are links to the same file.
         with contextlib.suppress(FileNotFoundError):
             os.unlink(target)
@@ -191,7 +192,7 @@ def _link(source: str, target: str) -> bool:
 def _copy(source: str, target: str, file: File) -> None:
     with open(source, "rb") as reading, open(target, "xb") as copy:
         os.fchmod(copy.fileno(), 0o600)
-        shutil.copyfileobj(reading, copy, 1 << 20)
+        shutil.copyfileobj(reading, copy)
     # When it starts, Cassandra compares the times of files with its log of an unfinished compaction.
     os.utime(target, ns=(file.modified, file.modified))
 

@@ -143,7 +143,7 @@ class Keeping:
         try:
             self._sample = self._copy(fingerprint, pods, days=0)
         except OSError as error:
-            self._tried = {"problem": self._reason(error, "").message, "linked": 0, "wrong": ""}
+            self._tried = {"problem": self._why(error), "linked": 0, "wrong": ""}
 
     def _delete(self, copy: KeptCopy) -> bool:
         try:
@@ -213,7 +213,7 @@ class Keeping:
     def _own_place(self) -> t.Iterator[None]:
         """Wait until no other run works in the place of the copies, and clear what a killed one has left."""
         os.makedirs(self._place, mode=0o700, exist_ok=True)
-        descriptor = os.open(self._place, os.O_RDONLY | os.O_DIRECTORY)
+        descriptor = os.open(self._place, os.O_RDONLY)
         try:
             fcntl.flock(descriptor, fcntl.LOCK_EX)
             database_copy.delete_incomplete(self._place)
@@ -221,9 +221,12 @@ class Keeping:
         finally:
             os.close(descriptor)
 
-    def _reason(self, error: OSError, about: str) -> Reason:
+    def _why(self, error: OSError) -> str:
         why = f"{error.strerror} ({error.filename})" if error.filename else error.strerror
-        message = f"{self._source} cannot be copied to {self._place}: {why}."
+        return f"{self._source} cannot be copied to {self._place}: {why}."
+
+    def _reason(self, error: OSError, about: str) -> Reason:
+        message = self._why(error)
         if error.errno in FULL:
             remedy = f"Free space there, or set {named('kept_path')} to another disk.{kept_copies.hint(self._place)}"
             return Reason("NO_SPACE", message, remedy, hard=False, about=about)

@@ -77,16 +77,20 @@ def test_a_copy_has_all_files_and_is_listed(make, place):
     assert copy.path == f"{place}/19700101T000000Z-ffffffffffffffff"
     assert kept_copies.listed(place) == [copy]
     assert sorted(os.listdir(copy.path)) == ["SHA256SUMS", "database", "manifest.json"]
+    manifest = json.loads(Path(copy.path, "manifest.json").read_text())
+    assert (manifest["schema"], "path" in manifest) == (1, False)
     assert os.stat(copy.path).st_mode & 0o777 == 0o700
     assert Path(copy.path, "database", LOG).stat().st_mode & 0o777 == 0o600
 
 
 @pytest.mark.skipif(not shutil.which("sha256sum"), reason="needs sha256sum")
 def test_sha256sum_verifies_it_whatever_the_names(make, source):
-    write(source, {"two\nlines": "1", "back\\slash": "2", " blank \udcff": "3"})
+    write(source, {"two\nlines": "1", "back\\nslash": "2", " blank \udcff": "3"})
     copy = make()
     done = subprocess.run(["sha256sum", "-c", "--strict", "SHA256SUMS"], cwd=copy.path, capture_output=True, check=True)
     assert done.stdout.count(b": OK") == 7
+    lines = Path(copy.path, "SHA256SUMS").read_bytes().splitlines()
+    assert sum(line.startswith(b"\\") for line in lines) == 2
     assert database_copy.is_intact(copy)
 
 
@@ -154,6 +158,27 @@ def test_what_was_logged_during_the_first_pass_is_taken_too(make, source, monkey
     assert len(listings) == 3
 
 
+def test_a_file_is_only_taken_again_if_it_is_another_one(make, source, place, monkeypatch):
+    real, taken = database_copy._copy, []
+
+    def copy_then_replace(name, target, file):
+        real(name, target, file)
+        taken.append(os.path.relpath(name, source))
+        assert target.startswith(f"{place}/.incomplete/")
+        if taken == [LOG]:
+            write(source, {"new": "LOGGED"})
+            os.utime(source / "new", ns=(file.modified, file.modified))
+            (source / "new").rename(source / LOG)
+
+    monkeypatch.setattr(database_copy, "_copy", copy_then_replace)
+    assert content(make())[LOG] == "LOGGED"
+    assert taken == [LOG, TOC, UNFINISHED, LOG]
+
+
+def test_files_know_their_file_system(source):
+    assert database_copy.files_in(str(source))[DATA].device == source.stat().st_dev
+
+
 def test_a_linked_file_that_is_touched_is_linked_again(make, source, monkeypatch):
     after_each_listing(monkeypatch, source, lambda number: os.utime(source / DATA, (number, number)))
     copy = make()
@@ -178,6 +203,19 @@ def test_a_full_disk_leaves_nothing(make, place, monkeypatch):
     assert os.listdir(place) == []
 
 
+def test_a_failed_clean_up_does_not_hide_the_cause(make, monkeypatch):
+    def fails_with(text):
+        def fail(*_given):
+            raise OSError(text)
+
+        return fail
+
+    monkeypatch.setattr(database_copy, "write_json", fails_with("the cause"))
+    monkeypatch.setattr(database_copy, "delete_incomplete", fails_with("another"))
+    with pytest.raises(OSError, match="the cause"):
+        make()
+
+
 def test_what_a_kill_leaves_is_not_listed(make, place, monkeypatch):
     def killed(*_given):
         raise KeyboardInterrupt
@@ -186,6 +224,20 @@ def test_what_a_kill_leaves_is_not_listed(make, place, monkeypatch):
         patches.setattr(database_copy, "write_json", killed)
         make()
     assert (os.listdir(place), kept_copies.listed(place)) == ([".incomplete"], [])
+
+
+def test_everything_is_on_the_disk_before_the_copy_has_its_name(make, place, monkeypatch):
+    before, after = set(), set()
+    monkeypatch.setattr(
+        os, "fsync", lambda file: (after if kept_copies.listed(place) else before).add(os.fstat(file).st_ino)
+    )
+    top = Path(make().path)
+    assert {path.stat().st_ino for path in (top, *top.rglob("*"))} <= before
+    assert after == {os.stat(place).st_ino, Path(place).parent.stat().st_ino}
+
+
+def test_a_cluster_without_a_fingerprint_gets_a_name(place):
+    assert kept_copies.new_path(place, "", 0) == f"{place}/19700101T000000Z-unknown"
 
 
 def test_no_copy_replaces_another(make, place):

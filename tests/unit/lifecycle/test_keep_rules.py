@@ -103,7 +103,15 @@ def test_the_node_itself_has_to_agree(doubt):
     ("log", "kept"),
     [
         ({"production_fingerprint": "ours", "members": [{"name": "n1"}, {"name": "n2"}]}, True),
-        ({"production_fingerprint": "ours", "accepted_fingerprint": "old", "members": [{"name": "n2"}]}, True),
+        (
+            {
+                "production_fingerprint": "ours",
+                "accepted_fingerprint": "old",
+                "accepted_members": [],
+                "members": [{"name": "n2"}],
+            },
+            True,
+        ),
         ({"production_fingerprint": "new", "accepted_fingerprint": "ours", "accepted_members": [{"name": "n2"}]}, True),
         ({"production_fingerprint": "ours", "members": [{"name": "n1"}, {"name": "dr1"}]}, False),
         ({"production_fingerprint": "another", "members": [{"name": "n1"}, {"name": "n2"}]}, False),

@@ -14,7 +14,9 @@ from pathlib import Path
 
 import pytest
 from ansible.module_utils import basic
-from worlds import ClusterReset
+from fake_node import pods_json, witness
+from module_run import FakeRunner
+from worlds import MEMBERS, ClusterReset
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import TimedOut
@@ -58,6 +60,9 @@ class Node(ClusterReset):
         self.operations.effect = self.effect
         return result
 
+    def lose_fingerprint(self):
+        Path(self.params["kubeconfig"]).write_text("apiVersion: v1\nclusters:\n- cluster:\n    server: x\n")
+
     def stop(self):
         self.answers["kubectl", "get", "nodes"] = (1, "", "The connection to the server was refused")
 
@@ -80,6 +85,10 @@ def node(tmp_path, monkeypatch):
 @pytest.fixture
 def full(monkeypatch):
     monkeypatch.setattr(database_copy, "free_bytes", lambda _path: 0)
+
+
+def read_only(*_given):
+    raise OSError(30, "Read-only file system")
 
 
 def token_of(result):
@@ -131,7 +140,10 @@ def test_a_reset_that_is_refused_copies_nothing(node):
 
 
 def test_zero_days_leave_nothing_and_fewer_are_refused(node):
-    assert node.call(keep_days=-1).result["error_code"] == "BAD_ARGUMENTS"
+    refused = node.call(keep_days=-1).result
+    assert refused["error_code"] == "BAD_ARGUMENTS"
+    assert "dsm_keep_wiped_days" in refused["msg"]
+    assert "0 for no copy" in refused["remedy"]
     assert node.call(keep_days=0).result["kept"] is None
     assert not node.place.exists()
 
@@ -141,6 +153,8 @@ def test_without_room_only_the_printed_token_wipes(node, full):
     token = token_of(refused)
     assert token == f"NO_SPACE:dr1:{node.fingerprint[:12]}:{utc_text(NOW)[:10]}"
     assert (refused["error_code"], refused["reasons"][0]["hard"]) == ("NO_SPACE", False)
+    assert refused["msg"].startswith("dr1 was not reset")
+    assert "dsm_appliance.kept_path" in refused["remedy"]
     assert node.call(check=True).result["error_code"] == "NO_SPACE"
     others = (token.replace("dr1", "dr2"), token.replace(node.fingerprint[:12], "0" * 12))
     for other in ("NO_SPACE", "NO_SPACE:dr1", token.replace("NO_SPACE", "NOT_KEPT"), *others):
@@ -177,6 +191,10 @@ def test_other_obstacles_are_refused_and_can_be_accepted(node, wrong):
     refused = node.call().result
     assert (refused["error_code"], node.operations.started) == ("NOT_KEPT", [])
     assert "dsm_appliance.database_path or dsm_appliance.kept_path" in refused["remedy"]
+    ends = {"missing": "has a cluster.", "only logs": "has a cluster.", "a file": f"File exists ({node.place})."}
+    assert refused["reasons"][0]["message"].endswith(ends.get(wrong, "which the reset deletes."))
+    assert refused["reasons"][0]["hard"] is False
+    assert node.call(accept=["NOT_KEPT"]).failed
     assert node.call(accept=[token_of(refused)]).result["state"] == "clean"
 
 
@@ -197,7 +215,7 @@ def test_after_a_reset_that_failed_the_first_copy_counts(node, gone):
     elif gone != "nothing":
         shutil.rmtree(node.database)
     if gone == "the fingerprint":
-        Path(node.params["kubeconfig"]).write_text("apiVersion: v1\nclusters:\n- cluster:\n    server: x\n")
+        node.lose_fingerprint()
     node.now += DAY
     assert node.call(check=True).result["kept"]["path"] == first["path"]
     assert node.copies()[0].until == first["until"]
@@ -215,9 +233,11 @@ def test_a_copy_that_counts_again_does_not_expire_earlier(node):
 def test_a_second_copy_is_made_beside_the_first(node, why):
     first = node.fail_to_reset()["details"]["kept"]["path"]
     (node.database / LOG if why == "written since" else Path(first, "database", LOG)).write_text("other")
+    node.stop()
     kept = node.call().result["kept"]
     assert [copy.path for copy in node.copies()] == [first, kept["path"]]
-    assert first in kept["notes"][0]
+    assert "not flushed" in kept["notes"][0]
+    assert first in kept["notes"][1]
 
 
 @pytest.mark.parametrize("other", [{"fingerprint": "another"}, {"source": "/another"}])
@@ -290,7 +310,19 @@ def test_without_links_a_copy_survives_a_reset_that_overwrites(node):
 def test_harm_to_a_copy_without_links_is_not_blamed_on_them(node):
     node.also_on_reset(lambda: Path(node.copies()[0].path, "database", LOG).unlink())
     node.params["appliance"]["reset_unlinks"] = False
+    result = node.call().result
+    assert "dsm_appliance.kept_path" in result["remedy"]
+    assert str(node.place) in result["msg"]
+
+
+def test_a_reset_that_deletes_only_files_does_not_spare_the_place(node):
+    node.also_on_reset(lambda: [path.unlink() for path in node.place.rglob("*") if path.is_file()])
     assert "dsm_appliance.kept_path" in node.call().result["remedy"]
+
+
+def test_the_loss_is_told_even_if_the_manifest_cannot_say_so(node, monkeypatch):
+    node.also_on_reset(lambda: (node.shred(), monkeypatch.setattr(database_copy, "write_manifest", read_only)))
+    assert node.call().result["error_code"] == "KEPT_COPY_LOST"
 
 
 @pytest.mark.parametrize("wrong", ["", "kept_path", "reset_unlinks"])
@@ -308,7 +340,8 @@ def test_trying_a_copy_stops_no_wipe(node, full):
     node.make_own()
     result = node.call().result
     assert result["state"] == "clean"
-    assert "0 are free" in result["tried"]["problem"]
+    assert "0 are free" in result["tried"].pop("problem")
+    assert result["tried"] == {"linked": 0, "wrong": ""}
 
 
 def test_trying_a_copy_never_deletes_a_real_one(node):
@@ -353,10 +386,67 @@ def test_a_wipe_deletes_expired_copies_and_says_so_even_if_it_fails(node):
 def test_a_copy_that_cannot_be_deleted_is_only_a_warning(node, monkeypatch):
     path = node.call().result["kept"]["path"]
     node.now += 31 * DAY
-
-    def refuse(_copy):
-        raise OSError(30, "Read-only file system")
-
-    monkeypatch.setattr(database_copy, "delete", refuse)
+    monkeypatch.setattr(database_copy, "delete", read_only)
     assert node.call().result["expired"] == []
     assert path in node.warned[0]
+
+
+def test_a_clean_node_deletes_expired_copies_by_its_own_clock_without_observations(node):
+    path = node.call().result["kept"]["path"]
+    node.now += 31 * DAY
+    assert node.call(testimony=None).result["expired"] == [path]
+
+
+def test_a_node_that_a_majority_has_removed_is_not_copied_at_all(node):
+    node.stop()
+    reports = {name: witness(name, node.fingerprint, list(MEMBERS)) for name in MEMBERS}
+    for report in reports.values():
+        report["cluster"]["ring_known"] = True
+    planned = {"name": "reset", "node": "dr1", "cluster": node.fingerprint}
+    result = node.call(because="planned", testimony={"witnesses": reports, "planned": planned}).result
+    assert (result["state"], result["kept"], result["tried"], node.place.exists()) == ("clean", None, None, False)
+
+
+def test_check_mode_tries_no_copy(node, full):
+    node.make_own()
+    assert node.call(check=True).result["tried"] is None
+
+
+def test_a_failure_after_the_copy_has_changed_the_node_unless_in_check_mode(node, monkeypatch):
+    node.fail_to_reset()
+    node.now += 31 * DAY
+    monkeypatch.setattr(database_copy, "free_bytes", lambda _path: 0)
+    (node.database / LOG).write_text("more")
+    assert [node.call(check=check).result["changed"] for check in (True, False)] == [False, True]
+
+
+def test_the_token_of_an_unknown_cluster_says_so_from_the_first_second_of_a_day(node, full):
+    node.lose_fingerprint()
+    node.now = 20000 * DAY
+    assert token_of(node.call().result) == "NO_SPACE:dr1:unknown:2024-10-04"
+
+
+def test_links_need_no_room(node, monkeypatch):
+    (node.database / "nb-1-big-Index.db").write_text("x" * 1000)
+    monkeypatch.setattr(database_copy, "free_bytes", lambda _path: 100)
+    assert node.call().result["kept"]["linked"] == 2
+
+
+def test_a_database_that_cannot_be_read_can_be_accepted(node, monkeypatch):
+    monkeypatch.setattr(database_copy, "files_in", read_only)
+    assert node.call(accept=[token_of(node.call().result)]).result["state"] == "clean"
+
+
+def test_a_database_that_is_not_ready_does_not_count_as_running(node):
+    node.fail_to_reset(keep_days=0)
+    shutil.rmtree(node.database)
+    pods = json.loads(pods_json(node.nodes))
+    pods["items"][0]["status"].update(conditions=[], containerStatuses=[])
+    node.answers["kubectl", "get", "pods"] = json.dumps(pods)
+    assert node.call().result["state"] == "clean"
+
+
+def test_a_flush_gets_two_minutes(node, mocker):
+    run = mocker.spy(FakeRunner, "run")
+    node.call()
+    assert [call.kwargs["timeout"] for call in run.call_args_list if call.args[1][-1] == "flush"] == [120]
