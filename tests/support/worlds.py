@@ -793,6 +793,7 @@ class Plan(World):
                 "inventory": {},
                 "has_key": False,
                 "has_secrets": False,
+                "this_run": ["", []],
                 "api_port": 443,
             },
         }
