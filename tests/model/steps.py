@@ -372,6 +372,7 @@ class Tasks:
         has_no_source = self._arguments["needs_destination"] and "dsm_recovery_sources" in self.world.unset
         if not self.world.landing_up or has_no_source:
             return
+        self._record(self._arguments["missed"])
         if self._arguments["needs_destination"]:
             recovery = self.world.clusters[self._step.cluster]
             self.world = self.world.with_cluster(self._step.cluster, recovery._replace(destination="B"))

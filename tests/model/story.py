@@ -58,7 +58,7 @@ COMMANDS: dict[str, Goal] = {
     "move to d1,d2,s1": Goal("move", hosts=STANDBY),
     "move to a1,a2,a3,d2,s1": Goal("move", hosts=(*PRODUCTION, "d2", "s1")),
     "open d1 before 2": Goal("open", "d1", choice=BackupChoice(too_late=frozenset(range(2, 1000)))),
-    "fail_over d1 with backup 1": Goal("fail_over", "d1", choice=BackupChoice(content="1")),
+    **{f"fail_over d1 with backup {one}": Goal("fail_over", "d1", choice=BackupChoice(content=one)) for one in "13"},
     **{f"abort {name}": Goal("abort", name, accept=ATTESTED) for name in ("d1", "d2")},
     "abort": Goal("abort", accept=ATTESTED),
     "salvage": Goal("save_former"),

@@ -681,6 +681,41 @@ KNOWN = (
         "refused NOT_FENCED",
     ),
     Known(
+        "a cancellation that the store has missed is never recorded",
+        f"prepare d1; {LOST}; power back at A; clients led to a1; store full; abort d1 accepting WAS_OPENED:c2; "
+        f"store has room; abort d1; {SAVED}; power lost at A; fail_over d1",
+        [mock.patch.object(site.Store, "has_missed", lambda store, name: not store.knows(name))],
+        "done",
+    ),
+    Known(
+        "a rehearsal that clients use can never become production",
+        "prepare d1; rehearse d1 cut after 3; power lost at A; clients write to d1; "
+        f"declare d1 accepting CLIENTS_ELSEWHERE:d1; {OPEN}",
+        instead("_may_be_used", never),
+        "done",
+    ),
+    Known(
+        "a cancellation overlooks the node that was down",
+        f"prepare d1; {LOST}; expand s1 with d1; expand d2 with d1; power back at A; clients led to a1; s1 dies; "
+        "abort d1 accepting WAS_OPENED:c2,MEMBER_SILENT; s1 returns; abort d1",
+        instead("_hosts_of_taken_back", lambda _site: []),
+        "refused RECOVERY_ELSEWHERE",
+    ),
+    Known(
+        "an isolation that was lifted by hand stays so for the next cluster",
+        "prepare d1; power lost at A; fail_over d1; isolation of d1 lifted by hand; "
+        "start_over d1 accepting WAS_OPENED:c2",
+        [mock.patch.object(Goal, "accepts", never)],
+        "done",
+    ),
+    Known(
+        "a last backup that was restored to fetch keys is served in the next disaster",
+        f"prepare d1; {LOST}; write; power back at A; clients led to a1; abort d1 accepting WAS_OPENED:c2; {SAVED}; "
+        f"fail_over d1 with backup 3; {LOST}",
+        without(service_rules.no_backup_is_newer),
+        "refused NEWER_BACKUP",
+    ),
+    Known(
         "a cancellation wipes the recovery on another host",
         f"{BOTH}; fail_over d1; fail_over d2; abort d1; abort d1",
         instead("is_given_up", lambda goal, here, site: goal.kind == "abort" and bool(here.purpose)),

@@ -60,6 +60,22 @@ def test_a_recovery_that_was_opened_by_hand_delivers_its_last_backup_to_its_own_
     assert played.code == 0, played.output
     assert is_in_the_store(recovered, KEY), played.summary
     assert KEY not in recovered.world.clusters[recovered.cluster_on("dr1")].keys
+    assert recovered.world.hosts["dr1"].isolated
+
+
+@pytest.mark.nightly
+def test_a_cancellation_without_a_writable_store_says_so_and_is_recorded_later(replaced: GuideSite) -> None:
+    replaced.bring_production_back()
+    replaced.world.service, replaced.world.store_read_only = replaced.production, True
+    played = replaced.paste(command_with("WAS_OPENED", replaced.play("abort_recovery", **NAMED)))
+    assert played.code == 0, played.output
+    assert "NO LAST BACKUP" in played.summary
+
+    replaced.world.store_read_only = False
+    assert replaced.paste(command_with("abort_recovery", played)).code == 0
+    replaced.deliver_scheduled("at home again")
+    shipped = replaced.play("ship_backups")
+    assert (shipped.code, is_in_the_store(replaced, "at home again")) == (0, True), shipped.output
 
 
 @pytest.mark.nightly
@@ -112,6 +128,7 @@ def test_a_start_that_outlasts_the_wait_is_waited_for_again(prepared: GuideSite)
     prepared.wait(3600)
     played = prepared.paste(command_with("KEY_DID_NOT_OPEN", slow))
     assert (played.code, played.ran("cluster_reset")) == (0, []), played.output
+    assert played.summary.startswith("Restored on dr1"), played.summary
     assert prepared.events("restored", "proved") == [("restored", "dr1"), ("proved", "dr1")]
 
 

@@ -56,6 +56,7 @@ def test_without_room_the_printed_command_wipes_without_a_copy(cut_off: Site) ->
     played = site.paste(command)
     assert played.code == 0, played.output
     assert (site.cluster_on("dr1"), site.kept("dr1")) == ("", {})
+    assert "No copy of the database of dr1 is kept" in played.summary
 
 
 def test_a_guest_that_was_removed_leaves_no_copy(prepared: Site) -> None:

@@ -114,6 +114,8 @@ class Run(Start):
             verb = "Would keep" if self.check else "Kept"
             notes = "".join(f"; {note}" for note in kept["notes"])
             self.copies.append(f"{verb} the database of {host} until {kept['until'][:10]} in {kept['path']}{notes}")
+        elif any(reason["code"] in ("NO_SPACE", "NOT_KEPT") for reason in result.get("accepted") or ()):
+            self.copies.append(f"No copy of the database of {host} is kept, as you have accepted.")
 
     def note_deleted_copy(self, host: str, path: str) -> None:
         """Note that the copy of a database has expired."""

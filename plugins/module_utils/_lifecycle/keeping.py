@@ -132,7 +132,10 @@ class Keeping:
             today, yesterday = (self._reason(error, f"{about}:{utc_text(self._latest - ago)[:10]}") for ago in (0, DAY))
             if any(reason.is_accepted(self._shell.params["accept"]) for reason in (today, yesterday)):
                 return [today]
-            message = f"{host} was not reset, because without a copy of its database the wipe would be final."
+            message = (
+                f"{host} was not reset, because without a copy of its database the wipe would be final: "
+                "keys that no backup and no other node has would be lost."
+            )
             raise Refused(message, today.code, reasons=[today]) from None
         if not self._kept:
             self._shell.warn(f"No copy was kept on {host}, because {self._source} has no database at present.")

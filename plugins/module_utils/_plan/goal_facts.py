@@ -12,7 +12,7 @@ from .._cluster.quorum import is_majority
 from .client_facts import Use, use_by_clients, why_in_use, why_reachable
 from .plan_types import Goal
 from .site import NONE, NOT_RESTORED, RECOVERING, RECOVERY, Cluster, Site, Stage
-from .site_facts import can_serve_again, has_last_backup, is_former_production
+from .site_facts import can_serve_again, has_last_backup, is_former_production, was_taken_back
 
 
 def is_given_up(goal: Goal, cluster: Cluster, site: Site) -> bool:
@@ -22,8 +22,7 @@ def is_given_up(goal: Goal, cluster: Cluster, site: Site) -> bool:
         if cluster.stage in RECOVERING:
             return is_on_host or not goal.host
         # A cancellation that was interrupted has made the replaced cluster production again.
-        was_taken_back = cluster.replaces == site.production().generation
-        is_named_production = is_on_host and (site.is_production(cluster) or was_taken_back)
+        is_named_production = is_on_host and (site.is_production(cluster) or was_taken_back(cluster, site))
         return cluster.stage is Stage.REHEARSAL or (bool(cluster.purpose) and is_named_production)
     if goal.is_failover and goal.start_over and is_on_host:
         return cluster.purpose == RECOVERY and (cluster.stage in RECOVERING or site.is_production(cluster))
@@ -68,8 +67,11 @@ def host_to_name(goal: Goal, host: str, site: Site) -> str:
 
 
 def can_take_last_backup(cluster: Cluster, site: Site) -> bool:
-    """Return whether a cluster can make a backup, and the store can keep it."""
-    return cluster.has_quorum and site.can_record and "dsm_backup_now_argv" not in site.unset
+    """Return whether a cluster can make a backup, and the store can keep it. It takes none of other clusters."""
+    descends_from_production = cluster.stage in (Stage.RESTORED, Stage.ACCEPTED)
+    return (
+        descends_from_production and cluster.has_quorum and site.can_record and "dsm_backup_now_argv" not in site.unset
+    )
 
 
 def has_tried_last_backup(goal: Goal, cluster: Cluster) -> bool:

@@ -102,7 +102,8 @@ def _may_be_newer(chosen: Backup, choice: BackupChoice, site: Site) -> t.Iterato
 
 def _named(skipped: t.Sequence[PassedOver]) -> str:
     first, *others = skipped
-    return f"{first.backup.name} and {len(others)} more" if others else first.backup.name
+    name = first.backup.name or "the last one that this run takes"
+    return f"{name} and {len(others)} more" if others else name
 
 
 def _later_of_another_cluster(chosen: Backup, choice: BackupChoice, site: Site) -> Backup | None:

@@ -171,6 +171,7 @@ class _Observer:
             backups=tuple(self._sources.backups),
             accepted=tuple(sorted(self._accepted(name, clusters.get(name)) for name in self._sources.generations)),
             problem=self._sources.ledger.get("unwritable", ""),
+            production=self._log.production or "",
             cannot_list_backups=has_backups and self._store_host not in self._reports["backup_info"],
         )
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from .._base.playbooks import command
 from . import losses
-from .goal_facts import holds_last_writes
+from .goal_facts import holds_last_writes, why_it_needs_a_token
 from .plan_types import Goal, Plan, Step
 from .remedies import Action, Remedy
 from .rules.setup_rules import goes_without_backups, how_to_enable_backups
@@ -17,7 +17,8 @@ from .site_facts import current_recovery, lacks_last_backup, store_takes_backups
 from .steps.host_steps import RESET
 from .steps.member_steps import JOIN, JOIN_AS_GUEST
 from .steps.recovery_steps import CHECK_KEYS, RESTORE
-from .steps.service_steps import ENABLE_BACKUPS
+from .steps.service_steps import ACCEPT, ENABLE_BACKUPS
+from .steps.store_steps import TAKE_LAST_BACKUP
 
 _SAVE_FORMER = Remedy(Action.SAVE_FORMER).text
 
@@ -56,7 +57,7 @@ def warning(goal: Goal, planned: Plan, site: Site) -> str:
         return f"{two_clusters} {_backups_are_left_out(goal, site)}".strip()
     if planned.refusals:
         return _former_is_not_saved(goal, site)
-    return _no_backups_are_made(goal, site) or _newer_data(goal, planned, site)
+    return _is_not_saved(goal, planned, site) or _no_backups_are_made(goal, site) or _newer_data(goal, planned, site)
 
 
 def before_first_backup(goal: Goal, planned: Plan) -> str:
@@ -109,6 +110,21 @@ def _former_is_not_saved(goal: Goal, site: Site) -> str:
         "SAVE THE FORMER PRODUCTION FIRST: only its hosts have what clients wrote there last. Before you reinstall "
         f"{', '.join(hosts)}: {_SAVE_FORMER}"
     )
+
+
+def _is_not_saved(goal: Goal, planned: Plan, site: Site) -> str:
+    """Return the warnings for people who wipe a recovery while the store cannot keep its data, or record that."""
+    warnings = []
+    kinds = {step.kind for step in planned.steps}
+    needs_a_token = any(step.kind is RESET and why_it_needs_a_token(goal, step.host, site) for step in planned.steps)
+    if needs_a_token and TAKE_LAST_BACKUP not in kinds and not goal.last_backups:
+        warnings.append("NO LAST BACKUP: what clients wrote to the recovery is only left in the copies on its nodes.")
+    if goal.kind == "abort" and ACCEPT in kinds and not site.can_record:
+        warnings.append(
+            "THE STORE IS OUTDATED: it goes on taking the recovery for production, and would restore its backups. "
+            f"As soon as it can be written: {Remedy(Action.ABORT, goal.host).text}"
+        )
+    return " ".join(warnings)
 
 
 def _was_never_saved(host: str, site: Site) -> bool:

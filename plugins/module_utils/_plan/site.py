@@ -240,10 +240,15 @@ class Store(t.NamedTuple):
     pruned: frozenset[str] = NONE  # contents that were deleted, and are not new if they arrive again
     problem: str = ""  # why nothing can be written, such as a full disk
     cannot_list_backups: bool = False  # although its event log can be read
+    production: str = ""  # the cluster that its event log has accepted last
 
     def knows(self, cluster: str) -> bool:
         """Return whether the event log says that a cluster has been production."""
         return any(accepted.cluster == cluster for accepted in self.accepted)
+
+    def has_missed(self, production: str) -> bool:
+        """Return whether the event log lacks that a cluster has become production, for the first time or again."""
+        return bool(self.accepted) and (not self.knows(production) or self.production not in ("", production))
 
 
 class Site(t.NamedTuple):

@@ -68,6 +68,11 @@ def is_abandoned(recovery: Cluster, site: Site) -> bool:
     return max(recovery.generation, recovery.replaces, 1) < site.production().generation
 
 
+def was_taken_back(recovery: Cluster, site: Site) -> bool:
+    """Return whether a recovery was accepted, and the cluster that it replaced has become production again."""
+    return recovery.stage is Stage.ACCEPTED and recovery.replaces == site.production().generation
+
+
 def replaced_by(recovery: Cluster, site: Site) -> Cluster | None:
     """Return the production that a recovery was restored for, if that has a quorum."""
     for cluster in site.clusters.values():
@@ -126,4 +131,7 @@ def store_takes_backups(site: Site) -> bool:
 
 def store_knows_members(site: Site) -> bool:
     """Return whether the event log has the present production with its present members."""
-    return site.store is not None and site.production() in site.store.accepted
+    production = site.production()
+    return (
+        site.store is not None and production in site.store.accepted and not site.store.has_missed(production.cluster)
+    )

@@ -253,11 +253,16 @@ def _of_key_check(run: Run, step: Step) -> Data:
 
 
 def _of_last_backup(run: Run, step: Step) -> Data:
-    """Return why it is pinned, and whether it is of a recovery, which may need its own destination first."""
+    """Return why it is pinned, and whether it is of a recovery, which may lack a destination or a record."""
+    cluster = run.site.clusters[step.cluster]
     is_on_this_host = bool(step.source) and step.source == run.goal.host
-    # Its config.yaml has the destination of production, where its backup could be taken for one of production's.
-    needs_destination = is_on_this_host and not run.site.clusters[step.cluster].makes_backups
-    return {"why": LAST_BACKUP, "of_recovery": bool(step.source), "needs_destination": needs_destination}
+    return {
+        "why": LAST_BACKUP,
+        "of_recovery": bool(step.source),
+        # Its config.yaml has the destination of production, where its backup could be taken for one of production's.
+        "needs_destination": is_on_this_host and not cluster.makes_backups,
+        "missed": _missed_restore(run, step.source, cluster) if step.source else {},
+    }
 
 
 # -- clients -----------------------------------------------------------------------------------------------------------
@@ -295,7 +300,8 @@ def _missed_restore(run: Run, host: str, cluster: Cluster) -> Data:
     if not cluster.restored or run.log.restored(cluster.name):
         return {}
     backup = run.site.backup_with(cluster.restored)
-    return {"kind": "restored", "data": _restore_event(run, host, backup.name if backup else cluster.restored)}
+    data = _restore_event(run, host, backup.name if backup else cluster.restored)
+    return {"kind": "restored", "subject": run.site.nodes[host].name, "data": data}
 
 
 def _fence_event(run: Run, cluster: Cluster) -> Data:

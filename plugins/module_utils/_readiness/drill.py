@@ -253,9 +253,9 @@ def _failed(drill: Drill) -> Drill | None:
     for number, attempt in enumerate(steps):
         # After an interruption, any later step counts: a run goes on only once that step has reached its aim.
         was_interrupted = attempt["message"] == _RUNNING
-        later = [
-            other["result"] for other in steps[number + 1 :] if was_interrupted or other["name"] == attempt["name"]
-        ]
+        # The wait for DSM only follows a restore that is complete, also if its own run has stopped waiting.
+        proving = (attempt["name"], "start") if attempt["name"] == "restore" else (attempt["name"],)
+        later = [other["result"] for other in steps[number + 1 :] if was_interrupted or other["name"] in proving]
         if attempt["result"] == "failed" and "ok" not in later:
             return t.cast(Drill, attempt)
     return None

@@ -123,6 +123,8 @@ def test_a_run_tries_one_last_backup_of_each_cluster():
         "all is there": (site(former()), True),
         "no quorum": (site(former(quorum=False)), False),
         "no store": (site(former(), store=None), False),
+        "a restored recovery": (site(recovery(name="old")), True),
+        "no run has restored it": (site(recovery(name="old", restored="")), False),
         "no command": (site(former(), unset=names("dsm_backup_now_argv")), False),
     },
 )

@@ -97,7 +97,12 @@ def led_here(action=Action.LEAD_AWAY, hosts="d1", about="rec", code="SERVICE_LEA
     {
         "even if it is isolated": (PREPARE, site(recovery(), service="d1", isolated="d1"), led_here()),
         "even if no restore is noted": (PREPARE, site(empty_recovery(), service="d1", isolated="d1"), led_here()),
-        "even a rehearsal": (PREPARE, site(rehearsal(), service="d1", isolated="d1"), led_here(about="trial")),
+        "even a rehearsal": (
+            PREPARE,
+            site(rehearsal(), service="d1", isolated="d1"),
+            led_here(Action.DECLARE, about="trial"),
+        ),
+        "also one without data": (PREPARE, site(rehearsal(restored=""), service="d1"), led_here(about="trial")),
         "even without a quorum": (ABORT, site(recovery(quorum=False), service="d1"), led_here()),
         "an empty one that is given up": (ABORT, site(empty_recovery(), service="d1", isolated="d1"), led_here()),
         "an accepted one that is given up": (

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ..plan_types import Step
+from ..plan_types import Goal, Step
 from ..site import Cluster, Purpose, Site
 from ..site_facts import store_knows_members
 from ..steps.host_steps import COPY_CONFIG, ISOLATE, LIFT_ISOLATION
@@ -25,11 +25,15 @@ def to_have_config(host: str, site: Site, from_any_host: bool = False) -> Step |
     return Step(COPY_CONFIG, host, source=source) if source else None
 
 
-def to_create(host: str, purpose: Purpose, site: Site) -> Step:
-    """Return the isolation of an empty host, and after that the creation of a cluster there."""
-    if not site.nodes[host].isolated:
-        return Step(ISOLATE, host)
-    return Step(CREATE, host, purpose=purpose)
+def to_create(goal: Goal, purpose: Purpose, site: Site) -> Step:
+    """Return the isolation of an empty host, and after that the creation of a cluster there.
+
+    If clients could reach the cluster that was wiped there, the note of its isolation may be outdated.
+    """
+    is_in_doubt = goal.accepts("WAS_OPENED") and not goal.did(ISOLATE)
+    if is_in_doubt or not site.nodes[goal.host].isolated:
+        return Step(ISOLATE, goal.host)
+    return Step(CREATE, goal.host, purpose=purpose)
 
 
 def to_lift_isolation(cluster: Cluster, site: Site) -> Step | None:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 from ..backups import has_another_backup
+from ..client_facts import Use, use_by_clients
 from ..goal_facts import is_given_up
 from ..plan_types import Goal, Step
 from ..rules.setup_rules import goes_without_backups
@@ -39,7 +40,7 @@ def fail_over(goal: Goal, site: Site) -> Step | None:
         return (
             to_have_a_backup(goal, RECOVERY, site)
             or to_have_config(goal.host, site, from_any_host=True)
-            or to_create(goal.host, RECOVERY, site)
+            or to_create(goal, RECOVERY, site)
         )
 
     another_is_requested = has_another_backup(cluster, goal.choice, site)
@@ -106,7 +107,7 @@ def _store_has_missed(cluster: Cluster, site: Site) -> bool:
     """Return whether a cluster became production while the store could not record that, and it can now."""
     if not cluster.generation or not site.store or not site.can_record:
         return False
-    return bool(site.store.accepted) and not site.store.knows(cluster.name)
+    return site.store.has_missed(cluster.name)
 
 
 def _next_generation(cluster: Cluster | None, site: Site) -> int:
@@ -121,6 +122,8 @@ def abort(goal: Goal, site: Site) -> Step | None:
     """
     named = site.cluster_on(goal.host)
     if named and is_given_up(goal, named, site) and (step := _to_take_back(named, site)):
+        return step
+    if step := _to_record_the_way_back(site):
         return step
     for host in _confirmed_last(list(site.nodes), goal.host):
         cluster = site.cluster_on(host)
@@ -138,9 +141,22 @@ def _to_take_back(recovery: Cluster, site: Site) -> Step | None:
     if not replaced or not recovery.generation:
         return None
     if site.is_production(replaced):
-        return to_record_members(replaced, site)
-    running = [host for host in site.hosts_with(replaced.name) if site.nodes[host].name in replaced.up]
-    return Step(ACCEPT, running[0], generation=_next_generation(replaced, site))
+        return _to_record_the_way_back(site) or to_record_members(replaced, site)
+    return Step(ACCEPT, _running_host(replaced, site), generation=_next_generation(replaced, site))
+
+
+def _to_record_the_way_back(site: Site) -> Step | None:
+    """Return the acceptance of a production that became so again while the store could not record that."""
+    production = site.production_with_quorum()
+    if not production or not site.store or not site.store.knows(production.name):
+        return None
+    if not _store_has_missed(production, site):
+        return None
+    return Step(ACCEPT, _running_host(production, site), generation=production.generation)
+
+
+def _running_host(cluster: Cluster, site: Site) -> str:
+    return next(host for host in site.hosts_with(cluster.name) if site.nodes[host].name in cluster.up)
 
 
 def declare(goal: Goal, site: Site) -> Step | None:
@@ -150,6 +166,9 @@ def declare(goal: Goal, site: Site) -> Step | None:
         return Step(ACCEPT, goal.host, generation=_next_generation(cluster, site))
     if not cluster.has_quorum:
         return Step(AWAIT_QUORUM, cluster=cluster.name)
+    # People who have led clients there by hand have left the note of the isolation.
+    if use_by_clients(cluster, site) is Use.YES and (step := to_lift_isolation(cluster, site)):
+        return step
     may_be_behind_the_balancer = site.is_balanced and not site.served_elsewhere
     if not may_be_behind_the_balancer and not serves_clients(cluster, site):
         return Step(ACCEPT, goal.host, generation=_next_generation(cluster, site))

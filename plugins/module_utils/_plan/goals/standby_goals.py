@@ -100,7 +100,7 @@ def rehearse(goal: Goal, site: Site) -> Step | None:
         return None if goal.keep_cluster else _to_clean_up(goal, site)
     cluster = site.cluster_on(goal.host)
     if not cluster:
-        return to_have_a_backup(goal, REHEARSAL, site) or to_create(goal.host, REHEARSAL, site)
+        return to_have_a_backup(goal, REHEARSAL, site) or to_create(goal, REHEARSAL, site)
     is_of_this_run = cluster.stage is Stage.REHEARSAL and cluster.is_own and goal.did(CREATE)
     if is_of_this_run and not cluster.keys_proved:
         return to_restore(goal, cluster, site)
@@ -119,7 +119,7 @@ def try_node(goal: Goal, site: Site) -> Step | None:
         was_just_wiped = not node.cluster and goal.did(INSPECT) and goal.did(RESET, since=(INSPECT,))
         return Step(INSPECT, goal.host) if was_just_wiped else _to_clean_up(goal, site)
     if not node.cluster:
-        return to_have_config(goal.host, site) or to_create(goal.host, REHEARSAL, site)
+        return to_have_config(goal.host, site) or to_create(goal, REHEARSAL, site)
     if goal.did(CREATE) and site.clusters[node.cluster].is_own:
         return Step(INSPECT, goal.host, cluster=node.cluster)
     return Step(RESET, goal.host, cluster=node.cluster)

@@ -15,7 +15,7 @@ from ..goal_facts import is_given_up, may_leave, sides
 from ..plan_types import DELAY, Goal, Refusal, joined
 from ..remedies import Action, Remedy, in_words
 from ..site import RECOVERING, Cluster, Site, Stage
-from ..site_facts import current_recovery, replaced_by, serves_clients
+from ..site_facts import current_recovery, replaced_by, serves_clients, was_taken_back
 from .service_rules import newer_backups
 
 #: Goals that need to know for sure which cluster is production
@@ -64,10 +64,10 @@ def can_be_cancelled(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     accepted = cluster if cluster and cluster.purpose and cluster.generation else None
     if accepted and _can_give_way(goal, accepted, site):
         return
-    recoveries = hosts_of_recoveries(site, RECOVERING)
+    recoveries = hosts_of_recoveries(site, RECOVERING) or ([] if cluster else _hosts_of_taken_back(site))
     if recoveries and goal.host not in recoveries and not (cluster and cluster.stage is Stage.REHEARSAL):
         why = f"{goal.host} has no recovery. It is on {', '.join(recoveries)}"
-        yield Refusal("RECOVERY_ELSEWHERE", goal.host, why, Remedy(Action.ABORT, recoveries[0]))
+        yield Refusal("RECOVERY_ELSEWHERE", goal.host, why, Remedy(Action.ABORT_ON_SPARE, recoveries[0]))
     elif accepted:
         yield _is_no_recovery_any_more(goal.host, accepted, site)
 
@@ -76,6 +76,12 @@ def hosts_of_recoveries(site: Site, stages: t.Container[Stage] = (Stage.RESTORED
     """Return the hosts that have a recovery that nobody has accepted, by default a restored one."""
     recoveries = {cluster.name for cluster in site.clusters.values() if cluster.stage in stages}
     return [host for host, node in site.nodes.items() if node.cluster in recoveries]
+
+
+def _hosts_of_taken_back(site: Site) -> list[str]:
+    """Return the hosts that still have an accepted recovery whose predecessor is production again."""
+    taken_back = {cluster.name for cluster in site.clusters.values() if was_taken_back(cluster, site)}
+    return [host for host, node in site.nodes.items() if node.cluster in taken_back]
 
 
 def _can_give_way(goal: Goal, accepted: Cluster, site: Site) -> bool:

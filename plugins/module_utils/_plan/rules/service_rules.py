@@ -10,6 +10,7 @@ import typing as t
 
 from .. import losses
 from ..backups import best, is_newer, newer_beside, newer_delivery, newer_in_store, opens_nothing
+from ..client_facts import Use, use_by_clients
 from ..plan_types import DATA_LOSS, OLDER_DATA, Goal, Refusal, Risk, Step, joined
 from ..remedies import Action, Remedy, in_words
 from ..site import NOT_RESTORED, Backup, Cluster, Site, Stage
@@ -101,11 +102,19 @@ def declared_is_used(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     cluster = site.cluster_on(step.host)
     if goal.kind != "declare" or (cluster and serves_clients(cluster, site)):
         return
-    has_data = cluster is not None and cluster.has_quorum and (not cluster.purpose or bool(cluster.restored))
-    only_a_person_knows = has_data and site.is_balanced and not any_cluster_serves_clients(site)
+    only_a_person_knows = cluster is not None and cluster.has_quorum and _may_be_used(cluster, site)
     why = f"nothing shows that clients use the cluster on {step.host}"
     risk: Risk | None = OLDER_DATA if only_a_person_knows else None
     yield Refusal("CLIENTS_ELSEWHERE", step.host, why, Remedy(Action.OPEN, step.host), risk)
+
+
+def _may_be_used(cluster: Cluster, site: Site) -> bool:
+    """Return whether clients use a cluster with data if its notes are outdated, or if a load balancer leads there."""
+    if cluster.purpose and not cluster.restored:
+        return False
+    if use_by_clients(cluster, site) is Use.YES:
+        return site.service <= cluster.members
+    return site.is_balanced and not any_cluster_serves_clients(site)
 
 
 # -- clients get the newest data ---------------------------------------------------------------------------------------
@@ -157,15 +166,18 @@ def newer_backups(goal: Goal, host: str, site: Site) -> t.Iterator[Refusal]:
     if not goal.is_failover or not recovery or not is_recovery_with_data(recovery) or serves_clients(recovery, site):
         return
     # What a person has chosen stays chosen. But a recovery that was left over may be from another emergency.
-    if recovery.backup_was_chosen and not recovery.is_old and not goal.choice.is_given:
+    # And people restore a last backup to fetch keys from it.
+    restored = site.backup_with(recovery.restored)
+    is_for_fetching = bool(restored and restored.is_last) and recovery.stage is Stage.RESTORED
+    if recovery.backup_was_chosen and not recovery.is_old and not is_for_fetching and not goal.choice.is_given:
         return
     if site.store is None and goal.kind == "open" and not goal.choice.content:
         why = f"the store does not respond, and may have a newer backup than {host} has"
         yield Refusal("STORE_UNREADABLE", host, why, use_another_store(site), OLDER_DATA)
     elif recovery.stage is Stage.ACCEPTED:
         yield from _made_elsewhere_since(recovery, goal, host, site)
-    elif backup := site.backup_with(recovery.restored):
-        yield from _newer_than(backup, recovery.backup_was_chosen, goal, host, site)
+    elif restored:
+        yield from _newer_than(restored, recovery.backup_was_chosen, goal, host, site)
 
 
 def _newer_than(backup: Backup, was_chosen: bool, goal: Goal, host: str, site: Site) -> t.Iterator[Refusal]:

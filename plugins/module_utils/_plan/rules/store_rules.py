@@ -51,7 +51,7 @@ def store_is_current(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 def store_can_record_members(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The store is current, and has missed no failover. Only a person tells it of another production."""
     production = site.production_cluster()
-    if production and site.store and site.store.accepted and not site.store.knows(production.name):
+    if production and site.store and site.store.has_missed(production.name):
         why = "the store has missed that another cluster became production"
         host = site.hosts_with(production.name)[0]
         yield Refusal("OTHER_STORE", production.name, why, Remedy(Action.DECLARE_TO_STORE, host))

@@ -55,6 +55,8 @@ def serves_nobody(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
 def _if_clients_are_there(goal: Goal, host: str, cluster: Cluster) -> Remedy:
     if _may_be_restored_by_hand(goal, cluster):
         return keep_restored_by_hand(host, cluster)
+    if cluster.stage is Stage.REHEARSAL and cluster.restored:
+        return Remedy(Action.DECLARE, host)
     return Remedy(Action.GO_ON_OR_LEAD_AWAY if goal.start_over else Action.LEAD_AWAY, host)
 
 

@@ -5,6 +5,12 @@
   vars:
     __carry_out_its_sources: "{{ __carry_out_step.of_recovery | ternary('dsm_recovery_sources', 'dsm_former_sources') | kmsops.fortanix_dsm._setting }}"
   block:
+    - name: Record the restore, if the store has missed it
+      ansible.builtin.include_tasks: ../record.yml
+      vars:
+        __carry_out_event: "{{ __carry_out_step.missed }}"
+      when: __carry_out_step.missed | length > 0
+
     - name: Give the recovery its own backup destination
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_config
@@ -40,6 +46,11 @@
         who: "{{ 'dsm_attested_by' | kmsops.fortanix_dsm._setting | default('kmsops.fortanix_dsm', true) }}"
         why: "{{ __carry_out_step.why }}"
       delegate_to: "{{ __carry_out_store_host }}"
+
+    - name: Show which backup has the writes to the recovery
+      kmsops.fortanix_dsm.show:
+        msg: "The store keeps {{ __backup_ship_requested }} as the last backup of the recovery. To fetch keys from it, see docs/after-the-disaster.md."
+      when: __carry_out_step.of_recovery
   rescue:
     # The next plan decides whether the run may go on without it.
     - name: Show why the cluster has no last backup
