@@ -7,6 +7,9 @@
 - name: Restore the backup
   ansible.builtin.import_playbook: kmsops.fortanix_dsm.fail_over
 
+- name: Make the token of the recovery
+  ansible.builtin.import_playbook: ../token.yml
+
 - name: Wipe a key that only the recovery has
   hosts: localhost
   gather_facts: false
@@ -18,9 +21,13 @@
         argv: ["{{ checkout }}/lab/lab", load, --more, "1", --through, dr1]
       changed_when: true
 
-    - name: Start over
+    - name: Start over without a last backup
       ansible.builtin.command:
-        argv: ["{{ checkout }}/molecule/play", kmsops.fortanix_dsm.fail_over, -e, dsm_start_over=true, -e, dsm_attested_by=story]
+        argv:
+          - "{{ checkout }}/molecule/play"
+          - kmsops.fortanix_dsm.fail_over
+          - --extra-vars=dsm_start_over=true dsm_attested_by=story
+          - --extra-vars=dsm_accept={{ token }},{{ token | replace('WAS_OPENED', 'WRITES_MISSING') }}
       changed_when: true
       register: started_over
 
