@@ -145,6 +145,18 @@ def test_a_recovery_knows_the_working_production_that_it_replaces(seen, replaced
     assert site_facts.replaced_by(seen.clusters["rec"], seen) == seen.clusters.get(replaced)
 
 
+@cases(
+    "seen taken_back",
+    {
+        "its predecessor is production again": (site(accepted_recovery(generation=1, replaces=2)), True),
+        "another one is": (site(accepted_recovery(generation=1, replaces=0)), False),
+        "it was never accepted": (site(recovery()), False),
+    },
+)
+def test_an_accepted_recovery_is_taken_back_by_what_it_replaced(seen, taken_back):
+    assert site_facts.was_taken_back(seen.clusters["rec"], seen) is taken_back
+
+
 # -- former productions ------------------------------------------------------------------------------------------------
 
 
@@ -175,6 +187,29 @@ def test_only_its_own_verified_last_backup_saves_a_former_production(stored, lac
     assert site_facts.lacks_last_backup(former(), site(former(), backups=[backup(1, "old"), stored])) is lacks
 
 
+def test_a_last_backup_counts_after_a_number_only_if_its_own_is_higher():
+    seen = site(former(), backups=[backup(1, "old", is_last=True)])
+    assert site_facts.has_last_backup(former(), seen)
+    assert not site_facts.has_last_backup(former(), seen, after=1)
+
+
+ALL_THREE = (Accepted(1, "old", names("o1 o2 o3")), *RECORDED)
+
+
+@cases(
+    "wiped dead can",
+    {
+        "the others are silent": ("", "", True),
+        "one of them is wiped": ("o2", "", True),
+        "both are": ("o2 o3", "", False),
+        "the other one is dead": ("o2", "o3", False),
+    },
+)
+def test_a_cluster_can_serve_again_while_a_majority_may_have_its_data(wiped, dead, can):
+    alone = former("o1", quorum=False)
+    assert site_facts.can_serve_again(alone, site(alone, empty=wiped, recorded=ALL_THREE), names(dead)) is can
+
+
 # -- the store ---------------------------------------------------------------------------------------------------------
 
 
@@ -203,6 +238,10 @@ def test_a_store_takes_backups_if_it_is_writable_and_not_empty(store, takes):
         "the same members": (site(production()), True),
         "one has joined": (site(production("p1 p2 p3 p4")), False),
         "the store is silent": (site(production(), store=None), False),
+        "its log has accepted another one last": (
+            site(production(), store=Store((), RECORDED, production="rec")),
+            False,
+        ),
     },
 )
 def test_the_store_knows_the_members_if_its_log_has_the_present_ones(seen, knows):
