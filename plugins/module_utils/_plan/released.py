@@ -282,7 +282,10 @@ def abort_reasons(
     clients_use = spellings([service_address, *(str(endpoint.get("address")) for endpoint in service or ())])
     addresses = spellings(((own or {}).get("host") or {}).get("addresses") or ())
     if host in site.nodes and clients_use & addresses:
-        site = site._replace(service=site.service | {site.nodes[host].name})
+        site = site._replace(service=site.service | {site.nodes[host].name}, service_is_assumed=False)
+    elif site.service_is_assumed:
+        # The caller has looked where the service name leads.
+        site = site._replace(served_elsewhere=True)
     return _reasons(planner.plan(Goal("abort", host, accept=_accepted((), attested_by)), site))
 
 
