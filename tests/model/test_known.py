@@ -742,6 +742,12 @@ def test_nodes_get_their_copies_also_after_those_of_the_other_site_were_lowered(
     )
 
 
+def test_the_first_plan_of_a_failover_has_all_steps_that_the_run_takes() -> None:
+    now = tell(tell(beginning(), "prepare d1").world, "power lost at A").world
+    planned = planner.plan(Goal("open", "d1", accept=frozenset({"IS_IT_OFF"})), observe(now))
+    assert [step.kind for step in planned.steps] == [step.kind for step in tell(now, OPEN).outcome.steps]
+
+
 def wrong(known: Known) -> list[str]:
     """Play a story, and return what goes wrong."""
     now, result, found = beginning(), "", []

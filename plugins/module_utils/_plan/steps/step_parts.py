@@ -55,4 +55,4 @@ def with_accepted(site: Site, production: Accepted) -> Site:
     if not site.store:
         return site
     others = [accepted for accepted in site.store.accepted if accepted.cluster != production.cluster]
-    return site._replace(store=site.store._replace(accepted=(*others, production)))
+    return site._replace(store=site.store._replace(accepted=(*others, production), production=production.cluster))
