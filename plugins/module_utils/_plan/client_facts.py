@@ -68,6 +68,6 @@ def why_in_use(cluster: Cluster, site: Site) -> str:
 
 def _sign_of_lifted_isolation(cluster: Cluster, site: Site) -> str:
     if cluster.was_opened:
-        return "a run has redirected them there"
+        return "a run has begun to redirect them there"
     connected = [host for host in site.hosts_with(cluster.name) if not site.nodes[host].isolated]
     return f"{connected[0]} is not isolated" if connected else ""

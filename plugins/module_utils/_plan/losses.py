@@ -10,8 +10,16 @@ import typing as t
 
 from .._base.documents import utc_seconds, utc_text
 from .._base.playbooks import ATTESTED, YOUR_NAME, command
-from .backups import PassedOver, newer_delivery, opens_golden_only, opens_nothing, passed_over, should_open
-from .plan_types import BackupChoice, Goal
+from .backups import (
+    PassedOver,
+    newer_delivery,
+    newer_in_store,
+    opens_golden_only,
+    opens_nothing,
+    passed_over,
+    should_open,
+)
+from .plan_types import NEWEST, BackupChoice, Goal
 from .remedies import Action, Remedy
 from .site import Backup, Cluster, Node, Site, Stage
 
@@ -123,6 +131,9 @@ def what_it_has(goal: Goal, recovery: Cluster, site: Site) -> t.Iterator[str]:
     if backup and not goal.start_over and not goal.choice.tried:
         chosen = ", which a person chose" if recovery.backup_was_chosen else ""
         yield f"{goal.host} has backup {backup.name}{_taken(backup)}{chosen}."
+        newer = newer_in_store(backup, site.nodes[goal.host], NEWEST, site)
+        if newer and recovery.backup_was_chosen:
+            yield f"The store has {newer.name}, which is {time_between(backup, newer)} newer. Clients would lack that."
     if not backup and site.backups and not opens_nothing(site.nodes[goal.host], site):
         yield (
             f"This store does not know the backup that {goal.host} has, so it may have a newer one. To restore that "

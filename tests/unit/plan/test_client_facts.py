@@ -48,7 +48,10 @@ def test_only_what_was_seen_says_whether_clients_use_a_cluster(seen, use):
         "nobody knows where it leads": (isolated(), UNSEEN),
         "but the store is seen to be shut out": (isolated(seen_isolated=names("d1")), ""),
         "which shows nothing of another member": (isolated(recovery("d1 d2"), seen_isolated=names("d1")), UNSEEN),
-        "a run has opened it": (isolated(recovery(was_opened=True), service="p1"), "a run has redirected them there"),
+        "a run has opened it": (
+            isolated(recovery(was_opened=True), service="p1"),
+            "a run has begun to redirect them there",
+        ),
         "one of its hosts has no note": (isolated(recovery("d1 d3"), service="p1"), "d3 is not isolated"),
         "the note is outdated": (
             isolated(service="p1", reached_by_store=names("d1")),

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
+import plan_sites
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_seconds
@@ -319,6 +320,14 @@ def test_an_accepted_recovery_is_started_over_with_a_name_once_clients_are_off()
     assert refused(accepting(over, *NAMED), accepted(service=DR, service_is_assumed=True)) == {"WAS_OPENED": True}
     answering = accepted(service=DR, service_is_assumed=True, service_answers=True)
     assert refused(accepting(over, *NAMED), answering) == {"NODE_SERVES": False, "WAS_OPENED": True}
+
+
+def test_people_who_go_on_with_a_chosen_backup_are_told_of_a_newer_one() -> None:
+    chosen = plan_sites.recovery(backup_was_chosen=True, keys_proved=True)
+    backups = [plan_sites.backup(number, taken=Taken.at(number * 3600)) for number in (1, 2)]
+    planned = plan(Goal("fail_over", "d1"), plan_sites.site(chosen, backups=backups))
+    assert planned.refusals == ()
+    assert any(note.startswith("The store has backup-2, which is 1 h") for note in planned.notes)
 
 
 def test_a_failed_redirection_is_called_off_only_if_the_old_production_works() -> None:
