@@ -8,18 +8,11 @@ import re
 
 import pytest
 from guide_site import GuideSite
-from playbook_site import STORE, Played
+from playbook_site import STORE
 
 NAMED = {"dsm_confirm": "dr1", "dsm_attested_by": "Ada"}
 OPENING = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada"}
 KEY = "made on dr1"
-
-
-def command_with(text: str, played: Played) -> str:
-    """Return the last command of the summary that has a text, with a name in it."""
-    commands = [line for line in played.summary_lines if "ansible-playbook" in line and text in line]
-    assert commands, played.summary
-    return commands[-1].replace("YOUR-NAME", "Ada")
 
 
 def is_in_the_store(site: GuideSite, key: str) -> bool:
@@ -42,7 +35,7 @@ def test_only_the_printed_token_wipes_what_clients_have_used_and_a_backup_comes_
     assert refused.codes == {"WAS_OPENED"}, refused.output
     assert refused.ran("cluster_reset", "generation_label") == []
 
-    played = replaced.paste(command_with("WAS_OPENED", refused))
+    played = replaced.paste(refused.command_with("WAS_OPENED"))
     assert played.code == 0, played.output
     assert replaced.cluster_on("dr1") == ""
     assert is_in_the_store(replaced, KEY), played.summary
@@ -56,7 +49,7 @@ def test_a_recovery_that_was_opened_by_hand_delivers_its_last_backup_to_its_own_
     refused = recovered.play("fail_over", dsm_start_over=True, **NAMED)
     assert "the store reaches the API of dr1" in " ".join(refused.summary.split()), refused.output
 
-    played = recovered.paste(command_with("WAS_OPENED", refused))
+    played = recovered.paste(refused.command_with("WAS_OPENED"))
     assert played.code == 0, played.output
     assert is_in_the_store(recovered, KEY), played.summary
     assert KEY not in recovered.world.clusters[recovered.cluster_on("dr1")].keys
@@ -67,12 +60,12 @@ def test_a_recovery_that_was_opened_by_hand_delivers_its_last_backup_to_its_own_
 def test_a_cancellation_without_a_writable_store_says_so_and_is_recorded_later(replaced: GuideSite) -> None:
     replaced.bring_production_back()
     replaced.world.service, replaced.world.store_read_only = replaced.production, True
-    played = replaced.paste(command_with("WAS_OPENED", replaced.play("abort_recovery", **NAMED)))
+    played = replaced.paste(replaced.play("abort_recovery", **NAMED).command_with("WAS_OPENED"))
     assert played.code == 0, played.output
     assert "NO LAST BACKUP" in played.summary
 
     replaced.world.store_read_only = False
-    assert replaced.paste(command_with("abort_recovery", played)).code == 0
+    assert replaced.paste(played.command_with("abort_recovery")).code == 0
     replaced.deliver_scheduled("at home again")
     shipped = replaced.play("ship_backups")
     assert (shipped.code, is_in_the_store(replaced, "at home again")) == (0, True), shipped.output
@@ -96,7 +89,7 @@ def test_a_restore_that_was_finished_by_hand_is_kept_and_becomes_production(prep
     refused = prepared.play("fail_over", **OPENING)
     assert "SERVICE_LEADS_HERE" in refused.codes, refused.output
 
-    played = prepared.paste(command_with("HALF_DONE", refused))
+    played = prepared.paste(refused.command_with("HALF_DONE"))
     assert played.code == 0, played.output
     assert prepared.served_by() == recovery
     assert is_in_the_store(prepared, KEY)
@@ -126,7 +119,7 @@ def test_a_start_that_outlasts_the_wait_is_waited_for_again(prepared: GuideSite)
     assert (slow.codes, slow.ran("cluster_reset")) == ({"NOT_SERVING"}, []), slow.output
 
     prepared.wait(3600)
-    played = prepared.paste(command_with("KEY_DID_NOT_OPEN", slow))
+    played = prepared.paste(slow.command_with("KEY_DID_NOT_OPEN"))
     assert (played.code, played.ran("cluster_reset")) == (0, []), played.output
     assert played.summary.startswith("Restored on dr1"), played.summary
     assert prepared.events("restored", "proved") == [("restored", "dr1"), ("proved", "dr1")]
@@ -143,7 +136,7 @@ def test_a_person_says_that_the_key_is_closed_and_the_golden_backup_follows(prep
     closed = prepared.play("fail_over", dsm_confirm="dr1")
     assert closed.ran("cluster_reset") == [], closed.output
 
-    played = prepared.paste(command_with("KEY_DID_NOT_OPEN", closed))
+    played = prepared.paste(closed.command_with("KEY_DID_NOT_OPEN"))
     assert played.code == 0, played.output
     assert prepared.world.works(prepared.cluster_on("dr1"))
 
@@ -160,10 +153,10 @@ def test_a_backup_of_the_old_site_from_after_a_failed_redirection_is_restored(re
 
     waiting = recovered.play("fail_over", **OPENING)
     assert "NEWER_BACKUP" in waiting.codes, waiting.output
-    recovered.paste(command_with("save_former_production", waiting))
+    recovered.paste(waiting.command_with("save_former_production"))
     stored = recovered.play("fail_over", **OPENING)
-    unnamed = recovered.paste(command_with("dsm_start_over", stored))
-    played = recovered.paste(command_with("WAS_OPENED", unnamed))
+    unnamed = recovered.paste(stored.command_with("dsm_start_over"))
+    played = recovered.paste(unnamed.command_with("WAS_OPENED"))
     assert played.code == 0, played.output
     assert "made in that hour" in recovered.world.clusters[recovered.served_by()].keys
 
@@ -186,4 +179,4 @@ def test_the_option_for_one_wipe_names_its_cluster(prepared: GuideSite) -> None:
     stranger = prepared.world.found()
     prepared.world.join(prepared.world.hosts["dr1"], stranger, prepared.file("dr1", "/"))
     refused = prepared.play("prepare_dr_node", dsm_confirm="dr1")
-    assert re.search(rf"NODE_UNKNOWN:dr1:{stranger[:32]}:\d{{4}}-", command_with("NODE_UNKNOWN", refused))
+    assert re.search(rf"NODE_UNKNOWN:dr1:{stranger[:32]}:\d{{4}}-", refused.command_with("NODE_UNKNOWN"))

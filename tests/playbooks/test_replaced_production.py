@@ -128,7 +128,8 @@ def test_a_node_that_has_left_production_is_used_when_production_is_lost_again(r
     refused = replaced.play("fail_over", dsm_confirm="dr1")
     assert refused.code != 0 and refused.codes == {"NOT_SERVING"} and not refused.ran("cluster_reset"), refused.output
 
-    played = replaced.play("fail_over", dsm_confirm="dr1", dsm_accept="STRANDED_MEMBER")
+    unnamed = replaced.paste(refused.command_with("dsm_start_over"))
+    played = replaced.paste(unnamed.command_with("WAS_OPENED"))
     assert played.code == 0 and replaced.cluster_on("dr1"), played.output
 
 

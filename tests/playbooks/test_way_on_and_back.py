@@ -44,7 +44,7 @@ def test_a_failed_redirection_is_called_off(recovered: Site, balancer: bool) -> 
     failed = recovered.play("fail_over", **OPENING)
     assert failed.code != 0 and "has failed: switch DNS" in failed.summary, failed.output
     recovered.bring_production_back()
-    played = recovered.play("abort_recovery", **NAMED)
+    played = recovered.paste(recovered.play("abort_recovery", **NAMED).command_with("WAS_OPENED"))
     assert played.code == 0 and not recovered.world.hosts["dr1"].cluster, played.output
     assert "Production is dc1-n1" in played.summary and "Do not start" not in played.summary
     assert production(recovered) == (recovered.production, set(NODES))
@@ -62,7 +62,7 @@ def test_an_opened_recovery_is_started_over_behind_a_load_balancer(replaced: Sit
     assert refused.code != 0 and "NODE_SERVES" in refused.codes and "dsm_accept" not in refused.summary, refused.output
 
     replaced.world.service = replaced.production
-    played = replaced.play("fail_over", **over)
+    played = replaced.paste(replaced.play("fail_over", **over).command_with("WAS_OPENED"))
     assert played.code == 0 and replaced.cluster_on("dr1") not in ("", first), played.output
     status = replaced.play("cluster_status").summary
     assert "Production does not run" in status and "abort_recovery" not in status, status

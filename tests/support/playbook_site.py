@@ -392,6 +392,12 @@ class Played(NamedTuple):
         """Codes of the errors and warnings in the output."""
         return set(re.findall("([A-Z]+(?:_[A-Z]+)+): ", self.output))
 
+    def command_with(self, text: str) -> str:
+        """The last command of the summary that has a text, with a name in place of the placeholder."""
+        commands = [line for line in self.summary_lines if "ansible-playbook" in line and text in line]
+        assert commands, self.summary
+        return commands[-1].replace("YOUR-NAME", "Ada")
+
     def ran(self, *modules: str) -> list[tuple[str, str]]:
         """Name and host of each run of these modules or commands, except in check mode."""
         return [(call.module, call.host) for call in self.calls if call.module in modules and not call.check]

@@ -15,7 +15,7 @@ import typing as t
 from . import plan_notes
 from .goal_facts import sides
 from .goals.goal_table import next_step
-from .plan_types import Goal, Plan, Refusal, Step
+from .plan_types import ACCEPTED_BY_TOKEN, Goal, Plan, Refusal, Step
 from .rules.goal_rules import against_the_goal
 from .rules.setup_rules import SETUP_RULES, is_set_up
 from .site import Site
@@ -146,6 +146,13 @@ class _Draft:
         if self._goal_is_refused("CLIENTS_ELSEWHERE"):
             # A production that clients may have left must not be started.
             against_steps = [refusal for refusal in against_steps if not refusal.remedy.starts_hosts]
+        # No token is printed for a wipe that is refused anyway, as while clients use the cluster. It would stay valid.
+        refused_anyway = {refusal.wipes for refusal in against_steps if refusal.is_hard} - {""}
+        against_steps = [
+            refusal
+            for refusal in against_steps
+            if refusal.code not in ACCEPTED_BY_TOKEN or refusal.wipes not in refused_anyway
+        ]
         refusals = [*self._against_the_goal, *against_steps]
         return Plan(
             steps=tuple(self._steps),

@@ -316,10 +316,10 @@ def test_an_accepted_recovery_is_started_over_with_a_name_once_clients_are_off()
     over = FAIL_OVER._replace(start_over=True)
     assert refused(over, accepted()) == {"NOT_ATTESTED": True}
     assert steps(accepting(over, *NAMED), accepted()) == ["verify", "reset", "create", "restore", "check_keys"]
-    assert refused(accepting(over, *NAMED), accepted(service=DR)) == {"NODE_SERVES": False, "WAS_OPENED": True}
+    assert refused(accepting(over, *NAMED), accepted(service=DR)) == {"NODE_SERVES": False}
     assert refused(accepting(over, *NAMED), accepted(service=DR, service_is_assumed=True)) == {"WAS_OPENED": True}
     answering = accepted(service=DR, service_is_assumed=True, service_answers=True)
-    assert refused(accepting(over, *NAMED), answering) == {"NODE_SERVES": False, "WAS_OPENED": True}
+    assert refused(accepting(over, *NAMED), answering) == {"NODE_SERVES": False}
 
 
 def test_people_who_go_on_with_a_chosen_backup_are_told_of_a_newer_one() -> None:

@@ -404,7 +404,6 @@ def token(action=Action.FIND_WRITES, host="d1"):
         "it is not isolated": (ABORT, site(recovery(), production(), service="p1"), token()),
         "the confirmed host is named": (Goal("abort", "d2"), site(recovery("d1 d2")), token(host="d2")),
         "its restore may have been finished by hand": (FAIL_OVER, site(FAILED), token(Action.KEEP_RESTORED_BY_HAND)),
-        "which another refusal says": (FAIL_OVER, site(FAILED, service="d1"), token()),
         "the host is empty": (ABORT, site(production(), empty="d1"), []),
     },
 )

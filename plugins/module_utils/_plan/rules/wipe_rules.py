@@ -197,8 +197,7 @@ def a_token_names_the_recovery(goal: Goal, step: Step, site: Site) -> t.Iterator
     host = host_to_name(goal, step.host, site)
     saved = "A last backup is tried first" if can_take_last_backup(cluster, site) else "No last backup can be taken"
     why = f"this would wipe the recovery on {host}, and clients can have written there: {sign}. {saved}"
-    # If the service name leads there, the refusal for that says how to keep it.
-    may_be_kept = _may_be_restored_by_hand(goal, cluster) and site.service.isdisjoint(cluster.members)
+    may_be_kept = _may_be_restored_by_hand(goal, cluster)
     remedy = keep_restored_by_hand(host, cluster) if may_be_kept else Remedy(Action.FIND_WRITES, host)
     yield Refusal("WAS_OPENED", cluster.name, why, remedy, DATA_LOSS)
 
