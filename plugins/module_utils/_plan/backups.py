@@ -273,15 +273,22 @@ def newer_beside(accepted: Cluster, restored: Backup, node: Node, choice: Backup
     if mistaken and not choice.is_given:
         return mistaken[-1]
 
-    stored = tuple(backup for backup in site.backups if backup not in own)
-    waiting = tuple(delivery for delivery in site.unshipped or () if delivery.cluster != accepted.name)
-    of_others = site._replace(store=site.store and site.store._replace(backups=stored), unshipped=waiting)
-    last_own = own[-1].taken if own else None
-    for found in (newer_in_store(restored, node, choice, of_others), newer_delivery(restored, choice, of_others)):
-        is_outdated = bool(found and found.taken and last_own and last_own.is_newer_than(found.taken))
-        if found and not is_outdated:
-            return found
-    return None
+    of_others = _without_backups_of(accepted.name, site)
+    newer = (newer_in_store(restored, node, choice, of_others), newer_delivery(restored, choice, of_others))
+    return next((backup for backup in newer if backup and not _is_outdated_by(own, backup)), None)
+
+
+def _without_backups_of(cluster: str, site: Site) -> Site:
+    """Return the site without the backups and deliveries of a cluster."""
+    stored = tuple(backup for backup in site.backups if backup.cluster != cluster)
+    waiting = tuple(delivery for delivery in site.unshipped or () if delivery.cluster != cluster)
+    return site._replace(store=site.store and site.store._replace(backups=stored), unshipped=waiting)
+
+
+def _is_outdated_by(others: t.Sequence[Backup], backup: Backup) -> bool:
+    """Return whether the last of other backups is known to be newer than this one."""
+    last = others[-1].taken if others else None
+    return bool(last and backup.taken and last.is_newer_than(backup.taken))
 
 
 def opens_nothing(node: Node, site: Site) -> bool:

@@ -35,7 +35,7 @@ def is_said_not_to_open(goal: Goal, cluster: Cluster) -> bool:
 
 
 def is_said_to_be_restored(goal: Goal, cluster: Cluster) -> bool:
-    """Return whether a person says that somebody has restored a recovery by hand."""
+    """Return whether the operator confirms that a recovery was restored by hand."""
     return cluster.stage in NOT_RESTORED and goal.accepts_for("HALF_DONE", cluster.name)
 
 
@@ -50,15 +50,20 @@ def why_it_needs_a_token(goal: Goal, host: str, site: Site) -> str:
     if cluster.is_own and use_by_clients(cluster, site) is not Use.YES:
         return ""
     if cluster.stage is Stage.REHEARSAL:
-        # Scheduled jobs clean up, and have nobody to ask.
+        # Scheduled jobs clean up rehearsals, and cannot ask for a token without a reason.
         may_have_data = bool(cluster.content) or cluster.has_failed
         return why_in_use(cluster, site) if may_have_data else ""
     if cluster.has_failed and not cluster.restored_on and cluster.stage in RECOVERING:
         return ""  # Its creation has failed, and DSM does not work there.
-    is_replaced = goal.is_failover and cluster.stage in RECOVERING
-    is_member = site.nodes[host].name in cluster.members
-    is_stranded = is_member and site.is_production(cluster) and not cluster.has_quorum
-    return why_reachable(cluster, site) if is_given_up(goal, cluster, site) or is_replaced or is_stranded else ""
+    return why_reachable(cluster, site) if _can_be_allowed(goal, host, cluster, site) else ""
+
+
+def _can_be_allowed(goal: Goal, host: str, recovery: Cluster, site: Site) -> bool:
+    """Return whether a person can allow this goal to wipe a host of a recovery."""
+    is_replaced = goal.is_failover and recovery.stage in RECOVERING
+    is_member = site.nodes[host].name in recovery.members
+    is_stranded = is_member and site.is_production(recovery) and not recovery.has_quorum
+    return is_given_up(goal, recovery, site) or is_replaced or is_stranded
 
 
 def host_to_name(goal: Goal, host: str, site: Site) -> str:
