@@ -23,8 +23,8 @@ options:
       - V(test_node) - a cluster was created and looked at on the isolated host, which is empty again.
       - V(fail_over) - the host has the newest data that it can open. Clients do not use it yet.
       - V(open) - the same, and clients use it as production.
-      - V(abort) - no host has a recovery or a rehearsal. If the recovery on O(host) was accepted, the cluster that it
-        replaced is production again.
+      - V(abort) - no host has the recovery of O(host), or a rehearsal. If that recovery was accepted, the cluster
+        that it replaced is production again.
       - V(expand) - the host is a member of the cluster on O(peer), by default of the recovery.
       - V(move) - production consists of O(hosts), as far as O(move) and C(dsm_accepted_by) allow.
       - V(replace) - the host is a member of production in place of O(broken).

@@ -17,6 +17,6 @@
 - name: Show the result
   kmsops.fortanix_dsm.show:
     msg: >-
-      No host that responds has a recovery or a rehearsal now.
+      {{ inventory_hostname }} has no recovery now, and no host that responds has a rehearsal.
       {{- (carry_out_plan.production.hosts | length > 0) | ternary(' Production is ' ~ carry_out_plan.production.hosts | join(', ') ~ '.', '') }}
   when: not ansible_check_mode
