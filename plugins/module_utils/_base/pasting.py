@@ -10,36 +10,20 @@ and only goes to a repetition of this run. A value that may be secret goes nowhe
 
 from __future__ import annotations
 
-import json
 import re
 import shlex
 import typing as t
 from dataclasses import dataclass, field
 
-from . import names, variables
+from . import launching, names, variables
 from .playbooks import HOST, THIS_RUN, YOUR_NAME, is_placeholder, option, read_options, text_of
 from .reasons import codes
+from .variables import Repeated
 
-#: Variables that hold for one run. So do the names of people, and all switches that :data:`_SITE_SWITCHES` omits.
-_DECISIONS = re.compile(
-    r"dsm_(confirm|rehearsal_host|accept|fence_attested|\w+_by|backup_id|run_id"
-    r"|also_dead|broken_node|new_node|move_to|probe_phase|probe_opt_in|failover_ended)"
-)
-_SITE_SWITCHES = ("dsm_labelled", "dsm_rehearsal_allowed", "dsm_source_hashes")
-#: Settings that people type to change what one run does, but that describe the site if they are in a file
-_FOR_ONCE = re.compile(
-    r"dsm_(tries|keep|max_age|max_copies|source_clean_\w+|verify_slice|fail_when|discover_\w+|\w+_state)"
-)
-#: Variables that are secrets, and arguments of a command, which may contain some
-_SECRETS = re.compile(r"dsm_\w*(api_key|password|credentials|secret|token|_args)")
-#: Commands, steps and mappings may contain passwords, except these mappings.
-_OPEN_MAPPINGS = ("dsm_fence_attested", "dsm_layout", "dsm_object_counts")
 #: A template, a line break, or the password in a URL
 _NOT_PLAIN = re.compile(r"\{[{%#]|[\x00-\x1f]|://\S*@")
 #: Lists that grow when an option adds to them
 _GROWING: dict[str, t.Callable[[t.Any], t.Iterable[str]]] = {"dsm_accept": codes, "dsm_also_dead": names.several}
-#: Templates in AWX whose names are not those of their playbooks
-_TEMPLATES = {"fail_over": "restore on the DR node"}
 
 
 @dataclass
@@ -83,24 +67,25 @@ class Start:
             self.typed.update(given)
 
 
+def _repeated_as(name: str) -> Repeated:
+    """Return what the table says of a variable. One that it does not know may be a secret."""
+    known = variables.BY_NAME.get(name)
+    return known.repeated if known else Repeated.HIDDEN
+
+
 def is_decision(name: str) -> bool:
     """Whether a variable decides something for one run, and does not describe the site."""
-    is_switch = name in variables.BY_NAME and variables.BY_NAME[name].type == "bool"
-    return bool(_DECISIONS.fullmatch(name)) or (is_switch and name not in _SITE_SWITCHES)
+    return _repeated_as(name) is Repeated.DECISION
 
 
 def may_be_shown(name: str, value: t.Any) -> bool:
     """Whether a variable is known to hold no secret, and has a plain value."""
-    known = variables.BY_NAME.get(name)
-    if known is None:
-        return False
-    if value is None or value == "":
+    if name in variables.BY_NAME and value in (None, ""):
         return True
-    is_structure = known.type in ("dict", variables.COMMAND, variables.STEPS) and name not in _OPEN_MAPPINGS
-    if is_structure or _SECRETS.fullmatch(name):
+    if _repeated_as(name) is Repeated.HIDDEN:
         return False
     if isinstance(value, dict):
-        return name in _OPEN_MAPPINGS and all(map(_is_plain, [*value, *value.values()]))
+        return variables.BY_NAME[name].type == "dict" and all(map(_is_plain, [*value, *value.values()]))
     return all(map(_is_plain, value if isinstance(value, list) else [value]))
 
 
@@ -138,7 +123,8 @@ def adapted(start: Start, inventory: str, playbook: str | None, given: str) -> s
     values = _repeated(start, named) if again else _carried_on(start, playbook, named)
     check = " --check" if " --check" in given or (again and start.check) else ""
     if start.template:
-        return _launch(start, playbook, values) + check
+        job = launching.Job(start.template, start.playbook)
+        return launching.launch(job, playbook, _answered(start, values), bool(check))
     begin = _program(start, inventory, playbook)
     # The files come first, so that the options after them win.
     options = "".join(f" {option(name, value)}" for name, value in values.items())
@@ -185,9 +171,8 @@ def _repeated(start: Start, added: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
 def _carried_on(start: Start, playbook: str, named: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return the variables of another command: its own, then those of this run that describe the site."""
-    carried = {
-        name: value for name, value in _shown(start).items() if not (is_decision(name) or _FOR_ONCE.fullmatch(name))
-    }
+    for_this_run = (Repeated.DECISION, Repeated.ADJUSTMENT)
+    carried = {name: value for name, value in _shown(start).items() if _repeated_as(name) not in for_this_run}
     # An empty value takes back what a file has decided.
     carried.update({name: "" for name, value in start.from_files.items() if is_decision(name) and value})
     backup = {**start.from_files, **start.typed}.get("dsm_backup_id")
@@ -200,19 +185,8 @@ def _carried_on(start: Start, playbook: str, named: t.Mapping[str, t.Any]) -> di
     return {**named, **{name: value for name, value in carried.items() if name not in named}}
 
 
-def _launch(start: Start, playbook: str, values: t.Mapping[str, t.Any]) -> str:
-    """Return what to launch in AWX."""
-    name = start.template
-    if playbook != THIS_RUN:
-        name = name[: -len(_template(start.playbook))] + _template(playbook)
-    answers = ""
-    for variable, value in values.items():
-        is_unanswered = value == "" and start.typed.get(variable) == "" and not _SECRETS.fullmatch(variable)
-        if not is_unanswered:
-            has_blanks = " " in text_of(value)
-            answers += f" {variable}={json.dumps(value, ensure_ascii=False) if has_blanks else text_of(value)}"
-    return f'launch "{name}"{" with" if answers else ""}{answers}'
-
-
-def _template(playbook: str) -> str:
-    return _TEMPLATES.get(playbook, playbook.replace("_", " "))
+def _answered(start: Start, values: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return variables without the questions of a survey that were left empty. A secret that was taken back stays."""
+    empty = [name for name, value in values.items() if value == "" and start.typed.get(name) == ""]
+    unanswered = [name for name in empty if _repeated_as(name) is not Repeated.HIDDEN]
+    return {name: value for name, value in values.items() if name not in unanswered}
