@@ -114,7 +114,8 @@ extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes.node_group
 attributes:
   diff_mode:
-    details: Secrets are replaced by a placeholder that shows whether they change.
+    details: Passwords, and the values of keys that have no option, are replaced by a placeholder that shows whether
+      they change.
 seealso:
   - name: Backup for Audit Log
     description: The vendor's article that shows both blocks.
@@ -177,7 +178,8 @@ settings:
   returned: success
   type: dict
 before:
-  description: Both blocks, the file mode, and whether the file was applied. Does not contain secrets.
+  description: Both blocks, the file mode, and whether the file was applied. Passwords, and the values of keys that have
+    no option, are hidden.
   returned: success
   type: dict
 after:
@@ -332,8 +334,8 @@ def _plan(text: str, params: dict[str, t.Any]) -> tuple[Blocks, Blocks, str, lis
 
 
 def _secrets(blocks: Blocks) -> list[str]:
-    """Return the secrets in all blocks."""
-    return [secret for block in blocks.values() for secret in backup_job_rules.secrets(block)]
+    """Return the values in all blocks that may be secrets."""
+    return [secret for block in blocks.values() for secret in backup_job_rules.hidden_values(block)]
 
 
 def _shown(blocks: Blocks, other: Blocks | None, mode: int, applied: bool) -> dict[str, t.Any]:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import posixpath
 import re
-from typing import Any, Iterable, Mapping, Sequence
+from typing import Any, Iterable, Iterator, Mapping, Sequence
 
 from .._base import cron, names
 from .._base.reasons import Reason, Reasons
@@ -23,6 +23,12 @@ HIDDEN_NEW = "(hidden, new)"
 _PLAIN = ("cron_schedule", "backup_mode", "exclude_auditlog")
 _SCP = ("server_ip", "authmode", "username", "password", "path")
 SECRET = re.compile(r"pass|secret|token|credential|private|api_?key|access_?key|account_?key|(^|_)(key|pin|sas)$", re.I)
+#: The keys whose values are shown, each with those below it. The vendor's other keys may be secrets under any name.
+_SHOWN: Mapping[str, Any] = {**dict.fromkeys(_PLAIN), "scp": dict.fromkeys(key for key in _SCP if key != "password")}
+#: The parts of a value that may be secret: the login in an address, the query of a URL, and parameters
+_SECRET_PARTS = re.compile(r"(?<=://).*(?=@)|^[^/\s:]*:(?!//).*(?=@)|(?<=[?;#])[^=]*=.*|(?<=[^\s]\?)\S+")
+#: Shorter values are not searched in the output of a command, where they would hide ordinary words.
+_SHORTEST_SEARCHED = 6
 #: First release with Kubernetes 1.29, which rejects schedules with a time zone.
 _NO_ZONES = (4, 31)
 #: Setting -> first release that supports it, from the same article.
@@ -103,7 +109,11 @@ def shared_directory(blocks: Mapping[str, Mapping[str, Any] | None]) -> str:
     is_same_server = names.spelling(str(backup.get("server_ip"))) == names.spelling(str(audit.get("server_ip")))
     # A relative path begins in the home directory of the user.
     is_same_start = outer.startswith("/") or backup.get("username") == audit.get("username")
-    return str(backup["path"]) if is_same_server and is_same_start and inner.startswith(outer) else ""
+    return (
+        _without_secret_parts(str(backup["path"]))
+        if is_same_server and is_same_start and inner.startswith(outer)
+        else ""
+    )
 
 
 def mixed_reasons(blocks: Mapping[str, Mapping[str, Any] | None]) -> list[Reason]:
@@ -135,20 +145,51 @@ def secrets(block: Mapping[str, Any] | None) -> list[str]:
     return found
 
 
+def hidden_values(block: Mapping[str, Any] | None) -> list[str]:
+    """Return what must not show in the output of a command that has read the block."""
+    doubtful = [text for text in _hidden_texts(block, _SHOWN) if len(text) >= _SHORTEST_SEARCHED]
+    return list(dict.fromkeys([*secrets(block), *doubtful]))
+
+
+def _hidden_texts(value: Any, known: Mapping[str, Any]) -> Iterator[str]:
+    if isinstance(value, Mapping):
+        for key, inner in value.items():
+            if _is_shown(key, inner, known):
+                yield from _SECRET_PARTS.findall(str(inner))
+            else:
+                yield from _hidden_texts(inner, _mapping(known.get(key)))
+    elif isinstance(value, (list, tuple)):
+        yield from map(str, value)
+    elif value is not None:
+        yield str(value)
+
+
 def shown(block: Mapping[str, Any] | None, other: Mapping[str, Any] | None = None) -> dict[str, Any] | None:
-    """Return the block without its secrets. A secret that differs from the one in ``other`` is marked as new."""
-    if block is None:
-        return None
+    """Return the block with the values of known keys only. A hidden one that differs in ``other`` is marked as new."""
+    return None if block is None else _shown(block, other, _SHOWN)
+
+
+def _shown(block: Mapping[str, Any], other: Mapping[str, Any] | None, known: Mapping[str, Any]) -> dict[str, Any]:
     out: dict[str, Any] = {}
     for key, value in block.items():
         before = (other or {}).get(key)
+        mark = HIDDEN_NEW if other is not None and value != before else HIDDEN
         if isinstance(value, Mapping):
-            out[key] = shown(value, None if other is None else _mapping(before))
-        elif SECRET.search(key) and value is not None:
-            out[key] = HIDDEN_NEW if other is not None and value != before else HIDDEN
+            out[key] = _shown(value, None if other is None else _mapping(before), _mapping(known.get(key)))
+        elif not _is_shown(key, value, known):
+            out[key] = None if value is None else mark
         else:
-            out[key] = value
+            out[key] = _without_secret_parts(value, mark) if isinstance(value, str) else value
     return out
+
+
+def _is_shown(key: str, value: Any, known: Mapping[str, Any]) -> bool:
+    """Whether a key is known to have a single harmless value, and has a single value."""
+    return key in known and known[key] is None and not isinstance(value, (Mapping, list, tuple))
+
+
+def _without_secret_parts(text: str, mark: str = HIDDEN) -> str:
+    return _SECRET_PARTS.sub(mark, text)
 
 
 def _lint_block(key: str, block: Mapping[str, Any], version: str | None) -> list[Reason]:

@@ -17,6 +17,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner i
 
 PASSWORD = BackupConfig.password
 OTHER = "correct-horse-battery"
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import backup_job_rules
+
 SCP = BackupConfig.scp
 BACKUP = BackupConfig.backup
 REST = BackupConfig.rest
@@ -67,6 +69,36 @@ def test_a_password_is_shown_nowhere_and_its_change_is(node: Node) -> None:
     assert third.result["after"]["backup"]["s3"] == {"secret_access_key": "(hidden, new)"}
 
 
+@pytest.mark.parametrize(
+    "lines",
+    [
+        '  azure:\n    connection_string: "AccountName=acme;AccountKey=canary-41"',
+        "  pwd: canary-41",
+        "  keys:\n    - canary-41",
+        "  s3:\n    path: canary-41",
+        "  backup_mode:\n    other: canary-41",
+        '  backup_mode: "https://acme.example.test/b?sp=rwl&sig=canary-41"',
+        *(
+            f'  scp:\n    server_ip: "{server}"\n    authmode: key\n    username: u\n    path: "{path}"'
+            for server, path in (
+                ("sftp://u:a/canary-41@host", "/b"),
+                ("u:p@canary-41@host", "/b"),
+                ("host", "/b?canary-41"),
+                ("host", "Name=acme;Key=canary-41"),
+            )
+        ),
+    ],
+)
+def test_only_known_keys_are_shown_and_no_secret_in_them(node: Node, lines: str) -> None:
+    node.path.write_text(f"{REST}backup:\n  cron_schedule: '5 * * * *'\n{lines}\n")
+    node.path.chmod(0o600)
+    answer = node.call(backup={"cron_schedule": "0 0 ? * *"})
+    assert answer.result["after"]["backup"]["cron_schedule"] == "0 0 ? * *"
+    assert "canary-41" not in answer.text
+    block = yaml.safe_load(node.path.read_text())["backup"]
+    assert any("canary-41" in value for value in backup_job_rules.hidden_values(block))
+
+
 def test_output_of_the_command_is_redacted(node: Node) -> None:
     node.operations.ends["apply-config"] = 3
     node.operations.effect = None
@@ -78,7 +110,9 @@ def test_output_of_the_command_is_redacted(node: Node) -> None:
 def test_what_no_option_names_stays(node: Node) -> None:
     node.path.write_text(REST + "backup:\n  cron_schedule: '5 * * * *'\n  retention: 42\n")
     answer = node.call(backup={"cron_schedule": "10 * * * *", "settings": {"s3": {"bucket": "b"}}}).result
-    assert answer["after"]["backup"] == {"cron_schedule": "10 * * * *", "retention": 42, "s3": {"bucket": "b"}}
+    written = yaml.safe_load(node.path.read_text())["backup"]
+    assert written == {"cron_schedule": "10 * * * *", "retention": 42, "s3": {"bucket": "b"}}
+    assert answer["after"]["backup"] == {**written, "retention": "(hidden)", "s3": {"bucket": "(hidden, new)"}}
     removed = node.call(backup={"remove": ["s3", "retention"]}).result
     assert removed["after"]["backup"] == {"cron_schedule": "10 * * * *"}
     gone = node.call(backup={"state": "absent"}).result
