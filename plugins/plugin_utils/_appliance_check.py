@@ -41,7 +41,7 @@ def read(hostvars: t.Mapping[str, Data], hosts: t.Iterable[str]) -> t.Any:
         else:
             unread[host] = summary.reason(str(first.get("msg") or "no response"))[:200]
     dr_nodes = [host for host in answers if _is_dr_node(hostvars[host])]
-    return _report({**appliance_answers.document(answers, unread, known), "dr_nodes": dr_nodes})
+    return _report({**appliance_answers.document(answers, unread, known), "dr_nodes": dr_nodes}, known)
 
 
 def _is_dr_node(variables: Data) -> bool:
@@ -55,10 +55,10 @@ def tested(inspected: t.Sequence[Data], host: str, variables: Data, created_in: 
     content = appliance_answers.document({host: during["answers"]}, {}, _variables.evaluated(variables, _KNOWN))
     content["test"] = {"after": after["answers"], "created_in": float(created_in), "started_in": during["waited"]}
     content["test"]["copy"] = after.get("tried_copy")
-    return _report(content)
+    return _report(content, {})
 
 
-def _report(content: Data) -> t.Any:
+def _report(content: Data, known: Data) -> t.Any:
     """Texts from hosts are marked, so that Ansible never evaluates them."""
     found, answers = appliance_report.findings(content), appliance_answers.Answers(content)
     return _variables.never_templated(
@@ -66,7 +66,7 @@ def _report(content: Data) -> t.Any:
             "has_nodes": bool(answers.nodes),
             "holds": all(finding.verdict != appliance_answers.DIFFERS for finding in found),
             "delivery_paths": site_findings.delivery_paths(answers),
-            "settings": appliance_report.settings(content, found),
+            "settings": appliance_report.for_reading(content, found, known.get("dsm_appliance")),
             "config_path": appliance_report.config_path(found),
             "block": appliance_report.block(content, found),
             "to_paste": appliance_report.to_paste(content, found),

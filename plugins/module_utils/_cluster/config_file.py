@@ -9,7 +9,7 @@ import os
 import stat
 import time
 
-from .._base import texts
+from .._base import small_files, texts
 from .._base.documents import utc_text
 from .._base.errors import Refused, Unreadable
 from .._base.files import read_json, remove, write_atomic, write_json
@@ -51,9 +51,7 @@ class ConfigFile:
     def read(self) -> str:
         """Return the text. Raises :class:`Refused` without file or permission, :class:`Unreadable` if it is no text."""
         try:
-            with open(self.path, "rb") as handle:
-                self.mode = stat.S_IMODE(os.fstat(handle.fileno()).st_mode)
-                return text_of(self.path, handle.read())
+            found = small_files.beginning_of(self.path)
         except FileNotFoundError as error:
             raise Refused(
                 f"There is no file {self.path} on this host.",
@@ -67,10 +65,18 @@ class ConfigFile:
             ) from error
         except OSError as error:
             raise Unreadable(
-                f"{self.path} cannot be read as text: {error}.",
+                f"{self.path} cannot be read as text: {error.strerror}.",
                 "CONFIG_UNREADABLE",
                 "It must be a UTF-8 text file. Restore it from escrow.",
             ) from error
+        if not found.is_whole:
+            raise Unreadable(
+                f"{self.path} has more than {small_files.LARGEST >> 20} MiB, which is too much for a config.yaml.",
+                "CONFIG_UNREADABLE",
+                "Check that dsm_config_path names the right file. If it is damaged, restore it from escrow.",
+            )
+        self.mode = stat.S_IMODE(found.status.st_mode)
+        return text_of(self.path, found.data)
 
     def replace(self, old: str, new: str) -> None:
         """Write ``new`` with mode 0600. If ``old`` differs, it is kept in the file ``previous``."""

@@ -19,9 +19,13 @@ from typing import Any, Container, Mapping, NamedTuple
 
 from .._base import texts
 
-_TOP_KEY = re.compile(r"""^(?P<key>[A-Za-z0-9_./$][^:#"']*?|"[^"\\]+"|'[^']+')[ \t]*:(?P<rest>[ \t].*)?$""")
+#: The most levels of keys below a top-level key
+_DEEPEST = 32
+_TOP_KEY = re.compile(
+    r"""^(?P<key>[A-Za-z0-9_./$](?:[^:#"']*[^:#"' \t])?|"[^"\\]+"|'[^']+')[ \t]*:(?P<rest>[ \t].*)?$"""
+)
 #: The value of an empty block, such as ``{}`` or ``null``.
-_NOTHING = re.compile(r"[ \t]+(?:~|null|Null|NULL|\{[ \t]*\})(?=[ \t]*$|[ \t]+#)")
+_NOTHING = re.compile(r"(?<![ \t])[ \t]+(?:~|null|Null|NULL|\{[ \t]*\})(?=[ \t]*$|[ \t]+#)")
 _DOCUMENT_MARK = re.compile(r"(---|\.\.\.)(\s|$)")
 _BEGINNING = re.compile(r"^---(?:[ \t]+#.*|[ \t]*)$")
 _KEY = re.compile(r"""^(?P<key>[A-Za-z0-9_.-]+|"[^"\\]+"|'[^']+') *:(?P<rest> .*)?$""")
@@ -68,6 +72,7 @@ class _Entry(NamedTuple):
 def blocks(text: str) -> list[Block]:
     """Return the top-level blocks in file order. Raises :class:`ConfigTextError` for invalid or ambiguous text."""
     found: list[Block] = []
+    first_lines: dict[str, int] = {}
     #: the indentation of the key whose block scalar is being read
     scalar_indent: int | None = None
     has_document_start = False
@@ -90,10 +95,11 @@ def blocks(text: str) -> list[Block]:
                 continue
             if _BLOCK_SCALAR.search(stripped):
                 scalar_indent = len(lead)
-            key = None if lead else _top_key(line, number, found)
+            key = None if lead else _top_key(line, number, first_lines)
             is_directive = stripped.startswith("%")
             if key is not None:
                 found.append(Block(key, number, number + 1))
+                first_lines[key] = number + 1
             elif not found and not is_directive:
                 raise ConfigTextError(number + 1, "expected a key at the beginning of the line")
         if found:
@@ -114,16 +120,15 @@ def _require_first_document_start(line: str, number: int, is_first: bool) -> Non
         raise ConfigTextError(number + 1, "something follows ---; write it on a separate line")
 
 
-def _top_key(line: str, number: int, earlier: list[Block]) -> str | None:
+def _top_key(line: str, number: int, first_lines: Mapping[str, int]) -> str | None:
     """Return the key of a line without indentation, or None. Raises :class:`ConfigTextError` if it is not new."""
     match = _TOP_KEY.match(line)
     _refuse_unseen(match.group("key") if match else line, number)
     if match is None:
         return None
     key = match.group("key").strip("\"'")
-    for block in earlier:
-        if block.key == key:
-            raise ConfigTextError(number + 1, f"the key {key} appears twice (first in line {block.start + 1})")
+    if key in first_lines:
+        raise ConfigTextError(number + 1, f"the key {key} appears twice (first in line {first_lines[key]})")
     return key
 
 
@@ -154,6 +159,18 @@ def read_block(text: str, key: str) -> dict[str, Any] | None:
         if block.key == key:
             return _as_dict(_block_entries(_lines(text), block))
     return None
+
+
+def read_all(text: str) -> dict[str, dict[str, Any] | None]:
+    """Return each top-level block, None for one that cannot be read. Raises :class:`ConfigTextError` as for all."""
+    lines = _lines(text)
+    found: dict[str, dict[str, Any] | None] = {}
+    for block in blocks(text):
+        try:
+            found[block.key] = _as_dict(_block_entries(lines, block))
+        except ConfigTextError:
+            found[block.key] = None
+    return found
 
 
 def write_block(text: str, key: str, wanted: Mapping[str, Any] | None) -> str:
@@ -210,13 +227,15 @@ def _block_entries(lines: list[str], block: Block) -> list[_Entry]:
     indent = _indent(lines[first])
     if indent == 0:
         raise ConfigTextError(first + 1, f"{block.key} holds something other than indented keys")
-    entries, after = _mapping(lines, first, block.end, indent)
+    entries, after = _mapping(lines, first, block.end, indent, 1)
     if after != block.end:
         raise ConfigTextError(after + 1, "indented less than the lines before it, but not a key of its own")
     return entries
 
 
-def _mapping(lines: list[str], start: int, limit: int, indent: int) -> tuple[list[_Entry], int]:
+def _mapping(lines: list[str], start: int, limit: int, indent: int, depth: int) -> tuple[list[_Entry], int]:
+    if depth > _DEEPEST:
+        raise ConfigTextError(start + 1, f"more than {_DEEPEST} levels of keys")
     entries: list[_Entry] = []
     seen: dict[str, int] = {}
     position = start
@@ -237,12 +256,12 @@ def _mapping(lines: list[str], start: int, limit: int, indent: int) -> tuple[lis
         if key in seen:
             raise ConfigTextError(found + 1, f"the key {key} appears twice (first in line {seen[key]})")
         seen[key] = found + 1
-        entry = _value(lines, found, limit, indent, key, (match.group("rest") or "").strip())
+        entry = _value(lines, found, limit, indent, key, (match.group("rest") or "").strip(), depth)
         entries.append(entry)
         position = entry.end
 
 
-def _value(lines: list[str], start: int, limit: int, indent: int, key: str, rest: str) -> _Entry:
+def _value(lines: list[str], start: int, limit: int, indent: int, key: str, rest: str, depth: int) -> _Entry:
     literal, comment = _split_comment(rest, start + 1)
     following = _next_content(lines, start + 1, limit)
     deeper = following is not None and (
@@ -255,7 +274,7 @@ def _value(lines: list[str], start: int, limit: int, indent: int, key: str, rest
     if _is_item(lines[following]):
         items, end = _sequence(lines, following, limit, _indent(lines[following]))
         return _Entry(key, start, end, indent, items, None, comment)
-    children, _after = _mapping(lines, following, limit, _indent(lines[following]))
+    children, _after = _mapping(lines, following, limit, _indent(lines[following]), depth + 1)
     if _after < limit and _indent(lines[_after]) > indent:
         raise ConfigTextError(_after + 1, "indented unlike any of its neighbours")
     return _Entry(key, start, children[-1].end, indent, _as_dict(children), children, comment)

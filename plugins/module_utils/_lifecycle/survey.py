@@ -4,7 +4,8 @@
 
 """Asks a host everything that shows whether the guesses about appliances hold. Changes nothing.
 
-The answers stay as the tools printed them, so that they can be replayed through the parsers. They have no secrets.
+People send the answers back, so they only have what is known to be harmless. That part stays as the tools printed it,
+so that it can be replayed through the parsers.
 """
 
 from __future__ import annotations
@@ -15,14 +16,14 @@ import typing as t
 
 from .._api import health
 from .._api.client import Api, Endpoint
-from .._base import certificate, names
+from .._base import appliance_shown, certificate, names
 from .._base.appliance import ASSUMED, Appliance
 from .._base.errors import DsmError
 from .._base.guesses import VENDOR_DIRECTORY
 from .._base.module import Shell
 from .._cluster import ca_fingerprint, kubectl, node, pod_roles
 from .._cluster.model import BACKEND, DATABASE, Pod
-from . import survey_disk, vendor, vendor_help
+from . import survey_disk, tool_output, vendor, vendor_help
 from .workloads import Workloads, without_secrets
 
 Answer = t.Dict[str, t.Any]
@@ -61,7 +62,7 @@ class Survey:
             "system": system.group(1) if system else "",
             "python": self._host.python,
             "root": os.geteuid() == 0,
-            "umask": self._run("sh", "-c", "umask")["stdout"].strip(),
+            "umask": tool_output.of_umask(self._run("sh", "-c", "umask")["stdout"]),
             "addresses": self._host.every_address,
             "interfaces": self._run("ip", "-o", "addr", "show")["stdout"],
             "file_systems": survey_disk.file_systems(),
@@ -79,14 +80,17 @@ class Survey:
             "data": survey_disk.data_directories(paths),
             "vendor_programs": survey_disk.names_in(VENDOR_DIRECTORY),
             "login_variables": survey_disk.login_variables(),
-            "configs": survey_disk.configs([self._params["config_path"], self._settings.recovery_config_path]),
+            **survey_disk.configs([self._params["config_path"], self._settings.recovery_config_path]),
         }
         if node.present_state([self._params["kubeconfig"]]):
             return {**found, **self._of_member()}
         if not found["state"] and not any(found["data"].values()):
-            found["help"] = {name: vendor.help_of(self._shell, name) for name in vendor_help.ALWAYS}
-            found["help"]["sdkms-cluster"] = vendor.help_of(self._shell)
+            found["help"] = {name: self._help(name) for name in vendor_help.ALWAYS}
+            found["help"]["sdkms-cluster"] = self._help()
         return found
+
+    def _help(self, *command: str) -> str:
+        return tool_output.of_help(vendor.help_of(self._shell, *command))
 
     def _of_member(self) -> Answer:
         found: Answer = {"kubectl": {"nodes": self._get("nodes")}}
@@ -96,7 +100,8 @@ class Survey:
         if self._params["thorough"]:
             found["kubectl"]["cronjobs"] = self._get("cronjobs")
             columns = "custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name"
-            found["secret_names"] = self._kubectl("get", "secrets", "--all-namespaces", "-o", columns)["stdout"]
+            listed = self._kubectl("get", "secrets", "--all-namespaces", "-o", columns)
+            found["secret_names"] = tool_output.of_names(listed["stdout"][:_LONGEST])
         try:
             workloads = Workloads(found["kubectl"]["pods"]["stdout"])
             members = kubectl.parse_nodes(found["kubectl"]["nodes"]["stdout"])
@@ -121,11 +126,15 @@ class Survey:
         for settings in self._nodetool_settings(pod, workloads, attempts):
             tried = {key: getattr(settings, key) for key in ("database_container", "nodetool", "nodetool_login")}
             words = pod_roles.nodetool_in(pod, settings)
-            attempts.append({**tried, **self._kubectl(*words, "status")})
+            attempts.append({**appliance_shown.shown(tried), **self._nodetool(words, "status")})
             if attempts[-1]["rc"] == 0:
                 others = ("version", "describecluster", "tablestats") if self._params["thorough"] else ()
-                return {"attempts": attempts, "nodetool": {name: self._kubectl(*words, name) for name in others}}
+                return {"attempts": attempts, "nodetool": {name: self._nodetool(words, name) for name in others}}
         return {"attempts": attempts}
+
+    def _nodetool(self, words: t.Sequence[str], command: str) -> Answer:
+        answer = self._kubectl(*words, command)
+        return {**answer, "stdout": tool_output.of_nodetool(command, answer["stdout"][:_LONGEST])}
 
     def _nodetool_settings(self, pod: Pod, workloads: Workloads, attempts: t.Sequence[Answer]) -> t.Iterator[Appliance]:
         """Yield settings to try. Each depends on the error of the last of the ``attempts``."""
@@ -186,12 +195,17 @@ class Survey:
     # -- commands -----------------------------------------------------------------------------------------------------
 
     def _get(self, kind: str) -> Answer:
-        answer = self._kubectl("get", kind, "--all-namespaces", "-o", "json", cut=False)
-        return {**answer, "stdout": without_secrets(answer["stdout"])}
+        answer = self._kubectl("get", kind, "--all-namespaces", "-o", "json")
+        return {**answer, "stdout": without_secrets(answer["stdout"], self._settings.backend_label)}
 
-    def _kubectl(self, *arguments: str, cut: bool = True) -> Answer:
+    def _kubectl(self, *arguments: str) -> Answer:
+        """Run kubectl. Of a failure, the answer only has the known phrases in all that was printed."""
         answer = self._run("kubectl", *arguments, environ={"KUBECONFIG": self._params["kubeconfig"]})
-        return {**answer, "stdout": answer["stdout"][:_LONGEST]} if cut else answer
+        if answer["rc"] is None:
+            return answer
+        if answer["rc"] == 0:
+            return {**answer, "stderr": ""}
+        return {**answer, "stdout": "", "stderr": tool_output.of_error(f"{answer['stderr']}\n{answer['stdout']}")}
 
     def _run(self, *argv: str, environ: t.Mapping[str, str] | None = None) -> Answer:
         """Return ``rc``, ``stdout`` and ``stderr`` of a command. ``rc`` is None if it did not start, or did not end."""
@@ -204,8 +218,9 @@ class Survey:
                 reading=True,
             )
         except DsmError as error:
-            return {"rc": None, "stdout": "", "stderr": error.message}
-        return {"rc": done.rc, "stdout": done.stdout, "stderr": done.stderr[:2000]}
+            # The message may quote the arguments.
+            return {"rc": None, "stdout": "", "stderr": f"{argv[0]} did not start, or did not end ({error.code})"}
+        return {"rc": done.rc, "stdout": done.stdout, "stderr": done.stderr}
 
 
 def certified_names(pems: t.Sequence[str]) -> tuple[str, ...]:

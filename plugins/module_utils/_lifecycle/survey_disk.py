@@ -16,11 +16,10 @@ import re
 import stat
 import typing as t
 
-from .._base import texts
+from .._base import small_files, texts
 from .._base.errors import DsmError
-from .._cluster import config_yaml
-from .._cluster.config_file import ConfigFile
-from . import backup_job_rules, virtual_address
+from .._cluster import config_file, config_yaml
+from . import backup_job_rules, config_trust, virtual_address
 
 #: Where ``config.yaml`` and the data of a cluster are searched
 CONFIG_ROOTS = ("/etc", "/home", "/root", "/opt/fortanix", "/srv", "/data")
@@ -34,13 +33,16 @@ _MOST_SEARCHED = 20000
 _MOST_LISTED = 200
 _KUBECONFIG = re.compile(r"""^\s*(?:export\s+)?KUBECONFIG=["']?(/[\w./-]+)["']?\s*$""", re.MULTILINE)
 _DESTINATION = ("server_ip", "username", "path")
+_CONFIG = re.compile(r"/config\.ya?ml$")
+_PLAIN_PATH = re.compile(r"[\w./-]+", re.ASCII)
+#: Keys that read like the name of a setting. Others may be data, such as tokens.
+_SETTING = re.compile(r"[A-Za-z_][A-Za-z_.-]{0,40}[0-9]{0,3}[A-Za-z_]{0,30}")
 
 
 def text_of(path: str) -> str:
     """Return the beginning of a text file, or an empty text."""
     try:
-        with open(path, "rb") as handle:
-            return texts.decode(handle.read(1 << 20))
+        return texts.decode(small_files.beginning_of(path).data)
     except OSError:
         return ""
 
@@ -76,40 +78,58 @@ def data_directories(also: t.Iterable[str]) -> dict[str, list[str]]:
     return {"database": list(map(os.path.dirname, logs)), "etcd": list(map(os.path.dirname, members))}
 
 
-def configs(named: t.Iterable[str]) -> list[dict[str, t.Any]]:
-    """Return facts about the named files, and about all others that are called ``config.yaml``."""
-    found = (path for top in CONFIG_ROOTS for path in below(top, _MOST_SEARCHED))
-    paths = [*filter(None, named), *(path for path in found if re.search(r"/config\.ya?ml$", path))]
-    return [facts for facts in map(_config, dict.fromkeys(paths)) if facts]
+def configs(named: t.Sequence[str]) -> dict[str, list[t.Any]]:
+    """Return facts about the named files and about others that are called ``config.yaml``, as ``configs``.
+
+    Those of ordinary users are not read. ``configs_of_users`` has their paths.
+    """
+    paths = (path for top in CONFIG_ROOTS for path in below(top, _MOST_SEARCHED))
+    others = [path for path in paths if _CONFIG.search(path) and path not in named]
+    trusted = [path for path in others if config_trust.is_trusted_place(path)]
+    of_users = [path for path in others if path not in trusted and _PLAIN_PATH.fullmatch(path)]
+    read = [_config(path, is_named=True) for path in dict.fromkeys(named) if path]
+    read += [_config(path, is_named=False) for path in trusted[:_MOST_LISTED]]
+    return {"configs": [facts for facts in read if facts], "configs_of_users": of_users[:_MOST_LISTED]}
 
 
-def _config(path: str) -> dict[str, t.Any]:
+def _config(path: str, is_named: bool) -> dict[str, t.Any]:
+    """Return facts about a file, or none if it cannot be a ``config.yaml`` of DSM."""
     try:
-        text = ConfigFile(path, "").read()
-    except DsmError:
+        file = small_files.beginning_of(path)
+        text = config_file.text_of(path, file.data)
+    except (OSError, DsmError):
         return {}
-    facts: dict[str, t.Any] = {"path": path, "addresses": virtual_address.addresses_in(text), "keys": [], "backups": {}}
+    is_trusted = is_named or config_trust.is_of_administrators(file.status)
+    return {"path": path, **_facts(text)} if is_trusted and file.is_whole else {}
+
+
+def _facts(text: str) -> dict[str, t.Any]:
+    addresses = virtual_address.addresses_in(text)
     try:
-        sections = [block.key for block in config_yaml.blocks(text)]
+        sections = config_yaml.read_all(text)
     except config_yaml.ConfigTextError as error:
-        return {**facts, "unreadable_line": error.line}
-    for section in sections:
-        facts["keys"].append(section)
-        with contextlib.suppress(config_yaml.ConfigTextError):
-            block = config_yaml.read_block(text, section) or {}
-            facts["keys"] += _keys(section, block)
-            if section in backup_job_rules.BLOCKS.values():
-                scp = block.get("scp")
-                known = {key: str(scp[key]) for key in _DESTINATION if key in scp} if isinstance(scp, dict) else {}
-                facts["backups"][section] = {"scp": known}
-    return facts
+        return {"addresses": addresses, "keys": [], "backups": {}, "unreadable_line": error.line}
+    of_backups = {key: sections.get(key) for key in backup_job_rules.BLOCKS.values()}
+    backups = {key: {"scp": _destination(block)} for key, block in of_backups.items() if block is not None}
+    return {"addresses": addresses, "keys": list(_keys(sections)), "backups": backups}
 
 
-def _keys(above: str, block: t.Mapping[str, t.Any]) -> t.Iterator[str]:
+def _destination(block: t.Mapping[str, t.Any]) -> dict[str, str]:
+    """Return where a backup section delivers to by SCP."""
+    scp = (backup_job_rules.shown(block) or {}).get("scp")
+    if not isinstance(scp, dict):
+        return {}
+    return {key: str(scp[key]) for key in _DESTINATION if key in scp}
+
+
+def _keys(block: t.Mapping[str, t.Any], above: str = "") -> t.Iterator[str]:
+    """Yield the names of the settings in a block, with dots between their levels."""
     for key, value in block.items():
-        yield f"{above}.{key}"
+        if not _SETTING.fullmatch(key):
+            continue
+        yield above + key
         if isinstance(value, dict) and not backup_job_rules.SECRET.search(key):
-            yield from _keys(f"{above}.{key}", value)
+            yield from _keys(value, f"{above}{key}.")
 
 
 def login_variables() -> dict[str, str]:

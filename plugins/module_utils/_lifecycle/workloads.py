@@ -4,7 +4,7 @@
 
 """Recognises DSM among the objects of Kubernetes if it has other names than expected. Pure.
 
-Pods can have passwords in their variables, arguments and annotations. So only listed fields are ever kept.
+Pods can have passwords in their variables, arguments, labels and annotations. So only listed fields are ever kept.
 """
 
 from __future__ import annotations
@@ -16,15 +16,15 @@ import typing as t
 from .._base.appliance import Appliance
 from .._base.tables import grouped
 from .._cluster import kubectl, pod_roles
-from .._cluster.model import BACKEND, DATABASE, Pod
+from .._cluster.model import BACKEND, DATABASE, DATACENTER_LABEL, GENERATION_LABEL, GUEST_LABEL, Pod
 
 Item = t.Mapping[str, t.Any]
 
 _CONDITIONS = {"type": None, "status": None}
-#: The fields that are kept, each with those below it. None keeps a field as it is.
+#: The fields that are kept, each with those below it. None keeps a single value.
 _KEPT: dict[str, t.Any] = {
     "kind": None,
-    "metadata": dict.fromkeys(("name", "namespace", "labels", "creationTimestamp", "deletionTimestamp")),
+    "metadata": dict.fromkeys(("name", "namespace", "creationTimestamp", "deletionTimestamp")),
     "spec": {
         "nodeName": None,
         "schedule": None,
@@ -34,31 +34,44 @@ _KEPT: dict[str, t.Any] = {
     "status": {
         "phase": None,
         "podIP": None,
-        "addresses": None,
+        "addresses": {"type": None, "address": None},
         "conditions": _CONDITIONS,
         "nodeInfo": {"kubeletVersion": None, "containerRuntimeVersion": None},
     },
 }
 #: Labels that name an application
 _NAMING = ("app", "app.kubernetes.io/name", "app.kubernetes.io/component", "component", "k8s-app")
+#: Labels whose values are kept
+_KNOWN_LABELS = (*_NAMING, DATACENTER_LABEL, GENERATION_LABEL, GUEST_LABEL, "kubernetes.io/hostname")
 _CQL_PORT = 9042
 _BACKEND_PORT = 4444
 #: Ports of the back end that are not those of the API: between back ends, of health checks, and KMIP
 _OTHER_PORTS = (_BACKEND_PORT, 4445, 5696)
 
 
-def without_secrets(text: str) -> str:
+def without_secrets(text: str, backend_label: str = "") -> str:
     """Return the output of ``kubectl get -o json`` with the listed fields only, or nothing if it is no list."""
+    labels = (*_KNOWN_LABELS, backend_label.partition("=")[0])
     try:
         listed = json.loads(text)
-        return json.dumps({"kind": listed["kind"], "items": _kept(listed["items"], _KEPT)}, indent=1)
-    except (ValueError, KeyError, TypeError):
+        return json.dumps(
+            {"kind": listed["kind"], "items": [_item(item, labels) for item in listed["items"]]}, indent=1
+        )
+    except (ValueError, KeyError, TypeError, AttributeError):
         return ""
+
+
+def _item(item: Item, known_labels: t.Container[str]) -> Item:
+    """Return the listed fields of an object. Labels that are not known keep their names alone."""
+    kept: dict[str, t.Any] = _kept(item, _KEPT)
+    if labels := (item.get("metadata") or {}).get("labels"):
+        kept["metadata"]["labels"] = {name: value if name in known_labels else "" for name, value in labels.items()}
+    return kept
 
 
 def _kept(value: t.Any, fields: t.Mapping[str, t.Any] | None) -> t.Any:
     if fields is None:
-        return value
+        return None if isinstance(value, (dict, list)) else value
     if isinstance(value, list):
         return [_kept(item, fields) for item in value]
     if isinstance(value, dict):

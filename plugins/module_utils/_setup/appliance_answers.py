@@ -10,7 +10,7 @@ import functools
 import re
 import typing as t
 
-from .._base import appliance, names
+from .._base import appliance, appliance_shown, names
 from .._base.errors import Unreadable
 from .._base.variables import default_of
 from .._cluster import kubectl, nodetool
@@ -52,7 +52,7 @@ def document(hosts: t.Mapping[str, Data], unread: t.Mapping[str, str], known: Da
     """
     return {
         "schema": SCHEMA,
-        "appliance": appliance.read(known.get("dsm_appliance")).changes(),
+        "appliance": appliance_shown.of_variable(known.get("dsm_appliance")),
         "config_path": str(known.get("dsm_config_path") or default_of("dsm_config_path")),
         "store_path": str(known.get("dsm_store_path") or default_of("dsm_store_path")),
         "service_address": str(known.get("dsm_service_address") or "").strip(),
@@ -141,6 +141,12 @@ class Answers:
             if config["path"] != self.settings.recovery_config_path
         }
         return sorted(path for path, count in signs.items() if count and count == max(signs.values()))
+
+    @functools.cached_property
+    def configs_of_users(self) -> list[str]:
+        """Files that may be production's ``config.yaml`` by their path. Ordinary users can write them."""
+        paths = {path for node in self.members or self.nodes for path in node.get("configs_of_users", ())}
+        return sorted(filter(_PATH_OF_DSM.search, paths))
 
     @functools.cached_property
     def config(self) -> Data:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from .._base import appliance, guesses
+from .._base import appliance, appliance_shown, guesses
 from . import appliance_findings, site_findings, trial_findings
 from .appliance_answers import DIFFERS, EXPECTED, UNKNOWN, Answers, Data, Finding
 from .discovery import scalar
@@ -52,7 +52,7 @@ def settings(content: Data, found: t.Iterable[Finding]) -> dict[str, t.Any]:
 def block(content: Data, found: t.Sequence[Finding]) -> list[str]:
     """Return the lines of YAML that set ``dsm_appliance``. There are none if it needs no key."""
     values = settings(content, found)
-    lines = [f"  {key}: {_yaml(value)}" for key, value in values.items()]
+    lines = [_setting_line(key, value) for key, value in values.items()]
     open_keys = [
         finding.name
         for finding in found
@@ -60,6 +60,28 @@ def block(content: Data, found: t.Sequence[Finding]) -> list[str]:
     ]
     lines += [f"  # {key}: UNKNOWN, see docs/guesses.md" for key in open_keys if key not in values]
     return [f"{appliance.VARIABLE}:", *lines] if lines else []
+
+
+def _setting_line(key: str, value: t.Any) -> str:
+    """Return the line of a key. One with hidden parts is a comment, so that it cannot replace the real value."""
+    if appliance_shown.has_hidden(value):
+        return f"  # {key}: {_yaml(value)}  # UNKNOWN: take what is hidden from your inventory, then uncomment"
+    return f"  {key}: {_yaml(value)}"
+
+
+def for_reading(content: Data, found: t.Iterable[Finding], given: t.Any) -> dict[str, t.Any]:
+    """Return the settings for modules that only read. Of the keys with hidden parts, they need those of nodetool.
+
+    :param given: ``dsm_appliance``, as the inventory has it
+    """
+    own = appliance.read(given).changes()
+    usable = {}
+    for key, value in settings(content, found).items():
+        if not appliance_shown.has_hidden(value):
+            usable[key] = value
+        elif key.startswith("nodetool") and key in own:
+            usable[key] = own[key]
+    return usable
 
 
 def config_path(found: t.Iterable[Finding]) -> str:

@@ -91,6 +91,8 @@ def _config_path(answers: Answers) -> Finding:
     if len(paths) == 1:
         return Finding("config_path", DIFFERS, f"{paths[0]} looks like it", paths[0])
     seen = f"it may be {' or '.join(paths)}" if paths else "these nodes do not have it, and other members may"
+    if not paths and answers.configs_of_users:
+        seen = f"it may be {' or '.join(answers.configs_of_users)}, which was not read, because a user can change it"
     return Finding("config_path", DIFFERS, f"{seen}: set dsm_config_path")
 
 

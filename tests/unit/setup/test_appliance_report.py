@@ -137,3 +137,36 @@ def test_the_file_system_of_the_store_is_that_of_its_mount(content: dict[str, An
 def test_a_service_on_another_port_than_its_nodes_gets_its_key(content: dict[str, Any]) -> None:
     content["hosts"]["dc1-n1"]["service"] = {"name": "dsm.example.test", "addresses": [], "port": 443}
     assert finding(content, "service_port").value == 443
+
+
+@pytest.mark.parametrize(
+    "given",
+    [
+        {"environment": {"DB_PASSWD": "canary-9c", "JMX_PW": "canary-9c", "SITE": "canary-9c"}},
+        {"environment": {"JAVA_TOOL_OPTIONS": "-Djavax.net.ssl.keyStorePassword=canary-9c"}},
+        {"environment": {"https_proxy": "ada:canary-9c@proxy:3128", "http_proxy": "http://ada:a/canary-9c@proxy"}},
+        {"create_args": ["--licence=canary-9c", "-k", "canary-9c"]},
+        {"nodetool": ["env", "PW=canary-9c", "nodetool"]},
+    ],
+)
+def test_a_setting_that_may_be_secret_works_and_is_neither_sent_nor_printed(
+    content: dict[str, Any], given: dict[str, Any]
+) -> None:
+    assert appliance.read(given).changes() == given
+    sent = appliance_answers.document(content["hosts"], {}, {"dsm_appliance": given})
+    found = appliance_report.findings(sent)
+    assert "canary-9c" not in str([sent, found, appliance_report.to_paste(sent, found)])
+    assert "(hidden)" not in str(yaml.safe_load("\n".join(appliance_report.block(sent, found))))
+    assert "(hidden)" not in str(appliance_report.for_reading(sent, found, given))
+
+
+def test_modules_that_read_get_the_site_s_own_way_to_nodetool() -> None:
+    given = {"nodetool": ["sh", "-c", 'exec nodetool -pw "$JMX_PASSWORD" "$@"', "sh"]}
+    sent = appliance_answers.document({}, {}, {"dsm_appliance": given})
+    assert appliance_report.for_reading(sent, [], given) == given
+
+
+def test_a_file_of_a_user_is_named_and_not_chosen(content: dict[str, Any]) -> None:
+    content["hosts"]["dc1-n1"].update(configs=[], configs_of_users=["/home/eve/config.yaml"])
+    assert finding(content, "config_path").value is None
+    assert "/home/eve/config.yaml, which was not read" in finding(content, "config_path").seen

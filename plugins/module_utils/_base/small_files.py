@@ -1,0 +1,44 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Reads files that somebody else may have put there: no pipe or device holds the reader, and no size fills it."""
+
+from __future__ import annotations
+
+import errno
+import os
+import stat
+import typing as t
+
+#: The most that is read of a file, in bytes
+LARGEST = 1 << 20
+
+
+class Beginning(t.NamedTuple):
+    """The first bytes of a file. ``status`` is that of the file that was read, whatever has its name now."""
+
+    data: bytes
+    is_whole: bool
+    status: os.stat_result
+
+
+def beginning_of(path: str) -> Beginning:
+    """Read up to :data:`LARGEST` bytes. Raises :class:`OSError`, also for all that is no regular file."""
+    # To open a device can have an effect, so the kind is checked before. It is checked again, in case of a swap.
+    _require_regular(os.stat(path), path)
+    descriptor = os.open(path, os.O_RDONLY | os.O_NONBLOCK | os.O_NOCTTY)
+    try:
+        status = os.fstat(descriptor)
+        _require_regular(status, path)
+        data = b""
+        while len(data) <= LARGEST and (more := os.read(descriptor, LARGEST + 1 - len(data))):
+            data += more
+    finally:
+        os.close(descriptor)
+    return Beginning(data[:LARGEST], len(data) <= LARGEST, status)
+
+
+def _require_regular(status: os.stat_result, path: str) -> None:
+    if not stat.S_ISREG(status.st_mode):
+        raise OSError(errno.EINVAL, "it is no regular file", path)
