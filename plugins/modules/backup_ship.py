@@ -619,6 +619,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
     run_module,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import fill_template
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import bucket_settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.push import stage
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.ship import list_sources, ship
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
@@ -703,6 +704,8 @@ def body(shell: Shell) -> Outcome:
         changed, returns = stage(shell.params, not shell.check_mode)
         there = {"staged": returns["staged"]["directory"]}
         return Outcome(changed, before={"staged": None} if changed else there, after=there, **returns)
+    for warning in bucket_settings.warnings(shell.params["sources"]):
+        shell.warn(warning)
     if shell.params["state"] == "listed":
         return Outcome(False, **list_sources(shell.params))
     changed, returns = ship(shell.params, not shell.check_mode, _identify(shell))

@@ -22,6 +22,7 @@ NEEDED = {"s3": ("access_key_id", "secret_access_key"), "azure": ("sas_token",)}
 _KEYS = ("type", "name", "endpoint", "region", "ca_file", "credentials_file", "use_instance_role")
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 _ENDPOINT = re.compile(r"https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._/-]*)?")
+_ON_THIS_HOST = re.compile(r"http://(localhost|127\.[0-9.]+|\[::1\])([:/]|$)")
 _AZURE = re.compile(r"https://([a-z0-9]+)\.blob\.core\.windows\.net/?")
 
 
@@ -55,6 +56,17 @@ def mistakes(bucket: Bucket) -> t.Iterator[str]:
         yield "endpoint is missing, such as https://ACCOUNT.blob.core.windows.net"
     elif kind == "azure" and uses_instance_role(bucket) and not _AZURE.fullmatch(endpoint):
         yield "use_instance_role needs an endpoint of the form https://ACCOUNT.blob.core.windows.net"
+
+
+def warnings(sources: t.Iterable[t.Mapping[str, t.Any]]) -> t.Iterator[str]:
+    """Yield a warning for each source whose bucket is read over the network without TLS."""
+    for bucket in (source["bucket"] for source in sources if source.get("bucket")):
+        endpoint = str(bucket.get("endpoint") or "")
+        if endpoint.startswith("http://") and not _ON_THIS_HOST.match(endpoint):
+            yield (
+                f"{place(bucket)} is read without TLS, so others on the network can read its backups and a SAS token. "
+                "Write its endpoint with https://."
+            )
 
 
 def lacking(bucket: Bucket, credentials: object) -> list[str]:
