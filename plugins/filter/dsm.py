@@ -213,6 +213,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_scenario_problems": scenario_problems,
     "_selection": _selection.selection,
     "_setting": _settings.setting,
+    "_vault_passwords": _recovery_kit.vault_passwords,
     "_setting_in": _settings.setting_in,
     "_standing_for": _role_options.standing_for,
     "_trimmed": line_ends.trimmed,

@@ -87,6 +87,16 @@ def site(hostvars: Hostvars, used_as: t.Mapping[str, t.Any], inventories: t.Sequ
     return base64.b64encode(json.dumps(description, default=str).encode()).decode()
 
 
+def vault_passwords(hostvars: t.Any) -> list[str]:
+    """Return the vault passwords of this run in Base64, however it has got them.
+
+    Ansible has no public interface for that. Where this finds none, the kit needs a password of its own.
+    """
+    vault = getattr(getattr(hostvars, "_loader", None), "_vault", None)
+    secrets = getattr(vault, "secrets", None) or ()
+    return [base64.b64encode(secret.bytes).decode() for _label, secret in secrets if secret.bytes]
+
+
 def _host(
     hostvars: Hostvars, host: str, purposes: list[str], inventories: t.Sequence[str], files: _Files
 ) -> dict[str, t.Any]:
