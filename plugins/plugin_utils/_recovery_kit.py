@@ -37,7 +37,11 @@ COMMANDS = (
     *(variable.name for variable in variables.VARIABLES if variable.runs_on == "controller"),
 )
 #: Variables with the host that a command runs on, if that is not ``dsm_isolate_host``
-_ELSEWHERE = {"dsm_open_service_steps": "dsm_open_service_host"}
+_ELSEWHERE = dict.fromkeys(("dsm_open_service_steps", "dsm_home_service_steps"), "dsm_open_service_host")
+#: Variables that name a host which works for the controller. The jobs of AWX have them, and its inventory does not.
+_HELPERS = ("dsm_control_host", "dsm_isolate_host", "dsm_open_service_host", "dsm_api_host", "dsm_client_host")
+#: The first word of a command, if it is no more than the name of a program. The pages of the kit show it.
+_PROGRAM = re.compile(r"[\w./~+-]+")
 #: System directories, whose files every host has
 _SYSTEM = re.compile(r"/(usr/(?!local/)|bin/|sbin/|lib|dev/|proc/|sys/)")
 _PATH = re.compile(r"(?<![\w./~-])~?/[\w.@+/-]+")
@@ -73,6 +77,10 @@ def site(hostvars: Hostvars, used_as: t.Mapping[str, t.Any], inventories: t.Sequ
     for purpose, given in used_as.items():
         for host in dict.fromkeys(names.items(given)):
             purposes.setdefault(host, []).append(purpose)
+    runs_on = _helpers(hostvars, list(purposes))
+    for helper in runs_on:
+        if helper in hostvars:
+            purposes.setdefault(helper, ["control_host"])
     files = _Files()
     hosts = [_host(hostvars, host, used_for, inventories, files) for host, used_for in purposes.items()]
     description = {
@@ -82,6 +90,9 @@ def site(hostvars: Hostvars, used_as: t.Mapping[str, t.Any], inventories: t.Sequ
         "hosts": hosts,
         "files": sorted(files.paths),
         "written": files.written,
+        "runs_on": runs_on,
+        "for_all": _common_helpers(hosts),
+        "programs": _programs(hostvars, list(purposes), files),
         **_login(hosts),
     }
     return base64.b64encode(json.dumps(description, default=str).encode()).decode()
@@ -95,6 +106,61 @@ def vault_passwords(hostvars: t.Any) -> list[str]:
     vault = getattr(getattr(hostvars, "_loader", None), "_vault", None)
     secrets = getattr(vault, "secrets", None) or ()
     return [base64.b64encode(secret.bytes).decode() for _label, secret in secrets if secret.bytes]
+
+
+def _helpers(hostvars: Hostvars, hosts: t.Sequence[str]) -> dict[str, list[str]]:
+    """Return the hosts that work for the controller, each with the variables that name it."""
+    found: dict[str, set[str]] = {}
+    for host in hosts:
+        for variable, helper in _variables.evaluated(hostvars[host], _HELPERS).items():
+            if helper and helper != "localhost":
+                found.setdefault(str(helper), set()).add(variable)
+    return {helper: sorted(named_by, key=_HELPERS.index) for helper, named_by in found.items()}
+
+
+def _helper_variables(hostvars: Hostvars, host: str) -> dict[str, t.Any]:
+    """Return the helpers of a host as this run has them. One that follows ``dsm_control_host`` goes on to do so."""
+    found = {}
+    for variable, helper in _variables.evaluated(hostvars[host], _HELPERS).items():
+        as_written = _as_written(hostvars, host, variable)
+        if helper:
+            found[variable] = as_written if "dsm_control_host" in str(as_written) else helper
+    return found
+
+
+def _common_helpers(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> dict[str, t.Any]:
+    """Return the helpers that all hosts have. They also count for hosts that the kit does not list."""
+    common = {}
+    for variable in _HELPERS:
+        values = {host["variables"].get(variable) for host in hosts}
+        if len(values) == 1 and None not in values:
+            common[variable] = values.pop()
+    return common
+
+
+def _programs(hostvars: Hostvars, hosts: t.Sequence[str], files: _Files) -> list[dict[str, t.Any]]:
+    """Return the programs that isolate nodes and redirect clients: where each runs, and whether the kit has it."""
+    of_site = [variable for variable in COMMANDS if variable.startswith("dsm_")]
+    found = []
+    for host in hosts:
+        settings = _variables.evaluated(hostvars[host], (*of_site, *_HELPERS))
+        for variable in of_site:
+            runs_on = _runs_on(variable, settings)
+            for name in _programs_in(settings.get(variable)):
+                is_packed = runs_on == "localhost" and os.path.expanduser(name) in files.paths
+                program = {"variable": variable, "name": name, "host": runs_on, "is_packed": is_packed}
+                if program not in found:
+                    found.append(program)
+    return found
+
+
+def _programs_in(value: t.Any) -> list[str]:
+    """Return the program of a command, or those of a list of steps."""
+    if not isinstance(value, list):
+        return []
+    commands = [step.get("argv") for step in value if isinstance(step, dict)] or [value]
+    first_words = [str(argv[0]) for argv in commands if isinstance(argv, list) and argv]
+    return [word for word in first_words if _PROGRAM.fullmatch(word)]
 
 
 def _host(
@@ -114,6 +180,7 @@ def _host(
             kit_variables[variable] = settings[variable]
     commands = _commands_with_files(hostvars, host, settings, files)
     kit_variables.update(commands)
+    kit_variables.update(_helper_variables(hostvars, host))
 
     asked = str(settings.get("ansible_host") or host)
     address = _address(asked, is_local=settings.get("ansible_connection") == "local")
@@ -130,7 +197,6 @@ def _host(
         "used_as": purposes,
         "keys": (known.get("__recovery_kit_host_keys") or {}).get("stdout_lines") or [],
         "variables": kit_variables,
-        "copied": list(commands),
         "logs_in": has_key or has_password,
     }
 
@@ -146,7 +212,7 @@ def _commands_with_files(
     """Return the commands of a host whose text names files on the controller, as written. Adds those to ``files``."""
     commands = {}
     for variable in COMMANDS:
-        if not _runs_on_controller(variable, settings):
+        if _runs_on(variable, settings) != "localhost":
             continue
         # A file whose path only shows after templates are evaluated is packed, but its path cannot be replaced.
         files.paths.update(_named(settings.get(variable)).values())
@@ -157,12 +223,12 @@ def _commands_with_files(
     return commands
 
 
-def _runs_on_controller(variable: str, settings: t.Mapping[str, t.Any]) -> bool:
-    """Return whether the command in a variable runs on the controller. The options of ssh always apply there."""
+def _runs_on(variable: str, settings: t.Mapping[str, t.Any]) -> str:
+    """Return the host on which the command in a variable runs. The options of ssh always apply on the controller."""
     if not variable.startswith("dsm_"):
-        return True
-    runs_on = settings.get(_ELSEWHERE.get(variable, "dsm_isolate_host")) or settings.get("dsm_control_host")
-    return runs_on in (None, "", "localhost")
+        return "localhost"
+    own_host = settings.get(_ELSEWHERE.get(variable, "dsm_isolate_host"))
+    return str(own_host or settings.get("dsm_control_host") or "localhost")
 
 
 def _address(name: str, is_local: bool) -> str:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import base64
 import hashlib
 import os
 import subprocess
@@ -19,6 +20,13 @@ SUPPORT = Path(__file__).resolve().parents[1] / "support"
 PASSWORD = "correct horse battery staple"
 CANARY = "canary-0f7a2b"
 KEY = f"-----BEGIN OPENSSH PRIVATE KEY-----\n{CANARY}\n-----END OPENSSH PRIVATE KEY-----\n"
+SHOW_CONTROL_HOST = """
+- hosts: dr1
+  gather_facts: false
+  tasks:
+    - ansible.builtin.debug:
+        msg: runs on {{ 'dsm_isolate_host' | kmsops.fortanix_dsm._setting }}
+"""
 
 
 class Kit(NamedTuple):
@@ -42,7 +50,7 @@ def kit(preparation: tuple[Site, Played], tmp_path_factory: pytest.TempPathFacto
     (site.top / "password").write_text(PASSWORD + "\n")
     (site.top / "keys").mkdir()
     (site.top / "keys" / "login").write_text(KEY)
-    (site.top / "firewall").write_text("#!/bin/sh\nexit 0\n")
+    (site.top / "firewall").write_text(f"#!/bin/sh\nexit 0  # {CANARY}\n")
     (site.top / "firewall").chmod(0o755)
     site.variables.update(
         ansible_remote_tmp=str(site.top / "tmp"),
@@ -52,6 +60,7 @@ def kit(preparation: tuple[Site, Played], tmp_path_factory: pytest.TempPathFacto
     )
     built = site.play(
         "build_recovery_kit",
+        "-vvv",
         dsm_recovery_kit_password_file="password",
         dsm_recovery_kit_holders="Ada Example, in the safe of Madrid",
         dsm_recovery_kit_directory=str(site.top / "fetched"),
@@ -82,7 +91,11 @@ def test_no_secret_is_in_it_in_plain_text(kit: Kit) -> None:
     secrets = [CANARY, PASSWORD, VAULT_PASSWORD, API_KEY, RECOVERY_PASSWORD]
     own = {name: data for name, data in found.items() if not name.startswith("collections/")}
     assert [(name, secret) for name, data in own.items() for secret in secrets if secret.encode() in data] == []
-    assert all(secret not in kit.built.output for secret in secrets)
+    encoded = [base64.b64encode(password.encode()).decode() for password in (PASSWORD, VAULT_PASSWORD)]
+    assert [secret for secret in (*secrets, *encoded) if secret in kit.built.output] == []
+    listed = "encrypted  inventory/1/hosts.yml"
+    assert listed in kit.built.output
+    assert listed in found["START-HERE.html"].decode()
     assert found["inventory/1/group_vars/all/dsm.yml"].startswith(b"$ANSIBLE_VAULT;")
 
 
@@ -95,6 +108,9 @@ import sys
 if "ansible.cli.playbook" in sys.orig_argv:
     with open("opened", "a") as file:
         file.write(os.environ["DSM_KIT_OPENED"] + "\\n")
+    program = os.environ["DSM_KIT_OPENED"] + "/files" + os.getcwd() + "/firewall"
+    if os.system(program) != 0:
+        os._exit(99)
     sys.path.append({str(SUPPORT)!r})
     import site_playbook
 
@@ -133,9 +149,10 @@ def test_a_fresh_host_recovers_production_with_it(kit: Kit) -> None:
         code, output = recover(kit, *words)
         assert code == 0, output
     assert kit.site.events("restored") == [("restored", "dr1")]
-    assert f"{kit.path}/files{kit.site.top}/firewall" in (kit.site.top / "calls").read_text()
     opened_in = [Path(line) for line in (kit.site.top / "opened").read_text().splitlines()]
     assert len(opened_in) == 2 and not any(path.exists() for path in opened_in)
+    assert f"{opened_in[-1]}/files{kit.site.top}/firewall" in (kit.site.top / "calls").read_text()
+    assert not any(CANARY.encode() in data for data in plain(kit.path).values())
 
 
 def test_a_kit_that_was_changed_or_whose_password_is_wrong_runs_nothing(kit: Kit) -> None:
@@ -180,3 +197,22 @@ def test_secrets_in_plain_text_are_refused_by_name(prepared: Site) -> None:
     assert played.code == 2 and played.codes == {"PLAIN_SECRETS"}
     assert "dsm.yml: dsm_api_key, password" in played.output
     assert API_KEY not in played.output and archives(prepared) == []
+
+
+@pytest.mark.nightly
+def test_a_kit_has_the_control_host_of_its_job_and_another_one_wins(prepared: Site) -> None:
+    """It has no password of its own, so that of the vault encrypts it."""
+    site = prepared
+    site.share_wheels()
+    site.world.controllers = ["localhost", "store1"]
+    built = site.play("build_recovery_kit", dsm_control_host="store1", dsm_unisolate_argv=["/opt/missing", CANARY])
+    assert built.code == 0, built.output
+    assert "store1 has no program /opt/missing" in built.summary
+    with tarfile.open(*archives(site)) as tar:
+        tar.extractall(site.top, filter="data")
+    path = site.top / "recovery-kit"
+    assert "-e dsm_control_host=localhost" in (path / "START-HERE.html").read_text()
+    assert not any(CANARY.encode() in data for data in plain(path).values())
+    (site.top / "show.yml").write_text(SHOW_CONTROL_HOST)
+    for given, host in (({}, "store1"), ({"dsm_control_host": "localhost"}, "localhost")):
+        assert f"runs on {host}" in site.play("show.yml", f"--inventory={path}/site", **given).output

@@ -7,6 +7,7 @@ from __future__ import annotations
 import html
 import posixpath
 import re
+import shlex
 from typing import Any, Mapping, Sequence
 
 STYLE = """
@@ -134,7 +135,7 @@ def _target(link: str, collection: str) -> str:
 def commands(node: str) -> list[tuple[str, str]]:
     """Return the commands for a recovery in their order, with descriptions."""
     node = node or "DR_NODE"
-    recover = f"./recover.sh fail_over -e dsm_confirm={node}"
+    recover = f"./recover.sh fail_over -e dsm_confirm={shlex.quote(node)}"
     return [
         ("./recover.sh check_setup", "reports what is missing on this host and on the others; changes nothing"),
         ("./recover.sh cluster_status", "shows what still works, why, and what to do next; changes nothing"),
@@ -182,11 +183,50 @@ Read the [runbook](runbook/disaster-runbook.html) before `fail_over`. A person d
 
 {opening(kit)}
 
+## Where the commands of this site run
+
+{site_commands(kit)}
+
 ## Hosts
 
 {table}
+
+## Files of this site
+
+The rest of the kit is the collection, its documentation, Ansible, and the SSH host keys.
 """
-    return page(f"Recovery kit of {kit['name']}", rendered(text, "collections/ansible_collections/kmsops/fortanix_dsm"))
+    body = rendered(text, "collections/ansible_collections/kmsops/fortanix_dsm")
+    files = html.escape("\n".join(contents(kit["files"])))
+    return page(f"Recovery kit of {kit['name']}", f"{body}\n<pre>{files}</pre>")
+
+
+def contents(states: Mapping[str, str]) -> list[str]:
+    """Return a line for each file of the site, with what became of it."""
+    return [f"{state:9}  {path}" for path, state in sorted(states.items())]
+
+
+def site_commands(kit: Mapping[str, Any]) -> str:
+    """Describe where the programs are that isolate nodes and redirect clients, and what to do if that host is lost."""
+    items = [f"- `{program['variable']}` runs `{program['name']}` {_where(program)}." for program in kit["programs"]]
+    paragraphs = ["\n".join(items) or "No program is known."]
+    for host, options in if_lost(kit["runs_on"]).items():
+        paragraphs.append(
+            f"**If {host} is lost**, add `{options}` to each command, or name another host there. "
+            "That host needs the same programs under the same paths, and must reach the DR node on its API port."
+        )
+    return "\n\n".join(paragraphs)
+
+
+def _where(program: Mapping[str, Any]) -> str:
+    if program["is_packed"]:
+        return "from the kit"
+    host = "this host" if program["host"] == "localhost" else program["host"]
+    return f"on {host}. The kit does not have it"
+
+
+def if_lost(runs_on: Mapping[str, Sequence[str]]) -> dict[str, str]:
+    """Return the options that move the work of each host to this one. ``runs_on``: the variables that name a host."""
+    return {host: " ".join(f"-e {name}=localhost" for name in variables) for host, variables in runs_on.items()}
 
 
 def fits(kit: Mapping[str, Any]) -> str:

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds secrets in plain text in a file, and returns only their names."""
+"""Tells from the content of a file that it is harmless, or which secrets it has by their names."""
 
 from __future__ import annotations
 
@@ -9,6 +9,12 @@ import re
 VAULT = b"$ANSIBLE_VAULT;"
 #: In format 1.2 and newer, the header has a label.
 HEADER = re.compile(rb"\$ANSIBLE_VAULT;[\d.]+;\w+(?:;([^\s\\\"]+))?")
+#: Files that are harmless as a whole: one vault, certificates, and public keys of hosts
+_HARMLESS_FILES = (
+    re.compile(rb"\$ANSIBLE_VAULT;[\d.]+;\w+(?:;\S+)?\s[0-9a-f\s]+"),
+    re.compile(rb"(?:-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----\s*)+"),
+    re.compile(rb"(?:[\w.,:\[\]-]+ (?:ssh-|ecdsa-)[\w-]+ AAAA[A-Za-z0-9+/=]*(?:\s*\n|\Z))+"),
+)
 _PRIVATE_KEY = re.compile(r"-----BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?-----")
 _IN_ADDRESS = re.compile(r"\w+://[^/\s:@{]+:[^/\s@{]+@")
 _OPTION = re.compile(r"""--[\w-]*(?:password|passphrase|token|secret)["']?[, ]\s*["']?(?![{\s"'-])""", re.IGNORECASE)
@@ -32,6 +38,12 @@ _PATH = re.compile(r"""["']?~?/[\w./~-]{1,200}["']?\s*(?:[,}#]|$)""")
 def is_encrypted(data: bytes) -> bool:
     """Return whether the whole file is a vault."""
     return data.lstrip().startswith(VAULT)
+
+
+def is_harmless(data: bytes) -> bool:
+    """Return whether a file is known to have no secret in plain text. A comment in it is enough for doubt."""
+    content = data.strip()
+    return not content or any(form.fullmatch(content) for form in _HARMLESS_FILES)
 
 
 def labels(data: bytes) -> dict[str, bytes]:

@@ -16,6 +16,21 @@
       which ships the first one.
   when: not __recovery_kit_log.known
 
+- name: Look for the site's programs on the hosts that run them
+  ansible.builtin.command:
+    argv: [sh, -c, 'command -v "$1"', sh, "{{ __recovery_kit_program.name }}"]
+    stdin: ''
+  loop: "{{ __recovery_kit_programs | rejectattr('host', 'eq', 'localhost') | list }}"
+  loop_control:
+    loop_var: __recovery_kit_program
+    label: "{{ __recovery_kit_program.name }}"
+  delegate_to: "{{ __recovery_kit_program.host }}"
+  check_mode: false
+  changed_when: false
+  failed_when: false
+  ignore_unreachable: true
+  register: __recovery_kit_looked
+
 - name: Build the recovery kit on the controller
   vars:
     __recovery_kit_built: "{{ __recovery_kit_output.stdout | default('{}', true) | from_json }}"
@@ -37,7 +52,17 @@
       become: false
       check_mode: false
       changed_when: false
+      failed_when: false
+      # Its input has the vault passwords, and variables of the site.
+      no_log: true
       register: __recovery_kit_output
+
+    - name: Fail if the program has not worked
+      ansible.builtin.fail:
+        msg: >-
+          INTERNAL: the recovery kit was not built: {{ __recovery_kit_output.stderr_lines | default([]) | last | default('no reason given') }}
+          What to do: report this, with the release of ansible-core.
+      when: __recovery_kit_built.reasons is not defined
 
     - name: Fail if no recovery kit can be built
       ansible.builtin.fail:
@@ -63,6 +88,10 @@
       when:
         - recovery_kit_directory | length > 0
         - not ansible_check_mode
+
+    - name: Show details of the files of this site
+      kmsops.fortanix_dsm.show:
+        msg: "{{ __recovery_kit_built.contents }}"
 
     - name: Show the result
       kmsops.fortanix_dsm.show:

@@ -9,14 +9,20 @@ __recovery_kit_used_as:
   store: "{{ recovery_kit_stores }}"
 __recovery_kit_directories: >-
   {{ [recovery_kit_store_path ~ '/' ~ __recovery_kit_log.cluster_id ~ '/recovery-kits', recovery_kit_directory] | select | list }}
+__recovery_kit_site: >-
+  {{ hostvars | kmsops.fortanix_dsm.dsm_recovery_kit(
+       __recovery_kit_used_as, ansible_inventory_sources | default([], true), recovery_kit_name) }}
+__recovery_kit_programs: "{{ (__recovery_kit_site | b64decode | from_json).programs }}"
 __recovery_kit_wish:
   check: "{{ ansible_check_mode }}"
   places: >-
     {{ [recovery_kit_store, recovery_kit_control_host] | zip(__recovery_kit_directories) | map('join', ':') | list }}
   directory: "{{ __recovery_kit_directory.path | default('') }}"
-  site: >-
-    {{ hostvars | kmsops.fortanix_dsm.dsm_recovery_kit(
-         __recovery_kit_used_as, ansible_inventory_sources | default([], true), recovery_kit_name) }}
+  site: "{{ __recovery_kit_site }}"
+  vault_passwords: "{{ hostvars | kmsops.fortanix_dsm._vault_passwords }}"
+  missing_programs: >-
+    {{ __recovery_kit_looked.results | default([]) | selectattr('rc', 'defined') | selectattr('rc', 'in', [1, 126, 127])
+       | map(attribute='__recovery_kit_program') | list }}
   sources: "{{ ansible_inventory_sources | default([], true) }}"
   collection: "{{ role_path }}/../.."
   playbooks: "{{ playbook_dir }}"

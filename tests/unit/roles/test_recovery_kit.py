@@ -27,8 +27,14 @@ FILES = ROOT / "roles" / "recovery_kit" / "files"
 sys.path.insert(0, str(FILES))
 
 import build_kit
+import kit_inventory
 import kit_pages
 import kit_secrets
+import kit_site
+import kit_wheels
+from kit_contents import Kit
+from kit_files import SiteFile
+from kit_passwords import Key, Passwords
 
 
 @pytest.fixture(autouse=True)
@@ -36,7 +42,7 @@ def own_imports() -> Iterator[None]:
     """Remove the import hook for collections that Ansible installs when it reads an inventory."""
     yield
     _AnsibleCollectionFinder._remove()
-    build_kit.load_plugins.cache_clear()
+    kit_inventory.load_plugins.cache_clear()
 
 
 @pytest.mark.parametrize(
@@ -91,8 +97,8 @@ def test_the_example_inventory_has_no_secret() -> None:
 def test_an_encrypted_file_is_the_same_each_time_and_opens_with_its_password() -> None:
     from ansible.parsing.vault import VaultLib, VaultSecret
 
-    first, again = (build_kit.encrypted(b"password: hunter2", b"one") for _time in range(2))
-    assert first == again != build_kit.encrypted(b"password: hunter3", b"one")
+    first, again = (Key("recovery_kit", b"one").encrypted(b"password: hunter2") for _time in range(2))
+    assert first == again != Key("recovery_kit", b"one").encrypted(b"password: hunter3")
     ((label, text),) = kit_secrets.labels(first).items()
     assert label == "recovery_kit"
     assert VaultLib([(label, VaultSecret(b"one"))]).decrypt(text) == b"password: hunter2"
@@ -111,18 +117,17 @@ def test_the_vaults_inside_of_a_file_are_found_with_their_labels() -> None:
 
 
 def test_an_inventory_is_copied_whole_without_what_editors_leave_behind(tmp_path: Path) -> None:
-    for name in ("hosts.yml", "hosts.yml~", ".git/config", "group_vars/all/dsm.yml", "host_vars/a.yml", "keys/ca.pem"):
+    wanted = ["group_vars/all/dsm.yml", "host_vars/a.yml", "hosts.yml", "keys/ca.pem"]
+    for name in (*wanted, "hosts.yml~", "hosts.yml.bak", "#hosts.yml#", ".hosts.yml.swp", ".git/config"):
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text("all: {}\n")
     (tmp_path / "keys" / "loop").symlink_to(tmp_path)
-    kit, places = build_kit.Kit(b""), {}
-    assert build_kit.inventory(kit, [str(tmp_path)], places) == ["inventory/1"]
-    wanted = ["group_vars/all/dsm.yml", "host_vars/a.yml", "hosts.yml", "keys/ca.pem"]
-    assert sorted(kit.files) == [f"inventory/1/{name}" for name in wanted]
-    assert places[str(tmp_path / "keys" / "ca.pem")] == "inventory/1/keys/ca.pem"
-    alone = build_kit.Kit(b"")
-    assert build_kit.inventory(alone, [str(tmp_path / "hosts.yml")], {}) == ["inventory/1/hosts.yml"]
-    assert sorted(alone.files) == [f"inventory/1/{name}" for name in wanted[:3]]
+    whole = kit_inventory.collected([str(tmp_path)])
+    assert whole.sources == ["inventory/1"]
+    assert sorted(file.path for file in whole.files) == [f"inventory/1/{name}" for name in wanted]
+    alone = kit_inventory.collected([str(tmp_path / "hosts.yml")])
+    assert alone.sources == ["inventory/1/hosts.yml"]
+    assert sorted(file.path for file in alone.files) == [f"inventory/1/{name}" for name in wanted[:3]]
 
 
 def test_variables_beside_a_playbook_of_the_site_are_kept(tmp_path: Path) -> None:
@@ -130,37 +135,11 @@ def test_variables_beside_a_playbook_of_the_site_are_kept(tmp_path: Path) -> Non
     (tmp_path / "group_vars").mkdir()
     (tmp_path / "group_vars" / "all.yml").write_text("dsm_keep: 7\n")
     (tmp_path / "hosts").write_text("dr1\n")
-    kit = build_kit.Kit(b"")
-    found = build_kit.inventory(kit, ["dr1,"], {}, str(tmp_path))
-    assert found == ["inventory/1/hosts.yml", "inventory/playbook"]
-    assert kit.files["inventory/playbook/group_vars/all.yml"] == b"dsm_keep: 7\n"
-    assert b"dr1" in kit.files["inventory/1/hosts.yml"] and "inventory/playbook/hosts" not in kit.files
-
-
-def test_what_came_out_of_a_vault_is_not_written_beside_it(tmp_path: Path) -> None:
-    program = tmp_path / "firewall"
-    program.touch()
-    variables = {"dsm_isolate_argv": [str(program), "hunter2"]}
-    host = {"name": "dr1", "used_as": ["dr_node"], "variables": variables, "copied": list(variables)}
-    site = {"files": [str(program)], "written": {str(program): str(program)}, "hosts": [host]}
-    for password, plain in ((b"", {"the variables of dr1": ["dsm_isolate_argv"]}), (b"one", {})):
-        kit = build_kit.Kit(password)
-        kit.add("inventory/1/group_vars/all.yml", build_kit.encrypted(b"x", b"one"), "all.yml")
-        build_kit.own_variables(kit, site, {})
-        assert kit.plain == plain
-        assert not password or b"hunter2" not in kit.files["site/host_vars/dr1.json"]
-    open_kit = build_kit.Kit(b"")
-    open_kit.add("inventory/1/hosts.yml", f"dsm_isolate_argv: [{program}, hunter2]".encode(), "hosts.yml")
-    build_kit.own_variables(open_kit, site, {})
-    assert open_kit.plain == {} and b"hunter2" in open_kit.files["site/host_vars/dr1.json"]
-
-
-@pytest.mark.parametrize("style", [None, '"', "'", ">", "|"])
-def test_a_text_is_found_however_yaml_writes_it(style: str | None) -> None:
-    value = '-o UserKnownHostsFile=/etc/site/known_hosts  -o Ada\'s="yes" -o StrictHostKeyChecking=yes ' * 3
-    for text in (yaml.safe_dump({"a": value}, default_style=style, width=40), json.dumps({"a": value}, indent=1)):
-        assert build_kit.occurs_in(value, [build_kit.unfolded(text.encode())]), text
-        assert not build_kit.occurs_in("hunter2", [build_kit.unfolded(text.encode())])
+    inventory = kit_inventory.collected(["dr1,"], str(tmp_path))
+    assert inventory.sources == ["inventory/1/hosts.yml", "inventory/playbook"]
+    hosts, variables = inventory.files
+    assert b"dr1" in hosts.data
+    assert (variables.path, variables.data) == ("inventory/playbook/group_vars/all.yml", b"dsm_keep: 7\n")
 
 
 def test_a_script_is_kept_as_it_answers_now_and_its_vaults_stay_closed(tmp_path: Path) -> None:
@@ -176,23 +155,21 @@ def test_a_script_is_kept_as_it_answers_now_and_its_vaults_stay_closed(tmp_path:
     script = tmp_path / "hosts"
     script.write_text(f"#!{sys.executable}\nprint({json.dumps(answer)!r})\n")
     script.chmod(0o700)
-    kit = build_kit.Kit(b"")
-    build_kit.inventory(kit, [str(tmp_path)], {})
-    assert kit.plain == {} and list(kit.vaults) == ["default"]
-    (copied,) = kit.files
-    (tmp_path / "copy.yml").write_bytes(kit.files[copied])
+    (copied,) = kit_inventory.collected([str(tmp_path)]).files
+    assert list(kit_secrets.labels(copied.data)) == ["default"]
+    (tmp_path / "copy.yml").write_bytes(copied.data)
     (tmp_path / "password").write_text("one")
     command = [str(Path(sys.executable).parent / "ansible-inventory"), "-i", str(tmp_path / "copy.yml"), "--list"]
     command += ["--vault-password-file", str(tmp_path / "password")]
     told = json.loads(subprocess.run(command, capture_output=True, text=True, check=True).stdout)
     assert told["_meta"]["hostvars"]["dr1"]["ansible_user"] == "ada"
     assert told["site"]["children"] == ["dsm_dr_nodes"]
-    assert "hunter2" not in kit.files[copied].decode()
+    assert "hunter2" not in copied.data.decode()
 
 
 def test_the_pinned_packages_are_listed_once() -> None:
     lists = [FILES / "pip.txt", *(ROOT / "roles/backup_store/files").glob("*.txt")]
-    wanted = build_kit.requirements([str(path) for path in lists]).splitlines()
+    wanted = kit_wheels.requirements([str(path) for path in lists]).splitlines()
     names = [line.partition("==")[0] for line in wanted]
     assert len(set(names)) == len(names) and {"pip", "ansible-core", "paramiko", "cffi"} <= set(names)
     assert all("--hash=sha256:" in line and ";" not in line and "\\" not in line for line in wanted)
@@ -275,9 +252,9 @@ def test_the_runbook_prints_on_one_sheet_of_a4_or_letter(tmp_path: Path) -> None
 def test_an_archive_says_nothing_of_when_and_by_whom_it_was_built(tmp_path: Path) -> None:
     archives = []
     for _time in range(2):
-        kit = build_kit.Kit(b"")
-        kit.add("b", b"2", "b", program=True)
-        kit.add("a/c", b"1", "a/c")
+        kit = Kit(Passwords(b"one", [], []))
+        kit.add(SiteFile("b", "b", b"2", is_program=True))
+        kit.add(SiteFile("a/c", "a/c", b"1"))
         archives.append(build_kit.packed(kit))
     assert archives[0] == archives[1]
     (tmp_path / "kit.tar.gz").write_bytes(archives[0])
@@ -292,7 +269,7 @@ def test_the_variables_of_a_host_lead_to_the_copies() -> None:
     places = {"/etc/site/fw": "KIT/files/etc/site/fw", "/srv/inventory/ca.pem": "KIT/inventory/1/ca.pem"}
     written = {"/etc/site/fw": "/etc/site/fw", "ca.pem": "/srv/inventory/ca.pem"}
     value = {"argv": ["/etc/site/fw", "--ca=ca.pem", "/etc/site/fw2", "{{ x }}"], "name": "my-ca.pem", "rest": 3}
-    assert build_kit.moved(value, written, places) == {
+    assert kit_site.moved(value, written, places) == {
         "argv": ["KIT/files/etc/site/fw", "--ca=KIT/inventory/1/ca.pem", "/etc/site/fw2", "{{ x }}"],
         "name": "my-ca.pem",
         "rest": 3,
@@ -300,7 +277,7 @@ def test_the_variables_of_a_host_lead_to_the_copies() -> None:
 
 
 def test_a_value_that_only_the_kit_knows_is_valid_yaml() -> None:
-    assert yaml.safe_load(json.dumps({"a": build_kit.KIT}))["a"] == build_kit.KIT
+    assert yaml.safe_load(json.dumps({"a": kit_site.KIT}))["a"] == kit_site.KIT
 
 
 # -- files and variables of a site -------------------------------------------------------------------------------------
@@ -351,3 +328,21 @@ def test_names_become_addresses_because_a_recovery_may_have_no_dns(monkeypatch: 
 def test_the_commands_name_a_dr_node_that_is_not_production_now() -> None:
     hostvars = {name: {"ansible_host": "192.0.2.1"} for name in ("dr1", "dr2")}
     assert found(hostvars, production=["dr1"], dr_node=["dr1", "dr2"])["node"] == "dr2"
+
+
+def test_the_kit_has_the_control_host_of_the_run_and_says_what_runs_there() -> None:
+    known = {
+        "ansible_host": "192.0.2.1",
+        "dsm_control_host": "store",
+        "dsm_open_service_host": "jump",
+        "dsm_isolate_argv": ["/opt/site/firewall", "canary-5d"],
+        "dsm_open_service_steps": [{"name": "dns", "argv": ["lead", "canary-5d"]}, {"argv": ["TOKEN=canary-5d"]}],
+    }
+    site = found(dict.fromkeys(("dr1", "store", "jump"), known), dr_node=["dr1"], store=["store"])
+    assert site["for_all"] == {"dsm_control_host": "store", "dsm_open_service_host": "jump"}
+    assert [host["name"] for host in site["hosts"]] == ["dr1", "store", "jump"]
+    page = kit_pages.site_commands(site)
+    assert "`/opt/site/firewall` on store" in page
+    assert "**If jump is lost**, add `-e dsm_open_service_host=localhost`" in page
+    assert "canary-5d" not in page
+    assert "jump has no program lead" in kit_site.program_notes(site["programs"], site["programs"][1:])[-1]

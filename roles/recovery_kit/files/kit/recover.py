@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import getpass
 import json
 import os
@@ -16,6 +17,8 @@ import sys
 import tempfile
 from pathlib import Path
 from typing import Any, Mapping
+
+import opening
 
 KIT = Path(__file__).resolve().parent
 COLLECTION = KIT / "collections/ansible_collections/kmsops/fortanix_dsm"
@@ -45,6 +48,8 @@ def explain(kit: Mapping[str, Any]) -> None:
         "the inventory of the kit. Options of ansible-playbook can follow, such as --check, --limit or -e NAME=VALUE."
     )
     print(f"More in {KIT}/START-HERE.html, with the runbook.")
+    for host, options in kit["if_lost"].items():
+        print(f"\nCommands of this site run on {host}. If that host is lost, add {options}")
     if kit["vaults"]:
         print(f"\nIt will ask for the vault password of {' and '.join(kit['vaults'])}. These people have it:")
         print("\n".join(f"  {one}" for one in kit["holders"]) or "  (not recorded)")
@@ -123,65 +128,63 @@ def passwords(kit: Mapping[str, Any], private: Path) -> list[str]:
     return identities
 
 
-def open_files(kit: Mapping[str, Any], private: Path, options: list[str], environment: Mapping[str, str]) -> None:
-    """Decrypt files that programs other than Ansible read, such as SSH keys, for this run."""
-    for name in kit["opened"]:
-        target = private / name
-        target.parent.mkdir(parents=True, exist_ok=True)
-        argv = [
-            sys.executable,
-            "-m",
-            "ansible.cli.vault",
-            "decrypt",
-            "--output",
-            str(target),
-            str(KIT / name),
-            *options,
-        ]
-        done = subprocess.run(argv, env=dict(environment), capture_output=True, text=True, check=False)
-        if done.returncode != 0:
-            why = done.stderr.strip().splitlines()
-            leave(f"{name} cannot be decrypted: {why[-1] if why else 'no reason given'}", "check the vault password.")
-        target.chmod(0o700 if os.access(KIT / name, os.X_OK) else 0o600)
+def open_files(
+    kit: Mapping[str, Any], private: Path, for_programs: Path, options: list[str], environment: Mapping[str, str]
+) -> None:
+    """Put the files of the site into the private directory, as they were on the controller."""
+    encrypted = [private / name for name in kit["opened"]]
+    try:
+        opening.copy_site(KIT, private, encrypted)
+        opening.decrypt(encrypted, options, environment)
+        opening.make_runnable([private / name for name in kit["opened_programs"]], for_programs)
+    except opening.StaysClosed as error:
+        remedy = (
+            f"give the vault password of {' and of '.join(kit['vaults'])}. Without vault options, this asks for it."
+        )
+        leave(f"the files of the site cannot be decrypted: {error}", remedy)
+    except OSError as error:
+        leave(f"the files of the site cannot be opened in {private}: {error}.", f"free space in {private.parent}.")
 
 
 def run(kit: Mapping[str, Any], playbook: str, options: list[str]) -> int:
     """Run a playbook with the inventory of the kit, and return its exit code."""
     library = installed()
     sys.path.insert(0, str(library))
-    memory = "/dev/shm" if os.access("/dev/shm", os.W_OK) else None
-    # Only this user can read the directory. Decrypted files stay in memory if possible, and are deleted after the run.
-    private = Path(tempfile.mkdtemp(prefix="dsm-kit-", dir=memory))
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda caught, _frame: sys.exit(128 + caught))
-    try:
-        host_keys = f'GlobalKnownHostsFile="{KIT}/known_hosts"'
-        environment = {
-            **{name: value for name, value in os.environ.items() if name not in ("PYTHONHOME", "ANSIBLE_INVENTORY")},
-            "ANSIBLE_COLLECTIONS_PATH": str(KIT / "collections"),
-            "ANSIBLE_CONFIG": str(KIT / "ansible.cfg"),
-            "ANSIBLE_HOME": str(KIT / "installed" / "home"),
-            "ANSIBLE_LOCALHOST_WARNING": "0",
-            "ANSIBLE_SSH_ARGS": f"-C -o ControlMaster=auto -o ControlPersist=60s -o {shlex.quote(host_keys)}",
-            # The path of a socket has a length limit.
-            "ANSIBLE_SSH_CONTROL_PATH_DIR": str(private / "ssh"),
-            "DSM_KIT": str(KIT),
-            "DSM_KIT_OPENED": str(private),
-            "LC_ALL": "C.UTF-8",
-            "PYTHONDONTWRITEBYTECODE": "1",
-            "PYTHONPATH": str(library),
-        }
-        given = [word for word in options if word.startswith(VAULT_OPTIONS)]
-        if kit["vaults"] and not given and "ANSIBLE_VAULT_PASSWORD_FILE" not in environment:
+    with contextlib.ExitStack() as stack:
+        private = stack.enter_context(opening.private_directory(opening.place_for_secrets()))
+        for_programs = stack.enter_context(opening.private_directory(library.parent))
+        environment = environment_of(library, private)
+        vault_options = _vault_options(options)
+        if kit["vaults"] and not vault_options and "ANSIBLE_VAULT_PASSWORD_FILE" not in environment:
             environment["ANSIBLE_VAULT_IDENTITY_LIST"] = ",".join(passwords(kit, private))
-        open_files(kit, private, _vault_options(options), environment)
-        inventories = [word for name in kit["inventories"] for word in ("-i", str(KIT / name))]
+        open_files(kit, private, for_programs, vault_options, environment)
+        inventories = [word for name in kit["inventories"] for word in ("-i", str(private / name))]
         argv = [sys.executable, "-m", "ansible.cli.playbook", *inventories, f"kmsops.fortanix_dsm.{playbook}", *options]
         # Ignore Ctrl-C here, because Ansible gets it as well and stops in order.
         signal.signal(signal.SIGINT, lambda _caught, _frame: None)
         return subprocess.run(argv, env=environment, check=False).returncode
-    finally:
-        shutil.rmtree(private, ignore_errors=True)
+
+
+def environment_of(library: Path, private: Path) -> dict[str, str]:
+    """Return the environment of Ansible."""
+    host_keys = f'GlobalKnownHostsFile="{KIT}/known_hosts"'
+    return {
+        **{name: value for name, value in os.environ.items() if name not in ("PYTHONHOME", "ANSIBLE_INVENTORY")},
+        "ANSIBLE_COLLECTIONS_PATH": str(KIT / "collections"),
+        "ANSIBLE_CONFIG": str(KIT / "ansible.cfg"),
+        "ANSIBLE_HOME": str(KIT / "installed" / "home"),
+        "ANSIBLE_LOCALHOST_WARNING": "0",
+        "ANSIBLE_SSH_ARGS": f"-C -o ControlMaster=auto -o ControlPersist=60s -o {shlex.quote(host_keys)}",
+        # The path of a socket has a length limit.
+        "ANSIBLE_SSH_CONTROL_PATH_DIR": str(private / "ssh"),
+        "DSM_KIT": str(KIT),
+        "DSM_KIT_OPENED": str(private),
+        "LC_ALL": "C.UTF-8",
+        "PYTHONDONTWRITEBYTECODE": "1",
+        "PYTHONPATH": str(library),
+    }
 
 
 def _vault_options(options: list[str]) -> list[str]:

@@ -16,8 +16,8 @@ if ! changed=$(sha256sum --check --quiet SHA256SUMS 2>&1); then
 fi
 cd "$here"
 for python in python3 python3.14 python3.13 python3.12 python3.11; do
-  if command -v "$python" >/dev/null 2>&1 && "$python" -B "$kit/recover.py" --fits >/dev/null 2>&1; then
-    exec "$python" -B "$kit/recover.py" "$@"
+  if command -v "$python" >/dev/null 2>&1 && "$python" -BE "$kit/recover.py" --fits >/dev/null 2>&1; then
+    exec "$python" -BE "$kit/recover.py" "$@"
   fi
 done
 echo "recover.sh: this host has no Python that fits the kit. It needs:" >&2

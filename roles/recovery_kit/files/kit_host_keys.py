@@ -1,0 +1,34 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The SSH host keys for a recovery kit."""
+
+from __future__ import annotations
+
+import subprocess
+from typing import Any, Iterable, Mapping, Sequence
+
+
+def keys_known_to_controller(names: Iterable[str]) -> set[str]:
+    """Return type and content of the host keys that this user's ``known_hosts`` has for any of the names."""
+    keys = set()
+    for name in names:
+        done = subprocess.run(["ssh-keygen", "-F", name], capture_output=True, text=True, check=False)
+        found = [line.split() for line in done.stdout.splitlines() if line and line[0] not in "#@"]
+        keys |= {" ".join(words[1:3]) for words in found}
+    return keys
+
+
+def known_hosts(hosts: Sequence[Mapping[str, Any]]) -> tuple[bytes, list[str]]:
+    """Return host keys by name and address in the format of known_hosts, and the hosts whose keys are unknown."""
+    lines = []
+    unknown = []
+    for host in hosts:
+        port = str(host["port"] or 22)
+        names = dict.fromkeys(str(host[key]) for key in ("name", "address", "asked") if host[key])
+        names = {name if port == "22" else f"[{name}]:{port}": None for name in names}
+        keys = {" ".join(line.split()[:2]) for line in host["keys"] if len(line.split()) > 1}
+        keys = keys or keys_known_to_controller(names)
+        lines += [f"{','.join(names)} {key}" for key in sorted(keys)]
+        if not keys:
+            unknown.append(str(host["name"]))
+    return "".join(f"{line}\n" for line in lines).encode(), unknown

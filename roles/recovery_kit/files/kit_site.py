@@ -1,0 +1,88 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The variables with which a recovery kit overrides the inventory, and the files that they lead to."""
+
+from __future__ import annotations
+
+import json
+import re
+from pathlib import Path
+from typing import Any, Iterator, Mapping, Sequence
+
+from kit_contents import ENCRYPTED, LEFT_OUT
+from kit_files import SiteFile, files_below, read
+
+#: Templates for paths in this site's variables: the unpacked kit, and the directory with files decrypted for one run.
+KIT, OPENED = "{{ lookup('ansible.builtin.env', 'DSM_KIT') }}", "{{ lookup('ansible.builtin.env', 'DSM_KIT_OPENED') }}"
+
+
+def with_named_files(inventory: Sequence[SiteFile], named: Sequence[str]) -> list[SiteFile]:
+    """Return the files of the inventory, and the files and directories that variables name."""
+    found = [file._replace(is_needed=file.is_needed or file.origin in named) for file in inventory]
+    origins = {file.origin for file in inventory}
+    for path in (Path(name) for name in named if name not in origins):
+        files = files_below(path) if path.is_dir() else [path]
+        found += [read(file, f"files{file}", is_needed=file == path) for file in files]
+    return found
+
+
+def places(named: Sequence[str], files: Sequence[SiteFile], states: Mapping[str, str]) -> dict[str, str]:
+    """Return where a recovery finds each file and directory that variables name. What is left out has no place."""
+    paths = {file.origin: file.path for file in files}
+    found = {}
+    for name in named:
+        path = paths.get(name, f"files{Path(name)}")
+        inside = {state for other, state in states.items() if other == path or other.startswith(f"{path}/")}
+        if states.get(path) != LEFT_OUT:
+            found[name] = f"{OPENED if ENCRYPTED in inside else KIT}/{path}"
+    return found
+
+
+def variable_files(site: Mapping[str, Any], places: Mapping[str, str]) -> Iterator[SiteFile]:
+    """Yield the variables of all hosts, and those of each host, which lead to the copies of files."""
+    if site["for_all"]:
+        yield SiteFile("site/group_vars/all.json", "the variables of all hosts", _json(site["for_all"]))
+    written = {text: name for text, name in site["written"].items() if name in places}
+    for host in site["hosts"]:
+        variables = {key: moved(value, written, places) for key, value in host["variables"].items()}
+        if "store" in host["used_as"]:
+            variables.setdefault("dsm_store_wheelhouse", f"{KIT}/wheels")
+        if variables:
+            yield SiteFile(f"site/host_vars/{host['name']}.json", f"the variables of {host['name']}", _json(variables))
+
+
+def _json(variables: Mapping[str, Any]) -> bytes:
+    return json.dumps(variables, indent=1, sort_keys=True, ensure_ascii=False).encode() + b"\n"
+
+
+def moved(value: Any, written: Mapping[str, str], places: Mapping[str, str]) -> Any:
+    """Replace the paths of files in a value by those of their copies. ``written``: text in variables -> file."""
+    if isinstance(value, dict):
+        return {key: moved(item, written, places) for key, item in value.items()}
+    if isinstance(value, list):
+        return [moved(item, written, places) for item in value]
+    if isinstance(value, str):
+        known = "|".join(re.escape(text) for text in sorted(written, key=len, reverse=True))
+        if known:
+            return re.sub(rf"(?<![\w./~-])({known})(?![\w/.-])", lambda found: places[written[found[1]]], value)
+    return value
+
+
+def program_notes(programs: Sequence[Mapping[str, Any]], missing: Sequence[Mapping[str, Any]]) -> list[str]:
+    """Return where the site's programs are that the kit does not have. ``missing``: those that their host lacks."""
+    absent: dict[str, list[str]] = {}
+    for program in programs:
+        if not program["is_packed"]:
+            absent.setdefault(program["host"], []).append(program["name"])
+    notes = []
+    for host, names in absent.items():
+        listed = ", ".join(dict.fromkeys(names))
+        if host == "localhost":
+            notes.append(f"the kit does not have {listed}; the host that runs the kit needs that installed")
+        else:
+            notes.append(f"the kit runs {listed} on {host}; keep a copy elsewhere, in case {host} is lost")
+    for program in missing:
+        notes.append(
+            f"{program['host']} has no program {program['name']}; install it, or correct {program['variable']}"
+        )
+    return notes
