@@ -241,7 +241,12 @@ def _first_section(with_config: t.Sequence[Seen], key: str) -> Result | None:
 def _scp_server(backup: Result | None) -> str:
     """Return the host to which a backup section delivers by SCP, or an empty string."""
     scp = (backup or {}).get("scp") or {}
-    return str(scp.get("server_ip") or "")
+    return str(scp["server_ip"]) if _is_whole(scp.get("server_ip")) else ""
+
+
+def _is_whole(value: t.Any) -> bool:
+    """Whether a value of ``config.yaml`` is set, and has no hidden part, which must never be written back."""
+    return bool(value) and backup_job_rules.HIDDEN not in str(value)
 
 
 def _split_members(nodes: t.Iterable[Result], seen: t.Sequence[Seen]) -> tuple[dict[str, Result], list[Seen]]:
@@ -826,10 +831,10 @@ def _audit_lines(backup: Result | None, audit: Result) -> list[str]:
 def _section_lines(variable: str, backup: Result) -> list[str]:
     lines = [f"{variable}:  # as config.yaml has it; production keeps its password if none is given here"]
     for key, value in backup.items():
-        if key in _SCHEDULE:
+        if key in _SCHEDULE and backup_job_rules.HIDDEN not in str(value):
             lines.append(f"  {key}: {scalar(value)}")
     scp = backup.get("scp") or {}
-    scp_keys = [key for key in ("server_ip", "authmode", "username", "path") if scp.get(key)]
+    scp_keys = [key for key in ("server_ip", "authmode", "username", "path") if _is_whole(scp.get(key))]
     if scp_keys:
         lines.append("  scp:")
         lines += [f"    {key}: {scalar(scp[key])}" for key in scp_keys]

@@ -47,6 +47,13 @@ def test_a_member_is_called_as_its_cluster_calls_it_and_reached_as_before() -> N
     assert hosts(named)["dsm_nodes"]["kms-a"]["dsm_node_name"] == "dc1-n1"
 
 
+def test_a_value_with_a_hidden_part_is_not_written_into_the_inventory() -> None:
+    backup = {"scp": {"server_ip": "(hidden)@192.0.2.50", "username": "dsm", "path": "/b?(hidden)"}}
+    member = MEMBER._replace(config={"config": "/c", "before": {"backup": backup}})
+    found = discovery.inventory([member], {group: group for group in GROUPS})
+    assert "(hidden)" not in discovery.hosts_text(found) + discovery.variables_text(found, (), {}, "/c")
+
+
 def test_hosts_without_a_group_find_theirs() -> None:
     backup = {"scp": {"server_ip": "192.0.2.50", "password": "(hidden)"}}
     member = MEMBER._replace(config={"config": "/c", "before": {"backup": backup}})
