@@ -13,6 +13,8 @@ from . import appliance, guesses
 
 HIDDEN = "(hidden)"
 
+#: Shorter values are not searched in the output of a command, where they would hide ordinary words.
+_SHORTEST_SEARCHED = 6
 _PATH = r"/[\w./+-]*"
 _PROXY = r"(?:(?:https?|socks5h?)://)?[\w.-]+(?::[0-9]{1,5})?/?"
 #: Names of variables, and the values that they have without a secret
@@ -55,6 +57,12 @@ def shown_value(key: str, value: t.Any) -> t.Any:
 def has_hidden(value: t.Any) -> bool:
     """Whether a part of a value that :func:`shown_value` has returned is missing."""
     return HIDDEN in str(value)
+
+
+def hidden_values(environment: t.Mapping[str, str]) -> list[str]:
+    """Return the values of variables that must not show in the output of a command that gets them."""
+    doubtful = (text for name, text in environment.items() if not _is_known_variable(name, text))
+    return [text for text in doubtful if len(text) >= _SHORTEST_SEARCHED]
 
 
 def _is_known_variable(name: str, text: str) -> bool:

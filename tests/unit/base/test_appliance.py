@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import appliance, guesses
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import appliance, appliance_shown, guesses
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import CommandFailed
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Shell
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import Operations, Surroundings
@@ -105,3 +105,8 @@ def test_a_password_from_a_variable_or_a_file_and_a_value_with_a_blank_are_fine(
         "create_args": ["--no-password", "--password-file=/etc/p", "--name=my cluster"],
     }
     assert appliance.problems(given) == []
+
+
+def test_variables_that_are_not_known_are_to_be_hidden_in_output() -> None:
+    given = {"KUBECONFIG": "/etc/admin.conf", "https_proxy": "http://proxy:3128", "DEBUG": "1", "JMX_PW": "hunter2"}
+    assert appliance_shown.hidden_values(given) == ["hunter2"]
