@@ -117,4 +117,4 @@ def _word_of_usage(found: re.Match[str]) -> str:
     if word.lower() in _KNOWN_WORDS or _OPTION.fullmatch(word) or _PLACEHOLDER.fullmatch(word):
         return word
     looks_like_a_placeholder = word[0].isupper() or word[0] == "<"
-    return "VALUE" if looks_like_a_placeholder else "..."
+    return "<value>" if looks_like_a_placeholder else "..."
