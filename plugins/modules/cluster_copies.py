@@ -107,6 +107,7 @@ repaired:
 """
 
 import functools
+import shlex
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
@@ -184,9 +185,9 @@ def repair_commands(shell: module.Shell, cluster: Cluster, keyspaces: t.Collecti
     ]
 
 
-def run_all(shell: module.Shell, operation: str, steps: list[tuple[str, list[str]]], code: str) -> None:
+def run_all(shell: module.Shell, operation: str, steps: t.Sequence[tuple[str, list[str]]], code: str) -> None:
     """Run named commands in order, from the one that still runs. Ended runs do not count: copies may have changed."""
-    commands = [argv for _name, argv in steps]
+    commands = [runner.digest(argv) for _name, argv in steps]
     earlier = shell.operations.status(operation)
     note = (earlier.note if earlier is not None and earlier.running else None) or {}
     for done in range(note["done"] if note.get("commands") == commands else 0, len(steps)):
@@ -204,10 +205,13 @@ def run_all(shell: module.Shell, operation: str, steps: list[tuple[str, list[str
         if ended.rc != 0 or is_cut_off:
             how = "without saying that it is complete" if is_cut_off else f"with exit code {ended.rc}"
             said = " ".join(line for line in ended.output_tail.splitlines() if not line.startswith("\tat "))
+            to_succeed = (
+                "that step succeeds" if operation == "replicate" else f"this command succeeds: {shlex.join(argv)}"
+            )
             raise errors.CommandFailed(
                 f"{name} ended {how}, so copies may lack data: {said[-300:] or 'no output'}",
                 code,
-                f"Do not remove a node. Run this again when this command succeeds: {' '.join(argv)}",
+                f"Do not remove a node. Run this again when {to_succeed}",
                 rc=ended.rc,
                 output_tail=ended.output_tail,
             )

@@ -88,7 +88,7 @@ accepted:
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module, runner
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module, site_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.names import spelling, spellings
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
@@ -109,7 +109,7 @@ def decide(shell: module.Shell, cluster: Cluster, target: Member, host: module.H
     params = shell.params
     observations = peers.required(params)
     reasons = shell.wrong_host_reasons(host)
-    reasons += runner.argv_reasons([params["node"], *params["extra_args"]])
+    reasons += site_commands.argv_reasons([params["node"], *params["extra_args"]])
     reasons += guards.removal_reasons(
         cluster,
         target,

@@ -143,7 +143,7 @@ tried:
   version_added: 0.2.0
 """
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import appliance, errors, module, runner
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import appliance, errors, module, site_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import node
@@ -194,7 +194,7 @@ def decide(shell: module.Shell, host: module.HostIdentity, case: ResetCase) -> l
     params = shell.params
     reasons = shell.wrong_host_reasons(host)
     reasons += guards.reset_reasons(params["because"], case)
-    reasons += runner.argv_reasons(params["extra_args"])
+    reasons += site_commands.argv_reasons(params["extra_args"])
     reasons += vendor.conflict_reasons(shell, "reset")
     return errors.refuse_unless_accepted(
         reasons, params["accept"], f"{host.name} was not reset.", because=params["because"]

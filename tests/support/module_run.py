@@ -17,8 +17,10 @@ from unittest import mock
 from ansible.module_utils import basic
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module as _module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import site_commands
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import CommandFailed
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import Completed, OperationResult, redact
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import Completed, OperationResult
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.site_commands import redact
 
 PACKAGE = "ansible_collections.kmsops.fortanix_dsm.plugins"
 
@@ -45,7 +47,7 @@ class FakeRunner:
         words = list(argv)
         self.calls.append(words)
         rc, out, err = self._answer(words)
-        shown = [redact(word, secrets) for word in words]
+        shown = site_commands.shown(argv, secrets)
         if not reading:
             self.actions.append({"argv": shown, "rc": rc, "seconds": 0.0})
         if check and rc != 0:
@@ -125,7 +127,7 @@ class FakeOperations:
         excludes: Sequence[str] = (),
         note: Mapping[str, Any] | None = None,
     ) -> OperationResult:
-        shown = [redact(word, secrets) for word in argv]
+        shown = site_commands.shown(argv, secrets)
         before = self.records.get(name)
         attached = self.would_attach(name, argv)
         if not attached:
@@ -135,7 +137,7 @@ class FakeOperations:
         rc = self.ends.get(name, 0)
         started_at = before.started_at if before is not None and attached else self.now
         kept = before.note if before is not None and attached else note
-        output = redact(self.outputs.get(name, "output of " + name), secrets)
+        output = redact(self.outputs.get(name, "output of " + name), site_commands.to_hide(argv, secrets))
         result = OperationResult(rc, output, started_at, attached, 0.0, False, wait, kept)
         self.records[name] = result
         self.actions.append({"argv": shown, "rc": rc, "seconds": 0.0})

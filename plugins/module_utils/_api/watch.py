@@ -21,6 +21,7 @@ from dataclasses import asdict, replace
 
 from .._base.errors import DsmError
 from .._base.files import write_atomic
+from .._base.site_commands import SiteCommand, redact
 from . import health, watch_rules
 from .client import Api, Endpoint
 
@@ -76,7 +77,7 @@ def report(event: t.Mapping[str, t.Any], argv: t.Sequence[str]) -> str:
     except OSError as error:
         return f"could not be started: {error.strerror}"
     printed = " ".join((done.stderr.strip() or done.stdout).decode("utf-8", "replace").split())
-    said = watch_rules.without_secrets(printed, argv)[-500:]
+    said = redact(printed, SiteCommand(argv).possible_secrets)[-500:]
     return f"ended with exit code {done.returncode}{said and ': '}{said.rstrip('.')}" if done.returncode else ""
 
 

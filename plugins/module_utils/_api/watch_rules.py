@@ -43,10 +43,10 @@ _ENOUGH = 6
 
 _PLACEHOLDER = re.compile(r"\{(state|previous|message|next_step)\}")
 _REFERENCE = re.compile(r"(?:\[(?P<bracketed>[^\[\]]+)\]|(?P<host>[\w.-]+)):(?P<port>\d{1,5})", re.ASCII)
-#: Possible secrets in an argument: the path of a URL, the value of a header or an option, a password after its user.
-_SECRET = re.compile(r"(?:\w+://[^/]+/|[\w-]+[:=]\s*)(?P<secret>.{6,})", re.DOTALL)
-#: Options whose next argument is a secret.
-_SECRET_OPTION = re.compile(r"-.*(?:token|secret|pass|password|key)", re.IGNORECASE)
+#: The option of a shell that is followed by a script
+_RUNS_A_SCRIPT = re.compile(r"-[a-z]*c")
+#: Characters with which text that a host has sent could end the quotes in such a script, or run in them
+_LEAVES_QUOTES = re.compile(r"""[$`\\'"]""")
 
 
 @dataclass(frozen=True)
@@ -165,17 +165,6 @@ def wanted(event: t.Mapping[str, t.Any], kinds: t.Collection[str] | None) -> boo
     return not kinds or event["kind"] in kinds or event.get("change") in kinds
 
 
-def without_secrets(text: str, argv: t.Iterable[str]) -> str:
-    """Return the output of a command without the tokens and passwords that are among its arguments."""
-    argv = list(argv)
-    found = [match["secret"] for match in map(_SECRET.fullmatch, argv) if match]
-    found += [word for option, word in zip(argv, argv[1:]) if _SECRET_OPTION.fullmatch(option)]
-    parts = {part for secret in found for part in (secret, *secret.split()[-1:]) if len(part) > 5}
-    for secret in sorted(parts, key=len, reverse=True):
-        text = text.replace(secret, "***")
-    return text
-
-
 def running_again(replaced: t.Sequence[t.Mapping[str, t.Any]], states: t.Sequence[str]) -> list[str]:
     """Return the hosts on which a replaced production accepts writes.
 
@@ -275,7 +264,15 @@ def _spoken(state: str) -> str:
 
 def fill(argv: t.Sequence[str], event: t.Mapping[str, t.Any]) -> list[str]:
     """Fill in the placeholders of the operator's command, such as ``{state}``. Arguments are not split at spaces."""
-    return [_PLACEHOLDER.sub(lambda match: str(event[match[1]]), word) for word in argv]
+    return [_filled(word, event, bool(_RUNS_A_SCRIPT.fullmatch(before))) for before, word in zip(["", *argv], argv)]
+
+
+def _filled(word: str, event: t.Mapping[str, t.Any], is_script: bool) -> str:
+    def text(found: re.Match[str]) -> str:
+        value = str(event[found[1]])
+        return _LEAVES_QUOTES.sub("", value) if is_script else value
+
+    return _PLACEHOLDER.sub(text, word)
 
 
 def metrics(memory: Memory, seen: Observation, now: float, states: t.Sequence[str]) -> str:

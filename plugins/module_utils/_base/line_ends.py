@@ -8,8 +8,6 @@ from __future__ import annotations
 
 import typing as t
 
-from .reasons import Reason
-
 
 def trimmed(value: t.Any) -> t.Any:
     """Return a value whose texts do not end with a line break, unless they have several lines, as a PEM key has."""
@@ -33,12 +31,6 @@ def trim_secrets(params: dict[str, t.Any], spec: t.Mapping[str, t.Any]) -> list[
             for entry in value if isinstance(value, list) else [value]:
                 secrets += trim_secrets(entry, option["options"])
     return secrets
-
-
-def of_argument(number: int) -> Reason:
-    """Return the reason against an argument that ends with a line break. It is not shown, because it may be a token."""
-    remedy = "Remove it. For a secret from a vault, add | trim to its template."
-    return Reason("ARGV_NOT_ASCII", f"argument {number} ends with a line break.", remedy)
 
 
 def _texts(value: t.Any) -> list[str]:

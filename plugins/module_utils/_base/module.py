@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import gc
 import ipaddress
 import platform
@@ -21,6 +22,7 @@ from . import appliance, line_ends, names
 from .errors import CommandFailed, DsmError, Refused, refuse_unless_accepted
 from .reasons import Reason, Reasons, codes
 from .runner import Operations, Runner, Surroundings
+from .site_commands import HIDDEN
 
 DEFAULT_KUBECONFIG = "/etc/kubernetes/admin.conf"
 #: Same as ``requires_ansible`` in meta/runtime.yml, about which Ansible itself only warns.
@@ -228,10 +230,31 @@ def reported_identity_reasons(
 class RefusingModule(AnsibleModule):  # type: ignore[misc]
     """An ``AnsibleModule`` that also refuses invalid arguments with a code, all reasons and a remedy."""
 
+    params: dict[str, t.Any]
+
     def _log_invocation(self) -> None:
         """Also mask secrets that end with a line break. Ansible logs that as an escape, and then misses them."""
         self.no_log_values.update(filter(None, [line_ends.trimmed(value) for value in self.no_log_values]))
-        super()._log_invocation()
+        with self._logging_arguments():
+            super()._log_invocation()
+
+    @contextlib.contextmanager
+    def _logging_arguments(self) -> t.Iterator[None]:
+        """Keep lists and mappings out of the system log and of ``invocation``, except for the accepted reasons.
+
+        They have the commands, addresses and settings of the site, in which a secret can be anywhere.
+        """
+        given = self.params
+        structures = [name for name, value in given.items() if value and isinstance(value, (list, dict))]
+        self.params = {**given, **{name: HIDDEN for name in structures if name != "accept"}}
+        try:
+            yield
+        finally:
+            self.params = given
+
+    def exit_json(self, **result: t.Any) -> None:
+        with self._logging_arguments():
+            super().exit_json(**result)
 
     def fail_json(self, msg: str, **result: t.Any) -> None:
         if "error_code" not in result:
@@ -243,7 +266,8 @@ class RefusingModule(AnsibleModule):  # type: ignore[misc]
             ).as_result()
             msg = refusal.pop("msg")
             result.update(refusal, changed=False, actions=[])
-        super().fail_json(msg, **result)
+        with self._logging_arguments():
+            super().fail_json(msg, **result)
 
 
 def _remedy_of_argument(text: str) -> str:

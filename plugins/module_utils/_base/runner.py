@@ -13,6 +13,7 @@ import inspect
 import json
 import os
 import re
+import shlex
 import shutil
 import signal
 import subprocess
@@ -21,19 +22,17 @@ import time
 import typing as t
 from dataclasses import dataclass
 
-from . import line_ends
+from . import site_commands
 from . import supervisor as _supervisor
 from .errors import CommandFailed, Refused, TemplateMissing, TimedOut
 from .files import remove, write_atomic
-from .reasons import Reason
+from .site_commands import HIDDEN, PLACEHOLDER, SiteCommand, argv_reasons, redact
 
-HIDDEN = "********"
 #: Includes directories of the vendor's tools [inferred] that sudo's ``secure_path`` often lacks.
 TOOL_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 OPERATIONS_DIR = "/var/lib/kmsops/operations"
 TAIL = 4000
 
-_PLACEHOLDER = re.compile(r"\{([a-z][a-z0-9_]*)\}")
 _NAME = re.compile(r"^[a-z0-9][a-z0-9_.-]{0,63}\Z")
 
 
@@ -48,32 +47,8 @@ class Completed:
     seconds: float
 
 
-def redact(text: str, secrets: t.Iterable[str]) -> str:
-    """Replace every secret, the longest first, so that no part of a longer one remains."""
-    for secret in sorted({s for s in secrets if s}, key=len, reverse=True):
-        text = text.replace(secret, HIDDEN)
-    return text
-
-
-def argv_reasons(words: t.Sequence[str], secrets: t.Sequence[str] = ()) -> list[Reason]:
-    """Return a reason for every argument that is not a single line of plain ASCII. Pure.
-
-    Text copied from documentation may have other characters: "Introduction to Fortanix DSM Backup and Restore" prints a
-    typographic dash in ``--delete-data``.
-    """
-    reasons = []
-    for number, word in enumerate(words):
-        if word.endswith("\n"):
-            reasons.append(line_ends.of_argument(number))
-        elif not word.isascii() or "\x00" in word or "\n" in word:
-            message = f"the argument {redact(word, secrets)!a} is not a single line of plain ASCII."
-            remedy = "Type it again manually: copied text often contains typographic dashes or quotes."
-            reasons.append(Reason("ARGV_NOT_ASCII", message, remedy))
-    return reasons
-
-
-def check_argv(argv: t.Sequence[str], secrets: t.Sequence[str] = ()) -> list[str]:
-    """Return the arguments of a valid command.
+def check_argv(argv: t.Sequence[str]) -> list[str]:
+    """Return the arguments of a valid command. What stands for a placeholder, such as a path, need not be ASCII.
 
     :raises Refused: not a list of strings (``ARGV_INVALID``), or not plain ASCII (``ARGV_NOT_ASCII``)
     """
@@ -84,9 +59,10 @@ def check_argv(argv: t.Sequence[str], secrets: t.Sequence[str] = ()) -> list[str
             "ARGV_INVALID",
             "Write it as a list with one argument per entry, the program first.",
         )
-    reasons = argv_reasons(words, secrets)
+    reasons = argv_reasons(argv.typed if isinstance(argv, SiteCommand) else words)
     if reasons:
-        raise Refused(f"The command {words[0]!a} was not run.", "ARGV_NOT_ASCII", reasons=reasons)
+        program = site_commands.shown(argv)[0]
+        raise Refused(f"The command {program!a} was not run.", "ARGV_NOT_ASCII", reasons=reasons)
     return words
 
 
@@ -97,7 +73,7 @@ def fill_template(
     required: t.Sequence[str] = (),
     name: str = "command",
     article: str = "",
-) -> list[str]:
+) -> SiteCommand:
     """Put values into an operator's argv template. There is no shell, and arguments are never split.
 
     :param argv_template: words with placeholders such as ``{archive}``
@@ -112,7 +88,7 @@ def fill_template(
             remedy=f"Read the vendor article '{article}' and set {name} to a list of arguments.",
             article=article,
         )
-    used = {name for word in argv_template for name in _PLACEHOLDER.findall(str(word))}
+    used = {name for word in argv_template for name in PLACEHOLDER.findall(str(word))}
     wrong = {"unknown placeholders": used - set(values), "required placeholders not used:": set(required) - used}
     problems = [f"{what} {', '.join(sorted(found))}" for what, found in wrong.items() if found]
     if problems:
@@ -121,7 +97,9 @@ def fill_template(
             "TEMPLATE_PLACEHOLDER",
             f"Known placeholders: {', '.join(sorted(values)) or 'none'}.",
         )
-    return check_argv([_PLACEHOLDER.sub(lambda match: values[match.group(1)], str(word)) for word in argv_template])
+    command = SiteCommand(argv_template, values)
+    check_argv(command)
+    return command
 
 
 def child_environment(extra: t.Mapping[str, str] | None = None) -> dict[str, str]:
@@ -139,6 +117,7 @@ def find_tool(name: str, environ: t.Mapping[str, str]) -> str:
     """
     found = shutil.which(name, path=environ.get("PATH", TOOL_PATH))
     if found is None:
+        name = " ".join(SiteCommand([name]).shown)
         raise CommandFailed(
             f"The program {name} was not found on this host.",
             "TOOL_MISSING",
@@ -172,8 +151,8 @@ class Runner:
         :param secrets: texts that are hidden in argv and output
         :param reading: the command changes nothing, so it is left out of ``actions``
         """
-        words = check_argv(argv, secrets)
-        shown = [redact(word, secrets) for word in words]
+        words = check_argv(argv)
+        shown = site_commands.shown(argv, secrets)
         env = child_environment(environ)
         program = find_tool(words[0], env)
         begun = time.monotonic()
@@ -208,21 +187,22 @@ class Runner:
         )
         if not reading:
             self.actions.append({"argv": done.argv, "rc": done.rc, "seconds": done.seconds})
+        stdout, stderr = (redact(text, site_commands.to_hide(argv))[-TAIL:] for text in (done.stdout, done.stderr))
         if late:
             raise TimedOut(
-                f"{' '.join(shown)} did not finish within {timeout:g} s and was stopped.",
+                f"{shlex.join(shown)} did not finish within {timeout:g} s and was stopped.",
                 "COMMAND_TIMED_OUT",
                 "Check the current state before you run it again, because the command may have taken partial effect.",
                 argv=shown,
-                last_state={"stdout": done.stdout[-TAIL:], "stderr": done.stderr[-TAIL:]},
+                last_state={"stdout": stdout, "stderr": stderr},
             )
         if check and done.rc != 0:
             raise CommandFailed(
-                f"{' '.join(shown)} ended with exit code {done.rc}: {_last_line(done.stderr or done.stdout)}",
+                f"{shlex.join(shown)} ended with exit code {done.rc}: {_last_line(stderr or stdout)}",
                 argv=shown,
                 rc=done.rc,
-                stdout=done.stdout[-TAIL:],
-                stderr=done.stderr[-TAIL:],
+                stdout=stdout,
+                stderr=stderr,
             )
         return done
 
@@ -258,12 +238,18 @@ class Surroundings(t.NamedTuple):
     umask: int = 0o077
     directory: str = "/"
 
+    @property
+    def possible_secrets(self) -> list[str]:
+        """The values of the environment that have to be hidden if a command repeats them."""
+        assignments = [f"{name}={value}" for name, value in (self.environment or {}).items()]
+        return SiteCommand(["env", *assignments]).possible_secrets
+
 
 class Operations:
     """Runs commands that continue if the process that started them dies (safety rule "crash-only").
 
     Each name has at most one operation. It runs in its own session without standard input. Its output is in a file with
-    mode 0600. Its record has the hash of argv without secrets, process IDs with their start times, and the exit code.
+    mode 0600. Its record has argv without secrets and its hash, process IDs with their start times, and the exit code.
     Secrets are passed to the supervisor through a pipe and never written.
     """
 
@@ -324,35 +310,37 @@ class Operations:
         :raises TimedOut: still running (code ``OPERATION_RUNNING``)
         :raises Refused: another argv runs under this name (code ``OPERATION_CONFLICT``)
         """
-        words = check_argv(argv, secrets)
-        shown = [redact(word, secrets) for word in words]
+        words = check_argv(argv)
+        shown = site_commands.shown(argv, secrets)
+        hidden = site_commands.to_hide(argv, [*secrets, *self._surroundings.possible_secrets])
         os.makedirs(self._path(name), mode=0o700, exist_ok=True)
         # All names share one lock, so that operations that exclude each other cannot start at the same time.
         lock = os.open(os.path.join(self.directory, ".lock"), os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
         try:
             _lock(lock, time.monotonic() + max(timeout, 5.0), name)
-            attached = self._to_attach(name, shown, report_within)
+            attached = self._to_attach(name, argv, secrets, report_within)
             if not attached:
                 self._refuse_beside(excludes, name)
                 record = {
                     "argv": shown,
-                    "argv_sha256": _digest(shown),
+                    "argv_sha256": digest(argv, secrets),
                     "run_id": self.run_id,
                     "patterns": list(patterns),
-                    "has_secrets": any(secrets),
+                    "has_secrets": any(hidden),
                     "note": dict(note) if note is not None else None,
                 }
-                self._start(name, words, secrets, record, lock)
+                self._start(name, words, hidden, record, lock)
         finally:
             os.close(lock)
-        return self._wait(name, shown, attached, timeout, secrets, wait)
+        return self._wait(name, shown, attached, timeout, hidden, wait)
 
     def would_attach(self, name: str, argv: t.Sequence[str], report_within: float = 3600.0) -> bool:
         """Whether :meth:`start_or_attach` would attach to an operation instead of starting one. Changes nothing.
 
         :raises Refused: another argv runs under this name (code ``OPERATION_CONFLICT``)
         """
-        return self._to_attach(name, check_argv(argv), report_within)
+        check_argv(argv)
+        return self._to_attach(name, argv, (), report_within)
 
     def acknowledge(self, name: str) -> OperationResult | None:
         """Mark the end of an operation as reported, so that no later call reports it again. Starts nothing."""
@@ -393,24 +381,25 @@ class Operations:
             )
         return os.path.join(self.directory, name, part) if part else os.path.join(self.directory, name)
 
-    def _to_attach(self, name: str, shown: list[str], report_within: float) -> bool:
+    def _to_attach(self, name: str, argv: t.Sequence[str], secrets: t.Sequence[str], report_within: float) -> bool:
         record = _read_json(self._path(name, "record.json"))
         if record is None:
             return False
+        is_the_same = record.get("argv_sha256") == digest(argv, secrets)
         if _runs(record):
-            if record.get("argv_sha256") != _digest(shown):
+            if not is_the_same:
                 raise Refused(
                     f"Another operation '{name}' has been running on this host since {record.get('started_at')}: "
-                    f"{' '.join(record.get('argv', []))}",
+                    f"{shlex.join(record.get('argv', []))}",
                     "OPERATION_CONFLICT",
                     "Wait for it to finish, then check the state again. Two operations at once would interfere with "
                     "each other.",
                     running=record.get("argv"),
-                    wanted=shown,
+                    wanted=site_commands.shown(argv, secrets),
                 )
             return True
         end = _read_json(self._path(name, "exit.json"))
-        if end is None or end.get("reported") or record.get("argv_sha256") != _digest(shown):
+        if end is None or end.get("reported") or not is_the_same:
             return False
         return time.time() - float(end.get("ended", 0.0)) <= report_within
 
@@ -421,7 +410,7 @@ class Operations:
         directory = self._surroundings.directory
         if not os.path.isdir(directory):
             raise CommandFailed(
-                f"{' '.join(record['argv'])} could not be started: this host has no directory {directory}.",
+                f"{shlex.join(record['argv'])} could not be started: this host has no directory {directory}.",
                 "COMMAND_NOT_STARTED",
                 "Correct dsm_appliance.directory.",
             )
@@ -449,7 +438,7 @@ class Operations:
         answer, _unused = supervisor.communicate(json.dumps(spec).encode("utf-8"))
         if answer.strip() != b"started":
             why = answer.decode("utf-8", "replace").strip() or "no response"
-            raise CommandFailed(f"{' '.join(record['argv'])} could not be started: {why}", "COMMAND_NOT_STARTED")
+            raise CommandFailed(f"{shlex.join(record['argv'])} could not be started: {why}", "COMMAND_NOT_STARTED")
 
     def _wait(
         self, name: str, shown: list[str], attached: bool, timeout: float, secrets: t.Sequence[str], wait: bool
@@ -464,7 +453,8 @@ class Operations:
                 return result
             if time.monotonic() >= deadline:
                 raise TimedOut(
-                    f"{' '.join(shown)} is still running after {result.seconds:.0f} s. It continues in the background.",
+                    f"{shlex.join(shown)} is still running after {result.seconds:.0f} s. "
+                    "It continues in the background.",
                     "OPERATION_RUNNING",
                     "Run this again: it attaches to the running operation instead of starting another one.",
                     last_state={"started_at": result.started_at, "output_tail": result.output_tail},
@@ -501,8 +491,9 @@ class Operations:
         return text
 
 
-def _digest(shown: t.Sequence[str]) -> str:
-    return hashlib.sha256("\x00".join(shown).encode("ascii")).hexdigest()
+def digest(argv: t.Sequence[str], secrets: t.Sequence[str] = ()) -> str:
+    """Return what tells one command from another. It is the same with other ``secrets``, such as a new join token."""
+    return hashlib.sha256(os.fsencode("\x00".join(redact(word, secrets) for word in argv))).hexdigest()
 
 
 def _runs(record: t.Mapping[str, t.Any]) -> bool:

@@ -19,6 +19,7 @@ from .._base import names
 from .._base.appliance import ASSUMED, Appliance
 from .._base.errors import DsmError
 from .._base.runner import Runner
+from .._base.site_commands import SiteCommand
 from . import kubectl, nodetool, pod_roles
 from .cluster_reader import ClusterReader
 from .model import DATABASE, Member, Pod, RingNode
@@ -105,6 +106,8 @@ def _listed(reader: ClusterReader, appliance: Appliance) -> tuple[list[Member] |
 
 def _own_ring(runner: Runner, argv: t.Sequence[str], timeout: float) -> tuple[list[RingNode] | None, str | None]:
     try:
-        return nodetool.parse_status(runner.run([*argv, "status"], timeout=timeout, reading=True).stdout), None
+        return nodetool.parse_status(
+            runner.run(SiteCommand([*argv, "status"], own=["status"]), timeout=timeout, reading=True).stdout
+        ), None
     except DsmError as error:
         return None, error.message

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 import time
 import typing as t
 from dataclasses import replace
@@ -78,7 +79,7 @@ class ClusterReader:
             if kind == kubectl.UNAUTHORIZED:
                 self._refuse_expired()
             raise ClusterUnavailable(
-                f"{' '.join(done.argv)} failed ({kind}): {done.stderr.strip()[-500:] or 'no message'}",
+                f"{shlex.join(done.argv)} failed ({kind}): {done.stderr.strip()[-500:] or 'no message'}",
                 kind,
                 kubectl.failure_remedy(kind),
                 rc=done.rc,

@@ -16,7 +16,8 @@ from .._base.documents import utc_seconds
 from .._base.errors import Refused, TimedOut, refuse_unless_accepted
 from .._base.module import Outcome, Shell
 from .._base.reasons import Reason, Reasons
-from .._base.runner import OperationResult, argv_reasons
+from .._base.runner import OperationResult
+from .._base.site_commands import argv_reasons
 from .._cluster import topology, versions
 from .._cluster.cluster_reader import ClusterUnavailable, reader_of, wait_until
 from .._cluster.config_file import note_join

@@ -17,6 +17,7 @@ from .._base.errors import CommandFailed, DsmError
 from .._base.module import Shell, prefix_of
 from .._base.reasons import Reason
 from .._base.runner import OperationResult
+from .._base.site_commands import SiteCommand
 from . import vendor_help
 
 #: Operations that must not run at the same time on one host.
@@ -30,22 +31,26 @@ EXCLUDES = {
 
 def create(self_address: str, config: str, extra_args: t.Sequence[str] = ()) -> list[str]:
     """Return the command that creates a cluster on this host. ``self_address`` has a prefix length."""
-    return ["sdkms-cluster", "create", f"--self={self_address}", "--config", config, *extra_args]
+    return _with(["sdkms-cluster", "create", f"--self={self_address}", "--config", config], extra_args)
 
 
 def join(peer: str, token: str, extra_args: t.Sequence[str]) -> list[str]:
     """Return the command that joins this host to the cluster of ``peer``."""
-    return ["sdkms-cluster", "join", f"--peer={peer}", f"--token={token}", *extra_args]
+    return _with(["sdkms-cluster", "join", f"--peer={peer}", f"--token={token}"], extra_args)
 
 
 def remove(node: str, extra_args: t.Sequence[str]) -> list[str]:
     """Return the command that removes another node from the cluster of this host."""
-    return ["sdkms-cluster", "remove", "--node", node, *extra_args]
+    return _with(["sdkms-cluster", "remove", "--node", node], extra_args)
 
 
 def reset(extra_args: t.Sequence[str]) -> list[str]:
     """Return the command that wipes this host."""
-    return ["sdkms-cluster", "reset", "--delete-data", *extra_args]
+    return _with(["sdkms-cluster", "reset", "--delete-data"], extra_args)
+
+
+def _with(command: list[str], extra_args: t.Sequence[str]) -> list[str]:
+    return SiteCommand([*command, *extra_args], own=command)
 
 
 def filled(shell: Shell, words: t.Sequence[str], address: str = "") -> list[str]:

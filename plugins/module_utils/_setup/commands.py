@@ -9,8 +9,9 @@ from __future__ import annotations
 import re
 import typing as t
 
-from .._base import line_ends, variables
-from .._base.reasons import Reason, Reasons
+from .._base import variables
+from .._base.reasons import Reason
+from .._base.site_commands import argv_reasons
 from .._base.tables import grouped
 from .._lifecycle import restore_rules
 
@@ -78,27 +79,13 @@ def problems(
             )
             for name in sorted(unknown - set(command.placeholders))
         ]
+        spoiled = dict.fromkeys(reason for argv in argvs for reason in argv_reasons(argv))
         if argvs:
             reasons += [
                 Reason(found.code, f"{command.name}: {found.message}", found.remedy)
-                for found in [*_spoiled(argvs), *_step_reasons(command, given.get(command.name))]
+                for found in [*spoiled, *_step_reasons(command, given.get(command.name))]
             ]
     return reasons
-
-
-def _spoiled(argvs: t.Iterable[t.Iterable[str]]) -> list[Reason]:
-    """Find arguments that are not plain ASCII, with which no command is started."""
-    numbered = [(number, word) for argv in argvs for number, word in enumerate(argv)]
-    with_line_end = [line_ends.of_argument(number) for number, word in numbered if word.endswith("\n")]
-    others = [word for _number, word in numbered if not word.endswith("\n")]
-    words = [ascii(word) for word in others if not word.isascii() or "\n" in word]
-    if not words:
-        return with_line_end
-    return with_line_end + Reasons.of(
-        "ARGV_NOT_ASCII",
-        f"not a single line of plain ASCII: {', '.join(dict.fromkeys(words))}",
-        "type it again manually: copied text often contains typographic dashes or quotes",
-    )
 
 
 def _step_reasons(variable: variables.Variable, value: t.Any) -> list[Reason]:

@@ -11,5 +11,6 @@
   failed_when: false
   ignore_unreachable: true
   check_mode: false
+  no_log: true
   when: __join_node_version_argv | length > 0
   register: __join_node_release

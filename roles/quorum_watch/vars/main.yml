@@ -19,6 +19,7 @@ __quorum_watch_files:
   - _base/names.py
   - _base/pem.py
   - _base/reasons.py
+  - _base/site_commands.py
   - _base/texts.py
 __quorum_watch_references: "{{ [quorum_watch_references] | select | flatten(levels=1) }}"
 __quorum_watch_reasons: >-

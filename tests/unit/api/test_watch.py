@@ -229,19 +229,17 @@ def test_metrics_are_where_the_node_exporter_reads_them(path: str, example: str 
 
 
 def test_what_a_command_says_is_in_the_log_without_its_secrets() -> None:
-    argv = [
-        "curl",
-        "--header",
-        "Authorization: Bearer t0ken-t0ken",
-        "--user",
-        "ops:passw0rd",
-        "https://x.example/hook/S3",
-    ]
-    said = "curl: (22) 401 for https://x.example/hook/S3 with ops:passw0rd and t0ken-t0ken"
-    assert watch_rules.without_secrets(said, argv) == "curl: (22) 401 for https://x.example/*** with ops:*** and ***"
-    argv = ["notify", "--api-token", "t0ken-1", "--secret=t0ken-2", "--token-file", "/etc/token", "TOKEN=t0ken-3"]
-    said = "notify: t0ken-1, t0ken-2 or t0ken-3 refused, no /etc/token"
-    assert watch_rules.without_secrets(said, argv) == "notify: ***, *** or *** refused, no /etc/token"
+    arguments = ["Authorization: Bearer t0ken-t0ken", "ops:passw0rd", "https://x.example/hook/S3", "/etc/token"]
+    said = watch.report({}, ["sh", "-c", 'echo "$@"; exit 22', "sh", *arguments])
+    assert said == (
+        "ended with exit code 22: Authorization: Bearer ******** ops:******** https://x.example/******** /etc/token"
+    )
+
+
+@pytest.mark.parametrize("script", ['echo "{message}"; false', "echo '{message}'; false"])
+def test_text_of_an_event_stays_text_in_the_script_of_a_shell(script: str) -> None:
+    said = watch.report({"message": """$(id) `id` '; id; ' "; id; " \\"""}, ["sh", "-c", script])
+    assert said == "ended with exit code 1: (id) id ; id; ; id;"
 
 
 def test_what_a_failing_command_prints_is_one_line_of_the_log() -> None:
