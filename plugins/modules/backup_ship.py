@@ -519,6 +519,8 @@ backups:
 staged:
   description:
     - The copied backup, with O(state=staged). Can be used as a candidate for M(kmsops.fortanix_dsm.restore).
+    - In the names of its files, each character that a shell would interpret is replaced by an underscore. So are the
+      blanks in the name of a single file.
   returned: state is staged
   type: dict
   contains:
@@ -532,7 +534,7 @@ staged:
       description: The directory that is named after the ID.
       type: str
     sha256:
-      description: See RV(backups[].sha256).
+      description: Like RV(backups[].sha256), for the names on the node.
       type: str
     files:
       description: Path below the data directory, size, mtime and SHA-256 of each file.

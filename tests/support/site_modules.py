@@ -17,6 +17,7 @@ import os
 import pickle
 import platform
 import re
+import shlex
 import shutil
 import socket
 import ssl
@@ -42,6 +43,7 @@ import site_clock
 import yaml
 from ansible.errors import AnsibleConnectionFailure
 from ansible.executor import task_executor
+from ansible.module_utils import basic
 from ansible.plugins.action import ActionBase
 from playbook_site import (
     API_CA,
@@ -73,7 +75,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner i
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import plan_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import endpoint
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.compatibility import describe
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import staged_names
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.push import described
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import ObservationCache
 
@@ -81,7 +84,7 @@ HOST_PYTHON = "3.8.10"
 TOP = Path.cwd()
 KUBECONFIG = "/etc/kubernetes/admin.conf"
 #: Paths that every host has for itself, except those below :data:`SHARED`.
-OWN = re.compile("/(data|etc|home|mnt|opt|root|srv|var)(/|$)")
+OWN = re.compile("/(data|etc|home|mnt|opt|root|run|srv|var)(/|$)")
 SHARED = (str(TOP), str(ROOT), sys.prefix, sys.base_prefix)
 OURS = sorted(path.stem for path in (ROOT / "plugins" / "modules").glob("*.py"))
 TABLES = "Keyspace: public\n\t\tTable: keys\n\t\tSpace used (live): 9\n\t\tMemtable data size: 0\n----------------\n"
@@ -625,6 +628,8 @@ def command(world: World, argv: Sequence[str]) -> str:
     program, *words = argv
     if program == "dsm-release":
         return world.hosts[world.here].release
+    if argv[:4] == ["env", "-u", "TZ", "date"]:
+        return time.strftime("%Y%m%d%H%M", time.gmtime(time.time() + 12 * 3600))
     if program == "date":
         return str(int(time.time()))
     if program == "openssl":
@@ -650,7 +655,7 @@ def command(world: World, argv: Sequence[str]) -> str:
     if program in ("isolate", "unisolate"):
         world.hosts[words[0]].isolated = program == "isolate"
     elif program == "move-database":
-        node, datacenter = words
+        node, datacenter = words[:2]
         next(one for one in world.clusters.values() if node in one.nodes).datacenters[node] = datacenter
         world.hosts[node].database = True
     elif program == "lead":
@@ -660,7 +665,7 @@ def command(world: World, argv: Sequence[str]) -> str:
         nodes = world.clusters[world.service].nodes
         # The first one is where the service name leads.
         world.clusters[world.service].nodes = {node.name: nodes[node.name], **nodes}
-    elif not program.endswith("/python3") and program != "sh":
+    elif not program.endswith("/python3") and program not in ("sh", "complain"):
         raise NotImplementedError(f"{program} is no command of the simulated site")
     return ""
 
@@ -696,10 +701,13 @@ def push(network: Network) -> Callable[..., Any]:
         manifest = store.published(options["id"])
         directory = f"{options['push']['path'].rstrip('/')}/{manifest.id}"
         there = TOP / "hosts" / network.reach(options["push"]["host"], 22).name / directory.strip("/")
-        staged, changed = describe(manifest), not there.exists()
-        staged.update(directory=directory, path=f"{directory}/data/{staged['archive']}")
+        staged, changed = described(manifest, directory), not there.exists()
         if changed and write:
-            shutil.copytree(Path(store.data_path(manifest.id)).parent, there)
+            data = Path(store.data_path(manifest.id))
+            shutil.copytree(data.parent, there, ignore=lambda where, _names: ["data"] * (where == str(data.parent)))
+            for delivered, name in staged_names.of_files(manifest).items():
+                (there / "data" / name).parent.mkdir(parents=True, exist_ok=True)
+                shutil.copy(data / delivered, there / "data" / name)
         return changed, {"cluster_id": manifest.cluster_id, "staged": staged, "bytes": 0, "seconds": 0.0}
 
     return stage
@@ -789,6 +797,16 @@ def with_simulated_raw(shell: Callable[..., Any]) -> Callable[..., Any]:
     return answer
 
 
+def system_log(is_off: bool) -> Any:
+    """Return a patch that writes what modules log on any host to the file ``syslog``, unless ``no_log`` forbids it."""
+
+    def log(_module: Any, message: str, log_args: Any = None) -> None:
+        with open(TOP / "syslog", "a", encoding="utf-8") as file:
+            file.write("" if is_off else f"{message} {log_args or ''}\n")
+
+    return mock.patch.object(basic.AnsibleModule, "log", log)
+
+
 def execute(
     self: ActionBase,
     module_name: str | None = None,
@@ -813,17 +831,24 @@ def execute(
             log.write(json.dumps([called, where, args, check], default=str) + "\n")
         script = next((one for one in world.scripted if (one.module, one.host) == (called, where)), None)
         world.here = here.name
+        clock.enter_context(system_log(self._task.no_log))
+        if name == "command":
+            basic.AnsibleModule.log(None, f"Invoked with {args}")
         if script is None and name == "command":
             # build_kit.py packs files of this machine, so it runs unpatched.
             builds = args["argv"][-1].endswith("/build_kit.py")
             looks = args["argv"][1:2] == ["-"]
             said = built(args) if builds else looked(world, args) if looks else command(world, args["argv"])
             is_missing = "/missing" in args["argv"][-1] or ("sdkms-cluster" in args["argv"][-1] and not here.has_dsm)
+            complains = called == "complain"
             return {
-                "rc": int(is_missing),
+                "cmd": args["argv"],
+                "invocation": {"module_args": args},
+                "start": "2030-01-01 00:00:00",
+                "rc": int(is_missing or complains),
                 "stdout": said,
                 "stdout_lines": said.splitlines(),
-                "stderr": "",
+                "stderr": f"cannot do that: {shlex.join(args['argv'])}" if complains else "",
                 "changed": True,
             }
         if called == "cluster_info" and here.name in world.fragile and "reset" in here.operations:

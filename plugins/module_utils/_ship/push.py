@@ -13,6 +13,7 @@ import posixpath
 import stat
 import time
 import typing as t
+from dataclasses import asdict, replace
 from pathlib import PurePosixPath
 
 from .._base.disk import pieces
@@ -22,10 +23,10 @@ from .._sftp.meter import Meter
 from .._sftp.sftp import Attributes, Sftp
 from .._store.backup_status import distinct
 from .._store.compatibility import describe
-from .._store.manifest import BACKUP_ID, FileEntry, dump
+from .._store.manifest import BACKUP_ID, FileEntry, Manifest, dump, tree_digest
 from .._store.options import follow
 from .._store.store import ClusterStore
-from . import arguments
+from . import arguments, staged_names
 from .sources import DEEPEST
 
 #: Unfinished copies that did not change for so many seconds are abandoned. No clock difference or pause is as long.
@@ -65,10 +66,24 @@ def stage(options: arguments.Options, write: bool) -> tuple[bool, dict[str, t.An
         except OSError as error:
             what = f"{link.endpoint.label}: {error.filename or copy.top}: {error.strerror}."
             raise Refused(what, "BAD_TARGET", _ELSEWHERE) from None
-    staged = describe(copy.manifest)
-    staged.update(host=push["host"], directory=copy.target, manifest_path=f"{copy.target}/manifest.json")
-    staged.update(path=f"{copy.target}/data/{staged['archive'] or ''}".rstrip("/"))
+    staged = {**described(copy.manifest, copy.target), "host": push["host"]}
     return changed, {"cluster_id": staged["cluster_id"], "staged": staged, **copy.meter.returns()}
+
+
+def described(manifest: Manifest, directory: str) -> dict[str, t.Any]:
+    """Return the copy of a backup in a directory of the node, with the names that its files have there."""
+    names = staged_names.of_files(manifest)
+    files = [replace(file, path=names[file.path]) for file in manifest.files]
+    archive = files[0] if manifest.archive else None
+    return {
+        **describe(manifest),
+        "files": [asdict(file) for file in files],
+        "archive": archive.path if archive else None,
+        "sha256": archive.sha256 if archive else tree_digest(files),
+        "directory": directory,
+        "manifest_path": f"{directory}/manifest.json",
+        "path": f"{directory}/data/{archive.path}" if archive else f"{directory}/data",
+    }
 
 
 class _Copy:
@@ -84,7 +99,8 @@ class _Copy:
         self.target = f"{self.top}/{backup_id}"
         self.partial = f"{self.top}/.{backup_id}.incoming"
         self.document = dump(self.manifest)
-        self.files = {f"data/{file.path}": file for file in self.manifest.files}
+        names = staged_names.of_files(self.manifest)
+        self.files = {f"data/{names[file.path]}": file for file in self.manifest.files}
         self.files["manifest.json"] = FileEntry("", len(self.document), 0, hashlib.sha256(self.document).hexdigest())
         self.directories = sorted({str(above) for path in self.files for above in PurePosixPath(path).parents} - {"."})
 

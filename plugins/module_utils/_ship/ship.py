@@ -17,6 +17,7 @@ from __future__ import annotations
 import contextlib
 import functools
 import os
+import tempfile
 import time
 import typing as t
 from dataclasses import replace
@@ -36,7 +37,7 @@ from .._store.freshness import schedule_of, scheduled_start
 from .._store.manifest import BACKUP_ID, FileEntry, Manifest, Sealed
 from .._store.space import Room, fitting, with_headroom
 from .._store.store import ClusterStore, identities
-from . import arguments, clocks, owners, skipped, sums
+from . import arguments, clocks, owners, skipped, staged_names, sums
 from .deliveries import Arrivals, shown
 from .doubts import Doubts
 from .history import History
@@ -376,7 +377,8 @@ class Shipment(Intake):
         """Refuse a backup if the operator's command does not recognise it, or if another cluster has the same one."""
         what = f"{manifest.source['path']} is not a backup of this cluster"
         if self.identify is not None:
-            output = self.identify(str(data / manifest.archive.path if manifest.archive else data))
+            with _harmless_path(manifest, data) as path:
+                output = self.identify(path)
             if not any(mark and mark in output for mark in (self.cluster["fingerprint"], self.cluster["uid"])):
                 remedy = "Check sources, and run the command of identify_argv manually."
                 raise Unfit(f"{what}: identify_argv prints neither its fingerprint nor its uid.", "FOREIGN", remedy)
@@ -555,3 +557,20 @@ def _note(delivery: Delivery) -> dict[str, str]:
         "place": delivery.source.endpoint.place,
         "path": delivery.source.path,
     }
+
+
+@contextlib.contextmanager
+def _harmless_path(manifest: Manifest, data: Path) -> t.Iterator[str]:
+    """Yield the path of a backup for a command of the site. A file whose name could be code gets a link."""
+    if manifest.archive is None:
+        yield str(data)
+        return
+    delivered = manifest.archive.path
+    harmless = staged_names.of_files(manifest)[delivered]
+    if harmless == delivered:
+        yield str(data / delivered)
+        return
+    with tempfile.TemporaryDirectory() as directory:
+        link = Path(directory, harmless)
+        link.symlink_to((data / delivered).absolute())
+        yield str(link)

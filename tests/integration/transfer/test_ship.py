@@ -14,6 +14,7 @@ from typing import Callable
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import (
+    FINGERPRINT,
     Site,
     Sshd,
     spoil,
@@ -154,6 +155,17 @@ def test_staging_puts_the_published_bytes_on_the_node(site: Site) -> None:
     assert not site.stage(cluster_id=None, cluster={"fingerprint": backup["fingerprint"]}).changed
     assert spoil(landed) == archive.read_bytes()
     assert site.stage().changed and landed.read_bytes() == archive.read_bytes()
+
+
+def test_a_name_that_could_be_code_gets_to_no_command_and_to_no_node(site: Site) -> None:
+    archive = site.deliver()
+    content = archive.read_bytes()
+    archive.rename(archive.with_name("sdkms_backup_März $(touch ran).tar.gz"))
+    script = f"cd {site.node.parent} && test -s {{path}} && echo {FINGERPRINT}"
+    (backup,) = site.ship(identify_argv=["sh", "-c", script]).backups
+    landed = site.node / backup["id"] / "data" / "sdkms_backup_März___touch_ran_.tar.gz"
+    assert site.stage().staged["path"] == str(landed) and landed.read_bytes() == content
+    assert not site.stage().changed and not (site.node.parent / "ran").exists()
 
 
 def test_what_landed_goes_to_the_disk_while_the_rest_is_still_coming(

@@ -1,0 +1,55 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The names under which the files of a backup get to commands of the site. Pure.
+
+Whoever can deliver a file chooses its name, and a command may hand that name to a shell. So characters that mean
+something there become underscores. All others stay, because the vendor's restore may depend on them.
+"""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from .._base import texts
+from .._store.manifest import Manifest
+
+#: What a shell would run, expand or take for the end of a quote, and what a program would take for an option
+_MAY_BE_CODE = re.compile(r"""[$`;&|<>()'"\\*?\[\]{}!#]|^[-~]|(?<= )[-~]""")
+
+
+def of_files(manifest: Manifest) -> dict[str, str]:
+    """Return the new path of each file, by its path in the backup."""
+    if manifest.archive:
+        # This name becomes part of a command, where a blank would begin another word.
+        return {manifest.archive.path: _harmless(manifest.archive.path).replace(" ", "_")}
+    return of_tree(file.path for file in manifest.files)
+
+
+def of_tree(paths: t.Iterable[str]) -> dict[str, str]:
+    """Return the new path of each file. No two files or directories get the same one."""
+    files = list(paths)
+    entries = {path.rsplit("/", depth)[0] for path in files for depth in range(path.count("/") + 1)}
+    renamed = {"": ""}
+    taken: set[str] = set()
+    # Directories come before their contents, and names that stay before those that might take their place.
+    for entry in sorted(entries, key=lambda entry: (entry.count("/"), _harmless_end(entry) != entry, entry)):
+        directory, _slash, name = entry.rpartition("/")
+        new = f"{renamed[directory]}/{_harmless(name)}".lstrip("/")
+        while new in taken:
+            new += "_"
+        taken.add(new)
+        renamed[entry] = new
+    return {path: renamed[path] for path in files}
+
+
+def _harmless(name: str) -> str:
+    visible = "".join("_" if texts.is_unseen(character) else character for character in name)
+    return _MAY_BE_CODE.sub("_", visible)
+
+
+def _harmless_end(path: str) -> str:
+    directory, slash, name = path.rpartition("/")
+    return f"{directory}{slash}{_harmless(name)}"
