@@ -59,7 +59,7 @@
         msg: >-
           {{ inventory_hostname }} has the restored cluster, which clients cannot reach yet. Add nodes:
           ansible-playbook -i inventory kmsops.fortanix_dsm.expand_cluster. Then switch the old production off, and redirect clients:
-          ansible-playbook -i inventory kmsops.fortanix_dsm.fail_over -e dsm_confirm={{ dsm_confirm }} -e dsm_open_service=true
+          ansible-playbook -i inventory kmsops.fortanix_dsm.fail_over -e dsm_confirm={{ dsm_confirm | quote }} -e dsm_open_service=true
           -e "dsm_accepted_by='YOUR-NAME'"
       when:
         - not ansible_check_mode

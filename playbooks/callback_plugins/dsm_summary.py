@@ -127,8 +127,10 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
 
     def v2_runner_on_unreachable(self, result: t.Any) -> None:
         """A host could not be reached, even if that is ignored."""
+        found = _part(result, "result")
         if "{{" not in _host(result):
-            self._run.silent[_host(result)] = summary.reason(_message(_part(result, "result")))
+            why = "SSH failed" if "censored" in found else summary.reason(_message(found))
+            self._run.silent[_host(result)] = why
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
         """A task failed. If the run goes on with this host, this is not told."""
@@ -262,6 +264,6 @@ def _message(found: t.Mapping[str, t.Any]) -> str:
     if items:
         return "\n".join(dict.fromkeys(_message(one) for one in items))
     message = found.get("msg") or found.get("stderr") or "failed without a message"
-    text = "\n".join(map(str, message)) if isinstance(message, list) else str(message)
-    remedy = str(found.get("remedy") or "")
+    text = terminal.as_text(message)
+    remedy = terminal.as_text(found.get("remedy") or "")
     return f"{text} What to do: {remedy}" if remedy and remedy not in text else text

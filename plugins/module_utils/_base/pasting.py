@@ -16,12 +16,12 @@ import typing as t
 from dataclasses import dataclass, field
 
 from . import launching, names, variables
-from .playbooks import HOST, THIS_RUN, YOUR_NAME, is_placeholder, option, read_options, text_of
+from .playbooks import HOST, OPTION, TEMPLATE, THIS_RUN, YOUR_NAME, is_placeholder, option, read_options, text_of
 from .reasons import codes
 from .variables import Repeated
 
 #: A template, a line break, or the password in a URL
-_NOT_PLAIN = re.compile(r"\{[{%#]|[\x00-\x1f]|://\S*@")
+_NOT_PLAIN = re.compile(rf"{TEMPLATE.pattern}|[\x00-\x1f]|://\S*@")
 #: Lists that grow when an option adds to them
 _GROWING: dict[str, t.Callable[[t.Any], t.Iterable[str]]] = {"dsm_accept": codes, "dsm_also_dead": names.several}
 
@@ -114,7 +114,7 @@ def adapted(start: Start, inventory: str, playbook: str | None, given: str) -> s
     inventory = start.inventory if inventory == "inventory" else inventory
     files = "".join(f" -e {shlex.quote('@' + file)}" for file in start.files)
     if not playbook:
-        return f"ansible -i {inventory} {given}{files}{start.options}"
+        return f"ansible -i {inventory} {re.sub(f' ?{OPTION}', '', given)}{files}{start.options}"
     named = read_options(given)
     for name in ("dsm_confirm", "dsm_rehearsal_host"):
         if named.get(name) == HOST:

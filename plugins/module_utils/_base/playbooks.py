@@ -15,11 +15,15 @@ import typing as t
 OPTION = r"""-e (?:"(?:\\.|[^"\\])*"|'[^']*'(?:"'"'[^']*')*|\S*[^\s.,;])"""
 #: A module of the collection that runs on a group, with its arguments
 _MODULE = r"""\w+ -b -m kmsops\.fortanix_dsm\.\w+ -a '[^']*'(?:"'"'[^']*')*"""
+#: One word for a shell, as ``shlex.quote`` writes it
+_WORD = r"""(?:[\w@%+=:,./~-]*[\w/]|'[^']*'(?:"'"'[^']*')*)"""
 #: A command with its inventory, its playbook and its options, and the punctuation after it
 COMMAND = re.compile(
-    r"ansible(?:-playbook)? -i (\S+) (?:kmsops\.fortanix_dsm\.(\w+))?"
-    rf"((?: ?{OPTION}| ?-m ping \S*[^\s.,;]|{_MODULE}| --check)*)[.,;]?"
+    rf"ansible(?:-playbook)? -i ({_WORD}|\.+) (?:kmsops\.fortanix_dsm\.(\w+))?"
+    rf"((?: ?{OPTION}| ?-m ping {_WORD}|{_MODULE}| --check)*)[.,;]?"
 )
+#: The beginning of a Jinja template
+TEMPLATE = re.compile(r"\{[{%#]")
 #: Stands for the playbook of this run with all its options. Only the summary writes it, and replaces it.
 THIS_RUN = "THIS_RUN"
 #: Stands for the DR node where a message cannot know it. The summary replaces it if it can.
@@ -42,6 +46,18 @@ _NEEDS: dict[str, dict[str, str]] = {
 _RUN_A_PLAYBOOK = re.compile(
     rf"\b[Rr]un (?:playbook )?({'|'.join(_NEEDS)})\b(?! again| (?:once )?from).*?(?:\.(?= )|$)"
 )
+#: What a summary may take for advice of the collection, or its reader
+_ADVICE = re.compile(rf"ansible(-playbook)? -i|\s-e \S|\b[Rr]un (playbook )?({'|'.join(_NEEDS)})|\bssh \S+ sudo")
+
+
+def reads_like_advice(name: str) -> bool:
+    """Whether a name that somebody else has chosen looks like a command, or an option to add."""
+    return bool(_ADVICE.search(name))
+
+
+def defused(text: str) -> str:
+    """Return a text with such a name, in which nothing looks like that any more."""
+    return _ADVICE.sub(lambda found: found[0].replace(" ", "\\x20"), text)
 
 
 def text_of(value: t.Any) -> str:
@@ -82,7 +98,8 @@ def read_options(text: str) -> dict[str, t.Any]:
         except ValueError:
             # A message may quote anything, and the summary must not fail at it.
             continue
-    return found
+    # It must not pass on what a shell or Ansible would run, either.
+    return {name: value for name, value in found.items() if name.isidentifier() and not TEMPLATE.search(text_of(value))}
 
 
 #: Options with which a person confirms a wipe, or accepts a cluster as production

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 import textwrap
 import typing as t
 from dataclasses import dataclass, field, replace
@@ -152,7 +153,7 @@ def access(why: str, hosts: t.Sequence[str]) -> str:
     remedy = "start what is down, or check ansible_host, the network and SSH"
     if "denied" in why:
         remedy = "check the user (-u) and the SSH key (--private-key)"
-    return f"{remedy}. To test it: ansible -i inventory -m ping {','.join(hosts)}"
+    return f"{remedy}. To test it: ansible -i inventory -m ping {shlex.quote(','.join(hosts))}"
 
 
 def plain(text: str) -> str:

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import shlex
 import typing as t
 
 from .._base.playbooks import HOST, command
@@ -72,7 +73,10 @@ def advice(found: Status, urgent: str = "", alone: bool = False) -> tuple[str, s
     before: dict[str, list[str]] = {}
     for node in stopped:
         before.setdefault(node.ring, []).append(node.kube)
-    commands = [f"kubectl label node {' '.join(those)} datacenter={ring} --overwrite" for ring, those in before.items()]
+    commands = [
+        shlex.join(["kubectl", "label", "node", *those, f"datacenter={ring}", "--overwrite"])
+        for ring, those in before.items()
+    ]
     return (
         f"{cause} {whose}: its label was changed to another data centre.",
         f"Set the label back: {'; '.join(commands)}. {following}",

@@ -9,6 +9,7 @@ Advice never switches off what the service name leads to, or may lead to, and ne
 
 from __future__ import annotations
 
+import shlex
 import typing as t
 
 from .._base.playbooks import YOUR_NAME, command
@@ -249,4 +250,5 @@ def _leads_to(production: Seen) -> str:
 
 def _switch_off(cluster: Seen) -> list[str]:
     first = f"Switch off {cluster.named}. Do not wipe them yet: they may hold data that exists nowhere else."
-    return [first, *(f"ssh {address or name} sudo poweroff  # {name}" for name, address in cluster.hosts.items())]
+    reached_as = {name: shlex.quote(address or name) for name, address in cluster.hosts.items()}
+    return [first, *(f"ssh {address} sudo poweroff  # {name}" for name, address in reached_as.items())]

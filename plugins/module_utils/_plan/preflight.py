@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import shlex
 import typing as t
 
 from .._base.names import items
@@ -79,7 +80,7 @@ def _cluster(given: Result, config: Result) -> t.Iterator[Reason]:
         yield Reason("CONFIG_MISSING", f"{path} does not exist", given["config_remedy"])
     if path and (config.get("roth") or config.get("woth")):
         why = f"all users can read {path}, which may contain a password"
-        yield Reason("CONFIG_WORLD_READABLE", why, f"chmod 0600 {path}")
+        yield Reason("CONFIG_WORLD_READABLE", why, f"chmod 0600 {shlex.quote(path)}")
     if missing := {
         template["name"]: given["articles"] + template["article"]
         for template in given["templates"]

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import enum
+import shlex
 import typing as t
 
 from .._base import variables
@@ -165,7 +166,7 @@ class Remedy(t.NamedTuple):
         text = self.action.value.format(
             hosts=self.hosts.replace(",", ", ") or "HOST",
             detail=self.detail,
-            power_off="; ".join(f"ssh {host} sudo poweroff" for host in self.hosts.split(",")),
+            power_off="; ".join(f"ssh {shlex.quote(host)} sudo poweroff" for host in self.hosts.split(",")),
         )
         if self.action is Action.SET and self.detail in variables.BY_NAME:
             return f"{text}: {variables.wanted(self.detail)}"

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import json
+import shlex
 import typing as t
 
 from .._base import certificate, names
@@ -126,7 +127,8 @@ def _backup_command(answers: Answers) -> Finding:
     job = min(jobs, key=lambda cron_job: "audit" in cron_job["name"].lower(), default=None)
     if job is None:
         return Finding("backup_command", UNKNOWN, "no CronJob looks like a backup; ask the vendor")
-    command = f"kubectl -n {job.get('namespace', 'default')} create job NAME --from=cronjob/{job['name']}"
+    namespace = job.get("namespace", "default")
+    command = shlex.join(["kubectl", "-n", namespace, "create", "job", "NAME", f"--from=cronjob/{job['name']}"])
     return Finding("backup_command", UNKNOWN, f"a script for dsm_backup_now_argv could run {command}")
 
 

@@ -16,6 +16,7 @@ import stat
 import typing as t
 
 from .._base.errors import Refused
+from .._base.playbooks import defused, reads_like_advice
 from .._sftp.endpoint import Item, Session
 from .._sftp.sftp import Attributes
 from .._store.sidecar_files import excluded, is_sidecar
@@ -74,6 +75,10 @@ class Glob:
             if is_hidden:
                 continue
             path = posixpath.join(directory, name)
+            if reads_like_advice(name):
+                # No backup has such a name, and messages would repeat it.
+                self.excluded[defused(path)] = "names that read like commands"
+                continue
             excluded_by = excluded(name, exclude)
             if is_sidecar(name, attributes.size) and not excluded_by:
                 self.sidecars.setdefault(directory, {})[name] = Item(path, name, attributes)

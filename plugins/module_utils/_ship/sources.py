@@ -19,6 +19,7 @@ from dataclasses import dataclass, field
 
 from .._base.documents import digest
 from .._base.errors import Refused
+from .._base.playbooks import defused, reads_like_advice
 from .._base.reasons import Reason
 from .._sftp.endpoint import Endpoint, Item, Link, Session, at_source
 from .._sftp.sftp import Attributes, Piece
@@ -226,7 +227,7 @@ class Delivery:
 
     def refuse(self, code: str, message: str) -> None:
         """Add a reason against this backup."""
-        self.reasons.append(Reason(code, f"{message}.", _HARD.get(code) or _SOFT[code], code in _HARD))
+        self.reasons.append(Reason(code, f"{defused(message)}.", _HARD.get(code) or _SOFT[code], code in _HARD))
 
     def refuse_small(self, sizes: t.Mapping[str, int], largest: int) -> None:
         """Refuse it if any of these paths is far smaller than the ``largest`` one beside it."""
@@ -249,7 +250,7 @@ class Delivery:
         """Take a regular file, a link to one of the same backup, or all that is in a directory."""
         self._visited += 1
         relative = posixpath.relpath(path, self._base)
-        problem = path_problem(path.strip("/"))
+        problem = "reads like a command" if reads_like_advice(relative) else path_problem(path.strip("/"))
         if self._visited >= MOST_ENTRIES:
             if self._visited == MOST_ENTRIES:
                 self.refuse("TOO_MANY_FILES", f"{self._root} has {MOST_ENTRIES} or more entries")

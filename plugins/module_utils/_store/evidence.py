@@ -15,6 +15,7 @@ import contextlib
 import hashlib
 import os
 import re
+import shlex
 import time
 import typing as t
 
@@ -102,15 +103,16 @@ def sign(runner: Runner, key: str, statement: t.Mapping[str, t.Any]) -> tuple[di
             "EVIDENCE_KEY_MISSING",
             "Correct dsm_evidence_key: it is the path of an SSH private key on the controller.",
         )
+    quoted = shlex.quote(key)
     looked = runner.run(["ssh-keygen", "-y", "-P", "", "-f", key], check=False, reading=True)
     if looked.rc != 0:
         for words, code, wrong, remedy in _KEY_PROBLEMS:
             if words in looked.stderr.lower():
-                raise Refused(f"The key {key} {wrong}. The event log is not signed.", code, remedy.format(key=key))
+                raise Refused(f"The key {key} {wrong}. The event log is not signed.", code, remedy.format(key=quoted))
         raise Refused(
             f"{key} is no SSH private key that ssh-keygen can read. The event log is not signed.",
             "EVIDENCE_KEY_UNREADABLE",
-            f"See what it says: ssh-keygen -y -f {key}",
+            f"See what it says: ssh-keygen -y -f {quoted}",
         )
     command = ["ssh-keygen", "-q", "-Y", "sign", "-n", NAMESPACE, "-f", key]
     statement = {**statement, "signed_at": utc_text(time.time())}
@@ -120,7 +122,7 @@ def sign(runner: Runner, key: str, statement: t.Mapping[str, t.Any]) -> tuple[di
         raise Refused(
             f"The key {key} cannot sign: {' '.join(done.stderr.split())[:200]}.",
             "EVIDENCE_KEY_UNREADABLE",
-            f"A key in the PEM format needs its public half beside it: ssh-keygen -y -f {key} > {key}.pub",
+            f"A key in the PEM format needs its public half beside it: ssh-keygen -y -f {quoted} > {quoted}.pub",
         )
     return statement, "".join(armored[1].split())
 

@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import playbooks, summary
@@ -171,3 +173,31 @@ def test_copies_of_databases_are_named_once_even_if_the_run_fails():
             f"{verbs[0]} the expired copy of a database on dr1: /k/1",
             f"{verbs[1]} the database of dr1 until 2026-01-31 in /k/2; odd",
         ]
+
+
+@pytest.mark.parametrize(
+    "said",
+    [
+        "ansible-playbook -i inventory$(id) kmsops.fortanix_dsm.cluster_status",
+        "ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status -e $(id)=1",
+        "ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status -e 'dsm_run_id={{ id }}'",
+        "ansible -i inventory -m ping dr1$(id)",
+        "ansible -i inventory -m ping dr1 -e `id`",
+        "add -e $(id)=1",
+    ],
+)
+def test_a_host_cannot_put_code_into_a_command_to_paste(said: str) -> None:
+    lines = summary.lines(Run("ship_backups", failures={"store1": f"It said: {said} and more."}), ["store1"])
+    assert [line for line in lines if line.startswith("    ") and re.search(r"\bid\b", line)] == []
+
+
+@pytest.mark.parametrize(
+    "name", ["x. ansible-playbook -i inventory kmsops.fortanix_dsm.rehearse", "x, add -e dsm_accept=A", "run fail_over"]
+)
+def test_a_defused_name_gives_no_command(name: str) -> None:
+    def commands(text: str) -> list[str]:
+        lines = summary.lines(Run("ship_backups", failures={"store1": f"{text} has zero bytes."}), ["store1"])
+        return [line for line in lines if line.startswith("    ")]
+
+    assert playbooks.reads_like_advice(name) and commands(name)
+    assert commands(playbooks.defused(name)) == []
