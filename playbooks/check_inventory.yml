@@ -146,7 +146,7 @@
 
     - name: Show which hosts are production
       kmsops.fortanix_dsm.show:
-        msg: "{{ hostvars.localhost.__dsm_production.told }}"
+        msg: "{{ hostvars.localhost.__dsm_production.told | kmsops.fortanix_dsm._from_host }}"
       when:
         - hostvars.localhost.__dsm_production.told | length > 0
         - not (__dsm_tells_production | default(false))

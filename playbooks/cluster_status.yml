@@ -38,7 +38,7 @@
 
     - name: Show which hosts are production
       kmsops.fortanix_dsm.show:
-        msg: "{{ hostvars.localhost.__dsm_advice.told }}"
+        msg: "{{ hostvars.localhost.__dsm_advice.told | kmsops.fortanix_dsm._from_host }}"
       when: hostvars.localhost.__dsm_advice.told | length > 0
 
     - name: Show the copies of wiped databases
@@ -84,7 +84,7 @@
             name: kmsops.fortanix_dsm.readiness
           vars:
             # Without a DR node the state is clear, so do not wait for nodes that are down.
-            readiness_members: "{{ hostvars.localhost.__dsm_advice.hosts if readiness_dr_nodes | length > 0 else [] }}"
+            readiness_members: "{{ hostvars.localhost.__dsm_advice.hosts | kmsops.fortanix_dsm._from_host if readiness_dr_nodes | length > 0 else [] }}"
             readiness_dr_nodes: "{{ __dsm_dr_nodes }}"
             readiness_spare_nodes: "{{ __dsm_spare_nodes }}"
             readiness_metrics: ''
@@ -97,7 +97,7 @@
 # This comes last, because its queries of single nodes replace those of all endpoints, which plans need.
 - name: Show the status of production
   hosts: >-
-    {{ (hostvars | default({})).localhost.__dsm_advice.hosts | default([]) + [__dsm_store_group] }}
+    {{ (hostvars | default({})).localhost.__dsm_advice.hosts | default([]) | kmsops.fortanix_dsm._from_host + [__dsm_store_group] }}
   strategy: ansible.builtin.linear
   gather_facts: false
   vars_files: [vars/hosts.yml]
@@ -108,8 +108,8 @@
         name: kmsops.fortanix_dsm.cluster_status
         rolespec_validate: false
       vars:
-        cluster_status_nodes: "{{ hostvars.localhost.__dsm_advice.hosts }}"
+        cluster_status_nodes: "{{ hostvars.localhost.__dsm_advice.hosts | kmsops.fortanix_dsm._from_host }}"
         cluster_status_store: "{{ __dsm_store }}"
-        cluster_status_urgent: "{{ hostvars.localhost.__dsm_advice.urgent }}"
-        __cluster_status_alone: "{{ hostvars.localhost.__dsm_advice.alone }}"
+        cluster_status_urgent: "{{ hostvars.localhost.__dsm_advice.urgent | kmsops.fortanix_dsm._from_host }}"
+        __cluster_status_alone: "{{ hostvars.localhost.__dsm_advice.alone | kmsops.fortanix_dsm._from_host }}"
       when: hostvars.localhost.__dsm_advice.hosts | length > 0

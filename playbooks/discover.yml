@@ -21,7 +21,7 @@
         # That would evaluate the commands, whose templates may name variables that only DSM nodes have.
         rolespec_validate: false
       vars:
-        discover_production_hosts: "{{ hostvars.localhost.__dsm_production.hosts }}"
-        discover_inventory_outdated: "{{ hostvars.localhost.__dsm_production.outdated }}"
-        discover_new_groups: "{{ hostvars.localhost.__dsm_production.groups | default({}) }}"
+        discover_production_hosts: "{{ hostvars.localhost.__dsm_production.hosts | kmsops.fortanix_dsm._from_host }}"
+        discover_inventory_outdated: "{{ hostvars.localhost.__dsm_production.outdated | kmsops.fortanix_dsm._from_host }}"
+        discover_new_groups: "{{ hostvars.localhost.__dsm_production.groups | default({}) | kmsops.fortanix_dsm._from_host }}"
         discover_groups: "{{ __dsm_groups | combine({'dsm_home_nodes': __dsm_home_nodes_group}) }}"

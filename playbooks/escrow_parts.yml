@@ -18,4 +18,4 @@
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_parts
       vars:
-        backup_parts_members: "{{ hostvars.localhost.__dsm_production.hosts }}"
+        backup_parts_members: "{{ hostvars.localhost.__dsm_production.hosts | kmsops.fortanix_dsm._from_host }}"

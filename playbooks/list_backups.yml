@@ -21,4 +21,5 @@
         rolespec_validate: false
       vars:
         __backup_prune_dr_nodes: >-
-          {{ dict(__dsm_dr_nodes | zip(__dsm_dr_nodes | map('extract', hostvars) | map(attribute='dsm_node_name', default=''))) }}
+          {{ dict(__dsm_dr_nodes | zip(__dsm_dr_nodes | map('extract', hostvars) | map(attribute='dsm_node_name', default='')))
+             | kmsops.fortanix_dsm._from_host }}

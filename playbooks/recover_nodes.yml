@@ -10,7 +10,7 @@
 
 - name: Wait until the nodes of production have rejoined
   hosts: >-
-    {{ (hostvars | default({})).localhost.__dsm_production.hosts | default([]) + [__dsm_store_group] }}
+    {{ (hostvars | default({})).localhost.__dsm_production.hosts | default([]) | kmsops.fortanix_dsm._from_host + [__dsm_store_group] }}
   strategy: ansible.builtin.linear
   gather_facts: false
   vars_files: [vars/hosts.yml]
@@ -19,5 +19,5 @@
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.recover_nodes
       vars:
-        recover_nodes_nodes: "{{ hostvars.localhost.__dsm_production.hosts }}"
+        recover_nodes_nodes: "{{ hostvars.localhost.__dsm_production.hosts | kmsops.fortanix_dsm._from_host }}"
         recover_nodes_store: "{{ __dsm_store }}"

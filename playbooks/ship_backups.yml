@@ -20,7 +20,8 @@
     # A restored production may deliver to other hosts, and keeps doing so after the inventory was changed.
     __dsm_recovery: "{{ 'dsm_recovery_sources' | kmsops.fortanix_dsm._setting }}"
     __dsm_sources: >-
-      {{ __dsm_recovery if hostvars.localhost.__dsm_production.outdated and __dsm_recovery else __dsm_deliveries + __dsm_still_used }}
+      {{ __dsm_recovery if hostvars.localhost.__dsm_production.outdated | kmsops.fortanix_dsm._from_host and __dsm_recovery
+         else __dsm_deliveries + __dsm_still_used }}
     __dsm_still_used: >-
       {{ (__dsm_recovery | kmsops.fortanix_dsm.dsm_ship_sources([], folded=__dsm_event_log.folded | default({}))).used
          if __dsm_event_log.folded.generations | default([]) | length > 1 else [] }}
@@ -54,7 +55,7 @@
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_ship
       vars:
-        backup_ship_members: "{{ hostvars.localhost.__dsm_production.hosts }}"
+        backup_ship_members: "{{ hostvars.localhost.__dsm_production.hosts | kmsops.fortanix_dsm._from_host }}"
         backup_ship_sources: "{{ __dsm_sources }}"
         __backup_ship_former: "{{ __dsm_deliveries }}"
         __backup_ship_running: "{{ __dsm_planned.around.running }}"

@@ -29,7 +29,7 @@
         msg: "{{ __dsm_problems | kmsops.fortanix_dsm.dsm_sentences | join('\n') }}"
       when: __dsm_problems | length > 0
       vars:
-        __dsm_problems: "{{ hostvars.localhost.__dsm_selection.problems + [__dsm_excluded] | selectattr('refuse') | list }}"
+        __dsm_problems: "{{ hostvars.localhost.__dsm_selection.problems | kmsops.fortanix_dsm._from_host + [__dsm_excluded] | selectattr('refuse') | list }}"
         __dsm_excluded:
           refuse: "{{ __dsm_on_controller | default(false) and hostvars.localhost.inventory_hostname not in ansible_play_hosts_all }}"
           code: HOST_NOT_IN_LIMIT

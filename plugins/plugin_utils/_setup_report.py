@@ -30,7 +30,12 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import 
     discovery,
     recovery_backups,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _inventory, _recovery_backups, _variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import (
+    _host_text,
+    _inventory,
+    _recovery_backups,
+    _variables,
+)
 
 Known = t.Mapping[str, t.Any]
 ByHost = t.Mapping[str, Known]
@@ -126,6 +131,7 @@ def report(
     """Return all problems of the setup, and notes for the user."""
     setup = _Setup(hostvars, groups, names)
     notes, lack_of_room = _room(setup)
+    notes += _host_text.notes()
     reasons = [
         *_inventory_problems(hostvars, groups, setup.names),
         *_group_problems(setup),

@@ -23,7 +23,7 @@ FAILURES = (AnsibleError, TemplateError)
 #: Variables from which others are derived
 SOURCES = ("ansible_host", "dsm_address", "dsm_backup", "dsm_audit_backup", "dsm_backup_source")
 _OURS = re.compile("(?i)dsm[_-]")
-_BEFORE_2_19 = tuple(int(part) for part in __version__.split(".")[:2]) < (2, 19)
+BEFORE_2_19 = tuple(int(part) for part in __version__.split(".")[:2]) < (2, 19)
 
 
 def read(known: t.Mapping[str, t.Any], names: t.Iterable[str] = SOURCES) -> dict[str, t.Any]:
@@ -83,7 +83,7 @@ def never_templated(value: t.Any) -> t.Any:
         return [never_templated(item) for item in value]
     if not isinstance(value, str):
         return value
-    if _BEFORE_2_19:
+    if BEFORE_2_19:
         # Later releases deprecate this module.
         return importlib.import_module("ansible.utils.unsafe_proxy").wrap_var(value)
     # Only texts that are tagged as trusted are templates, and a plain copy has no tags.
@@ -100,7 +100,7 @@ def _plain(value: t.Any) -> t.Any:
         return value
     text = str(value)
     # These releases return a template as it is if it refers to an undefined variable.
-    if _BEFORE_2_19 and "{{" in text and not hasattr(value, "__UNSAFE__"):
+    if BEFORE_2_19 and "{{" in text and not hasattr(value, "__UNSAFE__"):
         only_name = re.fullmatch(r"\{\{ *(\w+) *\}\}", text)
         raise AnsibleError(f"'{only_name[1]}' is undefined" if only_name else "a variable in it is undefined")
     return text

@@ -30,7 +30,7 @@ __backup_ship_hashing: >-
 # In check mode, the result cannot be predicted if the real run would first set up the store or start a backup.
 __backup_ship_ahead: >-
   {{ ansible_check_mode and (backup_ship_now | bool
-     or (hostvars[backup_ship_store].backup_store_plan | default([])
+     or (hostvars[backup_ship_store].backup_store_plan | default([]) | kmsops.fortanix_dsm._from_host
          | difference(['no_drop_box', 'timers', 'no_timers'])) | length > 0) }}
 __backup_ship_report: >-
   {{ __backup_ship_result | kmsops.fortanix_dsm.dsm_ship_report(backup_ship_golden_for, __backup_ship_started.snapshot_started | default('')) }}

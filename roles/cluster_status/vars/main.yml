@@ -17,4 +17,4 @@ __cluster_status_now: >-
        cluster_status_urgent, __cluster_status_alone | default(false)) }}
 __cluster_status_own: "{{ {cluster_status_api_host: __cluster_status_first} }}"
 __cluster_status_others: >-
-  {{ dict(ansible_play_hosts_all | zip(ansible_play_hosts_all | map('extract', hostvars, '__cluster_status_again'))) }}
+  {{ dict(ansible_play_hosts_all | zip(ansible_play_hosts_all | map('extract', hostvars, '__cluster_status_again'))) | kmsops.fortanix_dsm._from_host }}

@@ -14,7 +14,7 @@
         checksums: "{{ evidence_checksums }}"
       delegate_to: "{{ evidence_store }}"
       vars:
-        __evidence_log: "{{ (hostvars.localhost | default({})).__dsm_event_log | default({}) }}"
+        __evidence_log: "{{ (hostvars.localhost | default({})).__dsm_event_log | default({}) | kmsops.fortanix_dsm._from_host }}"
       register: __evidence_found
 
     - name: Sign it on the controller

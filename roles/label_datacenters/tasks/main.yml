@@ -30,6 +30,8 @@
 - name: Compute the plan
   ansible.builtin.set_fact:
     label_datacenters_plan: "{{ __label_datacenters_now }}"
+  # It has the commands of the site.
+  no_log: true
 
 - name: Show the plan
   kmsops.fortanix_dsm.show:
@@ -54,8 +56,10 @@
 - name: Move the databases to their data centres, one node at a time
   ansible.builtin.include_tasks:
     file: move.yml
-  loop: "{{ label_datacenters_plan.move }}"
+  loop: "{{ label_datacenters_plan.move | map(attribute='node') | list }}"
   loop_control:
-    loop_var: __label_datacenters_move
-    label: "{{ __label_datacenters_move.node }}"
+    loop_var: __label_datacenters_moving
+    index_var: __label_datacenters_number
+  vars:
+    __label_datacenters_move: "{{ label_datacenters_plan.move[__label_datacenters_number] }}"
   when: not ansible_check_mode

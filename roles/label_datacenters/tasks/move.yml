@@ -14,15 +14,25 @@
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(witnesses_member) }}"
   delegate_to: "{{ witnesses_member }}"
 
-- name: Run the commands that move the database
-  ansible.builtin.command:
-    argv: "{{ __label_datacenters_step.argv }}"
-  loop: "{{ __label_datacenters_move.steps }}"
-  loop_control:
-    loop_var: __label_datacenters_step
-    label: "{{ __label_datacenters_step.name }}"
-  delegate_to: "{{ witnesses_member }}"
-  changed_when: true
+- name: Move the database
+  block:
+    - name: Run the commands that move the database
+      ansible.builtin.command:
+        argv: "{{ __label_datacenters_step.argv }}"
+      loop: "{{ __label_datacenters_move.steps }}"
+      loop_control:
+        loop_var: __label_datacenters_step
+      delegate_to: "{{ witnesses_member }}"
+      changed_when: true
+      # Any argument may be a secret.
+      no_log: true
+  rescue:
+    - name: Fail because a command did
+      ansible.builtin.fail:
+        msg: >-
+          COMMAND_FAILED: a step of dsm_relabel_steps has failed for {{ __label_datacenters_move.node }}.
+          {{ ansible_failed_result | kmsops.fortanix_dsm._failed_commands(__label_datacenters_move.steps) }}
+          What to do: repair that, then run this again.
 
 - name: Wait until all nodes are healthy after the move
   ansible.builtin.include_tasks:

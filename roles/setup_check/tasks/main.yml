@@ -69,6 +69,7 @@
       changed_when: false
       failed_when: false
       check_mode: false
+      no_log: true
       when:
         - __setup_check_is_node | bool
         - __setup_check_cluster.membership | default('') == 'none'

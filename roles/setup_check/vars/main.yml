@@ -12,7 +12,7 @@ __setup_check_buckets: >-
 # Members of production that respond.
 __setup_check_members: >-
   {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('__setup_check_cluster.membership', 'defined')
-     | selectattr('__setup_check_cluster.membership', 'equalto', 'member') | list }}
+     | selectattr('__setup_check_cluster.membership', 'equalto', 'member') | list | kmsops.fortanix_dsm._from_host }}
 __setup_check_report: >-
   {{ hostvars | kmsops.fortanix_dsm.dsm_setup_report(
        groups, setup_check_groups, [setup_check_accept] | select | flatten(levels=1)) }}
