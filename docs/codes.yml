@@ -154,7 +154,7 @@ Creating, joining, removing and restoring:
   REPLICATION_FAILED: A step that changes the number of copies in the database failed.
   RESET_INCOMPLETE: The command that wipes a node ended, and the node is not clean.
   SECRETS_ENCRYPTED: The file with the Kubernetes secrets is still encrypted.
-  SECRETS_EXPOSED: Other users can access the file with the Kubernetes secrets.
+  SECRETS_EXPOSED: The decrypted Kubernetes secrets are in a file that other users can access, or that stays on the DR node.
   SECRETS_INVALID: The file that should contain the Kubernetes secrets contains none.
   SECRETS_MISSING: The file with the Kubernetes secrets is empty or cannot be read.
   STEPS_INVALID: A list of steps has a step without a name, a name twice, or an invalid pattern.

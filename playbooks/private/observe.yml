@@ -17,6 +17,7 @@
       kmsops.fortanix_dsm.cluster_info:
         timeout: 10
         config_path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting }}"
+        secrets_path: "{{ 'dsm_secrets_path' | kmsops.fortanix_dsm._setting }}"
         version_argv: "{{ 'dsm_version_argv' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
         kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
         api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"

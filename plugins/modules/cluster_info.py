@@ -38,6 +38,11 @@ options:
       - The C(config.yaml) that the cluster was created with, for RV(schedule).
     type: path
     version_added: 0.2.0
+  secrets_path:
+    description:
+      - Private. Where people put the Kubernetes secrets of production, for RV(plain_secrets).
+    type: path
+    version_added: 0.2.0
   staging:
     description:
       - Directory that a backup is copied to before it is restored on this host, for RV(free).
@@ -222,6 +227,17 @@ kept_copies:
   type: list
   elements: dict
   version_added: 0.2.0
+store_keys:
+  description: Private. The files C(authorized_keys) in which a killed run has left the SSH key of the store.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.2.0
+plain_secrets:
+  description: Private. O(secrets_path) if that file exists and is not encrypted, else null.
+  returned: success
+  type: str
+  version_added: 0.2.0
 free:
   description: Free space for O(staging), in bytes. Null if it cannot be read.
   returned: success
@@ -248,12 +264,14 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster impor
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config_file import ConfigFile
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Party
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.own_membership import MEMBER, NONE
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import left_behind
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.virtual_address import addresses_in
 
 
 def body(shell: module.Shell) -> module.Outcome:
     host = shell.host_identity()
     config = shell.params["config_path"]
+    secrets = shell.params["secrets_path"]
     reader = _cluster.reader_of(shell, shell.params["timeout"])
     api = _cluster.api_of(shell.params, host.addresses)
     with ThreadPoolExecutor(3) as pool:
@@ -292,6 +310,8 @@ def body(shell: module.Shell) -> module.Outcome:
         generation=described["generation"] if described is not None else None,
         free=free_bytes(shell.params["staging"]),
         kept_copies=[dict(copy._asdict(), expired=copy.has_expired(time.time())) for copy in copies],
+        store_keys=left_behind.store_keys(),
+        plain_secrets=secrets if secrets and left_behind.has_plain_secrets(secrets) else None,
         misfits=[reason.as_dict() for reason in unfit],
         state_files=node.files_of(node.cluster_files(shell.params["state_paths"])),
         **(_of_config(shell, config, membership) if config else {}),
@@ -342,6 +362,7 @@ def main() -> None:
     spec.update(module.appliance_spec())
     spec.update(
         config_path={"type": "path"},
+        secrets_path={"type": "path", "no_log": False},
         staging={"type": "path", "default": "/var/lib/kmsops-staging"},
         version_argv={"type": "list", "elements": "str"},
     )

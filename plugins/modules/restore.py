@@ -104,6 +104,12 @@ options:
     type: path
     default: /etc/dsm/secrets.yaml
     version_added: 0.2.0
+  secrets_content:
+    description:
+      - The decrypted Kubernetes secrets themselves, instead of O(secrets_path). C({secrets}) is then a file below
+        C(/run), which is removed when the steps have ended.
+    type: str
+    version_added: 0.2.0
   data_path:
     description: Path on the file system of the database. Used to check the free space.
     type: path
@@ -234,7 +240,12 @@ import typing as t
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import client, health
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import errors, module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader, node, peers
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import isolation, restore, restore_rules
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import (
+    isolation,
+    restore,
+    restore_rules,
+    restore_secrets,
+)
 
 ARGUMENT_SPEC = {
     **module.kubeconfig_spec(7200.0),
@@ -271,6 +282,7 @@ ARGUMENT_SPEC = {
     "expected_version": {"type": "str"},
     "config": {"type": "path", "default": "/etc/dsm/config.yaml"},
     "secrets_path": {"type": "path", "default": "/etc/dsm/secrets.yaml", "no_log": False},
+    "secrets_content": {"type": "str", "no_log": True},
     "data_path": {"type": "path", "default": "/var"},
     "free_factor": {"type": "float", "default": 3.0},
     "health_timeout": {"type": "float", "default": 600.0},
@@ -286,7 +298,7 @@ def body(shell: module.Shell) -> module.Outcome:
     reasons = shell.wrong_host_reasons(me)
     if not params["candidates"]:
         # Role dr_restore learns from this what is wrong with the secrets before it changes the node.
-        reasons += [restore_rules.NO_CANDIDATE, *restore.secrets_reasons(params, None, me.name)]
+        reasons += [restore_rules.NO_CANDIDATE, *restore_secrets.reasons(params, None, me.name)]
         errors.refuse_unless_accepted(
             reasons, params["accept"], f"Nothing was restored onto {me.name}.", "NO_CANDIDATE"
         )
@@ -305,7 +317,7 @@ def body(shell: module.Shell) -> module.Outcome:
     reasons += restore_rules.host_reasons(host, peers.read(params["testimony"]))
     reasons += isolation.probe_isolation(params["isolation"], me.every_address)
     reasons += restore.template_reasons(params, candidates)
-    reasons += restore.secrets_reasons(params, entry, me.name)
+    reasons += restore_secrets.reasons(params, entry, me.name)
     accepted = errors.refuse_unless_accepted(reasons, params["accept"], f"Nothing was restored onto {me.name}.")
     if entry is None:
         chosen, doubts, passed_over = restore.choose(candidates, host, params)
@@ -326,7 +338,8 @@ def body(shell: module.Shell) -> module.Outcome:
     started = time.monotonic()
     if entry is None:
         journal.begin(chosen, fingerprint, params["run_id"] or "", [step.name for step in steps])
-    restore.carry_out(steps, journal, shell.operations, params["timeout"])
+    with restore_secrets.provided(params, shell.operations) as secrets:
+        restore.carry_out(steps, journal, shell.operations, params["timeout"], secrets)
     restore.await_service(api, params["health_timeout"], fingerprint or "")
     version = cluster_reader.ask_version(api)[0]
     journal.note(state=restore_rules.RESTORED, version=version, key_opens=None)

@@ -17,7 +17,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_c
 
 Data = t.Dict[str, t.Any]
 #: Options that at most add to a result
-_ADDITIONS = ("timeout", "config_path", "staging", "version_argv")
+_ADDITIONS = ("timeout", "config_path", "secrets_path", "staging", "version_argv")
 
 
 def question(arguments: t.Mapping[str, t.Any]) -> str:

@@ -37,7 +37,10 @@ PRODUCTION = hashlib.sha256(b"production").hexdigest()
 MEMBERS = {"dc1-n1": "192.0.2.11", "dc2-n1": "198.51.100.11", "dc3-n1": "203.0.113.31"}
 DR = {"dr1": "203.0.113.11"}
 #: Names of the paths at which the collection notes the state of a node
-NODE_FILES = ("CREATION_MARKER", "OPENED_MARKER", "ISOLATED_MARKER", "RESTORE_JOURNAL", "RESTORE_NOTE", "REQUEST_NOTE")
+NODE_FILES = (
+    *("CREATION_MARKER", "OPENED_MARKER", "ISOLATED_MARKER", "RESTORE_JOURNAL", "RESTORE_NOTE", "REQUEST_NOTE"),
+    *("RUNS", "LENT_SECRETS"),
+)
 SEALED = {"node": "dr1", "platform_id": "SN-1", "version": VERSION, "joined_at": "2026-11-21T00:00:00Z"}
 
 
@@ -94,7 +97,7 @@ class World:
         monkeypatch.setattr(node.read_marker, "__defaults__", (node.CREATION_MARKER,))
         monkeypatch.setattr(node.write_marker, "__defaults__", (node.CREATION_MARKER,))
         monkeypatch.setattr(node.read_restore, "__defaults__", (node.RESTORE_JOURNAL,))
-        monkeypatch.setattr(create, "RUNS", str(self.state / "runs"))
+        monkeypatch.setattr(create, "RUNS", node.RUNS)
         monkeypatch.setattr(_module.socket, "gethostname", lambda: self.here)
         for user in (isolation, join):
             monkeypatch.setattr(user, "try_connection", self._connection)

@@ -494,6 +494,14 @@ VARIABLES = (
         "in `dsm_restore_steps` is replaced with it.",
     ),
     Variable(
+        "dsm_secrets_content",
+        "str",
+        None,
+        HIDDEN,
+        "Production's decrypted Kubernetes secrets, instead of a file at `dsm_secrets_path`. Keep them in a vault. The "
+        "DR node has them only while a restore runs.",
+    ),
+    Variable(
         "dsm_isolate_argv",
         COMMAND,
         None,
@@ -941,6 +949,7 @@ Set them in the inventory, or for one run with `-e`. `check_setup` finds mistype
 [first-day.md](first-day.md) has the few that every site needs.
 
 - A `command` is a list of arguments. `steps` are a list of commands, each with `name` and `argv`.
+- Results and logs show the program of a command and the names of its options, but no argument.
 - A variable that is empty or null is not set. `0` and `false` are values.
 - Quote names and arguments that YAML would read as something else, such as `"ON"`, `"NO"` and `"0022"`.
 - A line break at the end of a password or an API key is ignored. For a secret in a command, use `| trim`.

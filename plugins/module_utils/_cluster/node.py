@@ -13,6 +13,7 @@ import itertools
 import json
 import os
 import re
+import shutil
 import socket
 import stat
 import typing as t
@@ -36,6 +37,10 @@ RESTORE_JOURNAL = "/var/lib/kmsops/restore.json"
 RESTORE_NOTE = "/var/lib/kmsops/restore-note.json"
 #: The backup that a failover was asked for, from its first step until the isolation is lifted.
 REQUEST_NOTE = "/var/lib/kmsops/requested"
+#: The ``config.yaml`` that each run has made for its cluster
+RUNS = "/var/lib/kmsops/runs"
+#: Production's Kubernetes secrets, while the steps of a restore need them. This directory does not survive a reboot.
+LENT_SECRETS = "/run/kmsops/secrets.yaml"
 STATE_PATHS = appliance.ASSUMED.cluster_paths
 #: Name of a directory -> its files that prove a cluster. Packages install others, and ``kubeadm reset`` leaves some.
 _PROOFS = {
@@ -194,10 +199,12 @@ def write_marker(marker: t.Mapping[str, t.Any], path: str = CREATION_MARKER) -> 
 
 
 def remove_markers() -> None:
-    """Remove the markers that exist."""
+    """Remove the markers that exist, and the settings and secrets that runs have left for the wiped cluster."""
     remove(CREATION_MARKER)
     remove(OPENED_MARKER)
     remove(RESTORE_NOTE)
+    remove(LENT_SECRETS)
+    shutil.rmtree(RUNS, ignore_errors=True)
 
 
 def try_connection(address: str, port: int, timeout: float = 3.0) -> Probe:

@@ -24,7 +24,7 @@ from .._cluster.cluster_reader import reader_of, wait_until
 from .._cluster.config_file import ConfigFile
 from .._cluster.config_yaml import ConfigTextError, settings_besides
 from .._cluster.model import Member, Party
-from .._cluster.node import cluster_files, files_of, local_fingerprint, read_marker, write_marker
+from .._cluster.node import RUNS, cluster_files, files_of, local_fingerprint, read_marker, write_marker
 from .._cluster.own_membership import MEMBER, NONE
 from .._cluster.peers import required
 from . import backup_job_rules, derived_config, vendor, virtual_address
@@ -32,7 +32,6 @@ from .guards import CreateCase, create_reasons, version_reasons
 from .isolation import probe_isolation, service_addresses
 
 OPERATION = "create"
-RUNS = "/var/lib/kmsops/runs"
 _RUN_ID = re.compile(r"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}\Z")
 _POLL = 2.0
 #: Seconds that a cluster gets to become complete after its command failed. A kubelet reports every ten seconds.

@@ -22,16 +22,10 @@ from .._base.files import read_json, write_json
 from .._base.reasons import TYPED_LENGTH, Reason, Reasons, split
 from .._base.runner import Operations, fill_template
 from .._cluster import kept_copies
-from .._store.bundle_rules import LARGEST, is_encrypted
 from .._store.manifest import FileEntry, tree_digest
-from . import restore_rules
+from . import restore_rules, restore_secrets
 from .restore_rules import ARTICLE, Candidate
 
-_SECRETS = (
-    "Decrypt the newest bundle.cms below secrets/ in the store, and copy the result there with mode 0600: "
-    "openssl cms -decrypt -inform PEM -in bundle.cms -recip CERTIFICATE -inkey KEY -out secrets.yaml "
-    "(docs/failover.md, 'Without SGX', has all commands)."
-)
 _UNSAFE = re.compile(r"[^a-z0-9_.-]+")
 
 
@@ -58,7 +52,7 @@ def filled_steps(params: Mapping[str, Any], candidate: Candidate) -> list[Step]:
         "config": params["config"],
         "kubeconfig": params["kubeconfig"],
         "run_id": params["run_id"] or "",
-        "secrets": params["secrets_path"],
+        "secrets": restore_secrets.path(params),
     }
     if not steps:
         fill_template(None, values, name="steps (what restores a backup)", article=ARTICLE)
@@ -84,35 +78,6 @@ def template_reasons(params: Mapping[str, Any], candidates: Sequence[Candidate])
     except DsmError as error:
         return reasons_of(error)
     return []
-
-
-def secrets_reasons(params: Mapping[str, Any], entry: Mapping[str, Any] | None, host: str) -> list[Reason]:
-    """Return why the remaining steps cannot use the file with production's Kubernetes secrets, if they need it.
-
-    :param entry: the journal of this restore, if it has begun
-    """
-    left = params["steps"][int((entry or {}).get("done", 0)) :]
-    if not any("{secrets}" in str(word) for step in left for word in step["argv"]):
-        return []
-    path = params["secrets_path"]
-    where = f"{path} on {host}"
-    try:
-        with open(path, "rb") as file:
-            data = file.read(LARGEST)
-            mode = os.fstat(file.fileno()).st_mode
-    except OSError as error:
-        return [Reason("SECRETS_MISSING", f"{where} cannot be read: {error.strerror}", _SECRETS)]
-    reasons = Reasons([] if data.strip() else [Reason("SECRETS_MISSING", f"{where} is empty", _SECRETS)])
-    if mode & 0o077:
-        reasons.add("SECRETS_EXPOSED", f"other users can access {where}", f"Run chmod 600 {path} there.")
-    wrong = restore_rules.not_secrets(data)
-    if is_encrypted(data):
-        message = f"{where} is still encrypted"
-        reasons.add("SECRETS_ENCRYPTED", message, f"{_SECRETS} Accept this if a step decrypts it.", hard=False)
-    elif wrong:
-        message = f"{where} has no Kubernetes secrets: it {wrong}"
-        reasons.add("SECRETS_INVALID", message, f"{_SECRETS} Accept this if a step can read it.", hard=False)
-    return reasons
 
 
 def choose(
@@ -226,8 +191,13 @@ class Journal:
         )
 
 
-def carry_out(steps: Sequence[Step], journal: Journal, operations: Operations, timeout: float) -> None:
-    """Run the steps that the journal does not list as done, each once. Raises :class:`CommandFailed`."""
+def carry_out(
+    steps: Sequence[Step], journal: Journal, operations: Operations, timeout: float, secrets: Sequence[str]
+) -> None:
+    """Run the steps that the journal does not list as done, each once. Raises :class:`CommandFailed`.
+
+    :param secrets: texts that are hidden in their output
+    """
     # If an earlier run has started a step, its result is used, or awaited if the step still runs. A failed or
     # interrupted step is not repeated, because its effect is unknown.
     entry = journal.entry or {}
@@ -244,7 +214,7 @@ def carry_out(steps: Sequence[Step], journal: Journal, operations: Operations, t
         if earlier is not None and not earlier.running:
             result = earlier
         else:
-            result = operations.start_or_attach(operation, argv, timeout=timeout)
+            result = operations.start_or_attach(operation, argv, timeout=timeout, secrets=secrets)
         if result.rc != 0:
             refused = bool(key_error) and re.search(key_error, result.output_tail) is not None
             journal.note(

@@ -69,7 +69,7 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
         "done": [released_name(step) for step in goal.done],
         "members": sorted(_members_after(planned, goal, site)),
         "state": _state(run, hosts) if goal.kind == "status" else {},
-        "around": {**around, "running": running_clusters(site), "expired": _expired(run, planned, seen["today"])},
+        "around": {**around, "running": running_clusters(site), **_to_remove(run, planned, seen["today"])},
         "previous": params["after"],
         "progress": after.step,
         "news": news,
@@ -79,10 +79,16 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
     }
 
 
-def _expired(run: Run, planned: Plan, today: str) -> list[dict[str, str]]:
-    """Return the expired copies of databases on the hosts that a run is about."""
+def _to_remove(run: Run, planned: Plan, today: str) -> Data:
+    """Return expired copies of databases, and SSH keys of the store, on the hosts that a run is about."""
     hosts = {run.subject(), *run.goal.hosts, *(step.host for step in planned.steps)}
-    return kept_report.expired(run.reports["cluster_info"], hosts, today)
+    reports = run.reports["cluster_info"]
+    store_keys = [
+        {"host": host, "path": path}
+        for host in sorted(hosts.intersection(reports))
+        for path in reports[host].get("store_keys") or ()
+    ]
+    return {"expired": kept_report.expired(reports, hosts, today), "store_keys": store_keys}
 
 
 def _for_people(goal: Goal, planned: Plan, site: Site, move_to: str) -> Data:
@@ -133,7 +139,11 @@ def _arguments(run: Run, step: Step | None) -> Data:
 
 
 def _state(run: Run, hosts: t.Sequence[Host]) -> Data:
-    return state(run.goal, run.site, run.reports) if run.goal.host else overview(run.site, hosts, run.reports)
+    if not run.goal.host:
+        return overview(run.site, hosts, run.reports)
+    plain_secrets = run.reports["cluster_info"].get(run.goal.host, {}).get("plain_secrets")
+    are_of_production = plain_secrets and run.given.restore_needs_secrets
+    return {**state(run.goal, run.site, run.reports), **({"plain_secrets": plain_secrets} if are_of_production else {})}
 
 
 def _members_after(planned: Plan, goal: Goal, site: Site) -> frozenset[str]:

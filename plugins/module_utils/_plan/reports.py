@@ -97,6 +97,8 @@ class NodeReport(t.TypedDict, total=False):
     free: int | None
     state_files: list[str]
     kept_copies: list[Result]
+    store_keys: list[str]
+    plain_secrets: str | None
 
 
 class Endpoint(t.TypedDict, total=False):

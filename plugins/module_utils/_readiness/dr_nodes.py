@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 import typing as t
 
 from .._base.cron import CronError
@@ -139,11 +140,25 @@ def facts(known: Situation, dr_node: Candidate, worst: str) -> list[Fact]:
     found = []
     if not state:
         message = f"{name} does not respond: {dr_node.host.silence or 'no answer'}. This report relies on the event log"
-        found.append(Fact("NODE_SILENT", name, AT_RISK, UNKNOWN, message, f"ansible -i inventory -m ping {name}"))
+        ping = f"ansible -i inventory -m ping {shlex.quote(name)}"
+        found.append(Fact("NODE_SILENT", name, AT_RISK, UNKNOWN, message, ping))
     elif state["kind"] in _OCCUPIED:
         remedy = state.get("wipe") or command(_OCCUPIED[state["kind"]], dsm_confirm=name)
         found.append(Fact("NODE_OCCUPIED", name, AT_RISK, OBSERVED, f"{name} is not empty: {state['why']}", remedy))
-    return found + _opening_facts(known, dr_node, worst)
+    return found + _secrets_facts(known, dr_node) + _opening_facts(known, dr_node, worst)
+
+
+def _secrets_facts(known: Situation, dr_node: Candidate) -> list[Fact]:
+    """Return a fact if production's decrypted Kubernetes secrets lie on the node. With a backup, they open all keys."""
+    name = dr_node.host.name
+    path = dr_node.host.state.get("plain_secrets")
+    if not path:
+        return []
+    attested = _confirmed(known, "SECRETS_EXPOSED", name, f"{name} may keep the Kubernetes secrets", ())
+    message = f"the Kubernetes secrets of production lie unprotected on {name}: with a backup, they open all keys"
+    delete = shlex.join(["ssh", name, "sudo", "rm", shlex.quote(path)])
+    remedy = f"Put them into a vault as dsm_secrets_content, rehearse, and then delete them there: {delete}"
+    return [attested or Fact("SECRETS_EXPOSED", name, AT_RISK, OBSERVED, message, remedy)]
 
 
 def _opening_facts(known: Situation, dr_node: Candidate, worst: str) -> list[Fact]:

@@ -5,6 +5,7 @@
   kmsops.fortanix_dsm.cluster_info:
     timeout: 10
     config_path: "{{ __carry_out_config_path_of_node }}"
+    secrets_path: "{{ __carry_out_secrets_path_of_node }}"
     version_argv: "{{ __carry_out_version_argv_of_node | default(omit, true) }}"
     kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
     api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__carry_out_node) | default(omit, true) }}"

@@ -41,16 +41,34 @@
   loop: ["~{{ __carry_out_user }}/.ssh", "{{ carry_out_staging }}"]
   loop_control:
     loop_var: __carry_out_directory
+  register: __carry_out_directories
+
+# If this run is killed, the next one finds the key by this note.
+- name: Note on the node where the temporary SSH key of the store is
+  ansible.builtin.lineinfile:
+    path: /var/lib/kmsops/store-key-files
+    create: true
+    mode: '0600'
+    line: "{{ __carry_out_authorized_keys }}"
+
+# sshd reads it in the time zone of the node. A connection that is open by then goes on.
+- name: Compute when that key expires
+  ansible.builtin.command:
+    argv: [env, -u, TZ, date, --date=+12 hours, +%Y%m%d%H%M]
+    stdin: ''
+  changed_when: false
+  register: __carry_out_expiry
 
 - name: Copy the backup to the node
   block:
     - name: Add the temporary SSH key of the store
       ansible.builtin.lineinfile:
-        path: "~{{ __carry_out_user }}/.ssh/authorized_keys"
+        path: "{{ __carry_out_authorized_keys }}"
         create: true
         owner: "{{ __carry_out_user }}"
         mode: '0600'
-        line: "{{ __carry_out_push_key }}"
+        search_string: "{{ __carry_out_push_key }}"
+        line: restrict,expiry-time="{{ __carry_out_expiry.stdout }}",{{ __carry_out_push_key }}
 
     - name: Copy the backup to the node and verify it
       kmsops.fortanix_dsm.backup_ship:
@@ -73,8 +91,8 @@
   always:
     - name: Remove the temporary SSH key of the store
       ansible.builtin.lineinfile:
-        path: "~{{ __carry_out_user }}/.ssh/authorized_keys"
-        line: "{{ __carry_out_push_key }}"
+        path: "{{ __carry_out_authorized_keys }}"
+        search_string: "{{ __carry_out_push_key }}"
         state: absent
 
 - name: Save where the copy is

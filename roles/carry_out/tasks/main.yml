@@ -79,6 +79,18 @@
       failed_when: false
       ignore_unreachable: true
 
+    - name: Remove the SSH key of the store that a killed run has left
+      ansible.builtin.lineinfile:
+        path: "{{ __carry_out_left_key.path }}"
+        regexp: "{{ __carry_out_push_key_pattern }}"
+        state: absent
+      delegate_to: "{{ __carry_out_left_key.host | default(inventory_hostname) }}"
+      loop: "{{ carry_out_plan.around.store_keys }}"
+      loop_control:
+        loop_var: __carry_out_left_key
+      failed_when: false
+      ignore_unreachable: true
+
     # A condition of the block would count for every task in it, and skip the refusal of a later plan that has no steps.
     - name: Carry out the first step
       ansible.builtin.include_tasks: next.yml

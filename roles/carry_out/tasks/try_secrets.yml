@@ -10,6 +10,7 @@
     host_role: dr
     isolation: {production_endpoints: []}
     secrets_path: "{{ __carry_out_secrets_path }}"
+    secrets_content: "{{ __carry_out_secrets | string }}"
     accept: "{{ carry_out_accept }}"
     expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
     kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"

@@ -18,13 +18,13 @@ __carry_out_prefix: "{{ 'dsm_prefix' | kmsops.fortanix_dsm._setting | default(0,
 __carry_out_recovery_backup: "{{ 'dsm_recovery_backup' | kmsops.fortanix_dsm._setting }}"
 __carry_out_recovery_sources: "{{ 'dsm_recovery_sources' | kmsops.fortanix_dsm._setting }}"
 __carry_out_report_directory: "{{ 'dsm_report_directory' | kmsops.fortanix_dsm._setting }}"
+__carry_out_secrets: "{{ 'dsm_secrets_content' | kmsops.fortanix_dsm._setting | string }}"
 __carry_out_secrets_path: "{{ 'dsm_secrets_path' | kmsops.fortanix_dsm._setting }}"
 __carry_out_start_timeout: "{{ 'dsm_start_timeout' | kmsops.fortanix_dsm._setting }}"
 
 # -- settings of the host of a step, or of __carry_out_node. Variables of the play count for its own host only.
-__carry_out_isolate_argv: "{{ 'dsm_isolate_argv' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
-__carry_out_unisolate_argv: "{{ 'dsm_unisolate_argv' | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
 __carry_out_config_path_of_node: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
+__carry_out_secrets_path_of_node: "{{ 'dsm_secrets_path' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
 __carry_out_version_argv_of_node: "{{ 'dsm_version_argv' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
 
 # -- hosts
@@ -89,5 +89,8 @@ __carry_out_isolation:
 __carry_out_failure: >-
   {{ [ansible_failed_result.msg | default(ansible_failed_task.name), ansible_failed_result.remedy | default('')] | select | join(' What to do: ') }}
 __carry_out_user: "{{ carry_out_push_user | default(__carry_out_login.stdout, true) }}"
+__carry_out_authorized_keys: "{{ __carry_out_directories.results[0].path }}/authorized_keys"
 __carry_out_push_key: >-
-  restrict,command="internal-sftp" {{ __carry_out_public_key.stdout | default('') | trim }}
+  command="internal-sftp" {{ __carry_out_public_key.stdout | default('') | trim }}
+# As in _lifecycle/left_behind.py, which finds such lines.
+__carry_out_push_key_pattern: '^restrict,expiry-time="\d+",command="internal-sftp" '

@@ -81,6 +81,22 @@ def test_steps_get_the_path_of_the_secrets_and_no_one_their_contents(node: Resto
     assert all("hunter2" not in path.read_text() for path in node.state.rglob("*") if path.is_file())
 
 
+@pytest.mark.parametrize("code", [0, 1])
+def test_secrets_of_the_run_are_on_the_node_only_while_the_steps_run(node: Restore, code: int) -> None:
+    value = "c2VjcmV0LW9mLXByb2R1Y3Rpb24="
+    content = f"kind: Secret\ndata:\n  seed: {value}\n"
+    lent = node.state / "secrets.yaml"
+    seen = []
+    node.operations.effect = lambda _name, argv: seen.append((argv[2], lent.read_text(), lent.stat().st_mode & 0o777))
+    node.operations.ends["restore-01-load"] = code
+    node.operations.outputs["restore-01-load"] = f"cannot apply {content}"
+    steps = [{"name": "load", "argv": ["load", "{archive}", "{secrets}"]}]
+    assert codes(node.call(steps=steps, secrets_content="kind: ConfigMap")) == ["SECRETS_INVALID"]
+    answer = node.call(steps=steps, secrets_content=content, health_timeout=0)
+    assert seen == [(str(lent), content, 0o600)]
+    assert not lent.exists() and value not in answer.text
+
+
 SECRET = "apiVersion: v1\ndata:\n  seed: aHVudGVyMg==\nkind: Secret\n"
 CONFIG_MAP = SECRET.replace("Secret", "ConfigMap")
 

@@ -25,18 +25,10 @@
     msg: "NODE_IN_USE: {{ __carry_out_step.host }} has got a cluster since this run began, so it was not isolated. What to do: run cluster_status."
   when: __carry_out_before_isolation.membership != 'none'
 
-# Saved first, because a delegated task sees the connection variables of its delegate.
-- name: Read the command
-  ansible.builtin.set_fact:
-    __carry_out_firewall_argv: "{{ __carry_out_isolate_argv }}"
-
-- name: Isolate the host from clients and from production
-  ansible.builtin.command:
-    argv: "{{ __carry_out_firewall_argv }}"
-    stdin: ''
-  delegate_to: "{{ __carry_out_isolate_host }}"
-  become: "{{ carry_out_isolate_become | bool }}"
-  changed_when: false
+- name: Isolate the host
+  ansible.builtin.import_tasks: ../firewall.yml
+  vars:
+    __carry_out_firewall: {variable: dsm_isolate_argv, task: Isolate the host from clients and from production}
 
 # Nobody can see the rules of a firewall from outside.
 - name: Note on the host that it is isolated

@@ -34,13 +34,15 @@
         loop_var: __carry_out_command
         label: "{{ __carry_out_command.name }}"
       changed_when: true
+      # Any argument may be a secret.
+      no_log: true
   rescue:
     - name: Fail because a command did
       ansible.builtin.fail:
         msg: >-
           REDIRECT_FAILED: a command that redirects clients to {{ __carry_out_step.node }} has failed:
-          {{ ansible_failed_result.results | default([]) | select('failed') | map(attribute='__carry_out_command.name') | join(', ') }}. Its output
-          is above. The steps before it are done, and clients may reach either site. What to do: repair that, then run this again.
+          {{ ansible_failed_result | kmsops.fortanix_dsm._failed_commands(__carry_out_steps_of_service) }}
+          The steps before it are done, and clients may reach either site. What to do: repair that, then run this again.
 
 - name: Wait until the service name leads to no node that leaves
   kmsops.fortanix_dsm.health_info:

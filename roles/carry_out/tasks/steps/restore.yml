@@ -26,6 +26,7 @@
     isolation: "{{ __carry_out_isolation }}"
     config: "{{ __carry_out_config_path }}"
     secrets_path: "{{ __carry_out_secrets_path }}"
+    secrets_content: "{{ __carry_out_secrets | string }}"
     health_timeout: "{{ __carry_out_start_timeout }}"
     run_id: "{{ __carry_out_run }}"
     # The planner has chosen the backup, going by all records.

@@ -1,0 +1,108 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The Kubernetes secrets of production, which a restore needs at a site without SGX.
+
+With a backup they open all keys. So a run that has them lends them to the node, in memory and only while its steps
+run. A file that people have put there is theirs, and stays.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import shlex
+import typing as t
+
+from .._base import texts
+from .._base.files import remove, write_atomic
+from .._base.reasons import Reason, Reasons
+from .._base.runner import Operations
+from .._cluster import node
+from .._store.bundle_rules import LARGEST, is_encrypted
+from . import restore_rules
+
+Params = t.Mapping[str, t.Any]
+_HOW_TO_GET_THEM = (
+    "Decrypt the newest bundle.cms below secrets/ in the store, and copy the result there with mode 0600: "
+    "openssl cms -decrypt -inform PEM -in bundle.cms -recip CERTIFICATE -inkey KEY -out secrets.yaml "
+    "(docs/failover.md, 'Without SGX', has all commands)."
+)
+_HOW_TO_CORRECT_THEM = "Put the decrypted secrets into it (docs/backups.md, 'Sites without SGX')."
+#: The value of a secret, which Kubernetes writes in base64
+_VALUE = re.compile(r"(?<=[\s\"'])[A-Za-z0-9+/]{16,}={0,2}(?=[\s\"']|\Z)")
+
+
+def path(params: Params) -> str:
+    """Return what ``{secrets}`` stands for."""
+    return node.LENT_SECRETS if params.get("secrets_content") else str(params["secrets_path"])
+
+
+def reasons(params: Params, entry: Params | None, host: str) -> list[Reason]:
+    """Return why the remaining steps cannot use the secrets, if they need them.
+
+    :param entry: the journal of this restore, if it has begun
+    """
+    if not _are_used_by(params["steps"][int((entry or {}).get("done", 0)) :]):
+        return []
+    if params["secrets_content"]:
+        return _content_reasons(params["secrets_content"].encode(), "dsm_secrets_content", _HOW_TO_CORRECT_THEM)
+    where = f"{path(params)} on {host}"
+    try:
+        data = _read(path(params))
+        mode = os.stat(path(params)).st_mode
+    except OSError as error:
+        return [Reason("SECRETS_MISSING", f"{where} cannot be read: {error.strerror}", _HOW_TO_GET_THEM)]
+    found = Reasons()
+    if mode & 0o077:
+        remedy = f"Run chmod 600 {shlex.quote(path(params))} there."
+        found.add("SECRETS_EXPOSED", f"other users can access {where}", remedy)
+    return [*found, *_content_reasons(data, where, _HOW_TO_GET_THEM)]
+
+
+@contextlib.contextmanager
+def provided(params: Params, operations: Operations) -> t.Iterator[list[str]]:
+    """Have the secrets where the steps expect them. Yields their values, to hide them in the output of the steps.
+
+    If a step still runs at the end, it may need them. The run that waits for it removes them, and so does a wipe.
+    """
+    are_used = _are_used_by(params["steps"])
+    if are_used and params["secrets_content"]:
+        os.makedirs(os.path.dirname(node.LENT_SECRETS), mode=0o700, exist_ok=True)
+        write_atomic(node.LENT_SECRETS, params["secrets_content"].encode(), mode=0o600)
+    try:
+        yield _values(path(params)) if are_used else []
+    finally:
+        if not operations.running("restore"):
+            remove(node.LENT_SECRETS)
+
+
+def _are_used_by(steps: t.Iterable[Params]) -> bool:
+    return any("{secrets}" in str(word) for step in steps for word in step["argv"])
+
+
+def _content_reasons(data: bytes, where: str, remedy: str) -> list[Reason]:
+    if not data.strip():
+        return [Reason("SECRETS_MISSING", f"{where} is empty", remedy)]
+    if is_encrypted(data):
+        message = f"{where} is still encrypted"
+        return [Reason("SECRETS_ENCRYPTED", message, f"{remedy} Accept this if a step decrypts it.", hard=False)]
+    if wrong := restore_rules.not_secrets(data):
+        message = f"{where} has no Kubernetes secrets: it {wrong}"
+        return [Reason("SECRETS_INVALID", message, f"{remedy} Accept this if a step can read it.", hard=False)]
+    return []
+
+
+def _values(file: str) -> list[str]:
+    try:
+        return _VALUE.findall(texts.decode(_read(file)))
+    except OSError:
+        # The steps that needed the file are done.
+        return []
+
+
+def _read(file: str) -> bytes:
+    with open(file, "rb") as stream:
+        return stream.read(LARGEST)
