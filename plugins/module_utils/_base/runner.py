@@ -22,7 +22,7 @@ import time
 import typing as t
 from dataclasses import dataclass
 
-from . import site_commands
+from . import appliance_shown, site_commands
 from . import supervisor as _supervisor
 from .errors import CommandFailed, Refused, TemplateMissing, TimedOut
 from .files import remove, write_atomic
@@ -238,12 +238,6 @@ class Surroundings(t.NamedTuple):
     umask: int = 0o077
     directory: str = "/"
 
-    @property
-    def possible_secrets(self) -> list[str]:
-        """The values of the environment that have to be hidden if a command repeats them."""
-        assignments = [f"{name}={value}" for name, value in (self.environment or {}).items()]
-        return SiteCommand(["env", *assignments]).possible_secrets
-
 
 class Operations:
     """Runs commands that continue if the process that started them dies (safety rule "crash-only").
@@ -312,7 +306,8 @@ class Operations:
         """
         words = check_argv(argv)
         shown = site_commands.shown(argv, secrets)
-        hidden = site_commands.to_hide(argv, [*secrets, *self._surroundings.possible_secrets])
+        of_environment = appliance_shown.hidden_values(self._surroundings.environment or {})
+        hidden = site_commands.to_hide(argv, [*secrets, *of_environment])
         os.makedirs(self._path(name), mode=0o700, exist_ok=True)
         # All names share one lock, so that operations that exclude each other cannot start at the same time.
         lock = os.open(os.path.join(self.directory, ".lock"), os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)

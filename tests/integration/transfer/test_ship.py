@@ -161,11 +161,11 @@ def test_a_name_that_could_be_code_gets_to_no_command_and_to_no_node(site: Site)
     archive = site.deliver()
     content = archive.read_bytes()
     archive.rename(archive.with_name("sdkms_backup_März $(touch ran).tar.gz"))
-    script = f"cd {site.node.parent} && test -s {{path}} && echo {FINGERPRINT}"
+    script = f"cd {site.source.parent} && test -s {{path}} && echo {FINGERPRINT}"
     (backup,) = site.ship(identify_argv=["sh", "-c", script]).backups
     landed = site.node / backup["id"] / "data" / "sdkms_backup_März___touch_ran_.tar.gz"
     assert site.stage().staged["path"] == str(landed) and landed.read_bytes() == content
-    assert not site.stage().changed and not (site.node.parent / "ran").exists()
+    assert not site.stage().changed and not (site.source.parent / "ran").exists()
 
 
 def test_what_landed_goes_to_the_disk_while_the_rest_is_still_coming(
