@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from guide_site import RECOVERED
+from guide_site import DELIVERED, RECOVERED, SIMULATION
 from playbook_site import API_KEY, SERVICE, Site
 
 
@@ -30,3 +30,12 @@ def test_a_site_with_its_own_names_is_prepared_restored_expanded_and_opened(site
     assert accepted["data"]["by"] == "Ada Example"
     assert played[3].ran("backup_run") == [("backup_run", "dr1")]
     assert len(list(site.file("store1", RECOVERED).iterdir())) == 1 and len(site.events("shipped")) == 2
+
+
+def test_a_template_in_a_file_of_a_node_is_not_evaluated_on_the_controller(undiscovered: Site) -> None:
+    """It stands here because this file also runs under the oldest ansible-core, which would evaluate it."""
+    config = undiscovered.file("dc1-n1", "/etc/dsm/config.yaml")
+    config.write_text(config.read_text().replace(DELIVERED, '"/srv/{{ 31337 * 3 }}"'))
+    played = undiscovered.play("check_appliance", **SIMULATION)
+    listed = [path for call in played.calls for path in call.args.get("deliveries") or ()]
+    assert "/srv/{{ 31337 * 3 }}" in listed and "94011" not in f"{listed} {played.output}", played.output
