@@ -27,6 +27,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_typ
     ACCEPTED_BY_TOKEN,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.setup_rules import BACKUP_VARIABLES
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.runners import CONTROL_HOST, RUNS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import CANARY
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.step_table import STEP_KINDS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import derived
@@ -113,6 +114,7 @@ def seen(task_vars: Variables, settings: Settings, params: Variables, window: Wi
         "reports": reports,
         "store": store,
         "second_store": _second_store(task_vars, settings),
+        "runners": {name: str(host) for name, host in settings.of_play([*RUNS, CONTROL_HOST]).items()},
         "unset": unset,
         "unreadable": _unreadable(unset, hosts, settings),
         "recovery_backup_problems": [reason.as_dict() for reason in recovery.refused],

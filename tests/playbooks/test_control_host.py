@@ -47,3 +47,15 @@ def test_discover_writes_where_files_are_kept(site: Site) -> None:
     assert (target / "hosts.yml").exists()
     again = site.play("discover", dsm_control_host="store1", dsm_discover_directory=str(target))
     assert again.code == 0 and not [call for call in again.calls if call.module == "copy"], again.output
+
+
+@pytest.mark.nightly
+def test_clients_are_redirected_from_another_host_when_the_control_host_is_lost(recovered: Site) -> None:
+    recovered.world.controllers = ["localhost", "store1", "spare1"]
+    recovered.world.hosts["store1"].alive = False
+    given = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada", "dsm_accept": "STORE_UNREADABLE"}
+    refused = recovered.play("fail_over", dsm_control_host="store1", **given)
+    assert "HOST_UNREACHABLE" in refused.codes, refused.output
+    played = recovered.paste(refused.command_with("=OTHER-HOST").replace("OTHER-HOST", "spare1"))
+    assert recovered.world.service == recovered.cluster_on("dr1"), played.output
+    assert {call.host for call in played.calls if call.module in ("unisolate", "lead")} == {"spare1"}

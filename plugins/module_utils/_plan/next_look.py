@@ -10,8 +10,9 @@ import typing as t
 
 from .goal_facts import is_given_up
 from .plan_types import Observe, Plan, Step, StepKind
+from .rules.setup_rules import without_runner
 from .run_facts import Run
-from .site import NONE, NOT_RESTORED, UNACCEPTED, Cluster, Site
+from .site import CANARY, NONE, NOT_RESTORED, UNACCEPTED, Cluster, Site
 from .steps.host_steps import LIFT_ISOLATION, RESET
 from .steps.member_steps import JOIN, JOIN_AS_GUEST, REMOVE
 from .steps.recovery_steps import AWAIT_START, CHECK_KEYS, CREATE, RESTORE
@@ -69,14 +70,25 @@ def _spoken_for(site: Site, hosts: t.Sequence[str]) -> dict[str, str]:
 
 def tries(run: Run, planned: Plan) -> list[Try]:
     """Return what has to be tried before the first step, because it could fail half-way, and was not tried yet."""
+    can_ask_dsm = not any(without_runner([CANARY], run.site))
     is_due: dict[Try, bool] = {
         "join": untried_join(run, planned) is not None,
         "copies": _copies_are_needed(run, planned),
-        "canary": _canary_will_be_written(run, planned),
+        "canary": can_ask_dsm and _canary_will_be_written(run, planned),
         "secrets": _secrets_are_needed(run, planned),
-        "service": _clients_have_to_be_found(run, planned),
+        "service": can_ask_dsm and _clients_have_to_be_found(run, planned),
     }
     return [name for name, due in is_due.items() if due]
+
+
+def with_impossible_tries(run: Run, planned: Plan) -> Plan:
+    """Return the plan, refused if it relies on a try for which no host can send requests to DSM."""
+    impossible = list(without_runner([CANARY], run.site))
+    if not impossible or not (_canary_will_be_written(run, planned) or _clients_have_to_be_found(run, planned)):
+        return planned
+    said = {refusal.token for refusal in planned.refusals}
+    new = [refusal for refusal in impossible if refusal.token not in said]
+    return planned._replace(refusals=(*new, *planned.refusals))
 
 
 def untried_join(run: Run, planned: Plan) -> Step | None:

@@ -32,6 +32,7 @@ class _Problems(t.TypedDict, total=False):
 
     unreadable: list[tuple[str, Result]]
     recovery_backup_problems: list[Result]
+    runners: dict[str, str]  # the variables that name hosts for commands and requests, as far as they are set
 
 
 class Seen(_Problems):

@@ -23,6 +23,7 @@ from .released_steps import as_released, released_name
 from .reports import Result
 from .requests import asked_for
 from .run_facts import Given, Run
+from .runners import silent_runners
 from .site import Site
 from .site_facts import current_recovery, running_clusters
 from .states import state
@@ -42,6 +43,7 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
     site = observed(hosts, seen["reports"], seen["store"], seen["unset"], times, params["production"], this_run)
     site = site._replace(
         second_store=seen["second_store"],
+        silent_runners=silent_runners(seen.get("runners", {}), seen["reports"], seen["inventory"].get("stores", ())),
         unreadable=tuple((name, Reason(**reason)) for name, reason in seen.get("unreadable", ())),
         recovery_backup_problems=tuple(Reason(**reason) for reason in seen.get("recovery_backup_problems", ())),
     )
@@ -51,6 +53,7 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
     failures = [f"{host}: {result['msg']}" for host, result in seen["reports"]["silent"].items() if result.get("msg")]
     planned = planned._replace(notes=(*planned.notes, *failures, *asked_for(params["backup"])))
     run = Run(goal, site, hosts, seen["reports"], _given(params, check_mode))
+    planned = next_look.with_impossible_tries(run, planned)
     shown = params["after"].get("shown") or []
     surroundings = Surroundings(site, hosts, seen["reports"]["cluster_info"], run.log)
     around = surroundings.as_result(Inventory(**seen["inventory"]), params["after"].get("watched"))

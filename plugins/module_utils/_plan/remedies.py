@@ -97,6 +97,10 @@ class Action(enum.Enum):
     START_FORMER = "start {hosts} where no client reaches the old site, then run this again"
     START_OR_GIVE_UP = _START + _GIVE_UP
     START_OR_LOSE = "start {hosts}: it rejoins on reboot. If it never comes back, add -e dsm_also_dead={hosts}"
+    START_OR_RUN_ELSEWHERE = (
+        "start {hosts}. Or use another host that has the same commands, and that the isolation lets through to port "
+        "443 of the nodes: add {detail}"
+    )
     START_OR_OPEN = "start {hosts}. Or go on with the other nodes of the recovery: " + (
         _RUN + "fail_over -e dsm_dr_host={detail} -e dsm_confirm={detail} -e dsm_open_service=true " + ACCEPTED
     )

@@ -251,6 +251,15 @@ class Store(t.NamedTuple):
         return bool(self.accepted) and (not self.knows(production) or self.production not in ("", production))
 
 
+class SilentRunner(t.NamedTuple):
+    """A host that does not respond, and is to run commands of the site or to send requests to DSM."""
+
+    host: str
+    variable: str  # the one that has chosen this host
+    runs: tuple[str, ...]  # the variables with these commands; :data:`CANARY` stands for the requests
+    substitute: str = ""  # a host that may take its place
+
+
 class Site(t.NamedTuple):
     """Everything that one run observes."""
 
@@ -265,6 +274,7 @@ class Site(t.NamedTuple):
     seen_isolated: frozenset[str] = NONE  # silent to the store alone, which other nodes answer on that port
     unshipped: tuple[Backup, ...] | None = ()  # deliveries that the store lacks, None if their host is silent
     silent: frozenset[str] = NONE  # names in the inventory that do not respond
+    silent_runners: tuple[SilentRunner, ...] = ()
     unset: frozenset[str] = NONE  # variables that are not set, and files that a host lacks ("config.yaml on dr1")
     unreadable: tuple[tuple[str, Reason], ...] = ()  # those of these variables that have a value, and why it is no use
     recovery_backup_problems: tuple[Reason, ...] = ()  # why the backup settings of a restored cluster would be refused

@@ -14,6 +14,7 @@ import typing as t
 
 from ..._base import unreadable
 from ..._base.documents import utc_text
+from ..._base.playbooks import option
 from ..plan_types import DELAY, OLDER_DATA, Goal, Refusal, Risk, Step
 from ..remedies import Action, Remedy, in_words
 from ..site import CANARY, CONFIG, NEVER, RECOVERY, Cluster, Site
@@ -34,6 +35,7 @@ def lacking(step: Step, unset: frozenset[str]) -> list[str]:
 def is_set_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """All that the step ``needs`` is there. Every step has this rule, because a run would stop half-way."""
     host = step.subject
+    yield from without_runner(step.kind.needs, site)
     for name in lacking(step, site.unset):
         if closed := _in_closed_vault(name, site):
             yield closed
@@ -52,6 +54,19 @@ def is_set_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
         else:
             why = f"{name} is missing, and the run needs it"
             yield Refusal("TEMPLATE_MISSING", name, why, _how_to_set(name, host, site))
+
+
+def without_runner(needs: t.Iterable[str], site: Site) -> t.Iterator[Refusal]:
+    """Yield a refusal for each silent host that is to run the commands in these variables, or to use the canary."""
+    for runner in site.silent_runners:
+        if set(runner.runs).isdisjoint(needs):
+            continue
+        work = "send the requests to DSM" if runner.variable == "dsm_api_host" else "run the commands of the site"
+        why = f"{runner.host} does not respond, and is to {work} ({runner.variable})"
+        other = option(runner.variable, runner.substitute or "OTHER-HOST")
+        yield Refusal(
+            "HOST_UNREACHABLE", runner.variable, why, Remedy(Action.START_OR_RUN_ELSEWHERE, runner.host, other)
+        )
 
 
 def _in_closed_vault(name: str, site: Site) -> Refusal | None:
@@ -136,6 +151,7 @@ def backup_has_canary(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]
 
 def canary_can_be_checked(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The canary shows that keys decrypt, and which cluster clients reach. Nothing else tells two of them apart."""
+    yield from without_runner([CANARY], site)
     if closed := _in_closed_vault(CANARY, site):
         yield closed
     elif CANARY in site.unset:
