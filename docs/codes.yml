@@ -245,7 +245,7 @@ Connections to delivery hosts and buckets:
   BUCKET_INVALID: The description of a bucket is not valid.
   BUCKET_REGION: The bucket is not in the configured region.
   CONNECTION_LOST: The connection broke during a transfer.
-  HOST_KEY_CHANGED: The SSH host key differs from the known one.
+  HOST_KEY_CHANGED: The SSH host key differs from the known one. It is accepted with its fingerprint or the name of its host.
   HOST_KEY_REVOKED: The SSH host key is marked as revoked.
   HOST_KEY_UNREADABLE: The configured host key or `known_hosts` cannot be read.
   KEY_PERMISSIONS: Other users may read a private key or a file of credentials.
@@ -513,7 +513,7 @@ Inventory and variables:
   HOST_IN_BOTH_GROUPS: A host is both a node of production and one that may be wiped.
   HOST_NOT_IN_LIMIT: The option `--limit` excludes a host that the run needs.
   HOST_UNKNOWN: The inventory has no such host.
-  HOST_UNREACHABLE: Ansible cannot run a command on the host.
+  HOST_UNREACHABLE: Ansible cannot run a command on the host, which may be the one that runs the commands of the site.
   INVENTORY_OUTDATED: The inventory still has the former production.
   NAME_IS_PLACEHOLDER: The name that was given is a placeholder, not a person.
   NOT_READ: The state of a host could not be read.

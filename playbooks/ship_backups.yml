@@ -60,3 +60,8 @@
         __backup_ship_former: "{{ __dsm_deliveries }}"
         __backup_ship_running: "{{ __dsm_planned.around.running }}"
         __backup_ship_listed: "{{ carry_out_delivered | default({}) }}"
+
+    - name: Fail if a delivery host has another key than the store has pinned
+      ansible.builtin.fail:
+        msg: "{{ __backup_store_changed_keys | join('\n') }}"
+      when: __backup_store_changed_keys | length > 0

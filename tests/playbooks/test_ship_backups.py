@@ -43,6 +43,20 @@ def test_a_delivery_host_in_fips_mode_has_no_ed25519_key(site: Site) -> None:
     assert "HOST_KEY_MISSING" in played.codes and "host_key_file" in played.output
 
 
+@pytest.mark.nightly
+def test_a_delivery_host_with_another_key_is_refused_until_a_person_accepts_it(prepared: Site) -> None:
+    pins = prepared.file("store1", "/etc/kmsops/known_hosts")
+    before = pins.read_text()
+    prepared.file(LANDING, "/etc/ssh/ssh_host_ed25519_key.pub").write_text("ssh-ed25519 BBBB root@landing\n")
+    prepared.deliver_scheduled("new")
+    refused = prepared.play("ship_backups")
+    assert refused.code != 0, refused.output
+    assert (pins.read_text(), len(prepared.events("shipped"))) == (before, 1)
+    accepted = prepared.paste(refused.command_with("HOST_KEY_CHANGED:SHA256:"))
+    assert accepted.code == 0, accepted.output
+    assert pins.read_text().splitlines()[1:] == [f"{LANDING_ADDRESS} ssh-ed25519 BBBB"]
+
+
 def test_a_new_store_does_not_record_a_production_without_a_majority(site: Site) -> None:
     for name in ("dc2-n1", "dc3-n1"):
         site.world.hosts[name].alive = False

@@ -15,7 +15,9 @@ import subprocess
 import typing as t
 
 from .._base.errors import Refused
+from .._base.host_keys import CHANGED
 from .._base.names import host_pattern, spelling
+from .._base.playbooks import command
 
 _COMPARE = (
     "On that host's console run 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub' (or _rsa_, _ecdsa_) and compare."
@@ -31,6 +33,7 @@ class Pinned:
     def __init__(self, library: t.Any, where: str, text: str, host: str = "", port: int = 22) -> None:
         self._library = library
         self.where = where
+        self._is_file = bool(host)
         self.revoked: list[t.Any] = []
         self.unread: list[str] = []
         # A web form may have changed each line end to a backslash and the letter n.
@@ -77,6 +80,7 @@ class Pinned:
             code = "HOST_KEY_CHANGED"
             what = f"The host key of {place} has changed: {self.where} has {has}"
             remedy = f"It was reinstalled, or this is a man-in-the-middle attack. {_COMPARE} Only then replace the key."
+            remedy += _how_to_pin(shown) if self._is_file else ""
         else:
             has = "only another one for its name without a port" if self.portless else has or "no line"
             code = "UNKNOWN_HOST"
@@ -84,6 +88,11 @@ class Pinned:
             remedy = f"{_COMPARE} If they are equal, add its line to {self.where}."
         expected = [key.fingerprint for key in self.keys]
         raise Refused(f"{what}. Its key is {named(shown)}.", code, remedy, shown=shown.fingerprint, expected=expected)
+
+
+def _how_to_pin(key: t.Any) -> str:
+    pin = command("ship_backups", dsm_accept=f"{CHANGED}:{key.fingerprint}")
+    return f" For a delivery host of production (on a second store, with replicate_backups): {pin}"
 
 
 def named(key: t.Any) -> str:

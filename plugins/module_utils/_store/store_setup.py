@@ -15,8 +15,9 @@ import re
 import shlex
 import typing as t
 
+from .._base import host_keys
 from .._base.names import host_pattern
-from .._base.reasons import Reason, Reasons
+from .._base.reasons import Reason, Reasons, codes
 
 Result = t.Mapping[str, t.Any]
 Results = t.Sequence[Result]
@@ -34,6 +35,7 @@ JOBS: dict[str, dict[str, t.Any]] = {
     },
     "prune": {"what": "delete expired backups", "playbook": "prune_backups", "network": False, "locked": True},
 }
+_PINS_HEADER = "# Hosts that backups are pulled from. Written by role backup_store."
 _PULLING = ("ship", "replicate")
 _ACCOUNT = re.compile(r"[a-z_][a-z0-9_-]{0,31}")
 _DIRECTORY = re.compile(r"(/[A-Za-z0-9_][A-Za-z0-9._-]*){2,}")
@@ -69,10 +71,14 @@ def plan(wish: Result, seen: Result) -> dict[str, t.Any]:
     :param wish: arguments of the role, without their prefix
     :param seen: results of the modules that checked the store, the sources and the controller; empty where there was
         nothing to check
-    :returns: the ``steps``, the ``reasons`` against them, the lines of ``known_hosts``, and ``leftovers``: units of
-        timers that are not wanted
+    :returns: the ``steps``, the ``reasons`` against them, the lines of ``known_hosts``, ``changed_keys``: why the
+        store refuses some of its sources, and ``leftovers``: units of timers that are not wanted
     """
-    known_hosts = _known_hosts(seen)
+    known_hosts, changes = _known_hosts(wish, seen)
+    changed_keys = list(map(_changed_key, changes))
+    # One host must not keep the backups of the others from being shipped.
+    refused = {change.name for change in changes}
+    has_other_sources = any(source.get("name") not in refused for source in wish["sources"])
     leftovers = _leftovers(wish, seen)
     needed = {
         "directories": any(map(_is_badly_kept, seen["directories"])),
@@ -91,16 +97,22 @@ def plan(wish: Result, seen: Result) -> dict[str, t.Any]:
         _file_system_reasons(seen)
         + _own_key_reasons(seen)
         + _key_reasons(seen)
+        + ([] if has_other_sources else changed_keys)
         + _drop_reasons(wish, seen)
         + _timer_reasons(wish, seen, leftovers)
         + _wheel_reasons(wish, seen)
     )
     return {
         "steps": [step for step, is_needed in needed.items() if is_needed],
-        "reasons": [reason.as_dict() for reason in reasons],
+        "reasons": list(map(_with_token, reasons)),
         "known_hosts": known_hosts,
+        "changed_keys": list(map(_with_token, changed_keys)),
         "leftovers": leftovers,
     }
+
+
+def _with_token(reason: Reason) -> dict[str, t.Any]:
+    return {**reason.as_dict(), "token": reason.token} if reason.about else reason.as_dict()
 
 
 def _failed(result: Result) -> bool:
@@ -146,25 +158,30 @@ def _file_system_reasons(seen: Result) -> list[Reason]:
     )
 
 
-def _known_hosts(seen: Result) -> list[str]:
-    """Return the lines of ``known_hosts``.
+def _known_hosts(wish: Result, seen: Result) -> tuple[list[str], list[host_keys.Change]]:
+    """Return the lines of ``known_hosts``, and the sources whose pinned keys stay although they show others.
 
-    Pinned keys stay if their host does not respond or is no source any more: a failback pulls the last backup from the
-    delivery host of the former production.
+    Pinned keys also stay if their host does not respond or is no source any more: a failback pulls the last backup from
+    the delivery host of the former production.
     """
-    lines = ["# Hosts that backups are pulled from. Written by role backup_store."]
+    sources = []
     for answer in seen["host_keys"]:
         source = answer["__backup_store_source"]
-        name = host_pattern(source["address"], int(source.get("port", 22)))
-        lines += [f"{name} {key}" for key in _keys(answer)]
-    renewed = {line.partition(" ")[0] for line in lines}
-    return lines + [line for line in _text(seen["known_hosts"]).splitlines() if line.partition(" ")[0] not in renewed]
+        pattern = host_pattern(source["address"], int(source.get("port", 22)))
+        sources.append(host_keys.Shown(source["name"], pattern, _keys(answer)))
+    pinned = [line for line in _text(seen["known_hosts"]).splitlines() if line != _PINS_HEADER]
+    lines, changes = host_keys.followed(pinned, dict.fromkeys(sources), codes(wish.get("accept")))
+    return [_PINS_HEADER, *lines], changes
 
 
-def _keys(answer: Result) -> list[str]:
-    """Return the type and content of the host keys of a source, each once."""
-    words = [line.split() for line in (answer.get("stdout") or "").splitlines()]
-    return list(dict.fromkeys(" ".join(fields[:2]) for fields in words if len(fields) > 1))
+def _keys(answer: Result) -> tuple[str, ...]:
+    """Return the type and content of the host keys of a source."""
+    return tuple(host_keys.public_keys(answer.get("stdout") or ""))
+
+
+def _changed_key(change: host_keys.Change) -> Reason:
+    message = f"{change.message}, so the store pulls nothing from it"
+    return Reason("HOST_KEY_CHANGED", message, change.remedy, hard=False, about=change.shown[0])
 
 
 def _own_key_reasons(seen: Result) -> list[Reason]:

@@ -25,6 +25,8 @@
   ansible.builtin.set_fact:
     backup_store_plan: "{{ __backup_store_decided.steps }}"
     __backup_store_reasons: "{{ __backup_store_decided.reasons }}"
+    __backup_store_changed_keys: >-
+      {{ __backup_store_decided.changed_keys | kmsops.fortanix_dsm.dsm_sentences('dsm_accept' | kmsops.fortanix_dsm._setting) }}
 
 - name: Run the preflight checks
   ansible.builtin.include_role:
@@ -36,6 +38,11 @@
     preflight_store_datacenter: "{{ backup_store_datacenter }}"
     preflight_production_nodes: "{{ backup_store_production_nodes }}"
     preflight_reasons: "{{ __backup_store_reasons }}"
+
+- name: Show the delivery hosts whose key has changed
+  kmsops.fortanix_dsm.show:
+    msg: "{{ __backup_store_changed_keys }}"
+  when: __backup_store_changed_keys | length > 0
 
 - name: Show what will be done
   kmsops.fortanix_dsm.show:

@@ -27,6 +27,7 @@ __backup_store_wish:
   sources: "{{ backup_store_sources }}"
   recovery_sources: "{{ [] if backup_store_second | bool else 'dsm_recovery_sources' | kmsops.fortanix_dsm._setting }}"
   authorize: "{{ backup_store_authorize | bool }}"
+  accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
   second: "{{ backup_store_second | bool }}"
   wheelhouse: "{{ backup_store_wheelhouse }}"
   lists: "{{ __backup_store_lists }}"

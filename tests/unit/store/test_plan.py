@@ -39,6 +39,7 @@ WISH = {
     "sources": [LANDING, {"path": "/local/*"}],
     "authorize": True,
     "second": False,
+    "accept": [],
     "wheelhouse": "",
     "lists": ["requirements.txt"],
     "drop_user": "",
@@ -129,7 +130,12 @@ CASES = {
     "the source does not let it in": ({"authorized_keys": of("ssh-rsa BBBB admin\n")}, ["introduce"], []),
     "a person lets it in": ({"authorized_keys": of(""), "authorize": False}, [], []),
     "a directory that others may read": ({"directories": [DIRECTORY, LOOSE]}, ["directories"], []),
-    "the host key changed": ({"host_keys": shown("ssh-ed25519 OTHER root@landing")}, ["introduce"], []),
+    "the key of the only source changed": (
+        {"host_keys": shown("ssh-ed25519 OTHER root@landing"), "sources": [LANDING]},
+        [],
+        ["HOST_KEY_CHANGED"],
+    ),
+    "the key of one of two sources changed": ({"host_keys": shown("ssh-ed25519 OTHER root@landing")}, [], []),
     "the source has no Ed25519 key": (
         {
             "host_keys": shown(
@@ -253,6 +259,16 @@ def test_hosts_are_pinned_with_their_port_and_dead_and_former_ones_stay_pinned()
         "[192.0.2.50]:2201 ssh-ed25519 OLD",
         "[192.0.2.50]:22011 ssh-ed25519 OTHER",
     ]
+
+
+def test_a_changed_pin_stays_until_its_token_is_accepted():
+    changed = {"host_keys": shown("ssh-ed25519 OTHER root@landing")}
+    refused = decided(changed)
+    assert refused["known_hosts"] == PINNED.splitlines()
+    (reason,) = refused["changed_keys"]
+    accepted = decided({**changed, "accept": f"SUSPECT,{reason['token']}"})
+    assert accepted["known_hosts"] == [COMMENT, "192.0.2.50 ssh-ed25519 OTHER"]
+    assert (accepted["steps"], accepted["changed_keys"]) == (["introduce"], [])
 
 
 def test_what_is_left_of_timers_is_named_by_path():

@@ -68,8 +68,12 @@ def members_are_listed(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
 
 def delivery_host_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The store can read the delivery host. A silent one may have newer backups."""
+    problems = site.delivery_problems
+    if goal.kind == "ship":
+        # This run may have pinned the key since. If not, the transfer refuses that host, and ships from the others.
+        problems = tuple(reason for reason in problems if reason.code != "HOST_KEY_CHANGED")
     if site.delivery_problems:
-        yield from found_by_module("the store", site.delivery_problems)
+        yield from found_by_module("the store", problems)
     elif site.unshipped is None:
         why = "the host that gets the backups does not respond"
         yield Refusal("SOURCE_UNREACHABLE", "store", why, Remedy(Action.WAIT))

@@ -1,0 +1,153 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Keeps SSH host keys in the format of ``known_hosts``. A key that is known only changes on a person's word. Pure."""
+
+from __future__ import annotations
+
+import base64
+import binascii
+import hashlib
+import hmac
+import re
+import typing as t
+
+#: The code with which people accept a key, followed by its fingerprint or by the name of its host
+CHANGED = "HOST_KEY_CHANGED"
+#: The type and the content of a public key. No other text of a host gets into a file.
+_KEY = re.compile(r"^[ \t]*((?:ssh|ecdsa|sk)-[\w@.-]+)[ \t]+([\w+/=-]+)(?!\S)", re.MULTILINE | re.ASCII)
+_ENTRY = re.compile(r"\s*(?P<hosts>[^\s#@]\S*)\s+(?P<type>\S+)\s+(?P<content>\S+).*")
+_AUTHORITY = re.compile(r"\s*@cert-authority\s+(?P<hosts>\S+)\s.*")
+
+
+class Shown(t.NamedTuple):
+    """The keys that a host says it has."""
+
+    name: str  # in the inventory
+    pattern: str  # in known_hosts: its address, with the port unless that is 22
+    keys: t.Sequence[str]
+
+
+class Change(t.NamedTuple):
+    """A host that has none of its known keys any more, with the fingerprints."""
+
+    name: str
+    known: list[str]
+    shown: list[str]
+
+    @property
+    def message(self) -> str:
+        return f"{self.name} has the SSH host key {self.shown[0]}, and was known with {' and '.join(self.known)}"
+
+    @property
+    def remedy(self) -> str:
+        return (
+            "it was reinstalled, or another machine responds. Compare the new fingerprint with what ssh-keygen -lf "
+            "prints on its console for the files /etc/ssh/ssh_host_*_key.pub"
+        )
+
+
+def public_keys(text: str) -> list[str]:
+    """Return the type and content of the keys in the text of ``.pub`` files, each once."""
+    return list(dict.fromkeys(f"{kind} {content}" for kind, content in _KEY.findall(text)))
+
+
+def fingerprint(key: str) -> str:
+    """Return the fingerprint as ``ssh-keygen -l`` prints it."""
+    content = key.split()[1]
+    blob = _decoded(content) or content.encode()
+    return "SHA256:" + base64.b64encode(hashlib.sha256(blob).digest()).decode().rstrip("=")
+
+
+def knows(lines: t.Iterable[str], pattern: str) -> bool:
+    """Return whether the lines have a key for a host, or an authority that signs its keys."""
+    entries = (_ENTRY.fullmatch(line) or _AUTHORITY.fullmatch(line) for line in lines)
+    return any(entry and _names(entry["hosts"], pattern) for entry in entries)
+
+
+def followed(
+    lines: t.Iterable[str], hosts: t.Iterable[Shown], accepted: t.Container[str]
+) -> tuple[list[str], list[Change]]:
+    """Return the lines with the keys of new hosts and with the accepted keys, and the changes that nobody accepted.
+
+    Anybody can list a public key. So a new key does not count because it is shown beside a known one.
+
+    :param accepted: ``dsm_accept``
+    """
+    lines = list(lines)
+    changes = []
+    for host in hosts:
+        if not host.keys:
+            continue
+        known = _known_keys(lines, host.pattern)
+        is_new = not knows(lines, host.pattern)
+        trusted = [key for key in host.keys if is_new or key in known or _is_accepted(host, key, accepted)]
+        if trusted:
+            lines = _with_keys(lines, host.pattern, trusted)
+        elif known:
+            changes.append(Change(host.name, list(map(fingerprint, known)), list(map(fingerprint, host.keys))))
+    return lines, changes
+
+
+def _is_accepted(host: Shown, key: str, accepted: t.Container[str]) -> bool:
+    return f"{CHANGED}:{fingerprint(key)}" in accepted or f"{CHANGED}:{host.name}" in accepted
+
+
+def _key_for(line: str, pattern: str) -> str:
+    """Return the key in a line if it is for this host, else an empty text."""
+    entry = _ENTRY.fullmatch(line)
+    return f"{entry['type']} {entry['content']}" if entry and _names(entry["hosts"], pattern) else ""
+
+
+def _known_keys(lines: t.Iterable[str], pattern: str) -> list[str]:
+    return list(dict.fromkeys(filter(None, (_key_for(line, pattern) for line in lines))))
+
+
+def _with_keys(lines: t.Sequence[str], pattern: str, keys: t.Sequence[str]) -> list[str]:
+    """Return the lines in which a host has these keys, and no other."""
+    known = _known_keys(lines, pattern)
+    kept = []
+    for line in lines:
+        key = _key_for(line, pattern)
+        is_outdated = bool(key) and key not in keys
+        kept += _for_the_others(line, pattern) if is_outdated else [line]
+    return kept + [f"{pattern} {key}" for key in keys if key not in known]
+
+
+def _for_the_others(line: str, pattern: str) -> list[str]:
+    """Return what is left of a line without this host: nothing, unless it is for other hosts as well."""
+    hosts, rest = line.split(maxsplit=1)
+    others = [name for name in hosts.split(",") if _has_wildcard(name) or not _matches(name, pattern)]
+    if _names(",".join(others), pattern):
+        others.append(f"!{pattern}")
+    return [f"{','.join(others)} {rest}"] if others else []
+
+
+def _names(hosts: str, pattern: str) -> bool:
+    """Return whether the first word of a line is about a host."""
+    listed = hosts.split(",")
+    is_excluded = any(_matches(name[1:], pattern) for name in listed if name.startswith("!"))
+    return not is_excluded and any(_matches(name, pattern) for name in listed)
+
+
+def _has_wildcard(name: str) -> bool:
+    return "*" in name or "?" in name
+
+
+def _matches(name: str, pattern: str) -> bool:
+    """Return whether a name, which may be hashed or have wildcards, is that of a host."""
+    pattern = pattern.lower()
+    if name.startswith("|1|"):
+        salt, _bar, hashed = name[3:].partition("|")
+        return hmac.digest(_decoded(salt), pattern.encode(), "sha1") == _decoded(hashed)
+    expression = re.escape(name.lower()).replace(r"\*", ".*").replace(r"\?", ".")
+    return re.fullmatch(expression, pattern) is not None
+
+
+def _decoded(text: str) -> bytes:
+    """Return the bytes in Base64; none if it is damaged."""
+    try:
+        return base64.b64decode(text, validate=True)
+    except (binascii.Error, ValueError):
+        return b""
