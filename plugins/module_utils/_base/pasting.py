@@ -122,8 +122,8 @@ def adapted(start: Start, inventory: str, playbook: str | None, given: str) -> s
     again = playbook == THIS_RUN
     values = _repeated(start, named) if again else _carried_on(start, playbook, named)
     check = " --check" if " --check" in given or (again and start.check) else ""
-    if start.template:
-        job = launching.Job(start.template, start.playbook)
+    if start.template and launching.has_template(playbook):
+        job = launching.Job(start.template, start.playbook, start.typed)
         return launching.launch(job, playbook, _answered(start, values), bool(check))
     begin = _program(start, inventory, playbook)
     # The files come first, so that the options after them win.

@@ -12,7 +12,7 @@ import textwrap
 import typing as t
 from dataclasses import dataclass, field, replace
 
-from . import unreadable
+from . import launching, unreadable
 from .pasting import Start, adapted, left_out
 from .playbooks import COMMAND, HOST, OPTION, THIS_RUN, YOUR_NAME, command, prepare, rehearse, with_commands
 from .remedy_commands import with_remedy_commands
@@ -52,8 +52,8 @@ _SSH = (
     ("could not resolve", "unknown host name"),
     ("name or service not known", "unknown host name"),
     ("permission denied", "SSH login denied"),
-    ("host key verification failed", "unknown SSH host key"),
     ("host identification has changed", "the SSH host key has changed"),
+    ("host key verification failed", "unknown SSH host key"),
 )
 #: Other text that people copy, which must stay on one line
 _COPIED = re.compile(
@@ -305,7 +305,9 @@ def _silence(run: Run, failed: t.Collection[str]) -> t.Iterator[str]:
     for why, hosts in grouped((why, host) for host, why in sorted(run.silent.items())).items():
         yield f"No response from {', '.join(hosts)}: {why}"
         lost = [host for host in hosts if host in failed and host not in run.failures]
-        if lost and not offline:
+        if run.template and "SSH host key" in why:
+            yield launching.how_to_trust(hosts)
+        elif lost and not offline:
             yield f"What to do: {access(why, lost)}"
     if offline:
         yield "What to do: check the network of this controller first, because no host responds."

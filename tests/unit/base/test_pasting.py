@@ -237,7 +237,7 @@ def test_no_command_is_printed_twice() -> None:
             {"kit": True},
             "./recover.sh fail_over -e \"dsm_accepted_by='A B'\" -e dsm_disaster_at= -e dsm_accept=A",
         ),
-        ({"template": "DSM go on"}, 'launch "DSM go on" with dsm_accepted_by="A B" dsm_accept=A'),
+        ({"template": "DSM go on"}, 'launch "DSM go on" with {"dsm_accepted_by": "A B", "dsm_accept": "A"}'),
         (
             {"own_file": "our.yml"},
             "ansible-playbook -i inventory our.yml -e \"dsm_accepted_by='A B'\" -e dsm_disaster_at= -e dsm_accept=A",

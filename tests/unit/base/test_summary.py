@@ -98,7 +98,7 @@ def test_a_long_table_says_how_much_is_left_out() -> None:
             "ansible-playbook -i site.ini kmsops.fortanix_dsm.fail_over -e dsm_confirm=dr1.example -K",
         ),
         (Run("x", kit=True), "./recover.sh fail_over -e dsm_confirm=dr1.example"),
-        (Run("x", template="DSM x"), 'launch "DSM restore on the DR node" with dsm_confirm=dr1.example'),
+        (Run("x", template="DSM x"), 'launch the workflow "DSM fail over" with {"dsm_accepted_by": "YOUR-NAME"}'),
     ],
 )
 def test_a_command_is_started_as_this_run_was(run: Run, command: str) -> None:
