@@ -6,15 +6,17 @@
 version: 3
 images:
   base_image:
-    name: docker.io/rockylinux/rockylinux:9
+    # A tag can be moved. To pin the content, add the digest that your registry shows: NAME@sha256:...
+    name: docker.io/rockylinux/rockylinux:9.6
 dependencies:
   python_interpreter:
     package_system: python3.11
     python_path: /usr/bin/python3.11
+  # The releases that the tests run with
   ansible_core:
-    package_pip: ansible-core>=2.16,<2.20
+    package_pip: ansible-core==2.19.14
   ansible_runner:
-    package_pip: ansible-runner
+    package_pip: ansible-runner==2.4.3
   system:
     - openssh-clients
     - openssl

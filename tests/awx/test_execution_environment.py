@@ -29,3 +29,10 @@ def test_the_execution_environment_can_be_built(tmp_path: Path) -> None:
     # The directory _build becomes /build in the image.
     assert (built / collection["name"].removeprefix("/build/")).read_bytes() == b"the collection"
     assert "paramiko" in (built / "exclude-requirements.txt").read_text("utf-8")
+
+
+def test_it_has_the_releases_that_the_tests_run_with() -> None:
+    wanted = yaml.safe_load((ROOT / "awx" / "execution-environment.yml").read_text("utf-8"))["dependencies"]
+    locked = (ROOT / "requirements" / "dev.txt").read_text("utf-8").split()
+    for package in ("ansible_core", "ansible_runner"):
+        assert wanted[package]["package_pip"] in locked
