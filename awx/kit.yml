@@ -23,6 +23,33 @@ credential_types:
     injectors:
       file: {template: !unsafe "{{ ssh_key_data }}\n"}
       extra_vars: {awx_store_key_file: !unsafe '{{ tower.filename }}'}
+  # A job gets only one credential of a type, so this has the bucket of production and that of a recovery.
+  buckets:
+    name: bucket keys
+    description: Keys that can only read the buckets to which DSM delivers its backups
+    inputs:
+      fields:
+        - {id: bucket, type: string, label: Name of the bucket}
+        - {id: access_key_id, type: string, label: S3 access key ID, secret: true}
+        - {id: secret_access_key, type: string, label: S3 secret access key, secret: true}
+        - {id: sas_token, type: string, label: Azure SAS token, secret: true}
+        - {id: recovery_bucket, type: string, label: 'Name of the bucket of a recovery, if it is another one'}
+        - {id: recovery_access_key_id, type: string, label: Its S3 access key ID, secret: true}
+        - {id: recovery_secret_access_key, type: string, label: Its S3 secret access key, secret: true}
+        - {id: recovery_sas_token, type: string, label: Its Azure SAS token, secret: true}
+      required: [bucket]
+    injectors:
+      extra_vars:
+        # AWX allows no blanks in these keys.
+        dsm_bucket_credentials:
+          !unsafe '{{recovery_bucket}}':
+            access_key_id: !unsafe '{{ recovery_access_key_id }}'
+            secret_access_key: !unsafe '{{ recovery_secret_access_key }}'
+            sas_token: !unsafe '{{ recovery_sas_token }}'
+          !unsafe '{{bucket}}':
+            access_key_id: !unsafe '{{ access_key_id }}'
+            secret_access_key: !unsafe '{{ secret_access_key }}'
+            sas_token: !unsafe '{{ sas_token }}'
 
 # AWX launches no job of a project whose last update failed. So the playbooks have a project that only awx_setup updates, and
 # the inventory has one that is updated every hour. Both are the same repository.
@@ -35,15 +62,18 @@ credentials:
   hosts: {name: SSH, type: Machine}
   store: {name: store SSH key, own_type: store}
   api: {name: API key, own_type: api}
+  buckets: {name: bucket keys, own_type: buckets}
   vault: {name: vault, type: Vault}
   git: {name: Git, type: Source Control, for: project}
   # Tells the report of a failover what became of each approval.
   awx: {name: AWX, type: Red Hat Ansible Automation Platform, for: report_failover}
 
 # By playbook, of which project/ has a wrapper each. The name is that of the playbook, unless it is given.
+# Summaries name them, too, from the tables in plugins/module_utils/_base/launching.py.
 job_templates:
   abort_recovery: {description: Cancels a recovery after a false alarm}
   build_recovery_kit: {description: Packs what a recovery needs without AWX}
+  check_appliance: {description: Compares the appliances with what the collection assumes}
   check_setup: {description: Reports everything that would fail later}
   check_templates: {description: Checks the commands from the vendor's articles without running them}
   clean_sources: {description: Deletes shipped backups from the delivery hosts}
@@ -53,12 +83,12 @@ job_templates:
   discover: {description: Reads the cluster and prints what to change in the inventory}
   escrow_parts: {description: Stores an encrypted copy of config.yaml}
   expand_cluster: {description: Grows a recovered cluster to three nodes}
-  fail_back: {name: take production home, description: Steps of the workflow that fails back; needs dsm_confirm}
-  fail_over: {name: restore on the DR node, description: One step of the workflow that fails over; needs dsm_confirm}
+  fail_back: {name: take production home, description: 'Steps of the workflow that fails back, without its approvals; needs dsm_confirm'}
+  fail_over: {name: restore on the DR node, description: 'Steps of the workflow that fails over, without its approvals; needs dsm_confirm'}
   # Answers of a survey reach every step, but only the last one may get dsm_accepted_by. AWX renders variables only in job templates.
   finish_fail_back:
     playbook: fail_back
-    description: The last step of the workflow that fails back; needs dsm_confirm and dsm_attested_by
+    description: The last step of the workflow that fails back, without its approval; needs dsm_confirm and dsm_attested_by
     variables: {dsm_open_service: true, dsm_accepted_by: !unsafe '{{ dsm_attested_by }}'}
   label_datacenters: {description: 'Labels the nodes, which read-only mode needs'}
   list_backups: {description: Lists the stored backups and which DR node opens them}
@@ -74,6 +104,8 @@ job_templates:
   report_readiness: {description: Reports whether you could recover right now}
   save_former_production: {description: Takes and pins a last backup of the production that a failover has replaced}
   ship_backups: {description: Pulls new backups into the store and verifies them}
+  simulate_quorum: {description: Shows which failures the layout of production survives}
+  test_dr_node: {description: Creates and wipes a cluster on the isolated DR node; needs dsm_confirm}
   verify_backups: {description: Verifies every byte of the stored backups}
 
 # every: hour, day, week or month. at: the time; of an hour only the minutes count. day: of the week or month.
@@ -92,7 +124,8 @@ schedules:
 # The steps run in this order. A step that fails ends in a report, and so does an approval that is denied or
 # not answered in time. After a step with anyway the next one follows in any case: what it tells helps to decide, no more.
 # confirms: the variable that gets the name of the DR node, in this step alone. ended: what the report says, and what to do.
-# complete: what it says after the last step.
+# complete: what it says after the last step. In both, $key stands for the name of that job template.
+# Who may launch a workflow may not launch a job template, so these texts leave that to an administrator.
 workflows:
   - name: fail over
     description: Recovers production on the DR node. People approve the restore and the redirection of clients.
@@ -123,15 +156,15 @@ workflows:
         template: expand_cluster
         ended: >-
           The recovered cluster has fewer than three nodes, and no client was redirected. What to do: read the summary of the step
-          "expand", correct what it names, and launch the workflow again. To redirect clients to the smaller cluster, launch "restore on
-          the DR node" with dsm_confirm, dsm_open_service=true and dsm_accepted_by.
+          "expand", correct what it names, and launch the workflow again. Only an administrator can redirect clients to the smaller
+          cluster, without the second approval: $fail_over with dsm_confirm, dsm_open_service and dsm_accepted_by.
       - step: approve the redirection of clients
         approval: >-
           Is the old production switched off? From now on clients write to the recovered cluster, and there is no way back without
           losing what they write.
         ended: >-
           The recovered cluster stays isolated, and no client was redirected. What to do: launch the workflow again to redirect clients.
-          After a false alarm, launch "abort recovery" with dsm_confirm and dsm_attested_by.
+          After a false alarm, have an administrator launch $abort_recovery with dsm_confirm and dsm_attested_by.
       - step: redirect clients
         template: fail_over
         confirms: dsm_confirm
@@ -169,6 +202,19 @@ workflows:
           variable: dsm_accept
           type: text
           required: false
+        # awx_setup adds the hosts to choose from.
+        - &control_host
+          question_name: Which host runs the commands of the site?
+          question_description: Choose another one if it is lost. It needs the commands that isolate nodes and redirect clients.
+          variable: dsm_control_host
+          type: multiplechoice
+          required: false
+        - &store_group
+          question_name: Which group has the store?
+          question_description: Only if the store is lost, the group of the second store, such as dsm_second_store
+          variable: dsm_store_group
+          type: text
+          required: false
 
   # Which hosts leave is only known after the disaster, so the survey asks for dsm_confirm. No approval lies within "clients follow":
   # while both sites have as many members, the loss of either stops writes.
@@ -202,7 +248,7 @@ workflows:
         approval: Do clients work at home? The other nodes leave production, are wiped, and stand by as DR nodes.
         ended: >-
           Clients use the nodes at home, and production still has members at the other site. What to do: launch the workflow again to
-          remove them, or "move production" to go back there.
+          remove them, or have an administrator launch $move_production to go back there.
       - step: the others leave
         template: finish_fail_back
         ended: >-
@@ -227,3 +273,5 @@ workflows:
           required: true
           min: 1
         - *accept
+        - *control_host
+        - *store_group

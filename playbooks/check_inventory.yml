@@ -55,6 +55,11 @@
       run_once: true
       tags: always
 
+    - name: Prepare the check of SSH host keys in AWX
+      ansible.builtin.include_tasks: private/host_keys_of_job.yml
+      when: awx_job_id is defined or tower_job_id is defined
+      run_once: true
+
 # The event log of the store shows which cluster was accepted last, and the inventory may still list the previous one.
 # In that case, dsm_if_outdated decides: refuse, follow the event log, or report it. If unset, the store is not queried.
 - name: Determine which hosts are production

@@ -25,3 +25,8 @@
         discover_inventory_outdated: "{{ hostvars.localhost.__dsm_production.outdated | kmsops.fortanix_dsm._from_host }}"
         discover_new_groups: "{{ hostvars.localhost.__dsm_production.groups | default({}) | kmsops.fortanix_dsm._from_host }}"
         discover_groups: "{{ __dsm_groups | combine({'dsm_home_nodes': __dsm_home_nodes_group}) }}"
+        # Jobs in AWX connect to these, too, and need their keys.
+        __discover_more_hosts: >-
+          {{ groups[__dsm_second_store_group] | default([]) + groups[__dsm_watch_group] | default([])
+             + ['dsm_control_host', 'dsm_api_host', 'dsm_isolate_host', 'dsm_open_service_host', 'dsm_client_host']
+             | map('kmsops.fortanix_dsm._setting') | select('in', groups['all']) | list }}

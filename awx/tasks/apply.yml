@@ -106,17 +106,11 @@
               NOTIFICATION_REFUSED: AWX does not save a notification of type {{ __dsm_awx.notification.type }} with these fields. What to do:
               compare dsm_awx_notification with what AWX asks for under Notifications, Add.
 
-    # AWX launches no job of a project whose last update failed. Only this playbook updates the first one.
-    - name: Create the projects, and wait until AWX has read them
-      awx.awx.project:
-        name: "{{ __dsm_awx_item }}"
-        organization: "{{ __dsm_awx_wish.organization }}"
-        scm_type: git
-        scm_url: "{{ __dsm_awx_wish.project_url }}"
-        credential: "{{ __dsm_awx.git | first | default(omit) }}"
-        notification_templates_error: "{{ __dsm_awx_notify }}"
-      loop: ["{{ __dsm_awx.project }}", "{{ __dsm_awx.inventory_project }}"]
-      loop_control: {loop_var: __dsm_awx_item}
+    - name: Create the projects, and let AWX read Git
+      ansible.builtin.include_tasks: project.yml
+      # AWX launches no job of a project whose last update failed. So the one of the playbooks waits until Git has responded.
+      loop: ["{{ __dsm_awx.inventory_project }}", "{{ __dsm_awx.project }}"]
+      loop_control: {loop_var: __dsm_awx_project}
       when: __dsm_awx.ready.projects or not ansible_check_mode
       vars: &notify
         __dsm_awx_notify: "{{ [__dsm_awx.notification.name] if __dsm_awx.notification | length > 0 else omit }}"
@@ -152,16 +146,42 @@
       when: __dsm_awx.ready.inventory_sources or not ansible_check_mode
       register: __dsm_awx_source
 
-    - name: Read the hosts
-      awx.awx.inventory_source_update:
-        name: "{{ __dsm_awx.inventory_source }}"
-        organization: "{{ __dsm_awx_wish.organization }}"
-        inventory: "{{ __dsm_awx.inventory }}"
-        wait: true
-        timeout: 600
-      when:
-        - __dsm_awx_source is changed
-        - not ansible_check_mode
+    - name: Let AWX read the hosts
+      when: not ansible_check_mode
+      block:
+        - name: Read the hosts from the project
+          awx.awx.inventory_source_update:
+            name: "{{ __dsm_awx.inventory_source }}"
+            organization: "{{ __dsm_awx_wish.organization }}"
+            inventory: "{{ __dsm_awx.inventory }}"
+            wait: true
+            timeout: 600
+          changed_when: __dsm_awx_source is changed
+
+        - name: List the hosts that AWX has
+          ansible.builtin.set_fact:
+            __dsm_awx_hosts: >-
+              {{ query('awx.awx.controller_api', 'hosts', return_all=true, max_objects=100000, request_timeout=60, query_params={
+                   'inventory__name': __dsm_awx.inventory, 'inventory__organization__name': __dsm_awx_wish.organization})
+                 | map(attribute='name') | list }}
+
+        - name: Fail if there is none
+          ansible.builtin.fail:
+            msg: "{{ __dsm_awx_wish.inventory_path }} in Git has no host."
+          when: __dsm_awx_hosts | length == 0
+
+        - name: Show the hosts that are not in Git
+          kmsops.fortanix_dsm.show:
+            msg: "Warning: AWX has not found {{ __dsm_awx_unread | join(', ') }} in Git. What to do: push this inventory, and run this playbook again."
+          when: __dsm_awx_unread | length > 0
+          vars:
+            __dsm_awx_unread: "{{ __dsm_awx_site.hosts | reject('in', __dsm_awx_hosts) | list }}"
+      rescue:
+        - name: Fail if AWX has no hosts
+          ansible.builtin.fail:
+            msg: >-
+              AWX_REFUSES: the hosts were not read: {{ ansible_failed_result.msg }} What to do: read the output of "{{ __dsm_awx.inventory_source }}"
+              in AWX, correct the inventory in Git or dsm_awx_inventory_path, and run this playbook again.
 
     - name: Create the job templates
       awx.awx.job_template:
@@ -205,3 +225,20 @@
       loop: "{{ __dsm_awx.schedules | rejectattr('same') }}"
       loop_control: {loop_var: __dsm_awx_item, label: "{{ __dsm_awx_item.name }}"}
       when: __dsm_awx.ready.schedules or not ansible_check_mode
+
+    - name: Read who may launch every template of the organization
+      ansible.builtin.import_tasks: holders.yml
+      vars:
+        __dsm_awx_roles: "{{ __dsm_awx.roles_in_organization | dict2items | selectattr('key', 'equalto', 'execute') | items2dict }}"
+
+    - name: Show who can pass the approvals by
+      kmsops.fortanix_dsm.show:
+        msg: >-
+          Warning: with the role Execute in the organization, {{ __dsm_awx_held[0].names | join(', ') }} can restore, redirect clients and wipe
+          nodes without an approval. What to do: unless that is meant, give them this role in the workflows instead (docs/awx.md).
+      when: __dsm_awx_held | length > 0
+
+    - name: Show which SSH host keys jobs lack
+      kmsops.fortanix_dsm.show:
+        msg: "{{ __dsm_awx.warnings }}"
+      when: __dsm_awx.warnings | length > 0

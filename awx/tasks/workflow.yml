@@ -20,6 +20,11 @@
   when:
     - not __dsm_awx_same
     - not ansible_check_mode
+    # If only its name is missing, it has the roles of the old one, which is gone.
+    - __dsm_awx_workflow.exists or not (__dsm_awx_workflow.nodes | kmsops.fortanix_dsm.dsm_awx_complete(__dsm_awx_nodes))
+  vars: &unfinished
+    <<: *read
+    __dsm_awx_name: "{{ __dsm_awx_workflow.unfinished }}"
 
 - name: Create the workflow under another name, or only update its questions
   awx.awx.workflow_job_template:
@@ -47,9 +52,23 @@
           WORKFLOW_INCOMPLETE: AWX has not saved "{{ __dsm_awx_workflow.unfinished }}" as it was sent, so it is not used. What to do: run
           this playbook again. If that does not help, compare the steps in AWX with awx/kit.yml.
       when: not (__dsm_awx_workflow.nodes | kmsops.fortanix_dsm.dsm_awx_complete(__dsm_awx_nodes))
+      vars: *unfinished
+
+    - name: Read who has a role in the old workflow
+      ansible.builtin.import_tasks: holders.yml
       vars:
-        <<: *read
-        __dsm_awx_name: "{{ __dsm_awx_workflow.unfinished }}"
+        __dsm_awx_roles: "{{ __dsm_awx_workflow.roles }}"
+
+    # By its ID, because other organizations may have that name, and users and teams may belong to them.
+    - name: Give them the same role in the new one
+      awx.awx.role:
+        role: "{{ __dsm_awx_role.role }}"
+        users: "{{ __dsm_awx_role.users }}"
+        teams: "{{ __dsm_awx_role.teams }}"
+        workflows: ["{{ __dsm_awx_nodes[0].workflow_job_template }}"]
+      loop: "{{ __dsm_awx_held }}"
+      loop_control: {loop_var: __dsm_awx_role, label: "{{ __dsm_awx_role.role }}"}
+      vars: *unfinished
 
     - name: Remove the old workflow
       block:

@@ -34,6 +34,10 @@ NOT_RECORDED = {
         "overwrite_vars": {"type": "boolean", "default": False},
         "update_on_launch": {"type": "boolean", "default": False},
     },
+    "hosts": {"name": {"type": "string", "required": True}, "inventory": {"type": "id", "required": True}},
+    "users": {"username": {"type": "string", "required": True}},
+    "teams": {"name": {"type": "string", "required": True}},
+    "roles": {},
     "workflow_approval_templates": {
         "name": {"type": "string", "required": True},
         "description": {"type": "string", "default": ""},
@@ -57,6 +61,8 @@ REFERS = {
     "source_project": ["projects"],
     "default_environment": ["execution_environments"],
 }
+#: endpoint -> the roles of its objects
+ROLES = {"organizations": ("admin", "execute"), "workflow_job_templates": ("admin", "execute", "read", "approval")}
 PAGE = 25
 #: States of jobs that have not ended. A second launch waits for the first one.
 ACTIVE = ("pending", "running")
@@ -77,6 +83,9 @@ class Awx:
         self.token = "the-token-of-an-administrator"
         #: requests with a method other than GET
         self.written: list[tuple[str, str]] = []
+        #: the hosts of the inventory in Git, and whether Git responds
+        self.hosts_in_git = ["oor-store", "oor-dsm1"]
+        self.git_responds = True
         #: steps that each workflow job reports
         self.ran: list[Record] = []
         #: workflow -> numbers of steps that would have started at once, after each request
@@ -108,7 +117,9 @@ class Awx:
             return (200, self.page(parts[0], query)) if method == "GET" else (201, self.create(parts[0], data))
         endpoint, number = parts[0], int(parts[1])
         if endpoint in ("project_updates", "inventory_updates"):
-            return 200, {"id": number, "status": "successful", "failed": False, "finished": "now", "scm_revision": "1"}
+            failed = endpoint == "project_updates" and not self.git_responds
+            status = "failed" if failed else "successful"
+            return 200, {"id": number, "status": status, "failed": failed, "finished": "now", "scm_revision": "1"}
         if endpoint == "workflow_jobs" and parts[2:] == ["workflow_nodes"]:
             return 200, {"count": len(self.ran), "next": None, "results": self.ran}
         record = self.objects[endpoint].get(number)
@@ -136,6 +147,8 @@ class Awx:
         if name == "cancel":
             record["status"] = "canceled"
             return 202, None
+        if name == "update" and endpoint == "inventory_sources":
+            self.read_hosts(record["inventory"])
         if name == "update":
             number, kind = next(self.numbers), TYPES[endpoint] + "s"
             return 202, {"id": number, "status": "pending", "url": f"/api/v2/{kind}/{number}/"}
@@ -155,6 +168,14 @@ class Awx:
         found = [self.shown(others, self.objects[others][one]) for one in linked]
         return 200, {"count": len(found), "next": None, "results": found}
 
+    def read_hosts(self, inventory: int) -> None:
+        """Replace the hosts of an inventory with those in Git."""
+        self.objects["hosts"] = {
+            key: one for key, one in self.objects["hosts"].items() if one["inventory"] != inventory
+        }
+        for name in self.hosts_in_git:
+            self.save("hosts", {"name": name, "inventory": inventory})
+
     def create(self, endpoint: str, data: Record) -> Record:
         fields = self.valid(endpoint, data, None)
         for one in self.objects[endpoint].values():
@@ -168,6 +189,9 @@ class Awx:
         number = next(self.numbers)
         defaults = {name: known.get("default") for name, known in FIELDS.get(endpoint, {}).items()}
         self.objects[endpoint][number] = {**defaults, "managed": False, **fields, "id": number, "linked": {}}
+        if endpoint in ROLES:
+            roles = {f"{role}_role": {"id": self.save("roles", {})["id"]} for role in ROLES[endpoint]}
+            self.objects[endpoint][number]["object_roles"] = roles
         return self.objects[endpoint][number]
 
     def delete(self, endpoint: str, number: int) -> None:
@@ -240,12 +264,12 @@ class Awx:
     def shown(self, endpoint: str, record: Record) -> Record:
         """Return an object as its endpoint shows it."""
         url = f"/api/v2/{endpoint}/{record['id']}/"
-        shown = {key: value for key, value in record.items() if key not in ("linked", "survey")}
+        shown = {key: value for key, value in record.items() if key not in ("linked", "survey", "object_roles")}
         if endpoint in ("credentials", "notification_templates"):
             field = "inputs" if endpoint == "credentials" else "notification_configuration"
             secret = ("password", "token", "key", "data", "unlock")
             shown[field] = {k: "$encrypted$" if v and k.endswith(secret) else v for k, v in record[field].items()}
-        summary: dict[str, Any] = {}
+        summary: dict[str, Any] = {"object_roles": record["object_roles"]} if endpoint in ROLES else {}
         related = {name: f"{url}{name}/" for name in ("survey_spec", "launch", "update", "cancel")}
         for name in (*FIELDS.get(endpoint, {}), "organization"):
             found = self.referred(name, record.get(name)) if isinstance(record.get(name), int) else None
@@ -340,6 +364,8 @@ class Awx:
         for name, one in questions.items():
             if name in variables and not isinstance(variables[name], str):
                 wrong.append(f"Value {variables[name]} for '{name}' expected to be a string.")
+            elif name in variables and variables[name] not in one.get("choices", [variables[name]]):
+                wrong.append(f"Value {variables[name]} for '{name}' expected to be one of {one['choices']}.")
             elif name in variables and len(variables[name]) < one.get("min", 0):
                 size = len(variables[name])
                 wrong.append(f"'{name}' value  is too small (length is {size} must be at least {one['min']}).")

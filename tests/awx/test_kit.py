@@ -8,12 +8,13 @@ from pathlib import Path
 from typing import Any
 
 import awx_api
+import jinja2
 import pytest
 import walker
 import yaml
 from walker import KIT, objects
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import awx
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import awx, values
 
 ROOT = Path(__file__).resolve().parents[2]
 NOTHING: dict[str, list[Any]] = {endpoint: [] for endpoint in [*awx.ENDPOINTS, "notified"]}
@@ -181,3 +182,64 @@ def test_a_workflow_is_complete_only_with_every_node_job_variable_and_link() -> 
         changes += [{"summary_fields": {"unified_job_template": {**runs, **job}}} for job in jobs]
         assert not awx.complete(nodes, others)
         assert [change for change in changes if awx.complete(nodes, [*others, {**one, **change}])] == []
+
+
+def test_each_workflow_offers_the_hosts_of_the_inventory_in_place_of_a_lost_store() -> None:
+    made = awx.objects(KIT, {}, awx.Site(["dr1"], "store1", hosts=["dr1", "store1", "store2"]), NOTHING)
+    for workflow in made["workflows"]:
+        questions = {one["variable"]: one for one in workflow["survey"]["spec"] if not one["required"]}
+        assert awx_api.Awx.answered(questions, {})["dsm_control_host"] == "store1"
+        assert awx_api.Awx.answered(questions, {"dsm_control_host": "store2"})["dsm_control_host"] == "store2"
+        for other in ("", "elsewhere.example.com"):
+            with pytest.raises(awx_api.Refused):
+                awx_api.Awx.answered(questions, {"dsm_control_host": other})
+
+
+@pytest.mark.parametrize(
+    "fields",
+    [
+        {"bucket": "a", "access_key_id": "id", "secret_access_key": "key"},
+        {"bucket": "a", "sas_token": "sig=1", "recovery_bucket": "b", "recovery_sas_token": "sig=2"},
+    ],
+)
+def test_the_credential_for_buckets_becomes_a_valid_variable(fields: dict[str, str]) -> None:
+    def injected(node: Any) -> Any:
+        if isinstance(node, dict):
+            return {injected(key): injected(value) for key, value in node.items()}
+        return jinja2.Template(node).render(fields)
+
+    found = injected(KIT["credential_types"]["buckets"]["injectors"]["extra_vars"])["dsm_bucket_credentials"]
+    assert list(values.wrong("dsm_bucket_credentials", found)) == []
+    assert {value for keys in found.values() for value in keys.values()} == {"", *fields.values()} - {"a", "b"}
+
+
+def keyed(with_key: list[str], with_ssh_args: tuple[str, ...] = ()) -> awx.Site:
+    return awx.Site(["dr1"], "store1", "", "", ["dr1", "store1", "spare1"], with_key, with_ssh_args)
+
+
+@pytest.mark.parametrize(
+    ("site", "own", "checks", "refusals", "warning"),
+    [
+        (keyed(["dr1", "store1", "spare1"]), {}, True, [], ""),
+        (keyed([]), {}, False, [], "are not checked"),
+        (keyed(["dr1", "store1"]), {}, True, [], "no SSH host key of spare1"),
+        (keyed(["dr1", "spare1"]), {}, True, ["UNKNOWN_HOST"], "no SSH host key of store1"),
+        (keyed(["dr1"]), {"ansible_host_key_checking": True}, False, [], ""),
+        (keyed(["dr1"]), {"ansible_host_key_checking": False}, False, [], "are not checked"),
+        (keyed(["dr1", "store1", "spare1"], ("dr1",)), {}, True, ["VARIABLE_INVALID"], ""),
+        (keyed(["dr1", "store1", "spare1"], ("dr1",)), {"ansible_ssh_args": "-4"}, True, [], ""),
+    ],
+)
+def test_jobs_check_host_keys_if_the_team_has_them(
+    site: awx.Site, own: dict[str, Any], checks: bool, refusals: list[str], warning: str
+) -> None:
+    wish = {"project_url": "git", "image": "image", "variables": own}
+    environment = {"CONTROLLER_HOST": "awx", "CONTROLLER_OAUTH_TOKEN": "token"}
+    assert [reason.code for reason in awx.reasons(KIT, wish, site, environment)] == refusals
+    made = awx.objects(KIT, wish, site, NOTHING)
+    assert len(made["warnings"]) == bool(warning)
+    assert warning in "".join(made["warnings"])
+    for template in made["job_templates"]:
+        arguments = template["extra_vars"].get("ansible_ssh_args", "")
+        assert ("inventory/group_vars/known_hosts" in arguments) is checks
+        assert arguments.endswith(own.get("ansible_ssh_args", ""))

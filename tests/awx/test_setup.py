@@ -138,6 +138,7 @@ def wish(awx: Awx, key: Path) -> dict[str, Any]:
         "dsm_awx_credentials": {
             "hosts": {"username": "ansible", "ssh_key_data": f"{{{{ lookup('file', '{key}') }}}}"},
             "api": {"api_key": SECRETS[0]},
+            "buckets": {"bucket": "backups", "sas_token": SECRETS[0]},
             "awx": {"host": awx.url, "oauth_token": SECRETS[2]},
         },
         "dsm_awx_time_zone": "Europe/Madrid",
@@ -173,7 +174,14 @@ def test_awx_has_what_the_kit_says_and_a_second_run_changes_nothing(applied: Awx
     before = list(applied.simulated.written) if applied.simulated else []
     done = run(place, applied)
     assert done.returncode == 0 and " changed=0 " in done.stdout, done.stdout
-    assert not applied.simulated or applied.simulated.written == before
+    assert "SSH host keys are not checked" in done.stdout.partition("SUMMARY")[2]
+    if applied.simulated:
+        # It reads Git each time. The project of the playbooks is not touched before Git has responded.
+        projects = applied.objects("projects")
+        updated = [projects[f"{applied.prefix} {name}"]["id"] for name in ("project of the inventory", "project")]
+        (source,) = applied.objects("inventory_sources").values()
+        updates = [*(f"projects/{number}/update" for number in updated), f"inventory_sources/{source['id']}/update"]
+        assert applied.simulated.written[len(before) :] == [("POST", path) for path in updates]
 
 
 def templates_prompt_for_what_a_launch_may_set(applied: Awx) -> None:
@@ -186,7 +194,9 @@ def templates_prompt_for_what_a_launch_may_set(applied: Awx) -> None:
         assert json.loads(one["extra_vars"])["dsm_control_host"] == "oor-store"
         names = {credential["name"] for credential in one["summary_fields"]["credentials"]}
         report = {f"{applied.prefix} AWX"} if "report_failover" in one["playbook"] else set()
-        assert names == {f"{applied.prefix} SSH", f"{applied.prefix} API key"} | report
+        assert names == {f"{applied.prefix} {name}" for name in ("SSH", "API key", "bucket keys")} | report
+    kind = applied.objects("credential_types")[f"{applied.prefix} bucket keys"]
+    assert kind["injectors"] == KIT["credential_types"]["buckets"]["injectors"]
 
 
 def schedules_have_their_times(applied: Awx) -> None:
@@ -226,6 +236,55 @@ def test_a_workflow_that_differs_is_replaced_as_a_whole(applied: Awx, place: Pat
         # Until the replacement, the two steps after the removed approval would have started at once.
         assert applied.simulated.beginnings[name] == {1, 3}
         assert max(applied.simulated.beginnings[name + kit.UNFINISHED]) > 3
+
+
+@pytest.mark.nightly
+def test_people_keep_their_roles_in_a_workflow_that_is_replaced(applied: Awx, place: Path) -> None:
+    simulated = applied.simulated
+    if not simulated:
+        pytest.skip("it would need users")
+    name = f"{applied.prefix} fail over"
+
+    def holders(endpoint: str, name: str, role: str) -> dict[str, list[int]]:
+        number = applied.objects(endpoint)[name]["summary_fields"]["object_roles"][f"{role}_role"]["id"]
+        return dict(simulated.objects["roles"][number])["linked"]  # type: ignore[no-any-return]
+
+    ada = simulated.save("users", {"username": "ada"})["id"]
+    on_call = simulated.save("teams", {"name": "on call"})["id"]
+    holders("workflow_job_templates", name, "execute")["teams"] = [on_call]
+    holders("workflow_job_templates", name, "approval")["users"] = [ada]
+    holders("organizations", applied.prefix, "execute")["users"] = [ada]
+    old = applied.objects("workflow_job_templates")[name]["id"]
+    done = run(place, applied, dsm_awx_approval_timeout=120)
+    assert done.returncode == 0, done.stdout
+    new = applied.objects("workflow_job_templates")[name]["id"]
+    assert new != old
+    assert "with the role Execute in the organization, ada can restore" in " ".join(done.stdout.split())
+
+    # The run is killed before the new workflow has its name.
+    simulated.objects["workflow_job_templates"][new]["name"] += kit.UNFINISHED
+    done = run(place, applied, dsm_awx_approval_timeout=120)
+    assert done.returncode == 0, done.stdout
+    assert holders("workflow_job_templates", name, "execute")["teams"] == [on_call]
+    assert holders("workflow_job_templates", name, "approval")["users"] == [ada]
+    assert not holders("workflow_job_templates", name, "execute").get("users")
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize(
+    ("fault", "told"),
+    [({"hosts_in_git": []}, "in Git has no host"), ({"git_responds": False}, 'of the inventory" was not updated')],
+)
+def test_it_does_not_succeed_without_git_or_without_hosts(
+    applied: Awx, place: Path, monkeypatch: pytest.MonkeyPatch, fault: dict[str, Any], told: str
+) -> None:
+    if not applied.simulated:
+        pytest.skip("it would need another repository")
+    for name, value in fault.items():
+        monkeypatch.setattr(applied.simulated, name, value)
+    done = run(place, applied)
+    assert done.returncode != 0
+    assert told in " ".join(done.stdout.partition("SUMMARY")[2].split()), done.stdout
 
 
 @pytest.mark.nightly

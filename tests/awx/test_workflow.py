@@ -17,11 +17,11 @@ BEFORE = ["status", "last backups", "readiness", "plan", "approve the restore"]
 class Followed:
     """Runs the workflow on a site, and keeps its steps, output and report."""
 
-    def __init__(self, site: Site, *answers: str) -> None:
+    def __init__(self, site: Site, *answers: str, **survey: str) -> None:
         self.site, self.played = site, list[Played]()
         # awx/kit.yml makes the store dsm_control_host, which must reach isolated nodes.
-        site.world.controllers = ["localhost", "store1"]
-        self.status, self.steps = walker.walk(walker.objects("dr1", "store1"), self.run, answers, SURVEY)
+        site.world.controllers = ["localhost", survey.get("dsm_control_host", "store1")]
+        self.status, self.steps = walker.walk(walker.objects("dr1", "store1"), self.run, answers, {**SURVEY, **survey})
         self.names = [step.name for step in self.steps]
         self.output = "\n".join(played.output for played in self.played)
         self.report = " ".join(self.played[-1].output.split())
@@ -38,7 +38,7 @@ def test_a_denied_restore_changes_nothing_and_the_workflow_fails(prepared: Site)
     assert followed.names == [*BEFORE, "report: approve the restore"], followed.output
     assert followed.steps[3].status == "successful", followed.output
     assert followed.status == "failed"
-    assert 'The approval "approve the restore" was not given: it was denied' in followed.report
+    assert 'The approval "approve the restore" was not given.' in followed.report
     assert prepared.cluster_on("dr1") == "" and prepared.world.service == prepared.production
     assert not any(played.ran("isolate", "cluster_reset", "cluster_create", "restore") for played in followed.played)
 
@@ -61,7 +61,7 @@ def test_nobody_answers_before_clients_are_redirected(recovered: Site) -> None:
     """A workflow that is launched again after a restore does not repeat it."""
     followed = Followed(recovered, APPROVED, TIMED_OUT)
     assert followed.names[-1] == "report: approve the redirection of clients", followed.output
-    assert followed.status == "failed" and "not answered in time" in followed.report
+    assert followed.status == "failed" and "was not given" in followed.report
     assert not any(played.ran("restore", "lead") for played in followed.played)
     assert recovered.world.service == recovered.production and recovered.world.hosts["dr1"].isolated
 
@@ -77,3 +77,11 @@ def test_a_step_that_fails_ends_in_the_report(prepared: Site, module: str, step:
     assert followed.names[-2:] == [step, f"report: {step}"], followed.output
     assert followed.status == "failed" and "no client was redirected" in followed.report
     assert prepared.world.service == prepared.production
+
+
+@pytest.mark.nightly
+def test_the_workflow_redirects_clients_from_another_host_when_the_store_is_lost(recovered: Site) -> None:
+    recovered.world.hosts["store1"].alive = False
+    followed = Followed(recovered, APPROVED, APPROVED, dsm_control_host="dr2", dsm_accept="STORE_UNREADABLE")
+    told = "\n".join(played.summary for played in followed.played)
+    assert recovered.world.service == recovered.cluster_on("dr1"), told

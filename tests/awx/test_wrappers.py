@@ -20,19 +20,16 @@ from walker import KIT, objects
 ROOT = Path(__file__).resolve().parents[2]
 WRAPPERS = sorted((ROOT / "awx" / "project").glob("*.yml"))
 PLAYBOOKS = {path.stem for path in (ROOT / "playbooks").glob("*.yml")}
-#: Playbooks that AWX does not need: parts of others, jobs of a store, those without hosts, and those that write a file
-#: for the person who sets a site up.
+#: Playbooks that AWX does not need: parts of others, jobs of a store, its own setup, and the probe, whose phases
+#: share a file on the controller.
 WITHOUT = {
     "ask_members",
     "awx_setup",
-    "check_appliance",
     "check_inventory",
     "follow_store",
     "observe",
     "pull_backups",
     "read_only_probe",
-    "simulate_quorum",
-    "test_dr_node",
 }
 CONFIRMED = {
     "dsm_attested_by": "Ada",

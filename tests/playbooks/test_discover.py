@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 import yaml
 from guide_site import LANDING_ADDRESS, SIMULATION
@@ -42,6 +44,28 @@ def test_one_node_is_enough_for_an_inventory(undiscovered: Site) -> None:
     again = site.play("discover", **SIMULATION)
     assert again.code != 0 and "FILE_EXISTS" in again.codes, again.output
     assert changed.read_text() == f"# mine\n{mine}"
+
+
+@pytest.mark.nightly
+def test_host_keys_are_kept_beside_the_inventory_and_only_replaced_on_request(undiscovered: Site) -> None:
+    site = undiscovered
+    site.inventory = "dc1-n1,dr1,"
+    site.file("dr1", "/etc/ssh/ssh_host_ed25519_key.pub").write_text("ssh-ed25519 AAAA {{ 6 * 7 }}\n")
+    site.world.hosts["dc3-n1"].alive = False
+    played = site.play("discover", **SIMULATION, ansible_port=2222)
+    assert f"has no SSH host key of {NODES['dc3-n1']}" in played.summary, played.output
+    file = site.top / "inventory/group_vars/known_hosts"
+    names = [line.split()[0] for line in file.read_text().splitlines()[1:]]
+    assert names == ["[dc1-n1]:2222", "[dr1]:2222", f"[{NODES['dc2-n1']}]:2222"]
+
+    ours = f"{file.read_text()}jump ssh-ed25519 CCCC {{{{ kept }}}}\n"
+    file.write_text(ours)
+    site.file("dr1", "/etc/ssh/ssh_host_ed25519_key.pub").write_text("ssh-ed25519 BBBB\n")
+    played = site.play("discover", **SIMULATION, ansible_port=2222, dsm_discover_replace=True)
+    assert (played.code, file.read_text()) == (0, ours), played.output
+    token = re.findall(r"HOST_KEY_CHANGED:\S+", played.command_with("HOST_KEY_CHANGED"))[0]
+    site.play("discover", **SIMULATION, ansible_port=2222, dsm_accept=token)
+    assert file.read_text() == ours.replace("[dr1]:2222 ssh-ed25519 AAAA\n", "") + "[dr1]:2222 ssh-ed25519 BBBB\n"
 
 
 def test_what_cannot_be_read_is_no_inventory(undiscovered: Site) -> None:

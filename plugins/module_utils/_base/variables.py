@@ -887,8 +887,8 @@ VARIABLES = (
         "dict",
         None,
         HIDDEN,
-        "Secrets that `awx_setup` saves in AWX: fields of its credentials `hosts` (SSH), `store`, `api`, `vault`, "
-        "`git` and `awx`.",
+        "Secrets that `awx_setup` saves in AWX: fields of its credentials `hosts` (SSH), `store`, `api`, `buckets`, "
+        "`vault`, `git` and `awx`.",
     ),
     Variable("dsm_awx_organization", "str", "DSM", OPEN, "Organization in AWX that everything belongs to."),
     Variable("dsm_awx_prefix", "str", "DSM", OPEN, "First word of every name in AWX."),

@@ -9,10 +9,12 @@ from __future__ import annotations
 import json
 import posixpath
 import re
+import string
 import typing as t
 
-from .._base import line_ends
+from .._base import launching, line_ends, pasting
 from .._base.reasons import Reason, Reasons
+from . import known_keys
 
 Data = t.Mapping[str, t.Any]
 
@@ -59,6 +61,11 @@ class Site(t.NamedTuple):
     store: str = ""
     inventory: str = ""
     api_ca: str = ""
+    hosts: t.Sequence[str] = ()
+    #: the hosts whose SSH host key the team keeps beside the inventory
+    with_key: t.Sequence[str] = ()
+    #: the hosts that have ``ansible_ssh_args``
+    with_ssh_args: t.Sequence[str] = ()
 
 
 def text(value: t.Any) -> str:
@@ -71,6 +78,7 @@ def reasons(kit: Data, wish: Data, site: Site, environment: t.Mapping[str, str])
     return [
         *_missing_settings(wish, environment),
         *_inventory_reasons(site),
+        *_host_key_reasons(wish, site),
         *_unknown_entries(kit, wish, "schedules"),
         *_schedule_reasons(kit, wish),
         *_unknown_entries(kit, wish, "credentials"),
@@ -107,6 +115,41 @@ def _inventory_reasons(site: Site) -> list[Reason]:
             remedy = "add a host to dsm_dr_nodes and run prepare_dr_node; until then, AWX stays as it is"
         found.add("DR_HOST_UNCLEAR", f"one DR node is needed, the inventory has {listed}", remedy)
     return found
+
+
+def _checks_host_keys(wish: Data, site: Site) -> bool:
+    """Whether jobs get the keys of the team: it has any, and has not taken care of the check in its own way."""
+    return bool(site.with_key) and "ansible_host_key_checking" not in _own_variables(wish)
+
+
+def _own_variables(wish: Data) -> Data:
+    given = wish.get("variables")
+    return given if isinstance(given, t.Mapping) else {}
+
+
+def _host_key_reasons(wish: Data, site: Site) -> list[Reason]:
+    """Return why jobs that check host keys could not run."""
+    if not _checks_host_keys(wish, site):
+        return []
+    found = Reasons()
+    if unknown := [host for host in (site.store, *site.dr_nodes) if host and host not in site.with_key]:
+        found.append(known_keys.lacking(unknown))
+    if site.with_ssh_args and "ansible_ssh_args" not in _own_variables(wish):
+        found.add(
+            "VARIABLE_INVALID",
+            f"{site.with_ssh_args[0]} has ansible_ssh_args, which jobs replace to check SSH host keys",
+            "move these options to ansible_ssh_common_args, or set ansible_ssh_args in dsm_awx_variables as well",
+        )
+    return found
+
+
+def _host_key_warnings(wish: Data, site: Site) -> list[str]:
+    """Return what jobs will not check, or not reach."""
+    if _checks_host_keys(wish, site):
+        unknown = [host for host in site.hosts if host not in site.with_key]
+        reason = known_keys.lacking(unknown)
+        return [f"Warning: {reason.message}. What to do: {reason.remedy}."] if unknown else []
+    return [] if _own_variables(wish).get("ansible_host_key_checking") else [known_keys.UNCHECKED]
 
 
 def _unknown_entries(kit: Data, wish: Data, kind: str) -> list[Reason]:
@@ -205,6 +248,7 @@ def objects(kit: Data, wish: Data, site: Site, found: Data) -> dict[str, t.Any]:
 
     credentials = _credentials(kit, wish, existing["credentials"])
     templates = _templates(kit, wish, credentials)
+    variables = _job_variables(wish, site)
     wanted: dict[str, t.Any] = {
         "credential_types": [
             dict(entry, name=_name(wish, entry["name"]), key=key) for key, entry in kit["credential_types"].items()
@@ -219,14 +263,21 @@ def objects(kit: Data, wish: Data, site: Site, found: Data) -> dict[str, t.Any]:
         "inventory_source": _name(wish, "inventory from Git"),
         "notification": _notification(wish, _name(wish, "failures"), existing),
         "workflows": [_workflow(workflow, wish, site, templates) for workflow in kit["workflows"]],
+        "warnings": _host_key_warnings(wish, site),
+        "roles_in_organization": _role_ids(existing["organizations"], organization),
     }
+
+    for workflow in wanted["workflows"]:
+        workflow["survey"] = _with_hosts(workflow["survey"], text(variables["dsm_control_host"]), site)
+        workflow["exists"] = any(one["name"] == workflow["name"] for one in existing["workflow_job_templates"])
+        workflow["roles"] = _role_ids(existing["workflow_job_templates"], workflow["name"])
 
     finished_jobs = existing["job_templates"]
     if wanted["notification"]:
         # A template that does not notify yet has to be written again.
         notifying = {job["id"] for job in existing["notified"]}
         finished_jobs = [job for job in finished_jobs if job["id"] in notifying]
-    jobs = _job_templates(templates, _job_variables(wish, site), wanted)
+    jobs = _job_templates(templates, variables, wanted)
     wanted["job_templates"] = _compared(jobs, finished_jobs)
     wanted["schedules"] = _compared(_schedules(kit, wish, site, templates, wanted), existing["schedules"])
     wanted.update(_new(organization, wanted, existing))
@@ -292,16 +343,55 @@ def _templates(kit: Data, wish: Data, credentials: t.Sequence[Data]) -> dict[str
 
 def _job_variables(wish: Data, site: Site) -> dict[str, t.Any]:
     """Return the extra variables of every job."""
-    variables = {"dsm_control_host": site.store}
+    variables: dict[str, t.Any] = {"dsm_control_host": site.store}
     ca_is_in_inventory = site.inventory and site.api_ca and site.api_ca.startswith(f"{site.inventory}/")
     if ca_is_in_inventory:
-        # AWX passes the inventory to jobs as one file. The files next to it are only in the project.
-        source = text(wish.get("inventory_path")) or "inventory"
-        is_file = bool(posixpath.splitext(source)[1])
-        folder = posixpath.dirname(source) if is_file else source
-        variables["dsm_api_ca"] = posixpath.join(folder, site.api_ca[len(site.inventory) + 1 :])
+        variables["dsm_api_ca"] = _in_project(wish, site.api_ca[len(site.inventory) + 1 :])
     variables.update(wish.get("variables") or {})
-    return variables
+    preset = {name: value for name, value in variables.items() if pasting.may_be_shown(name, value)}
+    if _checks_host_keys(wish, site):
+        own_arguments = text(variables.get("ansible_ssh_args"))
+        variables.update(known_keys.job_variables(_in_project(wish, known_keys.FILE), own_arguments))
+    return {**variables, launching.PRESET: preset}
+
+
+def _in_project(wish: Data, beside_inventory: str) -> str:
+    """Return the path of a file for jobs. AWX passes the inventory as one file, so only the project has the others."""
+    source = text(wish.get("inventory_path")) or "inventory"
+    is_file = bool(posixpath.splitext(source)[1])
+    return posixpath.join(posixpath.dirname(source) if is_file else source, beside_inventory)
+
+
+def _with_hosts(survey: Data, control_host: str, site: Site) -> dict[str, t.Any]:
+    """Return a survey whose question for the control host offers the hosts of the inventory.
+
+    That host gets the API key before any approval, so people cannot type another one.
+    """
+    offered = {"choices": list(dict.fromkeys([control_host, site.store, *site.hosts])), "default": control_host}
+    spec = [{**one, **offered} if one["variable"] == "dsm_control_host" else one for one in survey["spec"]]
+    return {**survey, "spec": spec}
+
+
+def _role_ids(found: t.Iterable[Data], name: str) -> dict[str, int]:
+    """Return the IDs of the roles of the object with this name, by the names that ``awx.awx.role`` has for them."""
+    summary: Data = next((one.get("summary_fields") or {} for one in found if one["name"] == name), {})
+    roles = summary.get("object_roles") or {}
+    return {re.sub("_role$", "", field): role["id"] for field, role in roles.items()}
+
+
+def roles_of(answers: t.Iterable[Data]) -> list[dict[str, t.Any]]:
+    """Return each ``role`` that anybody holds, with the IDs of its ``users`` and ``teams``, and their ``names``.
+
+    :param answers: the results of ``awx/tasks/holders.yml``
+    """
+    held = []
+    for answer in answers:
+        holders = answer["ansible_facts"]["__dsm_awx_holders"]
+        ids = {kind: [str(holder["id"]) for holder in holders[kind]] for kind in ("users", "teams")}
+        names = [user["username"] for user in holders["users"]] + [team["name"] for team in holders["teams"]]
+        if names:
+            held.append({"role": holders["role"], **ids, "names": names})
+    return held
 
 
 def _job_templates(templates: Data, variables: Data, wanted: Data) -> list[dict[str, t.Any]]:
@@ -418,12 +508,13 @@ def _workflow(given: Data, wish: Data, site: Site, templates: Data) -> dict[str,
     nodes = []
     organization = {"name": _organization(wish)}
     steps = given["steps"]
+    names = {key: f'"{template["name"]}"' for key, template in templates.items()}
 
     def job(template: str) -> dict[str, t.Any]:
         return {"name": templates[template]["name"], "type": "job_template", "organization": organization}
 
     def report(step: str, ended: str, complete: bool) -> dict[str, t.Any]:
-        variables = {"dsm_failover_ended": ended, "dsm_failover_complete": complete}
+        variables = {"dsm_failover_ended": string.Template(ended).substitute(names), "dsm_failover_complete": complete}
         return {
             "identifier": step,
             "unified_job_template": job(given["report"]),
@@ -469,7 +560,7 @@ def _ended(step: Data) -> str:
     """Return the text of the report if this step ends the workflow, which AWX may show as successful."""
     if "approval" not in step:
         return f'The step "{step["step"]}" failed. {step["ended"]}'
-    return f'The approval "{step["step"]}" was not given: it was denied, or not answered in time. {step["ended"]}'
+    return f'The approval "{step["step"]}" was not given. {step["ended"]}'
 
 
 def steps(found: t.Iterable[Data]) -> list[str]:

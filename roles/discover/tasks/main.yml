@@ -128,6 +128,14 @@
   run_once: true
   when: __discover_found.reasons | length > 0
 
+# Saved, because each host would compute all of that again.
+- name: Save where the inventory is, and which members it did not have
+  ansible.builtin.set_fact:
+    __discover_written:
+      directory: "{{ __discover_found.directory | default('') }}"
+      others: "{{ __discover_others.results | default([]) | map(attribute='__discover_other') | list }}"
+  run_once: true
+
 - name: Create the directories of the inventory
   ansible.builtin.file:
     path: "{{ __discover_found.directory }}/group_vars/all"
@@ -157,6 +165,10 @@
     loop_var: __discover_path
   # In check mode, the directory may not exist yet.
   when: not ansible_check_mode or __discover_directories is not changed
+
+- name: Keep the SSH host keys beside the inventory
+  ansible.builtin.include_tasks: host_keys.yml
+  when: discover_output | length == 0 and __discover_written.directory | length > 0
 
 - name: Show the result
   kmsops.fortanix_dsm.show:

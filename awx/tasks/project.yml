@@ -1,0 +1,26 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Keep a project up to date
+  block:
+    - name: Create the project
+      awx.awx.project:
+        name: "{{ __dsm_awx_project }}"
+        organization: "{{ __dsm_awx_wish.organization }}"
+        scm_type: git
+        scm_url: "{{ __dsm_awx_wish.project_url }}"
+        credential: "{{ __dsm_awx.git | first | default(omit) }}"
+        notification_templates_error: "{{ __dsm_awx_notify }}"
+
+    - name: Read the newest commit from Git
+      awx.awx.project_update:
+        name: "{{ __dsm_awx_project }}"
+        organization: "{{ __dsm_awx_wish.organization }}"
+        timeout: 600
+      when: not ansible_check_mode
+  rescue:
+    - name: Fail if AWX cannot read Git
+      ansible.builtin.fail:
+        msg: >-
+          AWX_REFUSES: "{{ __dsm_awx_project }}" was not updated: {{ ansible_failed_result.msg }} What to do: read the output of its last update
+          in AWX, check dsm_awx_project_url and the credential for Git, and run this playbook again.

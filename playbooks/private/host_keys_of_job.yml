@@ -1,0 +1,40 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Tasks for a job in AWX, before it connects to any host. _setup/known_keys.py says how it checks their keys.
+- name: Find out which SSH host keys this job trusts
+  ansible.builtin.set_fact:
+    __dsm_host_keys: >-
+      {{ hostvars | kmsops.fortanix_dsm._host_keys_of_job(
+           groups['all'], __dsm_known_hosts | default(''), __dsm_checking, 'dsm_accept' | kmsops.fortanix_dsm._setting) }}
+  vars:
+    __dsm_checking: "{{ ansible_host_key_checking | default(lookup('ansible.builtin.config', 'HOST_KEY_CHECKING')) }}"
+  run_once: true
+  # The options of ssh may have a secret.
+  no_log: true
+
+# It only changes the copy of the project that this job has. The login always fails.
+- name: Read the SSH host keys that a person has accepted
+  ansible.builtin.command:
+    argv: "{{ __dsm_learning_argv }}"
+    stdin: ''
+  delegate_to: localhost
+  loop: "{{ __dsm_host_keys.learn }}"
+  loop_control:
+    loop_var: __dsm_learning_argv
+  vars:
+    # Set here, because the inventory may set these variables for all hosts.
+    ansible_connection: local
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
+  run_once: true
+  check_mode: false
+  changed_when: false
+  failed_when: false
+  no_log: true
+
+- name: Show which SSH host keys are not checked
+  kmsops.fortanix_dsm.show:
+    msg: "{{ __dsm_host_keys.told }}"
+  when: __dsm_host_keys.told | length > 0
+  run_once: true
