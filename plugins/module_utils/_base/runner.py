@@ -61,7 +61,7 @@ def check_argv(argv: t.Sequence[str]) -> list[str]:
         )
     reasons = argv_reasons(argv.typed if isinstance(argv, SiteCommand) else words)
     if reasons:
-        program = site_commands.shown(argv)[0]
+        program = site_commands.shown_program(words[0])
         raise Refused(f"The command {program!a} was not run.", "ARGV_NOT_ASCII", reasons=reasons)
     return words
 
@@ -117,7 +117,7 @@ def find_tool(name: str, environ: t.Mapping[str, str]) -> str:
     """
     found = shutil.which(name, path=environ.get("PATH", TOOL_PATH))
     if found is None:
-        name = " ".join(SiteCommand([name]).shown)
+        name = site_commands.shown_program(name)
         raise CommandFailed(
             f"The program {name} was not found on this host.",
             "TOOL_MISSING",

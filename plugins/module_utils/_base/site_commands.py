@@ -30,6 +30,7 @@ _WORD = re.compile(r"""[^\s'";,{}]+""")
 #: A path, an address or a version
 _PLACE = re.compile(r"/[a-z0-9_./-]*|\d+(\.\d+)+([-:/]\d+)?")
 _ORDINARY = re.compile(r"-*([A-Z]?[a-z]+|[A-Z]+)([-_.]([a-z]+|[A-Z]+))*|.{0,5}")
+_PATH_WITH_BLANKS = re.compile(r"(/\w[\w.-]*( \w+)*)+/[\w.-]+")
 #: A shorter text would be found in too many other words.
 _SHORTEST = 4
 
@@ -53,9 +54,7 @@ class SiteCommand(t.List[str]):
     @property
     def shown(self) -> list[str]:
         """The command as results and logs have it."""
-        # A whole command line may have been written as the program.
-        program, *line = self[0].split() or [""]
-        return [program, *[HIDDEN] * bool(line), *map(self._shown, self.typed[1:])]
+        return [shown_program(self[0]), *map(self._shown, self.typed[1:])]
 
     @property
     def possible_secrets(self) -> list[str]:
@@ -107,6 +106,12 @@ def redact(text: str, secrets: t.Iterable[str]) -> str:
     for secret in sorted({s for s in secrets if s}, key=len, reverse=True):
         text = text.replace(secret, HIDDEN)
     return text
+
+
+def shown_program(word: str) -> str:
+    """Return the first word of a command, but not the arguments if a whole command line was written there."""
+    program, *rest = word.split() or [""]
+    return f"{program} {HIDDEN}" if rest and not _PATH_WITH_BLANKS.fullmatch(word) else word
 
 
 def shown(argv: t.Sequence[str], secrets: t.Iterable[str] = ()) -> list[str]:

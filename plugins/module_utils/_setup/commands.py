@@ -11,7 +11,7 @@ import typing as t
 
 from .._base import variables
 from .._base.reasons import Reason
-from .._base.site_commands import argv_reasons
+from .._base.site_commands import argv_reasons, shown_program
 from .._base.tables import grouped
 from .._lifecycle import restore_rules
 
@@ -26,7 +26,7 @@ _COMMANDS = [variable for variable in variables.VARIABLES if variable.runs_on]
 def programs(given: Given, where: str) -> list[str]:
     """Return the programs that commands start on ``production``, the ``dr`` node, or the ``controller``."""
     found = [
-        argv[0]
+        shown_program(argv[0])
         for command in _COMMANDS
         if command.runs_on == where
         for argv in _argvs(command, given.get(command.name))
@@ -60,7 +60,7 @@ def problems(
     missing = [(search["program"], search["host"]) for search in looked if search.get("rc") not in (0, None)]
     for command in _COMMANDS:
         argvs = _argvs(command, given.get(command.name))
-        started = {argv[0] for argv in argvs}
+        started = {shown_program(argv[0]) for argv in argvs}
         absent = grouped((program, host or "the controller") for program, host in missing if program in started)
         reasons += [
             Reason(

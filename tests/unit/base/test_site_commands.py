@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import runner
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.site_commands import SiteCommand, redact
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import commands
 
 SECRET = "s3cret-71c4"
 PLACES = [
@@ -44,7 +45,15 @@ def test_the_program_the_options_and_our_own_values_are_shown():
     typed = ["/opt/restore", "--from={archive}", "{archive}", "-v", "--as=ops", "{other}", "x{archive}"]
     shown = ["/opt/restore", "--from=/a", "/a", "-v", "--as=********", "********", "********"]
     assert SiteCommand(typed, {"archive": "/a"}).shown == shown
-    assert SiteCommand([f"tool -p {SECRET}"]).shown == ["tool", "********"]
+
+
+def test_a_command_line_in_the_place_of_the_program_is_no_program():
+    assert SiteCommand([f"/opt/tool {SECRET}"]).shown == ["/opt/tool ********"]
+    assert SiteCommand(["/opt/our tools/isolate"]).shown == ["/opt/our tools/isolate"]
+    given = {"dsm_restore_steps": [{"name": "restore", "argv": f"restore -p {SECRET} {{archive}}"}]}
+    looked = [{"program": program, "host": "dr1", "rc": 1} for program in commands.programs(given, "dr")]
+    said = str(commands.problems(given, looked))
+    assert "restore ******** is not a program on dr1" in said and SECRET not in said
 
 
 def test_words_paths_and_addresses_stay_readable_in_the_output():
@@ -56,10 +65,10 @@ def test_words_paths_and_addresses_stay_readable_in_the_output():
 @pytest.mark.parametrize("ending", ["sys.exit(3)", "time.sleep(60)"])
 def test_a_command_that_fails_or_is_late_does_not_tell_its_secret(ending):
     script = f"import sys, time; print('refused', sys.argv[1], file=sys.stderr, flush=True); {ending}"
-    commands = runner.Runner()
+    running = runner.Runner()
     with pytest.raises(DsmError) as failure:
-        commands.run(runner.fill_template([sys.executable, "-c", script, SECRET], {}), timeout=2)
-    assert SECRET not in json.dumps([failure.value.as_result(), commands.actions])
+        running.run(runner.fill_template([sys.executable, "-c", script, SECRET], {}), timeout=2)
+    assert SECRET not in json.dumps([failure.value.as_result(), running.actions])
 
 
 def test_a_detached_command_gets_its_secret_and_a_name_with_an_umlaut_and_keeps_no_secret(tmp_path):
