@@ -53,7 +53,7 @@ def build(wish: Mapping[str, Any]) -> dict[str, Any]:
     wanted = kit_wheels.requirements(wish["requirements"])
 
     kit, sources = of_site(wish, site, password, kit_wheels.pinned_hashes(wanted))
-    kit.files["known_hosts"], without_host_key = kit_host_keys.known_hosts(site["hosts"])
+    kit.files["known_hosts"], without_host_key = kit_host_keys.known_hosts(site["hosts"], wish["known_hosts"])
     add_collection(kit, Path(wish["collection"]), site["node"])
     add_instructions(kit, {**facts(kit, wish, site), "inventories": sources, "pythons": pythons, "machines": machines})
     told = {"contents": kit_pages.contents(kit.states), "reasons": []}

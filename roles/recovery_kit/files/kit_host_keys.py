@@ -8,18 +8,26 @@ import subprocess
 from typing import Any, Iterable, Mapping, Sequence
 
 
-def keys_known_to_controller(names: Iterable[str]) -> set[str]:
-    """Return type and content of the host keys that this user's ``known_hosts`` has for any of the names."""
+def keys_known_to_controller(names: Iterable[str], files: Sequence[str]) -> set[str]:
+    """Return type and content of the keys for any of the names: in these files, else in this user's ``known_hosts``."""
+    of_team = {key for file in files for key in _found(names, ["-f", file])}
+    return of_team or _found(names, [])
+
+
+def _found(names: Iterable[str], options: Sequence[str]) -> set[str]:
     keys = set()
     for name in names:
-        done = subprocess.run(["ssh-keygen", "-F", name], capture_output=True, text=True, check=False)
+        done = subprocess.run(["ssh-keygen", "-F", name, *options], capture_output=True, text=True, check=False)
         found = [line.split() for line in done.stdout.splitlines() if line and line[0] not in "#@"]
         keys |= {" ".join(words[1:3]) for words in found}
     return keys
 
 
-def known_hosts(hosts: Sequence[Mapping[str, Any]]) -> tuple[bytes, list[str]]:
-    """Return host keys by name and address in the format of known_hosts, and the hosts whose keys are unknown."""
+def known_hosts(hosts: Sequence[Mapping[str, Any]], files: Sequence[str]) -> tuple[bytes, list[str]]:
+    """Return host keys by name and address in the format of known_hosts, and the hosts whose keys are unknown.
+
+    :param files: where the team may keep the keys of hosts that do not respond
+    """
     lines = []
     unknown = []
     for host in hosts:
@@ -27,7 +35,7 @@ def known_hosts(hosts: Sequence[Mapping[str, Any]]) -> tuple[bytes, list[str]]:
         names = dict.fromkeys(str(host[key]) for key in ("name", "address", "asked") if host[key])
         names = {name if port == "22" else f"[{name}]:{port}": None for name in names}
         keys = {" ".join(line.split()[:2]) for line in host["keys"] if len(line.split()) > 1}
-        keys = keys or keys_known_to_controller(names)
+        keys = keys or keys_known_to_controller(names, files)
         lines += [f"{','.join(names)} {key}" for key in sorted(keys)]
         if not keys:
             unknown.append(str(host["name"]))

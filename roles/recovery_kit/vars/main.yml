@@ -24,6 +24,10 @@ __recovery_kit_wish:
     {{ __recovery_kit_looked.results | default([]) | selectattr('rc', 'defined') | selectattr('rc', 'in', [1, 126, 127])
        | map(attribute='__recovery_kit_program') | list }}
   sources: "{{ ansible_inventory_sources | default([], true) }}"
+  # What discover has written. A job in AWX is told where that is.
+  known_hosts: >-
+    {{ [__dsm_known_hosts | realpath] if __dsm_known_hosts is defined
+       else ansible_inventory_sources | default([], true) | product(['group_vars/known_hosts']) | map('path_join') | list }}
   collection: "{{ role_path }}/../.."
   playbooks: "{{ playbook_dir }}"
   requirements:

@@ -27,6 +27,7 @@ FILES = ROOT / "roles" / "recovery_kit" / "files"
 sys.path.insert(0, str(FILES))
 
 import build_kit
+import kit_host_keys
 import kit_inventory
 import kit_pages
 import kit_secrets
@@ -346,3 +347,13 @@ def test_the_kit_has_the_control_host_of_the_run_and_says_what_runs_there() -> N
     assert "**If jump is lost**, add `-e dsm_open_service_host=localhost`" in page
     assert "canary-5d" not in page
     assert "jump has no program lead" in kit_site.program_notes(site["programs"], site["programs"][1:])[-1]
+
+
+def test_a_host_that_does_not_respond_gets_the_key_that_the_team_keeps(tmp_path: Path) -> None:
+    subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "", "-f", tmp_path / "key"], check=True)
+    key = (tmp_path / "key.pub").read_text().strip()
+    (tmp_path / "known_hosts").write_text(f"[203.0.113.11]:2222 {key}\n")
+    silent = {"name": "dr1.invalid", "address": "203.0.113.11", "asked": "", "port": 2222, "keys": []}
+    files = [str(tmp_path / "missing"), str(tmp_path / "known_hosts")]
+    lines, unknown = kit_host_keys.known_hosts([silent, {**silent, "name": "dr2.invalid", "address": ""}], files)
+    assert (lines.decode(), unknown) == (f"[dr1.invalid]:2222,[203.0.113.11]:2222 {key}\n", ["dr2.invalid"])
