@@ -262,7 +262,14 @@ def _there(given: t.Any, inventories: t.Sequence[str]) -> dict[str, str]:
         return {}
     texts = given if isinstance(given, (list, tuple)) else [given]
     paths = {str(text): _controller_files.path(text, inventories) for text in texts}
-    return {text: os.path.abspath(path) for text, path in paths.items() if os.path.exists(path)}
+    return {text: _direct(path) for text, path in paths.items() if os.path.exists(path)}
+
+
+def _direct(path: str) -> str:
+    """Return the absolute path of the same file without ``..``, which leads out of the target of a link."""
+    before, up, after = os.path.expanduser(path).rpartition("/../")
+    direct = os.path.abspath(f"{os.path.realpath(before + up)}/{after}" if up else after)
+    return "/" + direct.lstrip("/")
 
 
 def _leaves(value: t.Any) -> list[t.Any]:
@@ -274,8 +281,8 @@ def _leaves(value: t.Any) -> list[t.Any]:
 def _named(value: t.Any) -> dict[str, str]:
     """Return the existing files that a value names, by their paths as written there."""
     texts = [text for leaf in _leaves(value) if isinstance(leaf, str) for text in _PATH.findall(leaf)]
-    paths = {text: os.path.expanduser(text) for text in texts if not _SYSTEM.match(text)}
-    return {text: path for text, path in paths.items() if os.path.isfile(path)}
+    paths = {text: _direct(text) for text in texts if os.path.isfile(os.path.expanduser(text))}
+    return {text: path for text, path in paths.items() if not _SYSTEM.match(path)}
 
 
 def _as_written(hostvars: t.Any, host: str, variable: str) -> t.Any:

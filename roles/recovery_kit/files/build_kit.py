@@ -20,8 +20,8 @@ import shlex
 import sys
 import tarfile
 import time
-from pathlib import Path
-from typing import Any, Mapping, Sequence
+from pathlib import Path, PurePosixPath
+from typing import Any, Collection, Mapping, Sequence
 
 import kit_host_keys
 import kit_inventory
@@ -42,6 +42,10 @@ PARTS = ("docs", "examples", "meta", "playbooks", "plugins", "roles")
 DOCUMENTS = ("MANIFEST.json", "FILES.json", "README.md", "CHANGELOG.md", "galaxy.yml")
 #: The kinds of files in those parts
 SUFFIXES = (".cfg", ".j2", ".json", ".md", ".png", ".py", ".sh", ".txt", ".yml")
+#: The limit of Linux for the name of a file (bytes)
+LONGEST_NAME = 255
+#: Line breaks, which end a line of ``SHA256SUMS``, and bytes that are not UTF-8
+_NOT_LISTABLE = re.compile(r"[\n\r\ud800-\udfff]")
 
 
 def build(wish: Mapping[str, Any]) -> dict[str, Any]:
@@ -55,6 +59,7 @@ def build(wish: Mapping[str, Any]) -> dict[str, Any]:
     kit, sources = of_site(wish, site, password, kit_wheels.pinned_hashes(wanted))
     kit.files["known_hosts"], without_host_key = kit_host_keys.known_hosts(site["hosts"], wish["known_hosts"])
     add_collection(kit, Path(wish["collection"]), site["node"])
+    refuse_unusable_paths(kit.files)
     add_instructions(kit, {**facts(kit, wish, site), "inventories": sources, "pythons": pythons, "machines": machines})
     told = {"contents": kit_pages.contents(kit.states), "reasons": []}
     said = notes(kit, wish, site, without_host_key)
@@ -174,8 +179,30 @@ def add_instructions(kit: Kit, facts: Mapping[str, Any]) -> None:
     kit.programs.add("recover.sh")
 
 
+def refuse_unusable_paths(paths: Collection[str]) -> None:
+    """Raise :class:`Refusal` unless ``tar`` can unpack each of these files, and ``sha256sum`` can check it."""
+    directories = {str(parent) for path in paths for parent in PurePosixPath(path).parents}
+    faults = [f"{path!a} {fault}" for path in sorted(paths) if (fault := _fault_of(path, directories))]
+    if faults:
+        message = f"the kit could not be unpacked and checked: {'; '.join(faults)}"
+        raise Refusal("FILE_UNUSABLE", message, "rename the file or the host that has this name, then run this again")
+
+
+def _fault_of(path: str, directories: Collection[str]) -> str:
+    """Return why a file cannot have this path in the kit, "" if it can."""
+    names = path.split("/")
+    if _NOT_LISTABLE.search(path):
+        return "has a line break, or is not UTF-8"
+    if {"", ".", ".."}.intersection(names):
+        return "is no direct path inside the kit"
+    if any(len(name.encode()) > LONGEST_NAME for name in names):
+        return f"has a name of more than {LONGEST_NAME} bytes"
+    return "is both a file and a directory" if path in directories else ""
+
+
 def packed(kit: Kit) -> bytes:
-    """Return a reproducible tar file, without the user and time of its creation."""
+    """Return a reproducible tar file, without the user and time of its creation. Raises :class:`Refusal`."""
+    refuse_unusable_paths(kit.files)
     sums = "".join(f"{hashlib.sha256(data).hexdigest()}  {path}\n" for path, data in sorted(kit.files.items()))
     buffer = io.BytesIO()
     with gzip.GzipFile("", "wb", 6, buffer, mtime=0) as zipped, tarfile.open(fileobj=zipped, mode="w") as tar:

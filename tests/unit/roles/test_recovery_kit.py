@@ -34,7 +34,7 @@ import kit_secrets
 import kit_site
 import kit_wheels
 from kit_contents import Kit
-from kit_files import SiteFile
+from kit_files import Refusal, SiteFile
 from kit_passwords import Key, Passwords
 
 
@@ -357,3 +357,39 @@ def test_a_host_that_does_not_respond_gets_the_key_that_the_team_keeps(tmp_path:
     files = [str(tmp_path / "missing"), str(tmp_path / "known_hosts")]
     lines, unknown = kit_host_keys.known_hosts([silent, {**silent, "name": "dr2.invalid", "address": ""}], files)
     assert (lines.decode(), unknown) == (f"[dr1.invalid]:2222,[203.0.113.11]:2222 {key}\n", ["dr2.invalid"])
+
+
+# -- what the kit says is what it does ---------------------------------------------------------------------------------
+
+
+def program_at(path: Path) -> Path:
+    """Write a program, and return its path."""
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text("#!/bin/sh\n")
+    path.chmod(0o700)
+    return path
+
+
+@pytest.mark.parametrize("written", ["{}/site/inventory/../bin/fw", "{}/link/../bin/fw", "/{}/site/./bin//fw"])
+@pytest.mark.parametrize("variable", ["dsm_isolate_argv", "dsm_api_ca"])
+def test_a_file_is_packed_under_its_direct_path(tmp_path: Path, variable: str, written: str) -> None:
+    program = program_at(tmp_path / "site/bin/fw")
+    (tmp_path / "site/inventory").mkdir()
+    (tmp_path / "link").symlink_to("site/inventory")
+    site = found({"dr1": {"ansible_host": "192.0.2.1", variable: [written.format(tmp_path)]}}, dr_node="dr1")
+    assert site["files"] == [str(program)]
+    kit = Kit(Passwords(b"one", [], []))
+    kit.add(*kit_site.with_named_files([], site["files"]))
+    kit.files["inventory/1/a \\ Zürich [1] "] = b""
+    subprocess.run(["tar", "xz"], input=build_kit.packed(kit), cwd=tmp_path, check=True)
+    subprocess.run(["sha256sum", "--check", "--strict", "SHA256SUMS"], cwd=tmp_path / "recovery-kit", check=True)
+
+
+@pytest.mark.parametrize("path", ["files/a/../b", "/b", "a\nb", "a\r", "Z\udcfcrich", "ü" * 128, "site"])
+def test_no_kit_has_a_file_that_cannot_be_unpacked_and_checked(path: str) -> None:
+    kit = Kit(Passwords(b"one", [], []))
+    kit.files.update({"site/hosts.yml": b"", path: b""})
+    with pytest.raises(Refusal) as raised:
+        build_kit.packed(kit)
+    code, message, _remedy = raised.value.args
+    assert code == "FILE_UNUSABLE" and ascii(path) in message
