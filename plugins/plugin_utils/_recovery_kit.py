@@ -14,7 +14,7 @@ import os
 import re
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import names, variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import names, site_commands, variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import node
 
 from . import _controller_files, _variables
@@ -40,11 +40,17 @@ COMMANDS = (
 _ELSEWHERE = dict.fromkeys(("dsm_open_service_steps", "dsm_home_service_steps"), "dsm_open_service_host")
 #: Variables that name a host which works for the controller. The jobs of AWX have them, and its inventory does not.
 _HELPERS = ("dsm_control_host", "dsm_isolate_host", "dsm_open_service_host", "dsm_api_host", "dsm_client_host")
-#: The first word of a command, if it is no more than the name of a program. The pages of the kit show it.
+#: The usual name of a program
 _PROGRAM = re.compile(r"[\w./~+-]+")
 #: System directories, whose files every host has
 _SYSTEM = re.compile(r"/(usr/(?!local/)|bin/|sbin/|lib|dev/|proc/|sys/)")
 _PATH = re.compile(r"(?<![\w./~-])~?/[\w.@+/-]+")
+_QUOTED = re.compile(r"""(?<=["'])~?/[^"']+(?=["'])""")
+_OPTION = re.compile(r"^--?[\w-]+=")
+_TEMPLATE = re.compile(r"\{\{.*?\}\}|\{%.*?%\}", re.DOTALL)
+_VARIABLE = re.compile(r"\{\{ *(?P<name>\w+) *\}\}")
+#: A path that begins with a variable, such as ``{{ inventory_dir }}/bin/isolate``
+_BELOW_VARIABLE = re.compile(rf"(?<![\w./~}}-]){_VARIABLE.pattern}(?P<rest>[\w.@+/-]*)(?![\w.@+/{{-])")
 _PASSWORDS = ("ansible_password", "ansible_ssh_pass", "ansible_ssh_password")
 _CONNECTION = (
     *(name for name in (*FILES, *COMMANDS) if name.startswith("ansible_")),
@@ -68,6 +74,45 @@ class _Files:
         self.written.update(paths)
 
 
+class _Command(t.NamedTuple):
+    """A variable of a host with a command, or with steps."""
+
+    variable: str
+    runs_on: str
+    #: its value in this run, which may have secrets. None if it cannot be evaluated.
+    value: t.Any
+    #: its value for the kit: the paths of files are spelled out, other templates stay. None if it has a vault.
+    for_kit: t.Any
+
+    @property
+    def movable(self) -> dict[str, str]:
+        """The files whose paths the kit replaces by those of its copies, by their paths as written."""
+        if self.runs_on != "localhost":
+            return {}
+        return _named([_TEMPLATE.sub(_stand_in, text) for text in _texts(self.for_kit)])
+
+    @property
+    def immovable(self) -> list[str]:
+        """The files that a recovery still looks for where the controller has them."""
+        if self.runs_on != "localhost":
+            return []
+        templates = [template for text in _texts(self.for_kit) for template in _TEMPLATE.findall(text)]
+        only_evaluated = set(_named(self.value).values()) - set(self.movable.values())
+        return sorted({*only_evaluated, *_named(templates).values()})
+
+    @property
+    def programs(self) -> list[tuple[str, bool]]:
+        """Each program, and whether it runs from the kit. Its name is "" if that is unknown, or may be a secret."""
+        if not self.variable.startswith("dsm_"):
+            return []
+        for_kit = _first_words(self.for_kit)
+        words = for_kit if self.value is None else _first_words(self.value)
+        if self.value is None and self.for_kit and not words:
+            return [("", False)]
+        from_kit = set(self.movable).intersection(for_kit)
+        return [(word if _is_program(word) else "", word in from_kit) for word in words]
+
+
 def site(hostvars: Hostvars, used_as: t.Mapping[str, t.Any], inventories: t.Sequence[str] = (), name: str = "") -> str:
     """Return the site as JSON in Base64, so that Ansible does not evaluate templates that are for the recovery.
 
@@ -82,7 +127,8 @@ def site(hostvars: Hostvars, used_as: t.Mapping[str, t.Any], inventories: t.Sequ
         if helper in hostvars:
             purposes.setdefault(helper, ["control_host"])
     files = _Files()
-    hosts = [_host(hostvars, host, used_for, inventories, files) for host, used_for in purposes.items()]
+    commands = {host: _commands(hostvars, host) for host in purposes}
+    hosts = [_host(hostvars, host, purposes[host], commands[host], inventories, files) for host in purposes]
     description = {
         "name": name or "this site",
         # After a recovery, a host in the group of DR nodes may be production.
@@ -92,7 +138,8 @@ def site(hostvars: Hostvars, used_as: t.Mapping[str, t.Any], inventories: t.Sequ
         "written": files.written,
         "runs_on": runs_on,
         "for_all": _common_helpers(hosts),
-        "programs": _programs(hostvars, list(purposes), files),
+        "programs": _programs([command for of_host in commands.values() for command in of_host]),
+        "gaps": _gaps(commands, purposes),
         **_login(hosts),
     }
     return base64.b64encode(json.dumps(description, default=str).encode()).decode()
@@ -138,33 +185,105 @@ def _common_helpers(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> dict[str, t.Any
     return common
 
 
-def _programs(hostvars: Hostvars, hosts: t.Sequence[str], files: _Files) -> list[dict[str, t.Any]]:
-    """Return the programs that isolate nodes and redirect clients: where each runs, and whether the kit has it."""
-    of_site = [variable for variable in COMMANDS if variable.startswith("dsm_")]
+def _commands(hostvars: Hostvars, host: str) -> list[_Command]:
+    """Return the commands of a host."""
+    known = hostvars[host]
+    settings = _variables.evaluated(known, (*COMMANDS, *_HELPERS))
     found = []
-    for host in hosts:
-        settings = _variables.evaluated(hostvars[host], (*of_site, *_HELPERS))
-        for variable in of_site:
-            runs_on = _runs_on(variable, settings)
-            for name in _programs_in(settings.get(variable)):
-                is_packed = runs_on == "localhost" and os.path.expanduser(name) in files.paths
-                program = {"variable": variable, "name": name, "host": runs_on, "is_packed": is_packed}
-                if program not in found:
-                    found.append(program)
+    for variable in COMMANDS:
+        value, runs_on = settings.get(variable), _runs_on(variable, settings)
+        for_kit = _as_written(hostvars, host, variable)
+        same_as = _VARIABLE.fullmatch(for_kit) if isinstance(for_kit, str) else None
+        if same_as and same_as["name"] in COMMANDS:
+            for_kit = _as_written(hostvars, host, same_as["name"])
+        if runs_on == "localhost":
+            for_kit = _spelled_out(for_kit, value, known)
+        found.append(_Command(variable, runs_on, value, for_kit))
     return found
 
 
-def _programs_in(value: t.Any) -> list[str]:
-    """Return the program of a command, or those of a list of steps."""
+def _spelled_out(written: t.Any, value: t.Any, known: t.Mapping[str, t.Any]) -> t.Any:
+    """Return a variable as written, but with the path of a file for each template that gives no more than that.
+
+    Other templates may give secrets, or something else in a recovery. ``value``: the evaluated variable, if known.
+    """
+    if isinstance(written, dict):
+        by_key = value if isinstance(value, dict) else {}
+        return {key: _spelled_out(item, by_key.get(key), known) for key, item in written.items()}
+    if isinstance(written, list):
+        values = value if isinstance(value, list) and len(value) == len(written) else [None] * len(written)
+        return [_spelled_out(item, its_value, known) for item, its_value in zip(written, values)]
+    if not isinstance(written, str):
+        return written
+    if isinstance(value, str) and _is_file(_OPTION.sub("", value)):
+        return value
+
+    def path_or_template(found: re.Match[str]) -> str:
+        start = _variables.evaluated(known, (found["name"],)).get(found["name"])
+        is_file = isinstance(start, str) and _is_file(start + found["rest"])
+        return f"{start}{found['rest']}" if is_file else found[0]
+
+    return _BELOW_VARIABLE.sub(path_or_template, written)
+
+
+def _stand_in(template: re.Match[str]) -> str:
+    """Return what counts for a template among paths: a value is a part of the path that it touches."""
+    return "_" if template[0].startswith("{{") else " "
+
+
+def _programs(commands: t.Sequence[_Command]) -> list[dict[str, t.Any]]:
+    """Return the programs that isolate nodes and redirect clients, and where each runs. :func:`_gaps` has the rest."""
+    found = []
+    for command in commands:
+        for name, is_packed in command.programs:
+            program = {"variable": command.variable, "name": name, "host": command.runs_on, "is_packed": is_packed}
+            is_gap = not name or (not is_packed and _direct(name) in command.immovable)
+            if not is_gap and program not in found:
+                found.append(program)
+    return found
+
+
+def _gaps(commands: t.Mapping[str, t.Sequence[_Command]], purposes: t.Mapping[str, t.Sequence[str]]) -> list[str]:
+    """Return a warning for each program that the kit does not know, and for each copy that it cannot use."""
+    found = []
+    for host, of_host in commands.items():
+        for command in of_host:
+            found += [
+                f"{command.variable} uses {path}, not its copy in the kit, so the host that runs the kit needs that "
+                "file; to use the copy, make the path an argument of its own, in a variable without !vault"
+                for path in command.immovable
+            ]
+            # A command that is meant for DR nodes may have variables that other hosts lack.
+            applies = command.value is not None or "dr_node" in purposes[host]
+            if applies and not all(name for name, _is_packed in command.programs):
+                found.append(
+                    f"the kit cannot tell which program {command.variable} runs, and does not have it; "
+                    "make its path the first item of the command, and define the variables in the command"
+                )
+    return list(dict.fromkeys(found))
+
+
+def _first_words(value: t.Any) -> list[str]:
+    """Return the first word of a command, or those of a list of steps. A template for a whole command counts as one."""
     if not isinstance(value, list):
         return []
     commands = [step.get("argv") for step in value if isinstance(step, dict)] or [value]
-    first_words = [str(argv[0]) for argv in commands if isinstance(argv, list) and argv]
-    return [word for word in first_words if _PROGRAM.fullmatch(word)]
+    return [str(argv[0] if isinstance(argv, list) else argv) for argv in commands if argv]
+
+
+def _is_program(word: str) -> bool:
+    """Return whether the first word of a command is no more than a program, so that the pages may show it."""
+    is_path_with_blanks = " " in word.strip() and site_commands.shown_program(word) == word
+    return bool(_PROGRAM.fullmatch(word)) or is_path_with_blanks or _is_file(word)
 
 
 def _host(
-    hostvars: Hostvars, host: str, purposes: list[str], inventories: t.Sequence[str], files: _Files
+    hostvars: Hostvars,
+    host: str,
+    purposes: list[str],
+    commands: t.Sequence[_Command],
+    inventories: t.Sequence[str],
+    files: _Files,
 ) -> dict[str, t.Any]:
     """Return what the kit needs to know about a host, and add the files that its variables name to ``files``."""
     known = hostvars[host]
@@ -178,8 +297,11 @@ def _host(
         if paths := _there(settings.get(variable), inventories):
             files.add(paths)
             kit_variables[variable] = settings[variable]
-    commands = _commands_with_files(hostvars, host, settings, files)
-    kit_variables.update(commands)
+    for command in commands:
+        files.paths.update(command.immovable)
+        if paths := command.movable:
+            files.add(paths)
+            kit_variables[command.variable] = command.for_kit
     kit_variables.update(_helper_variables(hostvars, host))
 
     asked = str(settings.get("ansible_host") or host)
@@ -204,23 +326,6 @@ def _host(
 def _not_in_inventory(connection: t.Mapping[str, t.Any], known: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return the settings with which this run has reached a host, and which are no variables of that host."""
     return {key: value for key, value in connection.items() if value and not _variables.read(known, (key,)).get(key)}
-
-
-def _commands_with_files(
-    hostvars: Hostvars, host: str, settings: t.Mapping[str, t.Any], files: _Files
-) -> dict[str, t.Any]:
-    """Return the commands of a host whose text names files on the controller, as written. Adds those to ``files``."""
-    commands = {}
-    for variable in COMMANDS:
-        if _runs_on(variable, settings) != "localhost":
-            continue
-        # A file whose path only shows after templates are evaluated is packed, but its path cannot be replaced.
-        files.paths.update(_named(settings.get(variable)).values())
-        as_written = _as_written(hostvars, host, variable)
-        if paths := _named(as_written):
-            files.add(paths)
-            commands[variable] = as_written
-    return commands
 
 
 def _runs_on(variable: str, settings: t.Mapping[str, t.Any]) -> str:
@@ -278,11 +383,26 @@ def _leaves(value: t.Any) -> list[t.Any]:
     return [leaf for item in inner for leaf in _leaves(item)] if isinstance(inner, (list, tuple)) else [value]
 
 
+def _texts(value: t.Any) -> list[str]:
+    return [leaf for leaf in _leaves(value) if isinstance(leaf, str)]
+
+
 def _named(value: t.Any) -> dict[str, str]:
-    """Return the existing files that a value names, by their paths as written there."""
-    texts = [text for leaf in _leaves(value) if isinstance(leaf, str) for text in _PATH.findall(leaf)]
-    paths = {text: _direct(text) for text in texts if os.path.isfile(os.path.expanduser(text))}
-    return {text: path for text, path in paths.items() if not _SYSTEM.match(path)}
+    """Return the files of the site that a value names, by their paths as written there.
+
+    A path may have any character if it is a whole argument, the value of an option, or in quotes.
+    """
+    candidates = []
+    for text in _texts(value):
+        whole = _OPTION.sub("", text)
+        candidates += [whole] if _is_file(whole) else [*_QUOTED.findall(text), *_PATH.findall(text)]
+    return {text: _direct(text) for text in candidates if _is_file(text)}
+
+
+def _is_file(text: str) -> bool:
+    """Return whether a text is the full path of a file on the controller that other hosts may lack."""
+    path = os.path.expanduser(text) if text.startswith("~/") else text
+    return os.path.isabs(path) and os.path.isfile(path) and not _SYSTEM.match(_direct(path))
 
 
 def _as_written(hostvars: t.Any, host: str, variable: str) -> t.Any:

@@ -114,7 +114,7 @@ def notes(kit: Kit, wish: Mapping[str, Any], site: Mapping[str, Any], without_ho
     found = [f"files of this site: {counts}; START-HERE.html lists them"]
     if left_out := kit.with_state(LEFT_OUT):
         found.append(f"left out, because a password of the kit or of a vault is in there: {', '.join(left_out)}")
-    found += [*kit_site.program_notes(site["programs"], wish["missing_programs"]), *site["notes"]]
+    found += [*kit_site.program_notes(site["programs"], wish["missing_programs"]), *site["gaps"], *site["notes"]]
     if without_host_key:
         found.append(f"no SSH host key is known of {', '.join(without_host_key)}; run this again when they respond")
     if kit.vaults and not wish["holders"]:
@@ -126,7 +126,7 @@ def facts(kit: Kit, wish: Mapping[str, Any], site: Mapping[str, Any]) -> dict[st
     """Return what ``kit.json`` and the first page say about the site. They are not encrypted, so no value is in it."""
     opened = kit.with_state(ENCRYPTED)
     return {
-        **{key: site[key] for key in ("name", "node", "login", "programs", "runs_on")},
+        **{key: site[key] for key in ("name", "node", "login", "programs", "gaps", "runs_on")},
         "hosts": [{key: host[key] for key in ("name", "address", "user", "used_as")} for host in site["hosts"]],
         "files": kit.states,
         "opened": opened,

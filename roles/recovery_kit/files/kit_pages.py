@@ -208,6 +208,7 @@ def contents(states: Mapping[str, str]) -> list[str]:
 def site_commands(kit: Mapping[str, Any]) -> str:
     """Describe where the programs are that isolate nodes and redirect clients, and what to do if that host is lost."""
     items = [f"- `{program['variable']}` runs `{program['name']}` {_where(program)}." for program in kit["programs"]]
+    items += [f"- **Warning:** {gap}." for gap in kit["gaps"]]
     paragraphs = ["\n".join(items) or "No program is known."]
     for host, options in if_lost(kit["runs_on"]).items():
         paragraphs.append(

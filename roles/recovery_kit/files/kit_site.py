@@ -14,6 +14,8 @@ from kit_files import SiteFile, files_below, read
 
 #: Templates for paths in this site's variables: the unpacked kit, and the directory with files decrypted for one run.
 KIT, OPENED = "{{ lookup('ansible.builtin.env', 'DSM_KIT') }}", "{{ lookup('ansible.builtin.env', 'DSM_KIT_OPENED') }}"
+#: A path inside of a template stays, because templates cannot be nested.
+_TEMPLATE = r"(?s:\{\{.*?\}\}|\{%.*?%\})"
 
 
 def with_named_files(inventory: Sequence[SiteFile], named: Sequence[str]) -> list[SiteFile]:
@@ -61,10 +63,10 @@ def moved(value: Any, written: Mapping[str, str], places: Mapping[str, str]) -> 
         return {key: moved(item, written, places) for key, item in value.items()}
     if isinstance(value, list):
         return [moved(item, written, places) for item in value]
-    if isinstance(value, str):
+    if isinstance(value, str) and written:
         known = "|".join(re.escape(text) for text in sorted(written, key=len, reverse=True))
-        if known:
-            return re.sub(rf"(?<![\w./~-])({known})(?![\w/.-])", lambda found: places[written[found[1]]], value)
+        path = rf"(?<![\w./~-])(?<!\}}\}})({known})(?![\w/.-]|\{{\{{)"
+        return re.sub(f"{_TEMPLATE}|{path}", lambda found: places[written[found[1]]] if found[1] else found[0], value)
     return value
 
 

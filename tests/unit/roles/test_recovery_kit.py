@@ -393,3 +393,76 @@ def test_no_kit_has_a_file_that_cannot_be_unpacked_and_checked(path: str) -> Non
         build_kit.packed(kit)
     code, message, _remedy = raised.value.args
     assert code == "FILE_UNUSABLE" and ascii(path) in message
+
+
+class Hosts(dict[str, dict[str, Any]]):
+    """The ``hostvars`` of a DR node whose variables are written in one way, and evaluated in another."""
+
+    def __init__(self, written: dict[str, Any], evaluated: dict[str, Any]) -> None:
+        super().__init__(dr1={"ansible_host": "192.0.2.1", **evaluated})
+        self.written = written
+
+    def raw_get(self, _host: str) -> dict[str, Any]:
+        return self.written
+
+
+class EncryptedString:
+    """Has the name of Ansible's class for ``!vault``."""
+
+
+def in_kit(site: dict[str, Any]) -> dict[str, Any]:
+    """Return the variables that the DR node has in a kit whose copies are below ``KIT``."""
+    (file,) = kit_site.variable_files(site, {path: f"KIT{path}" for path in site["files"]})
+    return dict(json.loads(file.data))
+
+
+@pytest.mark.parametrize("directory", ["bin", "DSM Skripte", "DSM (alt), 2"])
+@pytest.mark.parametrize("word", ["PATH", "{{ bin }}/fw", "{{ [bin, 'fw'] | path_join }}", "{{ x | default('PATH') }}"])
+def test_a_program_that_is_said_to_run_from_the_kit_does(tmp_path: Path, directory: str, word: str) -> None:
+    program = program_at(tmp_path / directory / "fw")
+    word = word.replace("PATH", str(program))
+    written = {
+        "dsm_open_service_steps": [{"argv": [word, f"--with={word}", "{{ token }}"]}],
+        "dsm_home_service_steps": "{{ dsm_open_service_steps }}",
+    }
+    steps = [{"argv": [str(program), f"--with={program}", "canary-5d"]}]
+    site = found(Hosts(written, {"token": "canary-5d", **dict.fromkeys(written, steps)}), dr_node="dr1")
+    moved = [{"argv": [f"KIT{program}", f"--with=KIT{program}", "{{ token }}"]}]
+    assert in_kit(site) == dict.fromkeys(written, moved)
+    assert kit_pages.site_commands(site).count(f"`{program}` from the kit") == 2
+    assert site["gaps"] == [] and "canary-5d" not in json.dumps(site)
+
+
+def test_a_path_in_a_script_is_replaced_even_if_another_variable_is_undefined(tmp_path: Path) -> None:
+    program = program_at(tmp_path / "DSM Skripte/fw")
+    written = {"dsm_isolate_argv": ["sh", "-c", "'{{ bin }}/fw' {{ undefined }}"]}
+    site = found(Hosts(written, {"bin": str(program.parent)}), dr_node="dr1")
+    assert in_kit(site) == {"dsm_isolate_argv": ["sh", "-c", f"'KIT{program}' {{{{ undefined }}}}"]}
+
+
+@pytest.mark.parametrize("has_vault", [True, False])
+def test_a_copy_that_the_kit_cannot_use_is_a_warning(tmp_path: Path, has_vault: bool) -> None:
+    program = str(program_at(tmp_path / "fw"))
+    written = [program, EncryptedString()] if has_vault else f"{{{{ ['{program}', token] }}}}"
+    site = found(Hosts({"dsm_isolate_argv": written}, {"dsm_isolate_argv": [program, "canary-5d"]}), dr_node="dr1")
+    (gap,) = site["gaps"]
+    assert f"dsm_isolate_argv uses {program}, not its copy" in gap
+    page = kit_pages.site_commands(site)
+    assert gap in page and "from the kit" not in page and "canary-5d" not in json.dumps(site)
+
+
+@pytest.mark.parametrize("evaluated", [{}, {"dsm_isolate_argv": ["/opt/fw --token canary-5d"]}])
+def test_a_program_that_the_kit_cannot_name_is_a_warning(evaluated: dict[str, Any]) -> None:
+    site = found(Hosts({"dsm_isolate_argv": ["{{ command }}"]}, evaluated), dr_node="dr1")
+    assert "cannot tell which program dsm_isolate_argv runs" in kit_pages.site_commands(site)
+    assert "canary-5d" not in json.dumps(site)
+
+
+def test_a_program_with_a_blank_on_another_host_is_named() -> None:
+    known = {"ansible_host": "192.0.2.1", "dsm_control_host": "store", "dsm_isolate_argv": ["/opt/DSM Skripte/fw"]}
+    assert "`/opt/DSM Skripte/fw` on store" in kit_pages.site_commands(found({"dr1": known}, dr_node="dr1"))
+
+
+@pytest.mark.parametrize("text", ["{{ lookup('file', '/opt/fw') }}", "{{ root }}/opt/fw", "/opt/fw{{ number }}"])
+def test_a_path_that_is_a_part_of_a_template_stays(text: str) -> None:
+    assert kit_site.moved(text, {"/opt/fw": "/opt/fw"}, {"/opt/fw": "KIT/opt/fw"}) == text
