@@ -7,6 +7,7 @@ from __future__ import annotations
 import base64
 import html.parser
 import json
+import platform
 import re
 import subprocess
 import sys
@@ -466,3 +467,28 @@ def test_a_program_with_a_blank_on_another_host_is_named() -> None:
 @pytest.mark.parametrize("text", ["{{ lookup('file', '/opt/fw') }}", "{{ root }}/opt/fw", "/opt/fw{{ number }}"])
 def test_a_path_that_is_a_part_of_a_template_stays(text: str) -> None:
     assert kit_site.moved(text, {"/opt/fw": "/opt/fw"}, {"/opt/fw": "KIT/opt/fw"}) == text
+
+
+def unpacked_in(directory: Path) -> Path:
+    """Unpack a kit without Ansible and playbooks, and return the path of its ``recover.sh``."""
+    kit = Kit(Passwords(b"one", [], []))
+    facts: dict[str, Any] = {"name": "a site", "node": "dr1", "login": "", "machines": [platform.machine()]}
+    facts["pythons"] = [f"{sys.version_info.major}.{sys.version_info.minor}"]
+    empty = ("hosts", "programs", "gaps", "runs_on", "files", "vaults", "holders")
+    build_kit.add_instructions(kit, {**facts, **{key: {} for key in empty}})
+    directory.mkdir()
+    subprocess.run(["tar", "xz"], input=build_kit.packed(kit), cwd=directory, check=True)
+    return directory / "recovery-kit/recover.sh"
+
+
+@pytest.mark.parametrize(("name", "cause"), [("DR [2026]", "'['"), ("kit-12:30", "':'"), ("Ada's $HOME", "'$'")])
+def test_a_directory_that_ansible_misreads_is_refused_with_a_way_out(tmp_path: Path, name: str, cause: str) -> None:
+    home = tmp_path / "Zürich (neu), 2"
+    home.mkdir()
+    environment = {"PATH": f"{Path(sys.executable).parent}:/usr/bin:/bin", "HOME": str(home)}
+    argv = [str(unpacked_in(tmp_path / name)), "fail_over"]
+    refused = subprocess.run(argv, env=environment, capture_output=True, text=True, check=False)
+    assert refused.returncode == 1 and f"that path has {cause}" in refused.stderr
+    pasted = f"{refused.stderr.splitlines()[-1]} && ./recover.sh"
+    done = subprocess.run(["sh", "-c", pasted], env=environment, capture_output=True, text=True, check=True)
+    assert f"More in {home}/recovery-kit-" in done.stdout

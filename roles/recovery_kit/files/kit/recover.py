@@ -24,6 +24,8 @@ KIT = Path(__file__).resolve().parent
 COLLECTION = KIT / "collections/ansible_collections/kmsops/fortanix_dsm"
 #: Options that pass vault passwords.
 VAULT_OPTIONS = ("--vault-id", "--vault-pass", "--ask-vault-pass", "-J")
+#: What Python, Ansible or ssh take for a pattern, a separator, a variable or a quote if it is in the path of the kit
+MISREAD = '[*?:${"\\'
 
 
 def leave(problem: str, remedy: str) -> None:
@@ -35,6 +37,26 @@ def fits(kit: Mapping[str, Any]) -> bool:
     """Whether the wheels were made for this Python and this machine."""
     python = f"{sys.version_info[0]}.{sys.version_info[1]}"
     return python in kit["pythons"] and platform.machine() in kit["machines"]
+
+
+def misread_in(directory: Path) -> list[str]:
+    """Return the characters of a path with which the kit does not work."""
+    return sorted({character for character in str(directory) if character in MISREAD or not character.isprintable()})
+
+
+def refuse_misread_directory() -> None:
+    """Exit if the kit does not work where it is, with a command that copies it to a place where it does."""
+    characters = misread_in(KIT)
+    if not characters:
+        return
+    places = (Path(os.path.expanduser("~")).resolve(), Path("/var/tmp"))
+    parent = next((place for place in places if os.access(place, os.W_OK) and not misread_in(place)), Path("/tmp"))
+    create = shlex.join(["mktemp", "-d", str(parent / "recovery-kit-XXXXXX")])
+    leave(
+        f"Ansible cannot run in {KIT}, because that path has {' and '.join(map(ascii, characters))}. Nothing was run.",
+        "copy the kit with this command, then type ./recover.sh there:\n"
+        f'  copy=$({create}) && cp -R {shlex.quote(f"{KIT}/.")} "$copy" && cd "$copy"',
+    )
 
 
 def explain(kit: Mapping[str, Any]) -> None:
@@ -203,6 +225,7 @@ def main() -> int:
     words = sys.argv[1:]
     if words == ["--fits"]:
         return 0 if fits(kit) else 1
+    refuse_misread_directory()
     if not words or words[0] in ("-h", "--help", "help"):
         explain(kit)
         return 0

@@ -5,7 +5,7 @@
 # Runs a playbook of this recovery kit: ./recover.sh PLAYBOOK [OPTION ...]. Without arguments it explains itself.
 set -eu
 
-kit=$(cd "$(dirname "$0")" && pwd)
+kit=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 here=$(pwd)
 cd "$kit"
 if ! changed=$(sha256sum --check --quiet SHA256SUMS 2>&1); then
