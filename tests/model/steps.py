@@ -236,7 +236,7 @@ class Tasks:
     def _do_redirect(self) -> None:
         need(self.world.works(self._host().cluster), "the cluster does not work")
         self._record(self._arguments["fenced"])
-        self._change_host(opened=REDIRECTING)
+        self._change_host(opened=REDIRECTING if self._arguments["gets_clients"] else OPENED)
         if REDIRECT_FAILS in self.world.failing:
             raise Stopped("REDIRECT_FAILED")
         self.world = self.world._replace(service=self._step.nodes)

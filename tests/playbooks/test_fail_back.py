@@ -75,6 +75,17 @@ def test_a_run_that_fails_while_both_sites_are_equal_says_so_first(prepared: Sit
 
 
 @pytest.mark.nightly
+def test_a_failback_that_is_killed_at_the_redirection_goes_on_behind_a_load_balancer(replaced: Site) -> None:
+    replaced.world.balancer = True
+    replaced.bring_production_back()
+    replaced.groups.update(dsm_nodes=["dr1"], dsm_dr_nodes=[], dsm_home_nodes=list(NODES))
+    replaced.kill_before("lead", "localhost")
+    assert replaced.play("fail_back", **HOME, **WHOLE).code != 0 and not replaced.world.scripted
+    played = replaced.play("fail_back", **HOME, **WHOLE)
+    assert played.code == 0 and members(replaced) == list(NODES), played.output
+
+
+@pytest.mark.nightly
 def test_a_planned_move_has_three_stages_and_is_continued_after_a_crash(prepared: Site) -> None:
     checked = prepared.play("move_production", "--check", dsm_move_to=AWAY["dsm_move_to"])
     assert checked.code == 0 and "later: wipe dc1-n1" in checked.output and not checked.ran(*CHANGES), checked.output

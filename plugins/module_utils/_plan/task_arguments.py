@@ -55,6 +55,7 @@ class TaskArguments(t.TypedDict):
     down: list[str]
     version: str
     leaving: list[str]  # addresses of the members that a move leaves behind
+    gets_clients: bool  # a redirection brings them from another cluster, and not only to other members of this one
 
 
 def task_arguments(run: Run, step: Step) -> Data:
@@ -100,6 +101,7 @@ def _of_every_step(run: Run, step: Step) -> TaskArguments:
         down=[str(other["name"]) for other in listed if other.get("up") is False],
         version=str(view.get("version") or ""),
         leaving=[run.address(other) for other in others if site.nodes[other].name in leaving],
+        gets_clients=run.goal.kind != "move",
     )
 
 

@@ -16,7 +16,7 @@
   ansible.builtin.copy:
     dest: /var/lib/kmsops/opened.json
     content: |
-      {"schema": 1, "service_name": "{{ __carry_out_service_name }}", "redirecting": true}
+      {"schema": 1, "service_name": "{{ __carry_out_service_name }}", "redirecting": {{ __carry_out_step.gets_clients | to_json }}}
     owner: root
     group: root
     mode: "0600"
