@@ -145,6 +145,16 @@ def test_a_rehearsal_that_cannot_be_recorded_says_so_and_fails(prepared: Site) -
 
 
 @pytest.mark.nightly
+@pytest.mark.parametrize("module", ["cluster_create", "restore", "cluster_reset"])
+def test_a_rehearsal_cleans_up_if_the_store_is_lost_meanwhile(prepared: Site, module: str) -> None:
+    prepared.world.lost_at[module] = "store1"
+    played = prepared.play("rehearse", dsm_rehearsal_host="dr1")
+    print(played.summary)
+    assert played.code != 0 and "No response from store1" in played.summary, played.output
+    assert prepared.cluster_on("dr1") == "" and not prepared.world.hosts["dr1"].isolated, played.output
+
+
+@pytest.mark.nightly
 def test_a_clean_up_that_is_refused_says_that_the_node_stays_isolated(prepared: Site) -> None:
     prepared.world.hosts["dr1"].operations.clear()
     prepared.world.fragile = ["dr1"]

@@ -217,6 +217,8 @@ class World:
     #: hosts that reach all nodes, including isolated ones
     controllers: list[str] = field(default_factory=lambda: ["localhost"])
     scripted: list[Scripted] = field(default_factory=list)
+    #: module -> the host that is lost when this module runs next, not in check mode
+    lost_at: dict[str, str] = field(default_factory=dict)
     #: whether DSM deletes a node's copy of the master key when the node is removed; this is not publicly documented
     purges: bool = False
     #: whether the restore command fails if the master key does not open; otherwise DSM just never starts

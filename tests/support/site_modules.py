@@ -825,6 +825,8 @@ def execute(
     where, check = self._task.delegate_to or (task_vars or {})["inventory_hostname"], self._task.check_mode
     called = args["argv"][0] if name == "command" else name
     with opened(TOP) as world, ExitStack() as clock:
+        if name in world.lost_at and not check:
+            world.hosts[world.lost_at.pop(name)].alive = False
         here = connect(world, where)
         clock.enter_context(site_clock.wrong_by(here.clock_ahead))
         with open(TOP / "calls", "a", encoding="utf-8") as log:
