@@ -211,9 +211,9 @@ workflows:
           required: false
         - &store_group
           question_name: Which group has the store?
-          question_description: Only if the store is lost, the group of the second store, such as dsm_second_store
+          question_description: Choose that of the second store only if the first one is lost.
           variable: dsm_store_group
-          type: text
+          type: multiplechoice
           required: false
 
   # Which hosts leave is only known after the disaster, so the survey asks for dsm_confirm. No approval lies within "clients follow":

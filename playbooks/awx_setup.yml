@@ -34,6 +34,7 @@
     __dsm_awx_in_inventory:
       dr_nodes: "{{ [__dsm_named_dr_host] if __dsm_named_dr_host else __dsm_dr_nodes }}"
       store: "{{ __dsm_store }}"
+      store_groups: "{{ [__dsm_store_group, __dsm_second_store_group] }}"
       # Read from the variables of a host, because localhost may have no inventory_dir.
       inventory: "{{ hostvars[__dsm_store].inventory_dir | default('', true) if __dsm_store | length > 0 else '' }}"
       api_ca: "{{ 'dsm_api_ca' | kmsops.fortanix_dsm._setting(__dsm_store) if __dsm_store | length > 0 else '' }}"

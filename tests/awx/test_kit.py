@@ -243,3 +243,9 @@ def test_jobs_check_host_keys_if_the_team_has_them(
         arguments = template["extra_vars"].get("ansible_ssh_args", "")
         assert ("inventory/group_vars/known_hosts" in arguments) is checks
         assert arguments.endswith(own.get("ansible_ssh_args", ""))
+
+
+def test_no_answer_to_a_survey_can_name_another_group_as_the_store() -> None:
+    for workflow in objects("dr1", "store1")["workflows"]:
+        (question,) = [one for one in workflow["survey"]["spec"] if one["variable"] == "dsm_store_group"]
+        assert (question["type"], question["choices"]) == ("multiplechoice", ["dsm_store", "dsm_second_store"])

@@ -66,6 +66,8 @@ class Site(t.NamedTuple):
     with_key: t.Sequence[str] = ()
     #: the hosts that have ``ansible_ssh_args``
     with_ssh_args: t.Sequence[str] = ()
+    #: the groups of the store and of the second store
+    store_groups: t.Sequence[str] = ("dsm_store", "dsm_second_store")
 
 
 def text(value: t.Any) -> str:
@@ -363,12 +365,13 @@ def _in_project(wish: Data, beside_inventory: str) -> str:
 
 
 def _with_hosts(survey: Data, control_host: str, site: Site) -> dict[str, t.Any]:
-    """Return a survey whose question for the control host offers the hosts of the inventory.
+    """Return a survey that offers the hosts of the inventory as the control host, and the groups of its stores.
 
-    That host gets the API key before any approval, so people cannot type another one.
+    They get the API key and the backups before any approval, so people cannot type others.
     """
-    offered = {"choices": list(dict.fromkeys([control_host, site.store, *site.hosts])), "default": control_host}
-    spec = [{**one, **offered} if one["variable"] == "dsm_control_host" else one for one in survey["spec"]]
+    choices = {"dsm_control_host": [control_host, site.store, *site.hosts], "dsm_store_group": site.store_groups}
+    offered = {name: {"choices": list(dict.fromkeys(values)), "default": values[0]} for name, values in choices.items()}
+    spec = [{**question, **offered.get(question["variable"], {})} for question in survey["spec"]]
     return {**survey, "spec": spec}
 
 
