@@ -126,6 +126,7 @@ class FakeOperations:
         patterns: Sequence[str] = (),
         excludes: Sequence[str] = (),
         note: Mapping[str, Any] | None = None,
+        sign: str = "",
     ) -> OperationResult:
         shown = site_commands.shown(argv, secrets)
         before = self.records.get(name)

@@ -41,7 +41,7 @@ UNSTEADY = "Writes fail, at least sometimes. Run cluster_status. Do not remove n
 _FAILURE = 3
 _ENOUGH = 6
 
-_PLACEHOLDER = re.compile(r"\{(state|previous|message|next_step)\}")
+_PLACEHOLDER = re.compile(r"(?<![$%])\{(state|previous|message|next_step)\}")
 _REFERENCE = re.compile(r"(?:\[(?P<bracketed>[^\[\]]+)\]|(?P<host>[\w.-]+)):(?P<port>\d{1,5})", re.ASCII)
 #: The option of a shell that is followed by a script
 _RUNS_A_SCRIPT = re.compile(r"-[a-z]*c")

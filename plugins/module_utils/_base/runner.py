@@ -213,7 +213,8 @@ class OperationResult:
 
     ``rc`` is None while it runs, and if it ended before its exit code was recorded (power cut, kill -9). Callers must
     check the state of the host in any case. ``started_at`` is UTC, ISO 8601. ``attached``: an earlier call started it.
-    ``reported``: an earlier call has returned its end. ``note``: see :meth:`Operations.start_or_attach`.
+    ``reported``: an earlier call has returned its end. ``note`` and ``has_sign``: see
+    :meth:`Operations.start_or_attach`.
     """
 
     rc: int | None
@@ -224,6 +225,7 @@ class OperationResult:
     running: bool
     reported: bool = False
     note: t.Mapping[str, t.Any] | None = None
+    has_sign: bool = False
 
     @property
     def has_succeeded_unreported(self) -> bool:
@@ -289,6 +291,7 @@ class Operations:
         patterns: t.Sequence[str] = (),
         excludes: t.Sequence[str] = (),
         note: t.Mapping[str, t.Any] | None = None,
+        sign: str = "",
     ) -> OperationResult:
         """Start an operation, or attach to an earlier one with the same name and argv.
 
@@ -301,6 +304,7 @@ class Operations:
             attach without knowing these secrets
         :param excludes: names of operations that must not run at the same time
         :param note: data for calls that attach, kept in the record; JSON-like, without secrets
+        :param sign: a regular expression that is searched in the output before any secret is hidden
         :raises TimedOut: still running (code ``OPERATION_RUNNING``)
         :raises Refused: another argv runs under this name (code ``OPERATION_CONFLICT``)
         """
@@ -324,7 +328,7 @@ class Operations:
                     "has_secrets": any(hidden),
                     "note": dict(note) if note is not None else None,
                 }
-                self._start(name, words, hidden, record, lock)
+                self._start(name, words, hidden, sign, record, lock)
         finally:
             os.close(lock)
         return self._wait(name, shown, attached, timeout, hidden, wait)
@@ -399,7 +403,7 @@ class Operations:
         return time.time() - float(end.get("ended", 0.0)) <= report_within
 
     def _start(
-        self, name: str, words: list[str], secrets: t.Sequence[str], record: dict[str, t.Any], lock: int
+        self, name: str, words: list[str], secrets: t.Sequence[str], sign: str, record: dict[str, t.Any], lock: int
     ) -> None:
         env = child_environment(self._surroundings.environment)
         directory = self._surroundings.directory
@@ -419,6 +423,8 @@ class Operations:
             "record": record,
             "secrets": [secret for secret in secrets if secret],
             "hidden": HIDDEN,
+            "sign": sign,
+            "tail": TAIL,
             "lock": lock,
         }
         supervisor = subprocess.Popen(
@@ -469,6 +475,7 @@ class Operations:
             running=running,
             reported=bool(end and end.get("reported")),
             note=record.get("note"),
+            has_sign=bool(end and end.get("has_sign")),
         )
 
     def _shown_output(self, name: str, record: t.Mapping[str, t.Any], attached: bool, secrets: t.Sequence[str]) -> str:

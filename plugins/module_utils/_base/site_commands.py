@@ -16,23 +16,31 @@ import typing as t
 from .reasons import Reason
 
 HIDDEN = "********"
-PLACEHOLDER = re.compile(r"\{([a-z][a-z0-9_]*)\}")
+#: ``${name}`` belongs to a shell, and ``%{name}`` to a program such as curl.
+PLACEHOLDER = re.compile(r"(?<![$%])\{([a-z][a-z0-9_]*)\}")
 
 _OPTION = re.compile(r"-[A-Za-z]|--[a-z][a-z-]*")
+_SECRET_NAME = r"[\w.-]*(?:token|secret|pass|passwd|password|passphrase|pwd|pw|key|auth)"
 #: An option whose next argument is a secret, or the scheme in a header that is followed by one
-_BEFORE_A_SECRET = re.compile(
-    r"-(p|pw|u|.*(token|secret|pass|passwd|password|pwd|key|auth))|bearer|basic", re.IGNORECASE
+_BEFORE_A_SECRET = re.compile(rf"-p|-u|--user|-{_SECRET_NAME}|bearer|basic", re.IGNORECASE)
+#: The same within one argument, such as the script of ``sh -c`` or JSON, and a secret that is assigned there
+_NAMED_SECRET = re.compile(
+    rf"""(?<![\w.-]) (?: (?:{_BEFORE_A_SECRET.pattern})\s+ | {_SECRET_NAME}["']?\s*[=:]\s* )
+         (?= "([^"]+)" | '([^']+)' | ([^\s"';&|()<>,}}]+) )""",
+    re.IGNORECASE | re.VERBOSE,
 )
 _URL = re.compile(r"\w+://(?:(?P<login>.*)@)?[^/?]*[/?]?(?P<path>.*)")
-_ASSIGNMENT = re.compile(r"[^=:]+[=:]\s*(?P<value>.+)", re.DOTALL)
-#: A word in the script of ``sh -c``, or in JSON
-_WORD = re.compile(r"""[^\s'";,{}]+""")
+_ASSIGNMENT = re.compile(r"[^=:]+[=:](?P<value>.*)", re.DOTALL)
+#: A word in a script or in JSON, and the same with the characters that a URL or a password may have
+_WORDS = (re.compile(r"""[^\s'";,{}&|()<>`$]+"""), re.compile(r"""[^\s'"]+"""))
 #: A path, an address or a version
 _PLACE = re.compile(r"/[a-z0-9_./-]*|\d+(\.\d+)+([-:/]\d+)?")
 _ORDINARY = re.compile(r"-*([A-Z]?[a-z]+|[A-Z]+)([-_.]([a-z]+|[A-Z]+))*|.{0,5}")
 _PATH_WITH_BLANKS = re.compile(r"(/\w[\w.-]*( \w+)*)+/[\w.-]+")
 #: A shorter text would be found in too many other words.
 _SHORTEST = 4
+#: A longer word before a final "=" is no variable whose value follows in quotes, but base64.
+_LONGEST_NAME = 20
 
 
 class SiteCommand(t.List[str]):
@@ -59,11 +67,12 @@ class SiteCommand(t.List[str]):
     @property
     def possible_secrets(self) -> list[str]:
         """The parts of its arguments that have to be hidden if the command repeats them."""
-        arguments = [word for word in self.typed if word not in self._own]
-        words = [word for argument in arguments for word in _WORD.findall(PLACEHOLDER.sub(" ", argument))]
-        found = [*_announced(arguments), *_announced(words)]
-        for word in words[1:]:
-            found += _unusual_parts(word)
+        arguments = [word for word in self.typed[1:] if word not in self._own]
+        found = [word for before, word in zip(arguments, arguments[1:]) if _BEFORE_A_SECRET.fullmatch(before)]
+        for argument in arguments:
+            found += _secrets_in(PLACEHOLDER.sub(" ", argument))
+        # A user may stand before a password.
+        found += [text.partition(":")[2] for text in found]
         return [text for text in found if len(text) >= _SHORTEST and not _PLACE.fullmatch(text)]
 
     def _filled(self, word: str) -> str:
@@ -125,13 +134,15 @@ def to_hide(argv: t.Sequence[str], secrets: t.Iterable[str] = ()) -> list[str]:
     return [*secrets, *(argv.possible_secrets if isinstance(argv, SiteCommand) else ())]
 
 
-def _announced(words: t.Sequence[str]) -> list[str]:
-    """Return the words that are secrets by the word before them."""
-    return [word for before, word in zip(words, words[1:]) if _BEFORE_A_SECRET.fullmatch(before)]
+def _secrets_in(argument: str) -> list[str]:
+    """Return the parts of an argument that are secrets by their names, and those that are no ordinary words."""
+    named = ["".join(spellings) for spellings in _NAMED_SECRET.findall(argument)]
+    words = [word for pattern in _WORDS for word in pattern.findall(argument)]
+    return [*named, *(part for word in words for part in _unusual_parts(word))]
 
 
 def _unusual_parts(word: str) -> list[str]:
-    """Return the login and the path of a URL, the value of an assignment, or a word that is not ordinary."""
+    """Return the login and the path of a URL, or a word or an assigned value that is not ordinary."""
     if url := _URL.match(word):
         parts = [url["login"] or "", url["path"]]
         pieces = [piece for part in parts for piece in re.split("[:/?&=]", part)]
@@ -139,6 +150,7 @@ def _unusual_parts(word: str) -> list[str]:
     if re.fullmatch("-p.+", word):
         return [word[2:]]
     assignment = _ASSIGNMENT.fullmatch(word)
-    if assignment and assignment["value"].strip("="):
-        return [assignment["value"], *_unusual_parts(assignment["value"])]
-    return [] if _ORDINARY.fullmatch(word) or word.endswith(":") else [word]
+    is_base64 = len(word) > _LONGEST_NAME and word.endswith("=")
+    if assignment and (assignment["value"].strip("=") or not is_base64):
+        return _unusual_parts(assignment["value"])
+    return [] if _ORDINARY.fullmatch(word) else [word]

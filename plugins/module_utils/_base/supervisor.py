@@ -106,6 +106,11 @@ def hide(text: bytes, spec: t.Mapping[str, t.Any]) -> bytes:
     return text
 
 
+def has_sign(output: bytes, spec: t.Mapping[str, t.Any]) -> bool:
+    """Return whether the end of the output matches what the caller looks for. Hiding secrets may change it."""
+    return bool(spec["sign"] and re.search(spec["sign"], output[-spec["tail"] :].decode("utf-8", "replace")))
+
+
 def main() -> None:
     """Run the operation that standard input describes."""
     spec = json.loads(sys.stdin.buffer.read().decode("utf-8"))
@@ -123,9 +128,12 @@ def main() -> None:
     let_starter_go(spec["lock"])
     rc = child.wait()
     raw = directory / "output.raw"
-    (directory / "output").write_bytes(hide(raw.read_bytes(), spec))
+    output = raw.read_bytes()
+    (directory / "output").write_bytes(hide(output, spec))
     raw.unlink(missing_ok=True)
-    save(directory / "exit.json", {"rc": rc, "ended": time.time(), "reported": False})
+    save(
+        directory / "exit.json", {"rc": rc, "ended": time.time(), "reported": False, "has_sign": has_sign(output, spec)}
+    )
 
 
 if __name__ == "__main__":

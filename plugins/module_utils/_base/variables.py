@@ -949,6 +949,7 @@ Set them in the inventory, or for one run with `-e`. `check_setup` finds mistype
 [first-day.md](first-day.md) has the few that every site needs.
 
 - A `command` is a list of arguments. `steps` are a list of commands, each with `name` and `argv`.
+- In a command, `{name}` is a placeholder, but `${name}` and `%{name}` are not. For awk, write `{ print }` with blanks.
 - Results and logs show the program of a command and the names of its options, but no argument.
 - A variable that is empty or null is not set. `0` and `false` are values.
 - Quote names and arguments that YAML would read as something else, such as `"ON"`, `"NO"` and `"0022"`.

@@ -17,7 +17,7 @@ from .._base.reasons import Reason, Reasons, split
 
 ARTICLE = "https://support.fortanix.com/docs/fortanix-data-security-manager-data-center-labeling"
 IGNORE_DC = "-Dcassandra.ignore_dc=true"
-_PLACEHOLDER = re.compile(r"\{(node|datacenter)\}")
+_PLACEHOLDER = re.compile(r"(?<![$%])\{(node|datacenter)\}")
 _RING_UNKNOWN = Reason(
     "RING_UNKNOWN",
     "the database ring cannot be read. A database that started in another data centre than its label says cannot "

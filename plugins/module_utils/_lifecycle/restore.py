@@ -214,9 +214,10 @@ def carry_out(
         if earlier is not None and not earlier.running:
             result = earlier
         else:
-            result = operations.start_or_attach(operation, argv, timeout=timeout, secrets=secrets)
+            result = operations.start_or_attach(operation, argv, timeout=timeout, secrets=secrets, sign=key_error)
         if result.rc != 0:
-            refused = bool(key_error) and re.search(key_error, result.output_tail) is not None
+            # The step may have been started before it had this key_error.
+            refused = result.has_sign or bool(key_error and re.search(key_error, result.output_tail))
             journal.note(
                 state=restore_rules.FAILED,
                 failed_at=utc_text(time.time()),

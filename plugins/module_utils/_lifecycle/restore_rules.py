@@ -12,6 +12,7 @@ from typing import Any, Mapping, Sequence
 
 from .._base import names, texts
 from .._base.reasons import Reason, Reasons
+from .._base.site_commands import PLACEHOLDER
 from .._cluster.peers import Observations
 from .._store.compatibility import classify, copy_of_record, made_by_other_release
 from .._store.opening import Against, Evidence, opens
@@ -54,7 +55,8 @@ def not_secrets(data: bytes) -> str:
 def step_reasons(steps: Sequence[Mapping[str, Any]]) -> list[Reason]:
     """Return why the operator's steps cannot restore any backup."""
     reasons = Reasons()
-    if not any("{archive}" in str(word) or "{directory}" in str(word) for step in steps for word in step["argv"]):
+    used = {name for step in steps for word in step["argv"] for name in PLACEHOLDER.findall(str(word))}
+    if used.isdisjoint({"archive", "directory"}):
         reasons.add(
             "TEMPLATE_PLACEHOLDER",
             "no step uses {archive} or {directory}, so the selected backup would not be restored",

@@ -6,12 +6,11 @@
 
 from __future__ import annotations
 
-import re
 import typing as t
 
 from .._base import variables
 from .._base.reasons import Reason
-from .._base.site_commands import argv_reasons, shown_program
+from .._base.site_commands import PLACEHOLDER, argv_reasons, shown_program
 from .._base.tables import grouped
 from .._lifecycle import restore_rules
 
@@ -19,7 +18,6 @@ Given = t.Mapping[str, t.Any]
 
 #: Commands that run on the controller and affect a single DR node
 FOR_ONE_HOST = ("dsm_isolate_argv", "dsm_unisolate_argv", "dsm_open_service_steps")
-_PLACEHOLDER = re.compile(r"\{([a-z_]+)\}")
 _COMMANDS = [variable for variable in variables.VARIABLES if variable.runs_on]
 
 
@@ -70,7 +68,7 @@ def problems(
             )
             for program, hosts in absent.items()
         ]
-        unknown = {name for argv in argvs for word in argv for name in _PLACEHOLDER.findall(word)}
+        unknown = {name for argv in argvs for word in argv for name in PLACEHOLDER.findall(word)}
         reasons += [
             Reason(
                 "PLACEHOLDER_UNKNOWN",

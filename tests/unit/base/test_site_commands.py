@@ -36,6 +36,36 @@ def test_a_secret_is_neither_shown_nor_repeated_from_the_output(arguments):
     assert SECRET not in redact(f"tool: {SECRET} was refused in {' '.join(command)}", command.possible_secrets)
 
 
+@pytest.mark.parametrize(
+    ("script", "secret"),
+    [
+        ("t=$(prog --password Xk29dkq3)", "Xk29dkq3"),
+        ("prog Xk29dkq3|cat", "Xk29dkq3"),
+        ("export PW=Xk29dkq3&&prog", "Xk29dkq3"),
+        ("prog 'Xk2&9d(kq3'", "Xk2&9d(kq3"),
+        ('export CQL_PASSWORD="Geheim"', "Geheim"),
+        ("prog --password 'Blauer Elefant tanzt'", "Blauer Elefant tanzt"),
+        ("""curl -d '{"password":"Geheimwort"}'""", "Geheimwort"),
+        ("curl -u ops:geheim", "geheim"),
+        ("prog c2VjcmV0LW9mLXByb2R1Y3Rpb24=", "c2VjcmV0LW9mLXByb2R1Y3Rpb24="),
+    ],
+)
+def test_a_secret_in_a_script_is_not_repeated(script, secret):
+    hidden = SiteCommand(["sh", "-c", script]).possible_secrets
+    assert redact(f"{secret} was refused", hidden) == "******** was refused"
+
+
+def test_variables_of_a_shell_are_no_placeholders():
+    script = 'archive={archive}; curl -w "%{http_code}" "${archive}" "${f}"'
+    assert runner.fill_template([script], {"archive": "/a"}) == [script.replace("={archive}", "=/a")]
+
+
+def test_a_sign_in_the_output_is_seen_although_it_is_hidden(tmp_path):
+    command = SiteCommand(["sh", "-c", 'echo "no $2 key"', "sh", "--key", "master"])
+    ended = runner.Operations(str(tmp_path)).start_or_attach("restore", command, timeout=60, sign="no master key")
+    assert (ended.output_tail, ended.has_sign) == ("no ******** key\n", True)
+
+
 def test_an_ordinary_word_is_a_secret_after_an_option_that_says_so():
     command = SiteCommand(["sh", "-c", "cqlsh -p correcthorse -e DESCRIBE"])
     assert redact("correcthorse: DESCRIBE failed", command.possible_secrets) == "********: DESCRIBE failed"
@@ -58,7 +88,7 @@ def test_a_command_line_in_the_place_of_the_program_is_no_program():
 
 def test_words_paths_and_addresses_stay_readable_in_the_output():
     said = "restore failed: no /etc/dsm/key5.pem for dsm.example.test at 192.0.2.11:443 (SEALED)"
-    typed = ["vendor", "restore", "--key", "/etc/dsm/key5.pem", "dsm.example.test", "192.0.2.11:443", "SEALED"]
+    typed = ["vendor", "restore", "--key", "/etc/dsm/key5.pem", "dsm.example.test", "192.0.2.11:443", "--on=failed"]
     assert redact(said, SiteCommand(typed).possible_secrets) == said
 
 
