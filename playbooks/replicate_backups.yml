@@ -17,7 +17,9 @@
     __dsm_repair: "{{ 'dsm_replicate_state' | kmsops.fortanix_dsm._setting == 'repaired' }}"
     __dsm_first:
       name: "{{ __dsm_first_store }}"
-      address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting(__dsm_first_store) | default(hostvars[__dsm_first_store].ansible_host, true) }}"
+      address: >-
+        {{ 'dsm_address' | kmsops.fortanix_dsm._setting(__dsm_first_store)
+           | default(hostvars[__dsm_first_store].ansible_host | default(__dsm_first_store), true) }}
       user: root
       path: "{{ hostvars[__dsm_first_store] | kmsops.fortanix_dsm._setting_in('dsm_store_path') }}"
   tasks:

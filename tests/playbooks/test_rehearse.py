@@ -149,8 +149,7 @@ def test_a_rehearsal_that_cannot_be_recorded_says_so_and_fails(prepared: Site) -
 def test_a_rehearsal_cleans_up_if_the_store_is_lost_meanwhile(prepared: Site, module: str) -> None:
     prepared.world.lost_at[module] = "store1"
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1")
-    print(played.summary)
-    assert played.code != 0 and "No response from store1" in played.summary, played.output
+    assert played.code != 0 and "NOT_RECORDED" in played.summary, played.output
     assert prepared.cluster_on("dr1") == "" and not prepared.world.hosts["dr1"].isolated, played.output
 
 

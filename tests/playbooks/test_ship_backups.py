@@ -62,3 +62,15 @@ def test_a_new_store_does_not_record_a_production_without_a_majority(site: Site)
         site.world.hosts[name].alive = False
     played = site.play("ship_backups")
     assert played.code != 0 and "NO_HEALTHY_MEMBER" in played.summary, played.output
+
+
+@pytest.mark.nightly
+def test_a_second_store_finds_a_first_one_that_the_inventory_only_names(prepared: Site) -> None:
+    prepared.groups["dsm_second_store"] = ["dr2"]
+    prepared.hostvars["dr2"] = {"dsm_address": None}
+    prepared.world.hosts["dr2"].has_dsm = False
+    for path in ("/srv/dsm-store", "/etc/kmsops"):
+        prepared.file("dr2", path).mkdir(parents=True, mode=0o700)
+    played = prepared.play("replicate_backups")
+    assert played.code == 0, played.output
+    assert list(prepared.file("dr2", "/srv/dsm-store").glob("*/backups/*/manifest.json"))

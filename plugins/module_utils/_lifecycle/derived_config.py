@@ -11,6 +11,7 @@ production's backups [inferred].
 from __future__ import annotations
 
 import posixpath
+import re
 import typing as t
 from dataclasses import dataclass
 
@@ -20,6 +21,7 @@ from .._cluster.config_yaml import blocks, read_block, write_block
 BACKUP_BLOCKS = ("backup", "auditBackup")
 #: Documented keys of a backup block. If there is any other key, the destination of the backups is unknown.
 _KNOWN = frozenset(("cron_schedule", "backup_mode", "exclude_auditlog", "scp"))
+_QUOTED_OR_COMMENT = re.compile(r"""(?P<quoted>(?<!\w)(?:"[^"\n]*"|'[^'\n]*'))|(?<!\S)#.*""")
 
 
 @dataclass(frozen=True)
@@ -72,7 +74,7 @@ def derived_reasons(derived: Derived, drop_directory: str | None, forbidden: t.I
 
 def _named_path_reasons(derived: Derived, forbidden: t.Sequence[str]) -> list[Reason]:
     """Return a reason if the file names a forbidden path outside of its comments."""
-    content = "\n".join(line for line in derived.text.splitlines() if not line.lstrip().startswith("#"))
+    content = _QUOTED_OR_COMMENT.sub(lambda found: found["quoted"] or "", derived.text)
     named = ", ".join(sorted({path for path in forbidden if path != "/" and path in content}))
     if not named:
         return []

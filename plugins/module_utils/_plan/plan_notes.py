@@ -67,6 +67,7 @@ def before_first_backup(goal: Goal, planned: Plan) -> str:
         return ""
     return (
         f"CLIENTS ARE SERVED WITHOUT A BACKUP: they reach {goal.host}, whose first backup is not in the store. "
+        "If the destination is lost, change dsm_recovery_backup and dsm_recovery_sources. "
         f"Repair what has failed, then: {Remedy(Action.OPEN, goal.host).text}"
     )
 

@@ -129,8 +129,9 @@ class Action(enum.Enum):
     FREE_SPACE = "repair the disk of {hosts}, or free space there"
     INSTALL = "install DSM {detail} on {hosts}"
     PUT_CONFIG = (
-        "put the config.yaml of production at {detail} on {hosts}. prepare_dr_node does that while production runs. "
-        "The store has an encrypted copy below config/ if escrow_parts has run (docs/backups.md)"
+        "put the config.yaml of production at {detail} on {hosts}, or save the one that is there as UTF-8. "
+        "prepare_dr_node copies it while production runs. The store has an encrypted copy below config/ if "
+        "escrow_parts has run (docs/backups.md)"
     )
     REPAIR_STORE = "start the store, or mount its disk"
     SET = "set {detail} in the inventory"

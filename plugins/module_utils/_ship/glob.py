@@ -82,7 +82,8 @@ class Glob:
             excluded_by = excluded(name, exclude)
             if is_sidecar(name, attributes.size) and not excluded_by:
                 self.sidecars.setdefault(directory, {})[name] = Item(path, name, attributes)
-            if not fnmatch.fnmatchcase(name, part):
+            # A directory may have brackets in its name.
+            if name != part and not fnmatch.fnmatchcase(name, part):
                 continue
             self._seen.add((posixpath.relpath(path, self._top), len(rest)))
             is_link_or_of_unknown_type = stat.S_IFMT(attributes.mode) in (stat.S_IFLNK, 0)

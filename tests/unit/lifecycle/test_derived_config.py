@@ -83,3 +83,11 @@ def test_in_any_order_no_place_of_production_is_left(order, drop):
     derived = derive("".join(parts[name] for name in order), drop)
     assert "path: /srv/backup" not in derived.text and "path: /srv/audit" not in derived.text
     assert "name: acme   # kept" in derived.text and "mode: x" in derived.text
+
+
+def test_a_comment_after_a_value_may_name_the_destination_of_production() -> None:
+    def codes(text: str) -> list[str]:
+        return [reason.code for reason in derived_reasons(derive(text, None), None, ["/srv/drop"])]
+
+    assert codes("cluster:\n  name: acme's  # backups go to /srv/drop, that's it\n") == []
+    assert codes('cluster:\n  name: "a # /srv/drop"\n') == ["FORBIDDEN_PATH"]

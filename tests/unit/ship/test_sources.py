@@ -378,3 +378,8 @@ def test_no_message_gets_a_name_that_reads_like_a_command(tmp_path: Path) -> Non
         "ordinary backup": [],
     }
     assert len(source.excluded) == 1 and "ansible-playbook -i" not in f"{found} {source.excluded}"
+
+
+def test_a_directory_with_brackets_in_its_name_is_found(tmp_path: Path) -> None:
+    deliver(tmp_path, "DSM [prod]/a", "DSM [prod]/b")
+    assert asked(f"{tmp_path}/DSM [prod]/*")[0] == 2

@@ -31,7 +31,8 @@ def config_is_of_production(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
     if site.nodes[step.source].cluster == site.production().cluster:
         return
     path = site.nodes[step.host].config_path
-    why = f"{step.host} has no {path}. The run can copy that of {step.source}, which may differ from production's"
+    why = f"{step.host} has no {path} that can be read. "
+    why += f"The run can copy that of {step.source}, which may differ from production's"
     yield Refusal("CONFIG_MISSING", step.host, why, Remedy(Action.PUT_CONFIG, step.host, path), DELAY)
 
 

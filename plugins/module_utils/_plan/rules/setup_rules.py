@@ -44,7 +44,7 @@ def is_set_up(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
             yield Refusal("ISOLATION_STAYS", host, why, Remedy(Action.SET, host, name), DELAY)
         elif name == CONFIG:
             path = site.nodes[host].config_path
-            why = f"{host} has no {path}, and the run needs it"
+            why = f"{host} has no {path} that can be read, and the run needs it"
             yield Refusal("TEMPLATE_MISSING", name, why, Remedy(Action.PUT_CONFIG, host, path))
         elif name == "dsm_replication_steps":
             why = (
