@@ -7,6 +7,7 @@ from __future__ import annotations
 import base64
 import hashlib
 import os
+import shutil
 import subprocess
 import tarfile
 from pathlib import Path
@@ -52,11 +53,17 @@ def kit(preparation: tuple[Site, Played], tmp_path_factory: pytest.TempPathFacto
     (site.top / "keys" / "login").write_text(KEY)
     (site.top / "firewall").write_text(f"#!/bin/sh\nexit 0  # {CANARY}\n")
     (site.top / "firewall").chmod(0o755)
+    (site.top / "our tools").mkdir()
+    shutil.copy(site.top / "firewall", site.top / "our tools" / "isolate")
     site.variables.update(
         ansible_remote_tmp=str(site.top / "tmp"),
         ansible_ssh_private_key_file="keys/login",
         dsm_check_firewall_token=CANARY,
-        dsm_isolate_argv=["isolate", "{{ inventory_hostname }}", str(site.top / "firewall")],
+        dsm_isolate_argv=[
+            "{{ inventory_dir }}/../our tools/isolate",
+            "{{ inventory_hostname }}",
+            f"{site.top}/firewall",
+        ],
     )
     built = site.play(
         "build_recovery_kit",
@@ -151,7 +158,8 @@ def test_a_fresh_host_recovers_production_with_it(kit: Kit) -> None:
     assert kit.site.events("restored") == [("restored", "dr1")]
     opened_in = [Path(line) for line in (kit.site.top / "opened").read_text().splitlines()]
     assert len(opened_in) == 2 and not any(path.exists() for path in opened_in)
-    assert f"{opened_in[-1]}/files{kit.site.top}/firewall" in (kit.site.top / "calls").read_text()
+    for file in ("firewall", "our tools/isolate"):
+        assert f"{opened_in[-1]}/files{kit.site.top}/{file}" in (kit.site.top / "calls").read_text()
     assert not any(CANARY.encode() in data for data in plain(kit.path).values())
 
 

@@ -652,8 +652,8 @@ def command(world: World, argv: Sequence[str]) -> str:
         return keys
     if program == "ssh-keygen":
         return "ssh-ed25519 AAAA"
-    if program in ("isolate", "unisolate"):
-        world.hosts[words[0]].isolated = program == "isolate"
+    if Path(program).name in ("isolate", "unisolate"):
+        world.hosts[words[0]].isolated = Path(program).name == "isolate"
     elif program == "move-database":
         node, datacenter = words[:2]
         next(one for one in world.clusters.values() if node in one.nodes).datacenters[node] = datacenter
