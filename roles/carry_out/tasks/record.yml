@@ -18,3 +18,5 @@
   register: carry_out_log
   # A rehearsal goes on to its clean-up without the store, and fails afterwards because it is not recorded.
   ignore_unreachable: "{{ __carry_out_rehearses }}"
+  vars:
+    __dsm_skip_if_silent: "{{ __carry_out_rehearses }}"
