@@ -22,6 +22,7 @@
     - name: Fail because the command did
       ansible.builtin.fail:
         msg: >-
-          COMMAND_FAILED: on {{ __carry_out_isolate_host }}, {{ ansible_failed_result | kmsops.fortanix_dsm._failed_commands(
-          [{'name': __carry_out_firewall.variable, 'argv': __carry_out_firewall_argv}]) }}
+          COMMAND_FAILED: on {{ __carry_out_isolate_host }}, {{ ansible_failed_result | kmsops.fortanix_dsm._failed_commands([__carry_out_as_step]) }}
           What to do: repair that, then run this again.
+      vars:
+        __carry_out_as_step: {name: "{{ __carry_out_firewall.variable }}", argv: "{{ __carry_out_firewall_argv }}"}
