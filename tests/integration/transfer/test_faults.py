@@ -511,13 +511,16 @@ def test_f11_staging_over_a_link_that_is_cut(site: Site, proxy: Callable[..., Pr
     assert not site.stage().changed
 
 
-def test_a_tree_with_empty_files_is_staged_as_it_is(site: Site) -> None:
+def test_a_tree_with_empty_files_is_staged_whole(site: Site) -> None:
     for number in range(40):
         site.blob(f"t/a/file {number}", number)
     site.blob("t/a/b/-x", 1)
     shipped = site.ship(accept=["ZERO_LENGTH_PART"])
     assert shipped.changed, shipped.output
-    assert tree(site.node / site.stage().staged["id"] / "data") == tree(site.source / "t")
+    delivered = tree(site.source / "t")
+    # A program would take this name for an option.
+    delivered["a/b/_x"] = delivered.pop("a/b/-x")
+    assert tree(site.node / site.stage().staged["id"] / "data") == delivered
 
 
 def test_wrong_use_directories_without_end_on_the_node_end_in_no_traceback(site: Site) -> None:
