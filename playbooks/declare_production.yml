@@ -35,4 +35,5 @@
     - name: Show the result
       kmsops.fortanix_dsm.show:
         msg: >-
-          Production is {{ carry_out_plan.members | join(', ') }}. Now run ship_backups. Then run prepare_dr_node for each DR node.
+          Production is {{ carry_out_plan.members | join(', ') }}. Now ship its backups: ansible-playbook -i inventory kmsops.fortanix_dsm.ship_backups.
+          Then prepare each DR node: ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=HOST

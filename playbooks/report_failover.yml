@@ -37,8 +37,8 @@
       vars: &unknown
         __dsm_steps: "{{ (__dsm_answer.json | default({}, true)).results | default([], true) | kmsops.fortanix_dsm.dsm_awx_steps }}"
         __dsm_no_step: >-
-          STEP_MISSING: this playbook is the last step of a workflow in AWX, and does not know with which step that ended. What to do: run
-          cluster_status.
+          STEP_MISSING: this playbook is the last step of a workflow in AWX, and does not know with which step that ended. What to do: see the state:
+          ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
 
 - name: Show the state of all clusters
   ansible.builtin.import_playbook: cluster_status.yml

@@ -288,6 +288,7 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.disk import unwritable
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.playbooks import command
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.brief import shortened
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.events import KINDS, STATE_KINDS, Chain
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import fold
@@ -364,7 +365,8 @@ def _repair(shell: Shell) -> Outcome:
         )
     if repaired.unverified:
         shell.warn(
-            f"{len(repaired.unverified)} backups are not verified: run playbook verify_backups, before fail_over too."
+            f"{len(repaired.unverified)} backups are not verified. Verify them, also before a failover: "
+            f"{command('verify_backups')}"
         )
     chain = store.ledger.chain()
     return Outcome(

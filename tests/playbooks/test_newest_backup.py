@@ -99,7 +99,8 @@ def test_where_removal_deletes_the_key_the_golden_backup_follows_and_then_comes_
     golden, *_others, newest = ship(site, "monday", "tuesday", "wednesday")
     rehearsed = site.play("rehearse", dsm_rehearsal_host="dr1")
     assert rehearsed.code == 0 and attempts(rehearsed) == [newest, golden], rehearsed.output
-    advice = f"the master key in {newest} could not be opened. Run prepare_dr_node every 3 days"
+    advice = f"the master key in {newest} could not be opened. A recovery loses all data written since the last"
+    advice += " preparation, so prepare it every 3 days"
     assert advice in rehearsed.output
     assert re.findall(r"Selected backup ([\w-]+)", rehearsed.summary) == [golden]
     assert advice in site.play("cluster_status").output

@@ -21,9 +21,10 @@ WORKS = {
     DOWN: "nothing (down)",
     UNKNOWN: "unknown",
 }
+_WAIT = command("recover_nodes")
 _COME_BACK = (
-    "Start these nodes, or repair the network to them, then run recover_nodes: they rejoin automatically. Do not "
-    "remove nodes. If they are lost for good, "
+    f"Start these nodes, or repair the network to them, then wait until they have rejoined: {_WAIT}. Do not remove "
+    "nodes. If they are lost for good, "
 )
 _KEEP_READING = "leave the read-only data centre serving, and "
 _NOTHING = "nothing to do."
@@ -98,7 +99,8 @@ def _advice(found: Status) -> tuple[str, str]:
     cause, following = _without_quorum(found, absent)
     unlabelled = _without_read_only_mode(found)
     if unlabelled:
-        return f"{cause} {unlabelled}", f"{following} When writes work again, run label_datacenters."
+        label = f"When writes work again, label the nodes: {command('label_datacenters')}."
+        return f"{cause} {unlabelled}", f"{following} {label}"
     return cause, following
 
 
@@ -155,12 +157,12 @@ def _degraded(found: Status, absent: t.Sequence[Node]) -> tuple[str, str]:
     if reading:
         return (
             f"{_where(reading)} has no global quorum, but the other nodes do: the network between them is down.",
-            "Repair the network between the data centres, then run recover_nodes. Do not remove nodes.",
+            f"Repair the network between the data centres, then wait for the nodes: {_WAIT}. Do not remove nodes.",
         )
     if not absent:
         return (
             "all nodes respond, but not all copies of the data.",
-            "Check the database (nodetool status), or run recover_nodes, which waits until it is complete.",
+            f"Check the database (nodetool status), or wait until it is complete: {_WAIT}.",
         )
     spare = len(found.working(FULL)) - found.needed
     margin = "no other node can fail"
@@ -170,7 +172,7 @@ def _degraded(found: Status, absent: t.Sequence[Node]) -> tuple[str, str]:
     following = list(dict.fromkeys(node.remedy for node in absent if node.remedy))
     if not all(node.remedy for node in absent):
         following.append(
-            "Start the nodes that are down, then run recover_nodes. "
+            f"Start the nodes that are down, then wait for them: {_WAIT}. "
             "Replace only permanently broken nodes (replace_node)."
         )
     return f"{some([node.name for node in absent], 'and')} {verb}. {margin.capitalize()} before writes stop.", " ".join(

@@ -11,6 +11,7 @@ import typing as t
 from dataclasses import dataclass
 
 from .._base import names
+from .._base.playbooks import command, prepare
 from .._base.reasons import Reason, Reasons
 from . import quorum, replication
 from .model import MEMBER_APPS, Cluster, Member
@@ -18,19 +19,19 @@ from .model import MEMBER_APPS, Cluster, Member
 _LABEL = re.compile(r"^[A-Za-z0-9](?:[A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?\Z")
 
 
-_WHERE = "run simulate_quorum, which shows where another node helps most"
+_WHERE = f"see where another node helps most: {command('simulate_quorum')}"
 #: What to do about a weak spot, by code. For all other codes, it is :data:`LOOK`.
 REMEDIES = {
     "FEWER_THAN_THREE_NODES": _WHERE,
     "EVEN_COUNT": _WHERE,
     "FEWER_THAN_THREE_DATACENTERS": _WHERE,
     "ONE_SITE_DECIDES": _WHERE,
-    "UNLABELLED": "set dsm_datacenter for each host of dsm_nodes, then run label_datacenters",
-    "LABELLED_LATE": "set dsm_relabel_steps, then run label_datacenters, which moves the databases",
+    "UNLABELLED": f"set dsm_datacenter for each host of dsm_nodes, then label them: {command('label_datacenters')}",
+    "LABELLED_LATE": f"set dsm_relabel_steps, then move the databases: {command('label_datacenters')}",
     **replication.REMEDIES,
-    "MIXED_VERSIONS": "finish the upgrade, then run prepare_dr_node",
+    "MIXED_VERSIONS": f"finish the upgrade, then prepare the DR node: {prepare()}",
 }
-LOOK = "run cluster_status, which shows what works and what to do next"
+LOOK = f"see what works and what to do next: {command('cluster_status')}"
 
 
 @dataclass(frozen=True)

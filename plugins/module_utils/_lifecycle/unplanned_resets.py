@@ -12,6 +12,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.names import spellings
+from .._base.playbooks import HOST, command
 from .._base.reasons import Reason, Reasons
 from .._cluster import quorum
 from .._cluster.event_log import EventLog
@@ -214,8 +215,8 @@ def _recovery_reasons(case: ResetCase) -> list[Reason]:
     return Reasons.of(
         "IS_RECOVERY",
         "the cluster on this host is a recovery with restored data, not a rehearsal. Clients may already use it.",
-        "Run fail_over to continue it, or abort_recovery to cancel it. To wipe it anyway, set approval (by, "
-        "reason) with the name of a person who knows that no client wrote to it.",
+        f"Cancel it with abort_recovery, or continue it: {command('fail_over', dsm_confirm=HOST)}. To wipe it anyway, "
+        "set approval (by, reason) with the name of a person who knows that no client wrote to it.",
     )
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.documents import utc_seconds, utc_text
-from .._base.playbooks import ATTESTED, YOUR_NAME, command
+from .._base.playbooks import ATTESTED, YOUR_NAME, command, prepare
 from .backups import (
     PassedOver,
     newer_delivery,
@@ -179,8 +179,8 @@ def how_often_to_prepare(site: Site, host: str) -> t.Iterator[str]:
     if node and failed:
         yield (
             f"{node.name} can only open golden backups, which were taken while it was a member: the master key in "
-            f"{failed.name} could not be opened. Run prepare_dr_node every {site.prepare_every_days} days, because a "
-            "recovery loses all data written since the last run"
+            f"{failed.name} could not be opened. A recovery loses all data written since the last preparation, so "
+            f"prepare it every {site.prepare_every_days} days: {prepare(node.name)}"
         )
 
 

@@ -10,6 +10,7 @@ import datetime
 import posixpath
 import typing as t
 
+from .._base.playbooks import command
 from .._base.reasons import Reason, passed_on
 from .._cluster.event_log import EventLog
 from .._store import backup_time
@@ -111,7 +112,7 @@ def delivery_problems(result: Result) -> tuple[Reason, ...]:
     """Return why the store cannot read the delivery host. One without a finished backup is no problem."""
     if not result.get("failed"):
         return ()
-    reasons = passed_on(result, "the store says", "STORE_NOT_READY", "run ship_backups")
+    reasons = passed_on(result, "the store says", "STORE_NOT_READY", f"ship the backups: {command('ship_backups')}")
     return tuple(reason for reason in reasons if reason.code not in _NO_PROBLEM)
 
 

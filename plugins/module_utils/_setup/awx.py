@@ -13,6 +13,7 @@ import string
 import typing as t
 
 from .._base import launching, line_ends, pasting
+from .._base.playbooks import prepare
 from .._base.reasons import Reason, Reasons
 from . import known_keys
 
@@ -114,7 +115,7 @@ def _inventory_reasons(site: Site) -> list[Reason]:
         listed = ", ".join(site.dr_nodes) or "none"
         remedy = "name the one that failovers and rehearsals use in dsm_dr_host"
         if not site.dr_nodes:
-            remedy = "add a host to dsm_dr_nodes and run prepare_dr_node; until then, AWX stays as it is"
+            remedy = f"AWX stays as it is until there is one. Add a host to dsm_dr_nodes, then prepare it: {prepare()}"
         found.add("DR_HOST_UNCLEAR", f"one DR node is needed, the inventory has {listed}", remedy)
     return found
 

@@ -10,7 +10,7 @@ import typing as t
 from dataclasses import replace
 
 from .._base import names, summary, unreadable
-from .._base.playbooks import prepare
+from .._base.playbooks import command, prepare
 from .._base.reasons import Reason, Reasons
 from .._base.tables import grouped
 from .._cluster import topology, versions
@@ -228,7 +228,7 @@ def secrets_problems(modes: t.Collection[str], steps: t.Any, backups: t.Sequence
     without = "production runs without SGX, where a backup can only be opened with its Kubernetes secrets, and"
     reasons = Reasons()
     if not any((backup.get("parts") or {}).get("secrets") == "ok" for backup in backups):
-        remedy = "encrypt them, set dsm_secrets_bundle and run escrow_parts"
+        remedy = f"encrypt them, set dsm_secrets_bundle, then store them: {command('escrow_parts')}"
         reasons.add("SECRETS_NOT_KEPT", f"{without} the store has no copy of them", remedy, hard=False)
     if steps and "{secrets}" not in str(steps):
         remedy = "use {secrets} in dsm_restore_steps, where the vendor's procedure puts them back"

@@ -12,6 +12,7 @@ import re
 import typing as t
 
 from .._base import certificate, names, variables
+from .._base.playbooks import command
 from .._base.reasons import Reason, Reasons
 from .._cluster import ca_fingerprint, config_yaml
 from .._lifecycle import backup_job_rules
@@ -542,7 +543,8 @@ def _afterwards(successor: Successor) -> list[str]:
     """Return notes for the time after the inventory has the new production."""
     lines = [f"Do not start: {', '.join(successor.former)}. Their cluster would run beside production."]
     if not successor.former:
-        lines = ["Backups are delivered where they were. To change that, set dsm_backup and run configure_backup."]
+        configure = command("configure_backup")
+        lines = [f"Backups are delivered where they were. To change that, set dsm_backup, then apply it: {configure}"]
     if successor.backup or successor.sources:
         lines.append(
             "Before the next disaster, set dsm_recovery_backup and dsm_recovery_sources to a host that survives the "

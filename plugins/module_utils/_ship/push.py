@@ -18,6 +18,7 @@ from pathlib import PurePosixPath
 
 from .._base.disk import pieces
 from .._base.errors import Refused, Unreadable
+from .._base.playbooks import command
 from .._sftp.endpoint import Link
 from .._sftp.meter import Meter
 from .._sftp.sftp import Attributes, Sftp
@@ -42,7 +43,8 @@ def newest(store: ClusterStore) -> str:
     store.ledger.trusted()
     found = distinct(entry for entry in store.entries() if entry.usable)
     if not found:
-        raise Refused(f"{store.path} has no usable backup.", "NOT_PUBLISHED", "Run playbook ship_backups first.")
+        remedy = f"Ship one first: {command('ship_backups')}."
+        raise Refused(f"{store.path} has no usable backup.", "NOT_PUBLISHED", remedy)
     return found[-1].id
 
 
@@ -159,7 +161,8 @@ class _Copy:
                 self.meter.count(len(piece))
         if hasher.hexdigest() != file.sha256:
             what = f"The copy of {self.manifest.id} in the store is damaged: {file.path} is not what was published."
-            raise Unreadable(what, "CORRUPT", "Run verify_backups, so that a failover takes another backup.")
+            remedy = f"Record the damage, so that a failover takes another backup: {command('verify_backups')}."
+            raise Unreadable(what, "CORRUPT", remedy)
 
     def _is_complete(self, top: str) -> bool:
         """Return whether a directory has the files of the backup with their sizes, and no other data."""

@@ -25,6 +25,7 @@ from pathlib import Path
 
 from .._base.disk import landed_bytes, remove_tree
 from .._base.documents import Problem, utc_seconds, utc_text
+from .._base.playbooks import command
 from .._base.reasons import Reason, codes
 from .._cluster import versions
 from .._sftp.endpoint import changed
@@ -238,7 +239,8 @@ class Shipment(Intake):
             "STORE_FULL",
             f"{name} is suspect and does not fit into the store: {suspects.explained(problems)}.",
             "Check the delivery host for an intruder. No backup is deleted for a suspect one. If it is good, enlarge "
-            "the store, or run ship_backups once with -e dsm_accept=SUSPECT_NO_ROOM, and then prune_backups.",
+            f"the store, or accept it once: {command('ship_backups', dsm_accept='SUSPECT_NO_ROOM')}. After that, "
+            "prune_backups makes room again.",
         )
         suspect = dict(left)
         return [delivery for delivery in new if delivery not in suspect]

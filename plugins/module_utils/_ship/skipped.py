@@ -20,8 +20,8 @@ from .intake import Intake
 #: Seconds to wait for such a host, which may have been lost in the disaster
 _TIMEOUT = 5.0
 _REMEDY = (
-    "If this cluster delivers there now, run ship_backups once with -e dsm_accept=SHARED_DIRECTORY. Otherwise a "
-    "replaced cluster still runs: switch it off, and take a new backup with -e dsm_backup_now=true."
+    f"If this cluster delivers there now, accept that once: {command('ship_backups', dsm_accept='SHARED_DIRECTORY')}. "
+    "Otherwise a replaced cluster still runs: switch it off, and take a new backup with -e dsm_backup_now=true."
 )
 
 

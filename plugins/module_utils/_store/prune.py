@@ -21,6 +21,7 @@ from .._base.disk import UNSUPPORTED, remove_tree, unsupported
 from .._base.documents import Problem, utc_text
 from .._base.errors import DsmError, Refused, reasons_of, refuse_unless_accepted
 from .._base.files import sync_directory
+from .._base.playbooks import command
 from .._base.reasons import Reason, Reasons
 from . import bundles, leftovers, retention
 from .backup_status import FOREIGN, Entry, equals, positions
@@ -33,7 +34,10 @@ from .store import BAD, MANIFEST, REMOVED, ClusterStore
 
 #: The planner's reasons to keep backups, given them oldest first, the event log, and the time of a key rotation.
 Needed = t.Callable[[t.Sequence[Entry], Folded, str], t.Mapping[str, t.Sequence[Problem]]]
-_LACKING = "It is kept for now. Check the disk and run verify_backups, then repair it or transfer it again."
+_LACKING = (
+    f"It is kept for now. Check the disk, and verify the backups: {command('verify_backups')}. Then repair it or "
+    "transfer it again."
+)
 _AGAIN = "Run again to compute a new plan."
 _FULL = "Enlarge the disk, remove pins, release golden backups that are not the last of their node, or lower keep."
 

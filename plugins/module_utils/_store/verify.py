@@ -20,6 +20,7 @@ from .._base.cron import Schedule
 from .._base.disk import pieces
 from .._base.documents import Problem, digest
 from .._base.errors import DsmError, Refused, Unreadable
+from .._base.playbooks import command
 from .._base.reasons import Reason, Reasons, split
 from . import archive_check, bundles, events, freshness, suspects
 from .backup_status import Entry, distinct, suspect_since_last_good
@@ -33,7 +34,7 @@ _NOTHING_NEW = (
     "are recorded anyway."
 )
 _REMEDIES = {
-    "NO_BACKUP": "Run playbook ship_backups.",
+    "NO_BACKUP": f"Ship one: {command('ship_backups')}.",
     "STALE": f"{_NOTHING_NEW} If backups are due less often, set dsm_backup_schedule or dsm_backup_max_age.",
     "LATE": _NOTHING_NEW,
     "CLOCK_SKEW": "Repair time synchronisation of the store.",
@@ -258,7 +259,7 @@ class Verification:
         if begun := [entry.id for entry in absent if entry.state == "removing" and entry.record]:
             # A run that holds the lock is still deleting them.
             with contextlib.suppress(Refused), store.locked(write=False):
-                remedy = "Run playbook prune_backups, which publishes intact backups again."
+                remedy = f"Pruning publishes intact backups again: {command('prune_backups')}."
                 self._doubt("LOST", f"{_some(begun)} was unpublished by an interrupted run, and may be intact", remedy)
         if lost := [entry.id for entry in absent if entry.state == "incomplete"]:
             self._doubt("LOST", f"{_some(lost)} was published and never pruned, but no longer exists")

@@ -12,8 +12,8 @@
 - name: Fail if no healthy member responds
   ansible.builtin.fail:
     msg: >-
-      NO_HEALTHY_MEMBER: no node responds that has the global quorum, which is needed to change labels. What to do: run
-      cluster_status, which shows the cause and the next step.
+      NO_HEALTHY_MEMBER: no node responds that has the global quorum, which is needed to change labels. What to do: see the cause and the next step:
+      ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
   when: witnesses_member | length == 0
 
 - name: Compare the labels with the inventory

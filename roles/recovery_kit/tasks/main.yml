@@ -12,8 +12,8 @@
 - name: Fail if the store has no cluster yet
   ansible.builtin.fail:
     msg: >-
-      STORE_EMPTY: the store {{ recovery_kit_store_path }} has no backups that a kit could recover. What to do: run prepare_dr_node,
-      which ships the first one.
+      STORE_EMPTY: the store {{ recovery_kit_store_path }} has no backups that a kit could recover. What to do: prepare a DR node,
+      which ships the first one: ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=HOST
   when: not __recovery_kit_log.known
 
 - name: Look for the site's programs on the hosts that run them

@@ -200,8 +200,9 @@ def test_the_report_names_the_cause_and_the_next_step() -> None:
         "",
         "Cause: 3 of 5 nodes are down. Writes need 3.",
         (
-            "Next: Start these nodes, or repair the network to them, then run recover_nodes: they rejoin "
-            "automatically. Do not remove nodes. If they are lost for good, leave the read-only data centre serving, "
+            "Next: Start these nodes, or repair the network to them, then wait until they have rejoined: "
+            "ansible-playbook -i inventory kmsops.fortanix_dsm.recover_nodes. Do not remove nodes. "
+            "If they are lost for good, leave the read-only data centre serving, "
             "and call the vendor or plan a failover: "
             "ansible-playbook -i inventory kmsops.fortanix_dsm.fail_over -e dsm_confirm=HOST --check."
         ),

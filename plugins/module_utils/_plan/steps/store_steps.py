@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from ..._base.playbooks import command
 from ..backups import as_stored
 from ..plan_types import Observe, Step, StepKind
 from ..rules import join_rules, setup_rules, store_rules
@@ -108,7 +109,7 @@ SHIP = StepKind(
     effect=_shipped,
     changes_backups=True,
     no_progress=expecting(
-        "the store should have all deliveries", but="one still waits", remedy="run ship_backups, which says why"
+        "the store should have all deliveries", but="one still waits", remedy=f"see why: {command('ship_backups')}"
     ),
 )
 

@@ -22,7 +22,9 @@
 
 - name: Fail if the host has got a cluster meanwhile
   ansible.builtin.fail:
-    msg: "NODE_IN_USE: {{ __carry_out_step.host }} has got a cluster since this run began, so it was not isolated. What to do: run cluster_status."
+    msg: >-
+      NODE_IN_USE: {{ __carry_out_step.host }} has got a cluster since this run began, so it was not isolated. What to do: see which one:
+      ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
   when: __carry_out_before_isolation.membership != 'none'
 
 - name: Isolate the host
