@@ -235,6 +235,9 @@ folded:
         - C(generation) is the number that a cluster got when it became production, or 0. The highest one is production.
       type: list
       elements: dict
+    move:
+      description: The move of production that has begun and not ended, with its C(hosts). Null if there is none.
+      type: dict
     joins:
       description: The last join of each node.
       type: dict

@@ -244,6 +244,7 @@ class Tasks:
         if not self.world.used():
             raise Stopped("SERVICE_UNREACHABLE")
         self._change_host(opened=OPENED)
+        self._do_record_move()
 
     def _do_check_service(self) -> None:
         self._written = self._canary(self._arguments["address"], wrote=True)
@@ -320,6 +321,9 @@ class Tasks:
         self._record({"kind": "observed_members", "subject": name, "data": self._arguments["observed"]})
         if self._run.event_log():
             self._label(name, self._folded()["generations"], self._folded()["guests"])
+
+    def _do_record_move(self) -> None:
+        self._record(self._arguments["moving"])
 
     def _label(self, name: str, generations: Any = (), guests: Any = (), adopted: str = "") -> None:
         """Module ``generation_label``, which only warns if Kubernetes does not respond."""

@@ -551,7 +551,7 @@ KNOWN = (
     ),
     Known(
         "the keyspace names the new site, whose nodes have not fetched the data",
-        f"{LEFT_AS_IT_IS}; {AWAY} cut after 1; copies named by hand; {AWAY}",
+        f"{LEFT_AS_IT_IS}; {AWAY} cut after 2; copies named by hand; {AWAY}",
         instead("lacks", lacks_by_the_settings, copies.Copies),
         "done",
     ),
@@ -563,7 +563,7 @@ KNOWN = (
     ),
     Known(
         "another run adds a node after the repair",
-        "this DSM removes no node with a copy; prepare d1; move to a1,a2,d2 after 5: move to a1,a2,a3,d2,s1",
+        "this DSM removes no node with a copy; prepare d1; move to a1,a2,d2 after 6: move to a1,a2,a3,d2,s1",
         instead("to_repair", repaired_once),
         "done",
     ),
@@ -572,7 +572,7 @@ KNOWN = (
     ),
     Known(
         "a node leaves although the keyspace needs its copy",
-        f"{LEFT_AS_IT_IS}; {AWAY} cut after 1; copies named by hand; replace a3 by d1",
+        f"{LEFT_AS_IT_IS}; {AWAY} cut after 2; copies named by hand; replace a3 by d1",
         [*without(leave_rules.copies_stay, service_rules.new_site_has_the_data), *instead("to_grow", only_joined)],
         "done",
     ),
@@ -584,7 +584,7 @@ KNOWN = (
     ),
     Known(
         "both sites stay equal because the store is down",
-        f"prepare d1; {AWAY} cut after 7; store dies; lead to d1,d2,s1",
+        f"prepare d1; {AWAY} cut after 8; store dies; lead to d1,d2,s1",
         instead("sides", lambda *_unused: Sides(), planner),
         "done",
     ),
@@ -734,7 +734,7 @@ KNOWN = (
 def test_nodes_get_their_copies_also_after_those_of_the_other_site_were_lowered() -> None:
     """Only a second run can bring that about, and the first one then stops, because clients have moved."""
     now = beginning()
-    for text in f"{LEFT_AS_IT_IS}; {AWAY} cut after 1".split("; "):
+    for text in f"{LEFT_AS_IT_IS}; {AWAY} cut after 2".split("; "):
         now = tell(now, text).world or now
     lowered = story.COMMANDS[AWAY]._replace(done=(Step(LOWER_COPIES, "d1", datacenter="A", copies=2),))
     assert move_goal.move(lowered, observation(now, "store", Tried(copies=True)).site) == Step(
@@ -978,7 +978,7 @@ def test_a_new_machine_does_not_inherit_the_backups_of_the_member_with_its_name(
 
 def test_a_move_that_plans_a_backup_while_both_sites_are_equal_is_found() -> None:
     never_equal = [mock.patch.object(Sides, "are_equal", False)]
-    known = Known("", f"prepare d1; {AWAY} cut after 4; {AWAY}", never_equal, "done")
+    known = Known("", f"prepare d1; {AWAY} cut after 5; {AWAY}", never_equal, "done")
     assert wrong(known) == []
     assert "a backup is waited for while both sites are equal" in wrong_before(known)
 

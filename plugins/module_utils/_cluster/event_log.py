@@ -38,6 +38,11 @@ class EventLog:
             return self._entries(newest_members)
         return self._entries(self.folded.get("accepted_members"))
 
+    @property
+    def move(self) -> Entry:
+        """The record of the move of production that has begun and not ended."""
+        return self.folded.get("move") or {}
+
     def has_left(self, names: frozenset[str]) -> bool:
         """Whether a node was removed from production, and was neither reset nor seen in production since then.
 

@@ -129,8 +129,13 @@ def sides(goal: Goal, site: Site) -> Sides:
     production = site.production_with_quorum() if goal.kind == "move" else None
     if not production:
         return Sides()
-    wanted = {site.nodes[host].name if host in site.nodes else host for host in goal.hosts}
-    return Sides(staying=production.members & wanted, leaving=production.members - wanted)
+    return sides_of(goal.hosts, production.members, site)
+
+
+def sides_of(hosts: t.Iterable[str], members: frozenset[str], site: Site) -> Sides:
+    """Return which of these members stay and which leave in a move to these hosts."""
+    wanted = {site.nodes[host].name if host in site.nodes else host for host in hosts}
+    return Sides(staying=members & wanted, leaving=members - wanted)
 
 
 def may_leave(goal: Goal, node: str, site: Site) -> bool:

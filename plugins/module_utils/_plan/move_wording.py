@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from .._base.playbooks import THIS_RUN, YOUR_NAME, command
-from .goal_facts import sides
+from .goal_facts import sides, sides_of
 from .plan_types import Goal, Plan, joined
 from .planner import expected_after
 from .site import Site
@@ -16,15 +16,29 @@ from .site import Site
 _JOIN: dict[str, str] = {}
 _REDIRECT = {"dsm_open_service": "true"}
 _LEAVE = {"dsm_open_service": "true", "dsm_accepted_by": YOUR_NAME}
+#: What people call a move, the site that it leads to, and the one that it leaves
+_FAILBACK = ("A failback", "at home", "at the DR site")
+_PLANNED_MOVE = ("A move of production", "at the new site", "at the old one")
 
 
-def answer(goal: Goal, site: Site, planned: Plan, move_to: str) -> list[str]:
-    """Return the result of a run, or in check mode the command that carries out the plan.
+def half_done(site: Site) -> list[str]:
+    """Return what people should know of a move that has begun and not ended, or nothing."""
+    if not site.move:
+        return []
+    name, new_site, old_site = _PLANNED_MOVE if site.move.target else _FAILBACK
+    members = sides_of(site.move.hosts, site.production().members, site)
+    if not members.leaving:
+        return [f"{name} lacks its last steps: all nodes of production are {new_site}."]
+    arrived = len(members.staying)
+    nodes = f"{arrived} {'node' if arrived == 1 else 'nodes'} {new_site}, {len(members.leaving)} {old_site}"
+    danger = " Losing either site stops writes." if members.are_equal else ""
+    return [f"{name} is half done: {nodes}.{danger}"]
 
-    :param move_to: the value of ``dsm_move_to``, empty on the way home
-    """
+
+def answer(goal: Goal, site: Site, planned: Plan) -> list[str]:
+    """Return the result of a run, or in check mode the command that carries out the plan."""
     if goal.kind == "move":
-        return _of_a_move(goal, site, planned, move_to)
+        return _of_a_move(goal, site, planned)
     if goal.kind == "fail_over":
         return _of_a_last_backup_on(goal.host, site)
     if goal.kind == "save_former" and not planned.steps:
@@ -32,26 +46,26 @@ def answer(goal: Goal, site: Site, planned: Plan, move_to: str) -> list[str]:
     return []
 
 
-def _of_a_move(goal: Goal, site: Site, planned: Plan, move_to: str) -> list[str]:
+def _of_a_move(goal: Goal, site: Site, planned: Plan) -> list[str]:
     members = sides(goal, site)
     new_site = ", ".join(goal.hosts)
     if planned.steps:
         return [
             f"Production can move to {new_site}.",
-            f"To do it: {_command(goal, site, planned, move_to, _stage(goal))}",
+            f"To do it: {_command(goal, site, planned, _stage(goal))}",
         ]
     if not members.leaving:
-        return _arrived(goal, site, move_to) if goal.done else [f"Production runs on {new_site}. Nothing to do."]
+        return _arrived(goal, site) if goal.done else [f"Production runs on {new_site}. Nothing to do."]
 
     runs = f"Production also runs on {', '.join(sorted(members.staying))}."
     clients = _clients(site, members.staying)
-    leave = f"To let {', '.join(sorted(members.leaving))} leave: {_command(goal, site, planned, move_to, _LEAVE)}"
+    leave = f"To let {', '.join(sorted(members.leaving))} leave: {_command(goal, site, planned, _LEAVE)}"
     if goal.redirect_clients:
         return [f"{runs} These nodes have the majority. {clients} The move can still be undone.", leave]
     clients_have_moved = not site.is_balanced and site.service <= members.staying
     if members.new_site_has_majority and clients_have_moved:
         return [f"{runs} {clients}", leave]
-    redirect = f"To redirect them: {_command(goal, site, planned, move_to, _REDIRECT)}"
+    redirect = f"To redirect them: {_command(goal, site, planned, _REDIRECT)}"
     return [f"{runs} {clients} This run has not redirected them.", redirect]
 
 
@@ -62,18 +76,18 @@ def _stage(goal: Goal) -> dict[str, str]:
     return _LEAVE if goal.accepted_by_person else _REDIRECT
 
 
-def _command(goal: Goal, site: Site, planned: Plan, move_to: str, stage: dict[str, str]) -> str:
+def _command(goal: Goal, site: Site, planned: Plan, stage: dict[str, str]) -> str:
     """Return the command of this move for a stage."""
     wipes_former = any(refusal.code == "RETIRED_MEMBER" for refusal in planned.accepted)
     variables = {
-        "dsm_move_to": move_to,
+        "dsm_move_to": goal.move_to,
         "dsm_confirm": joined(goal.may_leave or sides(goal, site).leaving),
         "dsm_also_dead": joined(goal.dead_nodes),
         "dsm_attested_by": YOUR_NAME if wipes_former else "",
         **stage,
     }
     given = {name: value for name, value in variables.items() if value}
-    return command("move_production" if move_to else "fail_back", **given)
+    return command("move_production" if goal.move_to else "fail_back", **given)
 
 
 def _clients(site: Site, staying: frozenset[str]) -> str:
@@ -84,7 +98,7 @@ def _clients(site: Site, staying: frozenset[str]) -> str:
     return f"Clients reach {', '.join(sorted(site.service)) or 'no node'}."
 
 
-def _arrived(goal: Goal, site: Site, move_to: str) -> list[str]:
+def _arrived(goal: Goal, site: Site) -> list[str]:
     new_site = ", ".join(goal.hosts)
     left = ", ".join(sorted((goal.may_leave or frozenset()) - goal.dead_nodes))
     clients = "" if site.is_balanced else f" Clients reach {', '.join(sorted(site.service))}."
@@ -92,7 +106,7 @@ def _arrived(goal: Goal, site: Site, move_to: str) -> list[str]:
         f"Production runs on {new_site}.{clients} The nodes that left stand by as DR nodes.",
         "The inventory needs these groups:",
         f"dsm_nodes: {new_site}",
-        f"dsm_dr_nodes{' and dsm_home_nodes' if move_to else ''}: {left or 'no host'}",
+        f"dsm_dr_nodes{' and dsm_home_nodes' if goal.move_to else ''}: {left or 'no host'}",
     ]
 
 

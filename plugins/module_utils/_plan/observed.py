@@ -14,7 +14,7 @@ import typing as t
 
 from .._base.reasons import Reason, passed_on
 from .._cluster.event_log import EventLog
-from . import observed_appliance
+from . import move_record, observed_appliance
 from .identities import Host, Identities, reported_release
 from .observed_backups import NO_TIMES, Times, delivery_problems, stored, unshipped
 from .observed_cluster import NO_RUN, ObservedCluster, Sources, ThisRun
@@ -105,6 +105,7 @@ class _Observer:
             canary_since=self._canary_since(),
             listed_as_production=frozenset(map(self._known.name, listed)),
         )
+        site = site._replace(move=move_record.read(self._log, site.production().cluster))
         site = site._replace(canary_problems=self._canary_problems(site))
         service_name = ServiceName(self._sources.endpoints, self._canaries, self._known)
         of_store = self._reports["health_info"].get(self._store_host)

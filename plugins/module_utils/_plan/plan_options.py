@@ -76,6 +76,7 @@ def goal_of(params: Result, site: Site, check_mode: bool) -> Goal:
         wanted_size=params["size"],
         minimum_size=params["minimum_size"],
         dead_nodes=frozenset(params["also_dead"]),
+        move_to=params["move"].get("target", ""),
         redirect_clients=params["move"].get("opens", True),
         may_leave=_may_leave(params["move"], check_mode),
     )

@@ -77,7 +77,7 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
         "progress": after.step,
         "news": news,
         "round": next_round(run, planned, Chores(around["watcher_is_behind"], bool(news)), after, position),
-        **_for_people(goal, planned, site, params["move"].get("target", "")),
+        **_for_people(goal, planned, site),
         **_for_tasks(run, planned),
     }
 
@@ -94,7 +94,7 @@ def _to_remove(run: Run, planned: Plan, today: str) -> Data:
     return {"expired": kept_report.expired(reports, hosts, today), "store_keys": store_keys}
 
 
-def _for_people(goal: Goal, planned: Plan, site: Site, move_to: str) -> Data:
+def _for_people(goal: Goal, planned: Plan, site: Site) -> Data:
     notes = [note for note in (planned.warning, *planned.notes) if note]
     is_a_move = bool(goal.hosts and planned.steps)
     return {
@@ -102,7 +102,7 @@ def _for_people(goal: Goal, planned: Plan, site: Site, move_to: str) -> Data:
         "restore_notes": list(planned.restore_notes),
         "outline": plan_wording.lines(planned._replace(refusals=()), site) if is_a_move else notes,
         "lines": plan_wording.lines(planned, site),
-        "answer": move_wording.answer(goal, site, planned, move_to),
+        "answer": move_wording.answer(goal, site, planned),
         "alarm": move_wording.alarm(goal, site, planned) or plan_notes.before_first_backup(goal, planned),
     }
 

@@ -95,6 +95,7 @@ class Goal(t.NamedTuple):
     wanted_size: int = 3  # members that a cluster needs to survive the loss of one
     minimum_size: int = 0  # members that production must have besides a node that is being prepared
     dead_nodes: frozenset[str] = NONE  # they never come back, so that no step waits for them
+    move_to: str = ""  # the value of dsm_move_to, empty on the way home
     redirect_clients: bool = True  # clients follow a production that moves
     may_leave: frozenset[str] | None = None  # hosts that a person allows to leave production, None if all may
     done: tuple[Step, ...] = ()  # by this run; some steps leave no trace that a run could observe

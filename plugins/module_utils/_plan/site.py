@@ -251,6 +251,17 @@ class Store(t.NamedTuple):
         return bool(self.accepted) and (not self.knows(production) or self.production not in ("", production))
 
 
+class Move(t.NamedTuple):
+    """A move of production that has begun and not ended, as the event log has it."""
+
+    hosts: tuple[str, ...]  # the wanted members, as the inventory calls them
+    target: str = ""  # the value of dsm_move_to, empty on the way home
+    leaving: frozenset[str] = NONE  # the other members when it began
+    dead: frozenset[str] = NONE  # hosts that people had given up
+    machines: frozenset[SealTarget] = NO_TARGETS  # of the hosts that told their release then. A wiped one does not
+    redirected: bool = False  # a run has led clients to the wanted members
+
+
 class SilentRunner(t.NamedTuple):
     """A host that does not respond, and is to run commands of the site or to send requests to DSM."""
 
@@ -288,6 +299,7 @@ class Site(t.NamedTuple):
     service_answers: bool = False  # something that is no known node serves under the service name
     balancer_has_no_node: bool = False  # it responds there, and says that it is down
     served_elsewhere: bool = False  # clients read the canary of another cluster than that on which the run wrote it
+    move: Move | None = None
 
     # -- the store ----------------------------------------------------------------------------------------------------
     @property

@@ -9,18 +9,18 @@ from __future__ import annotations
 import typing as t
 
 from .._base.appliance import ASSUMED
-from . import losses
+from . import losses, move_record
 from .goal_facts import is_said_not_to_open, sides
 from .plan_types import Step, StepKind
 from .reports import Marker, Member, first_address, journal_of, marker_of, view_of
 from .requests import contents
 from .run_facts import Run
-from .site import LAST_BACKUP, REHEARSAL, UNACCEPTED, Backup, Cluster, Node, Purpose, Stage
+from .site import LAST_BACKUP, REHEARSAL, UNACCEPTED, Backup, Cluster, Move, Node, Purpose, Stage
 from .steps.host_steps import RESET
 from .steps.member_steps import REMOVE
 from .steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
 from .steps.service_steps import ACCEPT, ENABLE_BACKUPS, REDIRECT
-from .steps.store_steps import RECORD_MEMBERS, TAKE_LAST_BACKUP
+from .steps.store_steps import RECORD_MEMBERS, RECORD_MOVE, TAKE_LAST_BACKUP
 
 Data = t.Dict[str, t.Any]
 
@@ -147,6 +147,18 @@ def _of_recording(run: Run, step: Step) -> Data:
         "members": view["nodes"],
     }
     return {"observed": observed}
+
+
+def _of_move(run: Run, step: Step) -> Data:
+    """Return the event that says that a move begins, or that it is over."""
+    return {"moving": _move_event(run, move_record.wanted(run.goal, run.site) if step.nodes else None)}
+
+
+def _move_event(run: Run, move: Move | None) -> Data:
+    production = run.site.production().cluster
+    observed = _of_recording(run, Step(RECORD_MEMBERS, cluster=production))["observed"]
+    data = {**observed, "move": move_record.written(move)}
+    return {"kind": "observed_members", "subject": production[:16], "data": data}
 
 
 def _of_wipe(run: Run, step: Step) -> Data:
@@ -297,6 +309,13 @@ def _of_opening(run: Run, step: Step) -> Data:
     }
 
 
+def _of_redirection(run: Run, step: Step) -> Data:
+    """Return those events, and the one that says that clients have followed a move. No run sees that in a balancer."""
+    move = run.site.move if run.goal.kind == "move" else None
+    followed = _move_event(run, move._replace(redirected=True)) if move and not move.redirected else {}
+    return {**_of_opening(run, step), "moving": followed}
+
+
 def _missed_restore(run: Run, host: str, cluster: Cluster) -> Data:
     """Return the event of a restore if the store was silent or read-only at that time."""
     if not cluster.restored or run.log.restored(cluster.name):
@@ -323,12 +342,13 @@ def _fence_event(run: Run, cluster: Cluster) -> Data:
 _OF_KIND: dict[StepKind, t.Callable[[Run, Step], Data]] = {
     REMOVE: _of_removal,
     RECORD_MEMBERS: _of_recording,
+    RECORD_MOVE: _of_move,
     RESET: _of_wipe,
     CREATE: _of_recovery,
     RESTORE: _of_recovery,
     CHECK_KEYS: _of_key_check,
     ACCEPT: _of_opening,
-    REDIRECT: _of_opening,
+    REDIRECT: _of_redirection,
     ENABLE_BACKUPS: lambda run, _step: {"writes_canary": not run.site.canary_problems},
     TAKE_LAST_BACKUP: _of_last_backup,
 }

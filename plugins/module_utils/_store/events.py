@@ -54,8 +54,12 @@ _SEALED = {"node": str, **_SEAL_TARGET, "joined_at": _TIME, "member": bool}
 _MEMBERS = _named("name", {"name": str, **_PLACE})
 _SNAPSHOT = {"version": str, "snapshot_started": _TIME, "oldest_mtime": int, "sealed_for": _named("node", _SEALED)}
 _VERDICT = {"verdict": one_of("ok", "failed"), "codes": [str], "digest": str, "slice": COUNT, "slices": COUNT}
+#: Where production moves to. Without hosts, the move is over.
+_MOVE = {"hosts": [str], "target": str, "leaving": [str], "dead": [str], "machines": [_SEAL_TARGET], "redirected": bool}
 KINDS = {
-    "observed_members": _Kind({**_CLUSTER, "members": _MEMBERS, "version": str}, needs=("members", "fingerprint")),
+    "observed_members": _Kind(
+        {**_CLUSTER, "members": _MEMBERS, "version": str, "move": _MOVE}, needs=("members", "fingerprint")
+    ),
     "joined": _Kind({**_PLACE, **_SEAL_TARGET, "joined_at": _TIME}, undone_by=("removed", "set_aside")),
     "backup_started": _Kind({}),
     "shipped": _Kind(

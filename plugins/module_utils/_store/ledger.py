@@ -26,7 +26,7 @@ OWN, EARLIER, STRAY = 1, 0, -1
 #: Failures that reading single files does not show, so that it cannot clear them. "" stands for an unknown one.
 _STRUCTURAL = frozenset(("", "BAD_CONTENTS", "COMPONENT_MISSING", "LEDGER_BROKEN", "TRUNCATED"))
 _RETURNED = """members version observed_at production_fingerprint generations accepted_fingerprint accepted_members
-    guests joins removed exchanged trials backups pruned proved unopened clusters since_join started golden"""
+    guests joins removed exchanged trials backups pruned proved unopened clusters since_join started golden move"""
 
 Table = Dict[str, Dict[str, Any]]
 
@@ -56,6 +56,7 @@ class Folded:
         self.proved: list[dict[str, Any]] = []
         self.unopened: list[dict[str, Any]] = []
         self.started: dict[str, Any] | None = None
+        self.move: dict[str, Any] | None = None  # of production, from before its first step until after its last
         self.opened: set[tuple[str, str]] = set()  # backup and node of each proof
         self.first_shipped: dict[str, tuple[int, str]] = {}  # digest -> number and time, even if it was pruned
         self._generations: Table = {}
@@ -139,6 +140,7 @@ class Folded:
         }
         if fingerprint == self.accepted_fingerprint:
             self._home = dict(seen)
+            self._note_move(event)
         recovered = any(item["backup"] is not None for item in self._generations.values())
         strange = event.replicated and recovered and fingerprint != self._serving
         if strange or self._superseded(fingerprint):
@@ -157,6 +159,12 @@ class Folded:
             self._upgraded(name, event)
             # The node joined production again, or the members were queried before it was removed.
             self.removed.get(name, {}).update(seen_since=True)
+
+    def _note_move(self, event: Event) -> None:
+        """Only a run that moves production tells of the move. Other lists of members leave it as it is."""
+        move = event.data.get("move")
+        if move is not None:
+            self.move = dict(move) if move.get("hosts") else None
 
     def _on_joined(self, event: Event) -> None:
         name = event.subject
@@ -256,6 +264,7 @@ class Folded:
             if generation is not former:
                 # The replaced production may get power again.
                 former["members"] = list(self._home.values())
+                self.move = None
             self.accepted_fingerprint = fingerprint
             self._home = dict(self._members)
 

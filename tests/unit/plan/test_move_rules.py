@@ -24,7 +24,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
     Accepted,
     Backup,
     Cluster,
+    Move,
     Node,
+    SealTarget,
     Site,
     Store,
 )
@@ -157,3 +159,54 @@ def test_a_survivor_is_not_wiped_for_a_recovery_while_another_one_lists_it() -> 
         site._replace(service=frozenset()),
     )
     assert [(one.code, one.remedy.hosts) for one in planned.refusals] == [("STILL_LISTED", "d2")]
+
+
+# -- the release of a node that joins ----------------------------------------------------------------------------------
+
+
+def with_empty_home() -> Site:
+    """Return a site after a failover whose home nodes are empty, and do not tell their release."""
+    site = away(frozenset())
+    nodes = {**site.nodes, **{name: Node(name, name, reports_release=False) for name in HOME}}
+    return site._replace(nodes=nodes, clusters={"new": site.clusters["new"]._replace(release="5.4")})
+
+
+def unknown_releases(goal: Goal, site: Site) -> set[str]:
+    return {one.about for one in plan(goal, site).refusals if one.code == "VERSION_UNKNOWN" and not one.is_hard}
+
+
+def test_a_move_asks_about_each_unknown_release_before_its_first_stage() -> None:
+    first_stage = Goal("move", hosts=tuple(sorted(HOME)), redirect_clients=False, accepted_by_person=False)
+    assert unknown_releases(first_stage, with_empty_home()) == HOME
+
+
+def test_a_release_that_was_seen_before_the_wipe_counts_for_that_machine() -> None:
+    hosts = tuple(sorted(HOME))
+    seen = frozenset({SealTarget("a1", "5.4"), SealTarget("a2", "5.2"), SealTarget("exchanged since", "5.4")})
+    site = with_empty_home()._replace(move=Move(hosts, machines=seen))
+    assert unknown_releases(Goal("move", hosts=hosts), site) == {"a2", "a3"}
+
+
+@pytest.mark.parametrize(("purpose", "asked"), [(RECOVERY, set()), (None, {"a1"})])
+def test_only_a_recovered_production_grows_without_that_question(purpose: Any, asked: set[str]) -> None:
+    site = with_empty_home()
+    site.clusters["new"] = site.clusters["new"]._replace(purpose=purpose)
+    assert unknown_releases(Goal("expand", "a1", "d1"), site) == asked
+
+
+# -- a move that is half done ------------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("members", "told"),
+    [
+        (AWAY | {"a1"}, "A failback is half done: 1 node at home, 3 at the DR site."),
+        (AWAY | HOME, "A failback is half done: 3 nodes at home, 3 at the DR site. Losing either site stops writes."),
+        (HOME, "A failback lacks its last steps: all nodes of production are at home."),
+    ],
+)
+def test_people_are_told_how_far_a_move_has_come(members: frozenset[str], told: str) -> None:
+    site = away()
+    site.clusters["new"] = site.clusters["new"]._replace(members=members)
+    assert move_wording.half_done(site) == []
+    assert move_wording.half_done(site._replace(move=Move(tuple(HOME)))) == [told]

@@ -185,7 +185,7 @@ def test_every_rule_says_its_reason_and_every_remedy_has_words() -> None:
 
 
 def test_clients_are_not_led_to_nodes_without_data_whatever_the_goal_thinks(monkeypatch) -> None:
-    site = after(f"{LEFT_AS_IT_IS}; move to d1,d2,s1 cut after 1")
+    site = after(f"{LEFT_AS_IT_IS}; move to d1,d2,s1 cut after 2")
     goal = AWAY._replace(redirect_clients=True)
     assert codes(goal, site) == []
     monkeypatch.setattr(Copies, "lacks", lambda self, node: False)

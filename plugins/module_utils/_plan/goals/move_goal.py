@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from ..goal_facts import may_leave, sides
 from ..plan_types import Goal, Step
-from ..site import Backup, Cluster, Site
+from ..site import NONE, Backup, Cluster, Site
 from ..steps.host_steps import RESET
 from ..steps.member_steps import AWAIT_QUORUM, JOIN, LOWER_COPIES, REMOVE
 from ..steps.service_steps import CHECK_SERVICE, REDIRECT
-from ..steps.store_steps import BACK_UP, RECORD_MEMBERS, SHIP, VERIFY
+from ..steps.store_steps import BACK_UP, RECORD_MEMBERS, RECORD_MOVE, SHIP, VERIFY
 from .goal_parts import to_have_config, to_record_members
 from .member_goals import to_grow, to_lower_copies, to_release_copy, to_repair, to_wipe_removed
 
@@ -57,14 +57,34 @@ class _Move:
 
     # -- stage 1 ------------------------------------------------------------------------------------------------------
     def tidy_up(self) -> Step | None:
-        """Remove dead members, let the store know production, and wipe hosts that have left it or are to join it."""
+        """Remove dead members, record production and its move, and wipe hosts that have left or are to join."""
         production = self._production
         if dead := (production.members - production.up) & self._goal.dead_nodes:
             return Step(REMOVE, node=min(dead), cluster=production.name)
         store = self._site.store
         if self.members.leaving and not self.members.are_equal and store and not store.knows(production.name):
             return Step(RECORD_MEMBERS, cluster=production.name)
-        return to_wipe_removed(self._old_hosts(), production, self._site) or self._wipe_other_clusters()
+        return (
+            self._record_the_beginning()
+            or to_wipe_removed(self._old_hosts(), production, self._site)
+            or self._wipe_other_clusters()
+        )
+
+    def _record_the_beginning(self) -> Step | None:
+        """Let every later run know of the move, whatever its goal."""
+        hosts = frozenset(self._goal.hosts)
+        is_recorded = self._site.move is not None and frozenset(self._site.move.hosts) == hosts
+        if is_recorded or not self.members.leaving:
+            return None
+        return self._record_move(hosts)
+
+    def _record_move(self, hosts: frozenset[str]) -> Step | None:
+        """Return the record of the move to these hosts, or of its end, if the store can take it."""
+        store = self._site.store
+        name = self._production.name
+        is_current = store is not None and store.knows(name) and not store.has_missed(name)
+        step = Step(RECORD_MOVE, nodes=hosts, cluster=name)
+        return step if is_current and self._site.can_record and step not in self._goal.done else None
 
     def _wipe_other_clusters(self) -> Step | None:
         """Wipe all new hosts that have another cluster, whose nodes would talk to those that join."""
@@ -122,13 +142,15 @@ class _Move:
         return opened, may_open
 
     def finish(self) -> Step | None:
-        """Adapt the copies, check the service, give the old hosts a config.yaml, and record the members."""
+        """Adapt the copies, check the service, give the old hosts a config.yaml, and record the end of the move."""
         if step := to_lower_copies(self._goal, self._production) or self.check_after_removal():
             return step
         for host in self._old_hosts():
             if step := to_have_config(host, self._site):
                 return step
-        return to_record_members(self._production, self._site)
+        if step := to_record_members(self._production, self._site):
+            return step
+        return self._record_move(NONE) if self._site.move else None
 
     def check_after_removal(self) -> Step | None:
         return self._check_service() if self._goal.did(REMOVE) else None

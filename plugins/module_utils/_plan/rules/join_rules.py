@@ -14,7 +14,7 @@ from ..._lifecycle.guards import NO_REMOVAL_WITHOUT_QUORUM
 from ..goal_facts import sides
 from ..plan_types import DELAY, Goal, Refusal, Step, joined
 from ..remedies import Action, Remedy, in_words
-from ..site import NONE, REHEARSAL, Cluster, Site
+from ..site import NONE, REHEARSAL, Cluster, Node, Site
 from .shared_refusals import bring_back, found_by_module, untrusted_certificate
 
 #: What module ``cluster_join`` says about a host that has a cluster. A plan wipes such a host first.
@@ -153,10 +153,21 @@ def same_release(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if release and node.reports_release:
         why = f"{step.host} has DSM {release}, and the cluster has {cluster.release}"
         yield Refusal("VERSION", step.host, why, Remedy(Action.INSTALL, step.host, cluster.release))
-    elif goal.broken_node:
-        # Elsewhere a join that fails does no harm, but this node replaces another one.
+    elif _stays_in_production(goal, step, cluster, site) and not _was_seen_before_its_wipe(node, cluster, site):
         why = f"the DSM release of {step.host} is unknown, and the cluster has {cluster.release}"
         yield Refusal("VERSION_UNKNOWN", step.host, why, Remedy(Action.SET, step.host, "dsm_version_argv"), DELAY)
+
+
+def _stays_in_production(goal: Goal, step: Step, cluster: Cluster, site: Site) -> bool:
+    """Return whether a node joins production for good. After a failover, that needs more nodes too urgently to ask."""
+    grows_after_a_failover = goal.kind == "expand" and bool(cluster.purpose)
+    return step.kind.name == "join" and site.is_production(cluster) and not grows_after_a_failover
+
+
+def _was_seen_before_its_wipe(node: Node, cluster: Cluster, site: Site) -> bool:
+    """Return whether a machine had the release of the cluster when the move began. An empty one does not tell."""
+    seen = site.move.machines if site.move else ()
+    return any(machine == node.machine and versions.same(cluster.release, release) for machine, release in seen)
 
 
 def has_label(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:

@@ -10,7 +10,7 @@ from ..._base.playbooks import command
 from ..backups import as_stored
 from ..plan_types import Observe, Step, StepKind
 from ..rules import join_rules, setup_rules, store_rules
-from ..site import Backup, Site
+from ..site import Backup, Move, Site
 from .step_parts import CHECK_DELIVERY, CHECK_STORE, expecting, with_accepted, with_backups, with_cluster
 
 
@@ -42,6 +42,23 @@ RECORD_MEMBERS = StepKind(
         remedy=f"{CHECK_STORE}. If it has missed a failover, repeat the redirection of clients with this store, which "
         "records it",
     ),
+)
+
+
+def _move_recorded(step: Step, site: Site) -> Site:
+    return site._replace(move=Move(tuple(sorted(step.nodes))) if step.nodes else None)
+
+
+#: Its ``nodes`` are the hosts that production moves to. Without any, the move is over.
+RECORD_MOVE = StepKind(
+    name="record_move",
+    summary="record the state of the move in the store",
+    rules=(),
+    needs=(),
+    observe_before=Observe.NOTHING,
+    effect=_move_recorded,
+    changes_backups=False,
+    no_progress=expecting("the store should know the state of the move", but="it does not", remedy=CHECK_STORE),
 )
 
 

@@ -103,3 +103,7 @@
     owner: root
     group: root
     mode: "0600"
+
+- name: Record that clients have followed the move
+  ansible.builtin.include_tasks: record_move.yml
+  when: __carry_out_step.moving | length > 0

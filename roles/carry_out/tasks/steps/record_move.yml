@@ -1,0 +1,7 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Record the state of the move
+  ansible.builtin.import_tasks: ../record.yml
+  vars:
+    __carry_out_event: "{{ __carry_out_step.moving }}"
