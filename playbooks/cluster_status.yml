@@ -31,7 +31,8 @@
     - name: Compare that with the event log and the inventory
       ansible.builtin.set_fact:
         __dsm_advice: >-
-          {{ hostvars.localhost.__dsm_production | kmsops.fortanix_dsm._advice(__dsm_planned.state | default({}), __dsm_dr_nodes) }}
+          {{ hostvars.localhost.__dsm_production | kmsops.fortanix_dsm._advice(
+               __dsm_planned.state | default({}), __dsm_dr_nodes, __dsm_spare_nodes) }}
       # An inventory may have the controller as 127.0.0.1.
       delegate_to: "{{ hostvars.localhost.inventory_hostname }}"
       delegate_facts: true

@@ -13,7 +13,8 @@ from playbook_site import NODES, Site
 OUT = ["dr1", "spare1", "spare2"]
 WHOLE = {"dsm_open_service": True, "dsm_accepted_by": "Ada"}
 HOME = {"dsm_confirm": "dr1", "dsm_attested_by": "Ada"}
-AWAY = {"dsm_move_to": "dsm_dr_nodes:dsm_spare_nodes", "dsm_confirm": ",".join(NODES)}
+RELEASES = {"dsm_version_argv": ["dsm-release"]}
+AWAY = {"dsm_move_to": "dsm_dr_nodes:dsm_spare_nodes", "dsm_confirm": ",".join(NODES), **RELEASES}
 STEPS = [{"name": "set the copies", "argv": ["set-copies", "{datacenter}", "{copies}", "{node}"]}]
 CHANGES = ("cluster_join", "cluster_remove", "cluster_reset", "backup_run", "lead")
 
@@ -87,7 +88,7 @@ def test_a_failback_that_is_killed_at_the_redirection_goes_on_behind_a_load_bala
 
 @pytest.mark.nightly
 def test_a_planned_move_has_three_stages_and_is_continued_after_a_crash(prepared: Site) -> None:
-    checked = prepared.play("move_production", "--check", dsm_move_to=AWAY["dsm_move_to"])
+    checked = prepared.play("move_production", "--check", dsm_move_to=AWAY["dsm_move_to"], **RELEASES)
     assert checked.code == 0 and "later: wipe dc1-n1" in checked.output and not checked.ran(*CHANGES), checked.output
     played = prepared.play("move_production", **AWAY)
     assert played.code == 0 and members(prepared) == [*NODES, "dr1", "spare1"], played.output
@@ -120,6 +121,7 @@ def test_the_copies_follow_if_dsm_does_not_adapt_them(replaced: GuideSite) -> No
         replaced.enter_serial(name)
     cluster = replaced.world.clusters[replaced.world.service]
     cluster.copies, cluster.labels = {"dc1": 1}, {"dr1": "dc1"}
+    replaced.variables.update(RELEASES)
     replaced.world.decommissions = replaced.world.virtual_address = True
     stopped = replaced.play("fail_back", **HOME, **WHOLE)
     assert stopped.codes == {"TEMPLATE_MISSING"} and "Cassandra replication" in stopped.output, stopped.output

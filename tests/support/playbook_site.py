@@ -217,6 +217,8 @@ class World:
     #: hosts that reach all nodes, including isolated ones
     controllers: list[str] = field(default_factory=lambda: ["localhost"])
     scripted: list[Scripted] = field(default_factory=list)
+    #: steps after which the controller has died. Unless this is None, it dies after the next one that is not among them
+    killed_after: list[str] | None = None
     #: module -> the host that is lost when this module runs next, not in check mode
     lost_at: dict[str, str] = field(default_factory=dict)
     #: whether DSM deletes a node's copy of the master key when the node is removed; this is not publicly documented

@@ -878,6 +878,8 @@ def remembered(plan: Callable[..., Any]) -> Callable[..., Any]:
     """Let module ``plan`` also write what it planned, and on which observation, to a file for :meth:`Site.plan`."""
 
     def planned(goal: Any, site: Any) -> Any:
+        if goal.done:
+            _die_after_a_new_step(goal, site)
         found = plan(goal, site)
         with open(TOP / "plans", "ab") as file:
             steps = [step.kind.name for step in found.steps]
@@ -885,6 +887,17 @@ def remembered(plan: Callable[..., Any]) -> Callable[..., Any]:
         return found
 
     return planned
+
+
+def _die_after_a_new_step(goal: Any, site: Any) -> None:
+    """Kill the controller if the test wants that after the last step. A move repeats steps with other members."""
+    members = f" with {len(site.production().members)} members" if goal.kind == "move" else ""
+    step = f"{goal.done[-1].summary(site)}{members}"
+    with opened(TOP) as world:
+        if world.killed_after is None or step in world.killed_after:
+            return
+        world.killed_after.append(step)
+    os.kill(os.getppid(), SIGKILL)
 
 
 def between_retries(seconds: float) -> None:

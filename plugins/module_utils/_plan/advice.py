@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Tells people which hosts ``cluster_status`` is about, and what comes before their repair. Pure.
+"""Tells people which hosts ``cluster_status`` is about, and the one command that goes on with unfinished work. Pure.
 
 Advice never switches off what the service name leads to, or may lead to, and never goes on with an abandoned recovery.
+Switching off a cluster that works is never the only advice, and never the first.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ import shlex
 import typing as t
 
 from .._base.playbooks import YOUR_NAME, command
-from .overview import ABANDONED, PRODUCTION, RECOVERED, REPLACED
+from .overview import ABANDONED, BEGUN, CALLED_OFF, RECOVERED, REPLACED, Overview, Seen
 from .reports import Result
 from .second_cluster import alarm
 from .site import RECOVERY
@@ -29,84 +30,100 @@ _MAY_BE_REPLACED = (
 )
 
 
-class Seen(t.NamedTuple):
-    """A cluster."""
+class Compared(t.TypedDict):
+    """The inventory and the event log, as :func:`production.who` and :func:`second_cluster.beside` compare them."""
 
-    name: str = ""  # its fingerprint
-    kind: str = PRODUCTION
-    hosts: t.Mapping[str, str] = {}  # names and addresses
-    works: bool = False
-    led: bool = False  # the service name is known to lead there
-
-    @property
-    def names(self) -> str:
-        return ", ".join(self.hosts)
-
-    @property
-    def named(self) -> str:
-        return ", ".join(f"{name} ({address})" for name, address in self.hosts.items())
+    hosts: list[str]  # of production
+    generation: int
+    works: bool
+    outdated: bool  # the inventory lists a former production
+    compared: list[str]  # what people are told of that
+    beside: list[Result]  # hosts of other clusters whose API responds
+    told: list[str]  # all that people are told if the planner has seen nothing
+    urgent: str  # and their next step then
 
 
 class Advice(t.NamedTuple):
     """What people are told."""
 
-    lines: tuple[str, ...] = ()  # before the report
+    told: t.Sequence[str] = ()  # before the report
     urgent: str = ""  # the next step
-    alone: bool = False  # clients use another cluster, so that the nodes of the report are not to be started
+    alone: bool = False  # it stands in place of starting the nodes of the report
 
 
-def advise(compared: Result, overview: Result, dr_nodes: t.Sequence[str]) -> dict[str, t.Any]:
+class Standby(t.NamedTuple):
+    """The hosts that the inventory keeps for a disaster."""
+
+    dr_nodes: t.Sequence[str]
+    spare_nodes: t.Sequence[str]
+
+
+def advise(
+    compared: Compared, state: Result, dr_nodes: t.Sequence[str], spare_nodes: t.Sequence[str] = ()
+) -> dict[str, t.Any]:
     """Return the ``hosts`` to report on, and the fields of :class:`Advice`.
 
-    :param compared: the inventory and the event log, see :func:`production.who` and :func:`second_cluster.beside`
-    :param overview: see :func:`overview.overview`; empty if no host was asked
+    :param state: an :class:`Overview` as module ``plan`` returns it; empty if no host was asked
     """
-    production = Seen(**overview.get("production", {}))
+    overview = Overview.from_result(state) if state else None
+    hosts, advice = _hosts_and_advice(compared, overview, Standby(dr_nodes, spare_nodes))
+    return {"hosts": hosts, "told": list(advice.told), "urgent": advice.urgent, "alone": advice.alone}
+
+
+def _hosts_and_advice(compared: Compared, overview: Overview | None, standby: Standby) -> tuple[list[str], Advice]:
     listed = list(compared["hosts"])
-    lines = list(compared["compared"])
-    hosts = list(production.hosts) if _knows_better(compared, overview, production) else listed
+    by_the_records = Advice(compared["told"], compared["urgent"])
+    if not overview:
+        return listed, by_the_records
+    production = overview.production
+    hosts = list(production.hosts) if _knows_better(compared, overview) else listed
+    if production.hosts and production.hosts.keys().isdisjoint(hosts):
+        # The planner has missed the present production, for example because of --limit.
+        return hosts, by_the_records
+
+    about_the_inventory = compared["compared"]
     if former := [host for host in listed if host not in hosts]:
-        lines = [
+        about_the_inventory = [
             f"Production is {production.names}, as its own nodes say. The store does not confirm that.",
             f"The inventory is outdated: {', '.join(former)} is the former production. Do not start its nodes.",
         ]
-    if not overview or (production.hosts and production.hosts.keys().isdisjoint(hosts)):
-        # The planner has missed the present production, for example because of --limit.
-        return {"hosts": hosts, "told": compared["told"], "urgent": compared["urgent"], "alone": False}
     production = production._replace(
         hosts=production.hosts or dict.fromkeys(hosts, ""),
         works=production.works or (compared["works"] and not former),
     )
-    outdated = bool(former or compared["outdated"])
-    found = _Adviser(production, _others(compared, overview), overview, dr_nodes, outdated).advice()
-    if restarted := overview.get("restarted"):
+    overview = overview._replace(production=production, others=_others(compared, overview))
+    advice = _Adviser(overview, standby, outdated=bool(former or compared["outdated"])).advice()
+    if overview.restarted:
         # Their API would pass for that of production.
-        lines = [f"Production does not run: it was wiped on {', '.join(restarted)} for a new recovery.", found.urgent]
-        return {"hosts": [], "told": lines, "urgent": found.urgent, "alone": True}
-    # The inventory is not to follow a production before it is clear that this one stays.
-    is_disputed = found.alone or (found.lines and not production.led)
-    lines = [*found.lines, *([] if is_disputed else lines)]
-    return {"hosts": hosts, "told": lines, "urgent": found.urgent, "alone": found.alone}
+        wiped = f"Production does not run: it was wiped on {', '.join(overview.restarted)} for a new recovery."
+        return [], Advice([wiped, advice.urgent], advice.urgent, alone=True)
+    # The inventory is not to follow a production before it is clear that this one stays, or while it moves.
+    clients_are_elsewhere = advice.alone and any(other.led for other in overview.others)
+    is_disputed = clients_are_elsewhere or (_SEE_ABOVE in advice.urgent and not production.led)
+    if is_disputed or overview.move:
+        return hosts, advice
+    return hosts, advice._replace(told=[*advice.told, *about_the_inventory])
 
 
-def _knows_better(compared: Result, overview: Result, production: Seen) -> bool:
+def _knows_better(compared: Compared, overview: Overview) -> bool:
     """Return whether living nodes tell of a later production than the event log, which is silent or an old copy.
 
     The first production may only be the last one that responds, unless clients use it.
     """
-    if not production.hosts or overview["generation"] <= compared["generation"]:
+    production = overview.production
+    if not production.hosts or overview.generation <= compared["generation"]:
         return False
     is_elsewhere = production.hosts.keys().isdisjoint(compared["hosts"])
-    if overview["generation"] == 1:
+    if overview.generation == 1:
         return is_elsewhere and production.led
     return is_elsewhere or production.works
 
 
-def _others(compared: Result, overview: Result) -> list[Seen]:
+def _others(compared: Compared, overview: Overview) -> list[Seen]:
     """Return the clusters beside production, also with hosts that only the event log knows and whose API responds."""
-    found = {cluster["name"]: Seen(**cluster) for cluster in overview["others"]}
+    found = {cluster.name: cluster for cluster in overview.others}
     for host in compared["beside"]:
-        if host["cluster"] == overview["production"]["name"]:
+        if host["cluster"] == overview.production.name:
             continue
         cluster = found.get(host["cluster"], Seen(host["cluster"], REPLACED if host["replaced"] else RECOVERY))
         # The event log has the name of a host that was asked by its address.
@@ -115,45 +132,64 @@ def _others(compared: Result, overview: Result) -> list[Seen]:
         found[cluster.name] = cluster._replace(
             hosts={**named, **new},
             works=cluster.works or host["writes"],
-            led=cluster.led or host["address"] in overview["service"],
+            led=cluster.led or host["address"] in overview.service,
         )
     return list(found.values())
 
 
 class _Adviser:
-    def __init__(
-        self, production: Seen, others: t.Sequence[Seen], overview: Result, dr_nodes: t.Sequence[str], outdated: bool
-    ) -> None:
-        self._production = production
+    def __init__(self, overview: Overview, standby: Standby, outdated: bool) -> None:
         self._overview = overview
-        self._dr_nodes = dr_nodes
+        self._production = overview.production
+        self._standby = standby
         self._outdated = outdated
+        others = [other for other in overview.others if not self._is_wiped_by_the_move(other)]
         # What clients use comes first, then what could take their writes.
         self._others = sorted(others, key=lambda other: (not other.led, not other.works))
-        self._is_unclear = overview["assumed"] and not any(other.led for other in others)
+        self._recoveries = [other for other in self._others if other.kind in (RECOVERY, BEGUN)]
+        self._is_unclear = overview.assumed and not any(other.led for other in others)
+
+    def _is_wiped_by_the_move(self, other: Seen) -> bool:
+        """Return whether a move goes on with the hosts of a former production, and needs them to run for that."""
+        is_in_the_way = not other.hosts.keys().isdisjoint(self._overview.moving_to)
+        return bool(self._overview.move) and other.kind == REPLACED and is_in_the_way and not other.led
 
     def advice(self) -> Advice:
-        kinds = {REPLACED: self._replaced, RECOVERY: self._recovery, ABANDONED: self._abandoned}
-        found = [kinds[other.kind](other) for other in self._others]
-        has_to_choose = any(other.led for other in self._others) or (
-            self._is_unclear and any(part.lines for part in found)
-        )
+        """Return the most urgent step as the next one. Those that can wait stand before the report."""
+        found = [self._about(other) for other in self._others]
+        disputes = [part for part in found if part.told]
+        has_to_choose = any(other.led for other in self._others) or (self._is_unclear and bool(disputes))
         if not has_to_choose:
-            found.append(self._unfinished())
-        if not self._overview["store"] and not self._production.name:
-            found.append(Advice(urgent=_MAY_BE_REPLACED))
-        return Advice(
-            tuple(line for part in found for line in part.lines),
-            " ".join(dict.fromkeys(part.urgent for part in found if part.urgent)),
-            any(part.alone for part in found),
-        )
+            found = [*disputes, self._unfinished(), *(part for part in found if not part.told)]
+        if not any(part.urgent for part in found):
+            found += [self._growth() or self._isolation()]
+        urgent, *later = list(dict.fromkeys(part.urgent for part in found if part.urgent)) or [""]
+        if not self._overview.store and not self._production.name:
+            urgent = f"{urgent} {_MAY_BE_REPLACED}".strip()
+        told = [line for part in found for line in part.told]
+        told += [step for step in later if step != _SEE_ABOVE]
+        return Advice(told, urgent, alone=any(part.alone for part in found))
 
     # -- clusters beside production -----------------------------------------------------------------------------------
+    def _about(self, other: Seen) -> Advice:
+        if other in self._recoveries[1:] and not self._production.works:
+            first = self._recoveries[0]
+            return Advice(urgent=f"{other.names} has a second recovery. Leave it until {first.names} serves clients.")
+        by_kind = {
+            REPLACED: self._replaced,
+            BEGUN: self._begun,
+            RECOVERY: self._recovery,
+            ABANDONED: self._abandoned,
+            CALLED_OFF: self._called_off,
+        }
+        return by_kind[other.kind](other)
+
     def _replaced(self, other: Seen) -> Advice:
         production = self._production
         if other.led and production.led:
             lines = [
-                f"The service name leads to both. Let it lead to {production.names} only, then run cluster_status."
+                f"The service name leads to both. Let it lead to {production.names} only, then look again: "
+                + command("cluster_status")
             ]
         elif other.led:
             lines = [
@@ -163,15 +199,24 @@ class _Adviser:
         elif self._is_unclear:
             lines = [
                 _CANNOT_TELL,
-                f"If they use {production.names}, switch off {other.named}, and do not wipe them yet.",
                 f"If they use {other.names}, there are two ways.",
                 *self._both_ways(other),
+                f"If they use {production.names}, switch off {other.named}, and do not wipe them yet.",
             ]
         else:
-            lines = _switch_off(other)
-            if other.works and not production.works:
-                lines[0] = f"Repair production. {lines[0]} To go back to them for good, run declare_production instead."
+            lines = [*self._before_switching_off(other), *_switch_off(other)]
         return Advice((alarm(other.works, production.works), *lines), _SEE_ABOVE, alone=other.led)
+
+    def _before_switching_off(self, replaced: Seen) -> list[str]:
+        """Return what comes first if a replaced production works, and the service name does not lead there."""
+        if not replaced.works:
+            return []
+        if self._production.works:
+            return [f"Keep clients away from {replaced.names}, and save its keys: {command('save_former_production')}"]
+        return [
+            f"To go back to {replaced.names} for good, lead the service name there, and correct the record: {_DECLARE}",
+            "Otherwise repair production.",
+        ]
 
     def _both_ways(self, other: Seen) -> list[str]:
         """Return how the records and the service name come to agree, while clients use a replaced production."""
@@ -190,55 +235,100 @@ class _Adviser:
         )
         return [back, finish]
 
+    def _begun(self, other: Seen) -> Advice:
+        """A recovery that has no data yet."""
+        begun = f"A failover to {other.names} has begun, and has restored nothing yet."
+        if not self._production.works:
+            go_on = f"If production stays down, and nobody else is on it, go on: {self._open(other)}"
+            return Advice(urgent=f"{begun} {go_on}", alone=True)
+        call_off = f"Production works. Unless a run is still on it, call it off: {self._abort(other)}"
+        if not other.requested:
+            return Advice(urgent=f"{begun} {call_off}")
+        # People who ask for an earlier backup may know that the data of production is damaged.
+        return Advice(urgent=f"{begun} {call_off}. Or, to go back to {other.requested}: {self._restore(other)}")
+
     def _recovery(self, other: Seen) -> Advice:
-        """A recovery that nobody has accepted."""
+        """A restored recovery that nobody has accepted."""
         production = self._production
         go_on = self._open(other)
         accept = f"Clients use the recovery on {other.names}. It makes no backups until a person accepts it: {go_on}"
         if other.led and not production.works:
             return Advice(urgent=f"Do not start these nodes. {accept}", alone=True)
         if not production.works:
-            unclear = f"{other.names} has a recovery. If clients use it, start no other node. To go on with it: {go_on}"
-            waits = f"{other.names} has a recovery. If production stays down, lead clients there: {go_on}"
-            return Advice(urgent=unclear if self._is_unclear else waits)
+            careful = " If clients use it, start no other node." if self._is_unclear else ""
+            waits = f"{other.names} has a recovery.{careful} If production stays down, lead clients there: {go_on}"
+            return Advice(urgent=waits, alone=True)
         wipe = f"If no client has used the recovery, wipe it: {self._abort(other)}"
         if not other.works:
             return Advice(urgent=f"{other.names} has a recovery that does not work. {wipe}")
         two = f"TWO CLUSTERS RUN: production is back, and {other.named} has a recovery that was not accepted."
         if other.led and not production.led:
-            return Advice((two, *_switch_off(production), accept), _SEE_ABOVE, alone=True)
+            back = f"The service name leads to the recovery. To stay with {production.names}, lead it back. {wipe}"
+            stay = f"To stay with the recovery instead, {production.names} must not run."
+            return Advice((two, back, stay, *_switch_off(production), accept), _SEE_ABOVE, alone=True)
         used = "The service name leads to both." if other.led else _leads_to(production)
         instead = f"Or go on with the recovery, which lacks what clients wrote to production since its backup: {go_on}"
         return Advice((two, _CANNOT_TELL if self._is_unclear else used, wipe, instead), _SEE_ABOVE)
 
     def _abandoned(self, other: Seen) -> Advice:
-        abandoned = f"{other.names} has an abandoned recovery: it was made for a production that was replaced since."
+        production = self._production
+        needless = f"The recovery on {other.names} is not needed: {production.names} has become production since."
         first = ""
         if other.led:
-            first = f" The service name leads there. Lead it to {self._production.names}, and save what clients wrote."
-        return Advice(urgent=f"{abandoned}{first} To wipe it: {self._abort(other)}")
+            first = f" The service name leads there. Lead it to {production.names}, and save what clients wrote."
+        return Advice(urgent=f"{needless}{first} To wipe it: {self._abort(other)}")
 
-    # -- production ---------------------------------------------------------------------------------------------------
+    def _called_off(self, other: Seen) -> Advice:
+        return Advice(
+            urgent=f"A recovery was called off, and {other.names} still has it. Wipe it: {self._abort(other)}"
+        )
+
+    # -- production, and hosts without a cluster ----------------------------------------------------------------------
     def _unfinished(self) -> Advice:
-        if undone := self._overview["undone"]:
+        if self._overview.move:
+            return Advice(urgent=self._overview.move)
+        if undone := self._overview.undone:
             # The inventory that has the new production may have no DR node, which fail_over needs.
             only_connects = not self._outdated and set(undone.values()) == {"lift_isolation"}
             finish = _DECLARE if only_connects else self._open(self._production)
             return Advice(urgent=f"Finish the failover ({'; '.join(undone)}): {finish}")
-        if correction := self._overview["correction"]:
+        if correction := self._overview.correction:
             return Advice(urgent=f"Clients do not use this cluster. What to do: {correction}.")
         return Advice()
 
+    def _growth(self) -> Advice | None:
+        standby = {*self._standby.dr_nodes, *self._standby.spare_nodes}
+        if standby.isdisjoint(self._overview.can_join):
+            return None
+        too_small = "Production has fewer than three nodes, so losing one stops it."
+        return Advice(urgent=f"{too_small} Add nodes: {command('expand_cluster')}")
+
+    def _isolation(self) -> Advice:
+        """An isolated, empty host is all that the first step of a failover leaves, or the last wipe of its end."""
+        isolated = self._overview.isolated
+        dr_nodes = [host for host in isolated if host.names in self._standby.dr_nodes]
+        if dr_nodes and (dr_nodes[0].requested or not self._production.works):
+            return self._begun(dr_nodes[0])
+        if not isolated or not self._production.works:
+            return Advice()
+        host = (dr_nodes or isolated)[0]
+        left = f"A run has left {host.names} empty and isolated."
+        return Advice(urgent=f"{left} Unless it is still on it, clean up: {self._abort(host)}")
+
     # -- commands -----------------------------------------------------------------------------------------------------
+    def _restore(self, cluster: Seen, **more: str) -> str:
+        chosen = {"dsm_backup_id": cluster.requested} if cluster.requested else {}
+        return command("fail_over", **self._confirmed(cluster), **chosen, **more)
+
     def _open(self, cluster: Seen) -> str:
-        return command("fail_over", **self._confirmed(cluster), dsm_open_service="true", dsm_accepted_by=YOUR_NAME)
+        return self._restore(cluster, dsm_open_service="true", dsm_accepted_by=YOUR_NAME)
 
     def _abort(self, cluster: Seen) -> str:
         return command("abort_recovery", **self._confirmed(cluster), dsm_attested_by=YOUR_NAME)
 
     def _confirmed(self, cluster: Seen) -> dict[str, str]:
         """Return the variables that name a host of a cluster. Playbooks only find a DR node by themselves."""
-        if dr_node := next((name for name in self._dr_nodes if name in cluster.hosts), ""):
+        if dr_node := next((name for name in self._standby.dr_nodes if name in cluster.hosts), ""):
             return {"dsm_confirm": dr_node}
         host = next(iter(cluster.hosts))
         return {"dsm_dr_host": host, "dsm_confirm": host}

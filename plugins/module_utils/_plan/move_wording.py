@@ -7,9 +7,9 @@
 from __future__ import annotations
 
 from .._base.playbooks import THIS_RUN, YOUR_NAME, command
-from .goal_facts import sides, sides_of
+from .goal_facts import Sides, sides, sides_of
 from .plan_types import Goal, Plan, joined
-from .planner import expected_after
+from .planner import expected_after, plan
 from .site import Site
 
 #: The variables that allow each stage of a move
@@ -35,6 +35,43 @@ def half_done(site: Site) -> list[str]:
     return [f"{name} is half done: {nodes}.{danger}"]
 
 
+def way_on(site: Site) -> str:
+    """Return the sentence with the command that goes on with a move, or "" if there is none or no quorum for it."""
+    move = site.move
+    if not move or not site.production_with_quorum():
+        return ""
+    goal = Goal("move", hosts=move.hosts, move_to=move.target, dead_nodes=move.dead)
+    members = sides(goal, site)
+    # A node that has left may still have to be wiped.
+    goal = goal._replace(may_leave=move.leaving | members.leaving)
+    first_stage = plan(goal._replace(redirect_clients=False, accepted_by_person=False), site)
+    what, stage = _next_stage(members, first_stage, site)
+    return f"{what}: {_command(goal, site, first_stage, stage)}"
+
+
+def _next_stage(members: Sides, first_stage: Plan, site: Site) -> tuple[str, dict[str, str]]:
+    """Return the earliest stage that has work left, in words and with its variables."""
+    if not members.leaving:
+        return "Finish the move", _LEAVE
+    if members.are_equal:
+        return "Go on at once, because both sites have as many nodes", _REDIRECT
+    if members.new_site_has_majority and _clients_have_moved(members, site):
+        leave = f"let {', '.join(sorted(members.leaving))} leave"
+        if site.is_balanced:
+            return f"Check that the load balancer uses {', '.join(sorted(members.staying))}, then {leave}", _LEAVE
+        return f"Clients have moved, so {leave}", _LEAVE
+    if first_stage.steps or not members.staying:
+        return "Finish the first stage of the move", _JOIN
+    return "Go on with the move, and redirect clients", _REDIRECT
+
+
+def _clients_have_moved(members: Sides, site: Site) -> bool:
+    """Return whether clients reach no node that leaves. Behind a load balancer, only the record of the move tells."""
+    if site.is_balanced:
+        return site.move is not None and site.move.redirected
+    return site.service <= members.staying
+
+
 def answer(goal: Goal, site: Site, planned: Plan) -> list[str]:
     """Return the result of a run, or in check mode the command that carries out the plan."""
     if goal.kind == "move":
@@ -50,8 +87,10 @@ def _of_a_move(goal: Goal, site: Site, planned: Plan) -> list[str]:
     members = sides(goal, site)
     new_site = ", ".join(goal.hosts)
     if planned.steps:
+        former = ", ".join(_of_the_former_production(planned))
+        wipes = f" That wipes the former production on {former}." if former else ""
         return [
-            f"Production can move to {new_site}.",
+            f"Production can move to {new_site}.{wipes}",
             f"To do it: {_command(goal, site, planned, _stage(goal))}",
         ]
     if not members.leaving:
@@ -62,8 +101,7 @@ def _of_a_move(goal: Goal, site: Site, planned: Plan) -> list[str]:
     leave = f"To let {', '.join(sorted(members.leaving))} leave: {_command(goal, site, planned, _LEAVE)}"
     if goal.redirect_clients:
         return [f"{runs} These nodes have the majority. {clients} The move can still be undone.", leave]
-    clients_have_moved = not site.is_balanced and site.service <= members.staying
-    if members.new_site_has_majority and clients_have_moved:
+    if members.new_site_has_majority and _clients_have_moved(members, site):
         return [f"{runs} {clients}", leave]
     redirect = f"To redirect them: {_command(goal, site, planned, _REDIRECT)}"
     return [f"{runs} {clients} This run has not redirected them.", redirect]
@@ -78,16 +116,21 @@ def _stage(goal: Goal) -> dict[str, str]:
 
 def _command(goal: Goal, site: Site, planned: Plan, stage: dict[str, str]) -> str:
     """Return the command of this move for a stage."""
-    wipes_former = any(refusal.code == "RETIRED_MEMBER" for refusal in planned.accepted)
     variables = {
         "dsm_move_to": goal.move_to,
         "dsm_confirm": joined(goal.may_leave or sides(goal, site).leaving),
         "dsm_also_dead": joined(goal.dead_nodes),
-        "dsm_attested_by": YOUR_NAME if wipes_former else "",
+        "dsm_attested_by": YOUR_NAME if _of_the_former_production(planned) else "",
         **stage,
     }
     given = {name: value for name, value in variables.items() if value}
     return command("move_production" if goal.move_to else "fail_back", **given)
+
+
+def _of_the_former_production(planned: Plan) -> list[str]:
+    """Return the hosts whose former production a plan wipes."""
+    reasons = (*planned.accepted, *planned.refusals)
+    return sorted({refusal.about for refusal in reasons if refusal.code == "RETIRED_MEMBER"})
 
 
 def _clients(site: Site, staying: frozenset[str]) -> str:

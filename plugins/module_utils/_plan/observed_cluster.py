@@ -126,6 +126,7 @@ class ObservedCluster:
             is_own=self._is_own(),
             is_of_another_run=self._has_appeared() and not self._is_own(),
             was_opened=any(marker.get("opened") for marker in self._markers),
+            is_called_off=self._log.is_called_off(self._name),
             makes_backups=self._makes_backups(),
             backup_config_problem=self._backup_config_problem(),
             certificate_problem=self._certificate_problem(),

@@ -80,6 +80,9 @@ def goal_of(params: Result, site: Site, check_mode: bool) -> Goal:
         redirect_clients=params["move"].get("opens", True),
         may_leave=_may_leave(params["move"], check_mode),
     )
+    if goal.kind == "move" and check_mode and goal.may_leave is None:
+        # Such a check asks what the move would take. Its answer has the command with all that a person confirms.
+        goal = goal._replace(accept=goal.accept | {"RETIRED_MEMBER"})
     if goal.kind == "declare":
         # Production is declared by any host of it that responds.
         goal = goal._replace(host=goal.host or _first_with_quorum(params["hosts"], site), hosts=())

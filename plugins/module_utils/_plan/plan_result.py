@@ -143,7 +143,7 @@ def _arguments(run: Run, step: Step | None) -> Data:
 
 def _state(run: Run, hosts: t.Sequence[Host]) -> Data:
     if not run.goal.host:
-        return overview(run.site, hosts, run.reports)
+        return overview(run.site, hosts, run.reports).as_result()
     plain_secrets = run.reports["cluster_info"].get(run.goal.host, {}).get("plain_secrets")
     are_of_production = plain_secrets and run.given.restore_needs_secrets
     return {**state(run.goal, run.site, run.reports), **({"plain_secrets": plain_secrets} if are_of_production else {})}

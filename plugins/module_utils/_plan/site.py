@@ -146,6 +146,7 @@ class Cluster(t.NamedTuple):
     is_own: bool = False  # this very run has created it
     is_of_another_run: bool = False  # it has appeared since this run began, and is not its own
     was_opened: bool = False  # its nodes have noted that a run began to redirect clients there
+    is_called_off: bool = False  # it is a recovery that a run has begun to wipe, and counts as a rehearsal since
     misfits: tuple[Reason, ...] = ()  # signs that it is not as dsm_appliance says
 
     @property

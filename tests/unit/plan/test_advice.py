@@ -43,6 +43,7 @@ def cluster(name: str, *members: str, **more: Any) -> Cluster:
 OLD = cluster("old", *HOME, generation=1, makes_backups=True)
 WAITING = cluster("new", "dr1", purpose=RECOVERY, restored="b1", replaces=1, keys_proved=True)
 NEW = WAITING._replace(generation=2, makes_backups=True)
+GROWN = NEW._replace(members=frozenset(STANDBY), up=frozenset(STANDBY))
 ABANDONED = cluster("other", "dr2", purpose=RECOVERY, restored="b1", replaces=1, keys_proved=True)
 OPEN = "fail_over -e dsm_confirm=dr1 -e dsm_open_service=true"
 ABORT = "abort_recovery -e dsm_confirm=dr1"
@@ -81,7 +82,7 @@ def advised(seen: Site, listed: tuple[str, ...] = HOME, address: str = "", **com
         **{name: [] for name in ("beside", "compared", "told")},
     }
     hosts = [Host(name, address=one) for name, one in ADDRESSES.items() if name in (*seen.nodes, *listed)]
-    found = advise({**known, **compared}, overview(seen, hosts, told), ["dr1", "dr2"])
+    found = advise({**known, **compared}, overview(seen, hosts, told).as_result(), ["dr1", "dr2"], ["spare"])
     return {**found, "text": " ".join([*found["told"], found["urgent"]]).strip()}
 
 
@@ -96,7 +97,9 @@ def codes(reasons: list[dict[str, Any]]) -> list[str]:
 # -- which cluster the status is about ---------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize("seen", [site(OLD), site(OLD, service=""), site(NEW, service="dr1"), site(NEW, service="")])
+@pytest.mark.parametrize(
+    "seen", [site(OLD), site(OLD, service=""), site(GROWN, service="dr1"), site(GROWN, service="")]
+)
 def test_nothing_is_advised_while_clients_use_the_only_cluster(seen: Site) -> None:
     assert advised(seen)["text"] == ""
 
@@ -140,6 +143,14 @@ def test_what_the_service_name_leads_to_or_may_lead_to_is_never_switched_off(ser
         assert [name for name in used if f"poweroff  # {name}" in text] == [], seen
         if seen.production().generation == 2:
             assert "fail_over -e dsm_confirm=dr2" not in text, seen
+
+
+@pytest.mark.parametrize("service", ["a1", "dr1", ""])
+@pytest.mark.parametrize("new", [NEW, NEW._replace(state=NO_MAJORITY), WAITING], ids=["accepted", "down", "waiting"])
+def test_switching_off_a_cluster_that_works_comes_after_another_command(new: Cluster, service: str) -> None:
+    before, switch_off, after = advised(site(OLD, new, service=service))["text"].lower().partition("switch off ")
+    if switch_off:
+        assert "ansible-playbook" in before and "abort_recovery" not in after
 
 
 def test_a_replaced_production_that_clients_have_left_is_switched_off() -> None:
@@ -188,6 +199,28 @@ def test_an_abandoned_recovery_is_only_to_be_wiped(service: str) -> None:
 
 
 # -- a failover that is not finished -----------------------------------------------------------------------------------
+
+
+def test_a_recovery_without_data_is_called_off_if_production_works() -> None:
+    empty = cluster("other", "dr2", purpose=RECOVERY)
+    assert "abort_recovery -e dsm_confirm=dr2" in advised(site(GROWN, empty, service="dr1"))["urgent"]
+
+
+def test_of_two_recoveries_only_one_goes_on() -> None:
+    found = advised(site(WAITING, ABANDONED._replace(state=NO_MAJORITY), service=""))
+    assert OPEN in found["urgent"] and found["text"].count("ansible-playbook") == 1
+    assert "dr2 has a second recovery" in found["text"]
+
+
+def test_the_backup_that_was_asked_for_stays_in_the_command() -> None:
+    seen = changed(site(), "dr1", isolated=True, requested_backup="before:2026-11-22T12:00:00Z")
+    assert "dsm_confirm=dr1 -e dsm_backup_id=before:2026-11-22T12:00:00Z" in advised(seen)["urgent"]
+
+
+def test_a_recovered_production_grows_only_if_a_host_waits_for_that() -> None:
+    seen = site(NEW, service="dr1")
+    assert advised(seen)["urgent"].endswith("expand_cluster")
+    assert advised(seen._replace(nodes={"dr1": seen.nodes["dr1"]}))["urgent"] == ""
 
 
 @pytest.mark.parametrize(("listed", "finish"), [(HOME, OPEN), (("dr1", "spare"), "declare_production")])

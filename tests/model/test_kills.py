@@ -1,0 +1,102 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""After a run was killed, the commands that ``cluster_status`` names lead to its goal.
+
+``tests/playbooks/test_kills.py`` does the same with the playbooks.
+"""
+
+from __future__ import annotations
+
+import itertools
+import re
+
+import pytest
+from model.answers import Tried, observation
+from model.search import GROWN, OPEN, SAVED
+from model.story import Command, run, tell
+from model.world import BALANCER, PRODUCTION, REDIRECT_FAILS, STANDBY, World, beginning
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.advice import advise
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.overview import overview
+
+LOST = f"{SAVED}; power lost at A"
+AWAY = f"{LOST}; {OPEN}; {GROWN}"
+FIRST_STAGE = "join at a1,a2,a3 accepting RETIRED_MEMBER"
+GROWN_IN_ISOLATION = f"{LOST}; fail_over d1; expand s1 with d1; expand d2 with d1; power back at A"
+NEVER_REDIRECTED = f"{LOST}; {REDIRECT_FAILS}; {OPEN}; what failed is repaired; power back at A; clients led to a1"
+#: What has happened before, the run that is killed, and the members of the cluster that clients use in the end
+RUNS = {
+    "fail_over": (LOST, OPEN, STANDBY),
+    "expand_cluster": (f"{LOST}; {OPEN}", "expand s1 with d1", STANDBY),
+    "abort_recovery": (GROWN_IN_ISOLATION, "abort d1", PRODUCTION),
+    "abort_recovery after the acceptance": (NEVER_REDIRECTED, "abort d1", PRODUCTION),
+    "first stage": (AWAY, FIRST_STAGE, PRODUCTION),
+    "second stage": (f"{AWAY}; {FIRST_STAGE}", "lead to a1,a2,a3", PRODUCTION),
+    "third stage": (f"{AWAY}; {FIRST_STAGE}; lead to a1,a2,a3", "move to a1,a2,a3", PRODUCTION),
+    "first stage of a single node": (f"{LOST}; {OPEN}; power back at A", FIRST_STAGE, PRODUCTION),
+}
+MOST_COMMANDS = 5
+
+
+def told(world: World) -> str:
+    """Return all that ``cluster_status`` advises."""
+    hosts, reports, site = observation(world, "store", Tried())
+    production = site.production()
+    outdated = production.members.isdisjoint(PRODUCTION)
+    compared = {"hosts": sorted(production.members), "generation": production.generation, "outdated": outdated}
+    silent = {"works": False, "urgent": "", "beside": [], "compared": [], "told": []}
+    advice = advise({**compared, **silent}, overview(site, hosts, reports).as_result(), ["d1", "d2"], ["s1"])
+    return " ".join([*advice["told"], advice["urgent"]]).strip()
+
+
+def in_the_model(advice: str) -> list[str]:
+    """Return the runs that the only command in an advice stands for."""
+    (playbook,) = re.findall(r"kmsops\.fortanix_dsm\.(\w+)", advice)
+    confirmed = "".join(re.findall(r"dsm_confirm=(\S+)", advice))
+    if playbook == "fail_over":
+        return [f"open {confirmed} accepting IS_IT_OFF"]
+    if playbook == "expand_cluster":
+        return ["expand s1 with d1", "expand d2 with d1"]
+    if playbook == "abort_recovery":
+        return [f"abort {confirmed}"]
+    assert playbook == "fail_back", advice
+    stage = "move to" if "dsm_accepted_by" in advice else "lead to" if "dsm_open_service" in advice else "join at"
+    return [f"{stage} a1,a2,a3" + (" accepting RETIRED_MEMBER" if "dsm_attested_by" in advice else "")]
+
+
+def with_token(world: World, text: str) -> Command:
+    """Return a command with the token that its refusal prints, if it is about a recovery that clients can have used."""
+    command = Command.read(text)
+    tokens = {one.token for one in run(world, command._replace(after=0)).refusals if one.code == "WAS_OPENED"}
+    return command._replace(accept=command.accept | tokens)
+
+
+def followed(world: World) -> World:
+    """Return the world after people have done what they are told, until they are told nothing."""
+    for _command in range(MOST_COMMANDS):
+        advice = told(world)
+        if not advice:
+            return world
+        for text in in_the_model(advice):
+            outcome = run(world, with_token(world, text))
+            assert (outcome.result, outcome.findings) == ("done", ()), (advice, outcome.refusals, outcome.why)
+            world = outcome.world
+    raise AssertionError(f"it never ends: {told(world)}")
+
+
+@pytest.mark.parametrize("trait", ["", BALANCER], ids=["DNS", "load balancer"])
+@pytest.mark.parametrize("name", RUNS)
+def test_the_advice_leads_to_the_goal_after_each_step(name: str, trait: str) -> None:
+    story, killed, members = RUNS[name]
+    before = beginning()
+    for text in filter(None, [trait, *story.split("; ")]):
+        before = tell(before, text).world or before
+    for steps in itertools.count(1):
+        outcome = run(before, with_token(before, killed)._replace(after=steps))
+        assert outcome.result in ("cut", "done"), outcome.refusals
+        world = followed(outcome.world)
+        assert world.clusters[world.used()].members == set(members), outcome.steps
+        others = [host for host in world.hosts.values() if host.up and host.name not in members]
+        assert [host.name for host in others if host.cluster or host.isolated] == [], outcome.steps
+        if outcome.result == "done":
+            break
