@@ -34,6 +34,7 @@ action_groups:
     - kmsops.fortanix_dsm.evidence
     - kmsops.fortanix_dsm.ledger
     - kmsops.fortanix_dsm.plan
+    - kmsops.fortanix_dsm.refuse
     - kmsops.fortanix_dsm.report_page
     - kmsops.fortanix_dsm.report_readiness
     - kmsops.fortanix_dsm.show
@@ -45,7 +46,7 @@ action_groups:
     - kmsops.fortanix_dsm.health_info
     - kmsops.fortanix_dsm.read_only_probe
 
-# All modules but plan and show share one action, plugins/plugin_utils/_module_action.py. It must have the name of a module.
+# All modules but plan, refuse and show share one action, plugins/plugin_utils/_module_action.py. It must have the name of a module.
 plugin_routing:
   modules:
     backup_config: &plain

@@ -45,8 +45,8 @@
         name: __dsm_awx_kit
 
     - name: Fail if something is missing
-      ansible.builtin.fail:
-        msg: "{{ __dsm_awx_problems | kmsops.fortanix_dsm.dsm_sentences | join('\n') }}"
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __dsm_awx_problems }}"
       when: __dsm_awx_problems | length > 0
       vars:
         __dsm_awx_problems: "{{ __dsm_awx_kit | kmsops.fortanix_dsm.dsm_awx_problems(__dsm_awx_wish, __dsm_awx_site) }}"

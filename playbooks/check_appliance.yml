@@ -69,7 +69,7 @@
 
         - name: Show the result
           kmsops.fortanix_dsm.show:
-            msg: "{{ __dsm_appliance_report.summary }}"
+            answer: "{{ __dsm_appliance_report.summary }}"
 
         - name: Show the settings
           kmsops.fortanix_dsm.show:

@@ -13,8 +13,9 @@
   become: false
   tasks:
     - name: Fail if the inventory is incomplete or has production nodes among the DR nodes
-      ansible.builtin.fail:
-        msg: "{{ __dsm_inventory_problems | kmsops.fortanix_dsm.dsm_sentences('dsm_accept' | kmsops.fortanix_dsm._setting) | join('\n') }}"
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __dsm_inventory_problems }}"
+        accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
       when: __dsm_inventory_problems | length > 0
       run_once: true
       register: __dsm_inventory_checked
@@ -144,14 +145,19 @@
       delegate_facts: true
 
     - name: Fail if the inventory has a production that was replaced
-      ansible.builtin.fail:
-        msg: "{{ hostvars.localhost.__dsm_production.reasons | kmsops.fortanix_dsm.dsm_sentences('dsm_accept' | kmsops.fortanix_dsm._setting) | join('\n') }}"
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ hostvars.localhost.__dsm_production.reasons | kmsops.fortanix_dsm._from_host }}"
+        accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
       when: hostvars.localhost.__dsm_production.reasons | length > 0
       run_once: true
 
     - name: Show which hosts are production
       kmsops.fortanix_dsm.show:
-        msg: "{{ hostvars.localhost.__dsm_production.told | kmsops.fortanix_dsm._from_host }}"
+        warning: "{{ __dsm_is_urgent | ternary(__dsm_told, []) }}"
+        msg: "{{ __dsm_is_urgent | ternary([], __dsm_told) }}"
+      vars:
+        __dsm_told: "{{ hostvars.localhost.__dsm_production.told | kmsops.fortanix_dsm._from_host }}"
+        __dsm_is_urgent: "{{ hostvars.localhost.__dsm_production.urgent | kmsops.fortanix_dsm._from_host | length > 0 }}"
       when:
         - hostvars.localhost.__dsm_production.told | length > 0
         - not (__dsm_tells_production | default(false))

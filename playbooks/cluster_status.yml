@@ -37,9 +37,13 @@
       delegate_to: "{{ hostvars.localhost.inventory_hostname }}"
       delegate_facts: true
 
+    - name: Show who serves clients
+      kmsops.fortanix_dsm.show:
+        standing: "{{ __dsm_planned.state.standing | default([]) }}"
+
     - name: Show which hosts are production
       kmsops.fortanix_dsm.show:
-        msg: "{{ hostvars.localhost.__dsm_advice.told | kmsops.fortanix_dsm._from_host }}"
+        warning: "{{ hostvars.localhost.__dsm_advice.told | kmsops.fortanix_dsm._from_host }}"
       when: hostvars.localhost.__dsm_advice.told | length > 0
 
     - name: Show the copies of wiped databases
@@ -74,7 +78,7 @@
 
         - name: Show details of what each playbook would do with a DR node
           kmsops.fortanix_dsm.show:
-            msg: "{{ ['On ' ~ inventory_hostname ~ ':'] + node_state_planned.state.lines[1:] }}"
+            details: "{{ ['On ' ~ inventory_hostname ~ ':'] + node_state_planned.state.lines[1:] }}"
           when: __dsm_dr_nodes_group in group_names
 
     - name: Show whether production could be recovered now

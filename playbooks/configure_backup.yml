@@ -20,8 +20,8 @@
         tasks_from: look.yml
 
     - name: Fail if the files cannot be changed
-      ansible.builtin.fail:
-        msg: "{{ __dsm_config_problems | kmsops.fortanix_dsm.dsm_sentences | join('\n') }}"
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __dsm_config_problems }}"
       when: __dsm_config_problems | length > 0
       run_once: true
       vars:

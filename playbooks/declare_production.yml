@@ -30,10 +30,11 @@
             - refuse: "{{ 'dsm_attested_by' | kmsops.fortanix_dsm._setting | string | length == 0 }}"
               code: NOT_ATTESTED
               message: correcting the event log requires the name of a person who confirms it
-              remedy: add -e "dsm_attested_by='YOUR-NAME'"
+              remedy: &by_name add -e "dsm_attested_by='YOUR-NAME'"
+              offers: [{text: *by_name, variables: {dsm_attested_by: YOUR-NAME}}]
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        msg: >-
+        answer: >-
           Production is {{ carry_out_plan.members | join(', ') }}. Now ship its backups: ansible-playbook -i inventory kmsops.fortanix_dsm.ship_backups.
           Then prepare each DR node: ansible-playbook -i inventory kmsops.fortanix_dsm.prepare_dr_node -e dsm_confirm=HOST

@@ -54,25 +54,6 @@
             - "'dsm_evidence_key' | kmsops.fortanix_dsm._setting | length > 0"
             - not ansible_check_mode
 
-    - name: Show what to do next
-      kmsops.fortanix_dsm.show:
-        msg: >-
-          {{ inventory_hostname }} has the restored cluster, which clients cannot reach yet. Add nodes:
-          ansible-playbook -i inventory kmsops.fortanix_dsm.expand_cluster. Then switch the old production off, and redirect clients:
-          ansible-playbook -i inventory kmsops.fortanix_dsm.fail_over -e dsm_confirm={{ dsm_confirm | quote }} -e dsm_open_service=true
-          -e "dsm_accepted_by='YOUR-NAME'"
-      when:
-        - not ansible_check_mode
-        - not (__dsm_opens | bool)
-        - carry_out_plan.answer | length == 0
-        # A workflow in AWX goes on by itself.
-        - awx_workflow_job_id is not defined
-
-    - name: Show what to do with the data of a former production
-      kmsops.fortanix_dsm.show:
-        msg: "{{ carry_out_plan.answer }}"
-      when: carry_out_plan.answer | length > 0
-
     - name: Read the event log of the store
       kmsops.fortanix_dsm.ledger:
         store: "{{ hostvars[__dsm_store] | kmsops.fortanix_dsm._setting_in('dsm_store_path') }}"
@@ -90,9 +71,9 @@
         __dsm_reuse_seconds: 30
       register: __dsm_event_log
 
-    - name: Show the result of the redirection
+    - name: Show how the inventory has to change
       kmsops.fortanix_dsm.show:
-        msg: "{{ ['Clients reach ' ~ inventory_hostname ~ '.'] + __dsm_now.regrouping }}"
+        details: "{{ __dsm_now.regrouping }}"
       when: __dsm_opens | bool and not ansible_check_mode
       vars:
         __dsm_now: "{{ __dsm_event_log | kmsops.fortanix_dsm.dsm_production(groups, hostvars, __dsm_node_groups, 'report') }}"

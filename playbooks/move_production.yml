@@ -15,8 +15,8 @@
   vars_files: [vars/hosts.yml]
   tasks:
     - name: Fail if it is not clear which hosts the move is about
-      ansible.builtin.fail:
-        msg: "{{ __dsm_checks | selectattr('refuse') | kmsops.fortanix_dsm.dsm_sentences | join('\n') }}"
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __dsm_checks | selectattr('refuse') | list }}"
       when: __dsm_checks | selectattr('refuse') | list | length > 0
       run_once: true
       vars:
@@ -58,7 +58,7 @@
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        msg: "{{ carry_out_plan.answer }}"
+        answer: "{{ carry_out_plan.answer }}"
 
     - name: List what is done, and what is left until production is protected again
       ansible.builtin.include_role:

@@ -14,10 +14,12 @@
   become: false
   tasks:
     - name: Fail if no phase is requested
-      ansible.builtin.fail:
-        msg: >-
-          PHASE_MISSING: the probe has three phases. What to do: add -e dsm_probe_phase=prepare while writes work, probe once the
-          cluster is read-only, and clean afterwards.
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: PHASE_MISSING
+            message: the probe has three phases
+            remedy: add -e dsm_probe_phase=prepare while writes work, probe once the cluster is read-only, and clean afterwards
+            offers: [{text: while writes work, variables: {dsm_probe_phase: prepare}}]
       when: "'dsm_probe_phase' | kmsops.fortanix_dsm._setting | length == 0"
 
     - name: Run the requested phase of the probe
@@ -47,7 +49,7 @@
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        msg: "{{ __dsm_probed.report }}"
+        answer: "{{ __dsm_probed.report }}"
 
     - name: Save the result as JSON
       ansible.builtin.copy:

@@ -69,5 +69,5 @@
 
         - name: Show the result
           kmsops.fortanix_dsm.show:
-            msg: "{{ readiness_found.lines }}"
+            answer: "{{ readiness_found.lines }}"
           failed_when: readiness_found.fails

@@ -37,7 +37,7 @@
 
         - name: Show the result of that shipment
           kmsops.fortanix_dsm.show:
-            msg: "The store now has these backups of the former production, too: {{ __dsm_new_backups | join(', ') }}."
+            answer: "The store now has these backups of the former production, too: {{ __dsm_new_backups | join(', ') }}."
           vars:
             __dsm_new_backups: "{{ backup_ship_backups | rejectattr('already') | selectattr('published') | map(attribute='id') | list }}"
           when: __dsm_new_backups | length > 0
@@ -55,5 +55,5 @@
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        msg: "{{ carry_out_plan.answer }}"
+        answer: "{{ carry_out_plan.answer }}"
       when: carry_out_plan.answer | length > 0

@@ -42,13 +42,14 @@
       register: __dsm_planned
 
     - name: Fail if something speaks against it
-      ansible.builtin.fail:
-        msg: "{{ __dsm_planned.refusals | kmsops.fortanix_dsm.dsm_sentences('dsm_accept' | kmsops.fortanix_dsm._setting) | join('\n') }}"
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __dsm_planned.refusals }}"
+        accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
       when: __dsm_planned.refusals | length > 0
 
     - name: Show the steps
       kmsops.fortanix_dsm.show:
-        msg: "{{ __dsm_planned.lines }}"
+        plan: "{{ __dsm_planned.lines }}"
       when: ansible_check_mode and __dsm_planned.steps | length > 0
 
     - name: Pull, publish and verify new backups

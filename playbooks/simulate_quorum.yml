@@ -21,10 +21,10 @@
     __dsm_present: "{{ __dsm_nodes | kmsops.fortanix_dsm.dsm_layout_of(hostvars) }}"
   tasks:
     - name: Fail if the layout is invalid
-      ansible.builtin.fail:
-        msg: "{{ __dsm_simulation.reasons | kmsops.fortanix_dsm.dsm_sentences | join('\n') }}"
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __dsm_simulation.reasons }}"
       when: __dsm_simulation.reasons | length > 0
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        msg: "{{ __dsm_simulation.report }}"
+        answer: "{{ __dsm_simulation.report }}"

@@ -82,6 +82,6 @@
 
         - name: Show the result
           kmsops.fortanix_dsm.show:
-            msg: >-
+            answer: >-
               {{ ['Passed on ' ~ inventory_hostname ~ ': create and reset work, and the node is empty again.']
                  + __dsm_appliance_report.summary + __dsm_answers_told }}

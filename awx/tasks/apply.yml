@@ -47,8 +47,8 @@
         __dsm_awx: "{{ __dsm_awx_kit | kmsops.fortanix_dsm.dsm_awx_objects(__dsm_awx_wish, __dsm_awx_site, __dsm_awx_found) }}"
 
     - name: Fail if jobs could not log in
-      ansible.builtin.fail:
-        msg: "{{ __dsm_awx.reasons | kmsops.fortanix_dsm.dsm_sentences | join('\n') }}"
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __dsm_awx.reasons }}"
       when: __dsm_awx.reasons | length > 0
 
     - name: Show what is new

@@ -21,6 +21,8 @@ from ansible.parsing.splitter import parse_kv
 from ansible.plugins.callback import CallbackBase
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import summary, terminal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.offers import offers_in
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.run_notes import Message, Part, Planned, Run
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._sign_of_life import SignOfLife
 
 DOCUMENTATION = """
@@ -44,6 +46,7 @@ ON_CONTROLLER = (
     "include_vars",
     "meta",
     "plan",
+    "refuse",
     "set_fact",
     "set_stats",
     "show",
@@ -82,7 +85,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         """A new run begins."""
         file = str(playbook._file_name)
         name = os.path.splitext(os.path.basename(file))[0]
-        self._run = summary.Run(name, kit="DSM_KIT" in os.environ)
+        self._run = Run(name, kit="DSM_KIT" in os.environ)
         if os.path.dirname(os.path.realpath(file)) != PLAYBOOKS:
             self._run.own_file = _word(file)
         self._began = False
@@ -118,7 +121,6 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         named = [*given.values(), *self._selection.values()]
         nodes = sorted(nodes, key=lambda one: (one not in named, one not in self._recoveries))
         self._run.dr_node = next(iter(nodes), self._run.dr_node)
-        self._run.dr_node_lacks_recovery = self._run.dr_node not in self._recoveries
 
     def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:
         """A task begins."""
@@ -134,12 +136,18 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
         """A task failed. If the run goes on with this host, this is not told."""
-        self._run.failures[_part(result, "host").name] = _message(_part(result, "result"))
+        found = _part(result, "result")
+        self._run.failures[_part(result, "host").name] = _message(found)
+        for one in found.get("results") or [found]:
+            if offers := offers_in(one):
+                self._run.offers[summary.plain(terminal.as_text(one["msg"]))] = offers
         self._note_response(result)
+        if _part(result, "task").action.endswith(".refuse"):
+            self._run.is_in_a_step = False
         if _part(result, "task").action.endswith(".cluster_reset"):
-            self._run.note_copies(_host(result), _part(result, "result").get("details") or {})
+            self._run.note_copies(_host(result), found.get("details") or {})
         # It is not listed among the changes, because it has not done what its name says.
-        self._run.touched = self._run.touched or bool(_part(result, "result").get("changed"))
+        self._run.touched = self._run.touched or bool(found.get("changed"))
 
     def v2_runner_on_skipped(self, result: t.Any) -> None:
         """Modules of this collection skip hosts that do not respond."""
@@ -153,20 +161,17 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         found, host = _part(result, "result"), _host(result)
         task = _part(result, "task")
         if task.action in SHOWING:
-            of_task = self._run.shown.setdefault(summary.Task(str(task.name), task.get_path()), {})
-            of_task[host] = terminal.as_text(found.get("msg")).split("\n")
+            for part, text in (found.get("parts") or {Part.NOTE.value: found.get("msg")}).items():
+                on_hosts = self._run.shown.setdefault(Message(Part(part), task.get_path()), {})
+                on_hosts[host] = terminal.as_text(text).split("\n")
             return
         self._note_response(result)
         if "page" in found and task.action.endswith(".report_page") and not self._run.check:
             self._run.pages.append(found["page"] if host == "localhost" else f"{found['page']} on {host}")
             self._run.touched = self._run.touched or bool(found.get("changed"))
             return
-        if task.action.endswith(".plan") and found.get("restore_notes"):
-            self._run.note_restore(host, list(found["restore_notes"]))
-        if task.action.endswith(".plan") and not self._run.check:
-            self._run.alarm = str(found.get("alarm") or "")
-            members = found.get("around", {}).get("facts", {}).get("members", ())
-            self._run.is_in_production = self._run.is_in_production or _part(result, "host").name in members
+        if task.action.endswith(".plan") and found.get("summary"):
+            self._run.note_plan(host, Planned(**found["summary"]))
         self._selection = found.get("ansible_facts", {}).get("__dsm_selection", self._selection)
         if (found.get("marker") or {}).get("purpose") == "recovery" and not self._run.changes:
             self._recoveries.add(host)
@@ -180,6 +185,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         """The end of the run."""
         self._sign_of_life.end()
         failed = [host for host in sorted(stats.processed) if stats.failures.get(host) or stats.dark.get(host)]
+        for line in summary.changes(self._run):
+            self._display.display(line)
         self._display.display("\nSUMMARY " + "*" * 71)
         for line in summary.lines(self._run, failed):
             self._display.display(line)

@@ -19,8 +19,8 @@
     __dsm_sources: "{{ ansible_inventory_sources | reject('eq', __dsm_ephemeral ~ '/inventory') | list }}"
   tasks:
     - name: Fail if the inventory or the name of the node is missing
-      ansible.builtin.fail:
-        msg: "{{ __dsm_problems[:1] | kmsops.fortanix_dsm.dsm_sentences | join }}"
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __dsm_problems[:1] }}"
       when: __dsm_problems | length > 0
       vars:
         __dsm_problems: "{{ __dsm_checks | selectattr('refuse') | list }}"

@@ -25,8 +25,8 @@
       delegate_facts: true
 
     - name: Fail if it is not clear where the playbook runs
-      ansible.builtin.fail:
-        msg: "{{ __dsm_problems | kmsops.fortanix_dsm.dsm_sentences | join('\n') }}"
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __dsm_problems }}"
       when: __dsm_problems | length > 0
       vars:
         __dsm_problems: "{{ hostvars.localhost.__dsm_selection.problems | kmsops.fortanix_dsm._from_host + [__dsm_excluded] | selectattr('refuse') | list }}"

@@ -4,7 +4,7 @@
 # Tasks for the report in __dsm_appliance_report.
 - name: Show details of each guess
   kmsops.fortanix_dsm.show:
-    msg: "{{ __dsm_appliance_report.details }}"
+    details: "{{ __dsm_appliance_report.details }}"
 
 - name: Write the file with the answers
   when: not ansible_check_mode

@@ -11,18 +11,18 @@ import typing as t
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.terminal import as_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.modules import show
 
 
 class ActionModule(ActionBase):
     TRANSFERS_FILES = False
-    _VALID_ARGS = frozenset(["msg"])
+    _VALID_ARGS = frozenset(show.ARGUMENT_SPEC)
     _requires_connection = False
     _supports_check_mode = True
 
     def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result: dict[str, t.Any] = super().run(tmp, task_vars)
-        text = as_text(self._task.args["msg"])
-        if text and not self._task.no_log:
-            Display().display(text)
-        return {**result, "changed": False, "msg": text}
+        shown = show.texts(self._task.args)
+        if shown["msg"] and not self._task.no_log:
+            Display().display(shown["msg"])
+        return {**result, "changed": False, **shown}

@@ -183,7 +183,7 @@ notes:
   type: list
   elements: str
 outline:
-  description: What to print before the refusals. The notes, and with V(move) the steps.
+  description: What to print before the refusals. The notes, without that on hosts that do not respond.
   returned: success
   type: list
   elements: str
@@ -267,20 +267,14 @@ answer:
   returned: success
   type: list
   elements: str
-alarm:
-  description: What to say first if the run ends before its next plan. Empty unless both sites of a move are equal, or
-    clients use a recovery whose backups are not enabled yet.
-  returned: success
-  type: str
 around:
   description: Private data for the quorum watcher, and for the list of what is left after a failover or a move.
   returned: success
   type: dict
-restore_notes:
+summary:
   description: Private data for the summary of a run.
   returned: success
-  type: list
-  elements: str
+  type: dict
 round:
   description: Private data for the role C(carry_out).
   returned: success

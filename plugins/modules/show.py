@@ -12,12 +12,30 @@ version_added: 0.2.0
 description:
   - Prints lines as they are, where M(ansible.builtin.debug) prints JSON. They also appear if Ansible is configured to
     hide tasks that change nothing.
+  - Each option takes a text or a list of lines, and says where the summary of the run repeats it.
   - Always runs on the controller.
 options:
-  msg:
-    description: A text, or a list of lines.
+  standing:
+    description: Who serves clients. It opens the summary.
     type: raw
-    required: true
+  warning:
+    description: It is repeated however the run ends.
+    type: raw
+  outcome:
+    description: An answer that also stays in the short summary of a disaster or a move.
+    type: raw
+  answer:
+    description: The result of the run, or of one of its roles.
+    type: raw
+  plan:
+    description: It is left out once the run has reached its goal and has an answer.
+    type: raw
+  msg:
+    description: A note. It is left out if the run fails.
+    type: raw
+  details:
+    description: It is not repeated.
+    type: raw
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.store_group
@@ -30,7 +48,7 @@ attributes:
 EXAMPLES = r"""
 - name: Show the plan
   kmsops.fortanix_dsm.show:
-    msg: [1. isolate dr1, 2. create a cluster on dr1]
+    plan: [1. isolate dr1, 2. create a cluster on dr1]
 """
 
 RETURN = r"""
@@ -38,19 +56,35 @@ msg:
   description: The printed text.
   returned: success
   type: str
+parts:
+  description: The text of each option that was given.
+  returned: success
+  type: dict
 """
+
+import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.terminal import as_text
 
+#: In the order in which they are printed
+PARTS = ("standing", "warning", "outcome", "answer", "plan", "msg", "details")
+ARGUMENT_SPEC = {part: {"type": "raw"} for part in PARTS}
+
+
+def texts(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return the results."""
+    parts = {part: as_text(options[part]) for part in PARTS if options.get(part)}
+    return {"msg": "\n".join(parts.values()), "parts": parts}
+
 
 def body(shell: Shell) -> Outcome:
     """Return the text. Only the action of this module can print it."""
-    return Outcome(False, msg=as_text(shell.params["msg"]))
+    return Outcome(False, **texts(shell.params))
 
 
 def main() -> None:
-    run_module({"msg": {"type": "raw", "required": True}}, body)
+    run_module(ARGUMENT_SPEC, body)
 
 
 if __name__ == "__main__":

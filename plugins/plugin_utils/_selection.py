@@ -11,6 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.offers import adding
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _variables
 
@@ -53,8 +54,10 @@ def _stripped(value: t.Any) -> t.Any:
 
 def _ambiguous(name: str, first_host_of: t.Mapping[str, str]) -> Reason:
     values = " and ".join(f"{value} for {host}" for value, host in sorted(first_host_of.items()))
+    choosing = adding("choose with", **{name: min(first_host_of)})
     return Reason(
         "SELECTION_AMBIGUOUS",
         f"{name} is {values}, so it is not clear which hosts this run is for",
-        f"set it once in the inventory, or choose with -e {name}={min(first_host_of)}",
+        f"set it once in the inventory, or {choosing.text}",
+        offers=(choosing,),
     )

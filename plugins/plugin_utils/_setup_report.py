@@ -162,7 +162,7 @@ def _group_problems(setup: _Setup) -> list[Reason]:
     node_groups = [setup.names[group] for group in ("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")]
     production = _inventory.production(setup.store["events"], setup.groups, setup.hostvars, node_groups, "refuse")
     return [
-        *(Reason(**reason) for reason in production["reasons"]),
+        *(Reason.from_dict(reason) for reason in production["reasons"]),
         *check.variable_problems(setup.variables, setup.broken),
         *check.alike_problems(_inventory.identities(setup.hostvars, setup.groups, node_groups)),
         *check.standby_problems(setup.members["dsm_dr_nodes"], setup.members["dsm_spare_nodes"]),
@@ -303,7 +303,7 @@ def _inventory_problems(
     found = _inventory.inventory_problems(
         groups, needed, wanted, hostvars, production=names["dsm_nodes"], set_aside=aside
     )
-    return [Reason(**reason) for reason in found]
+    return [Reason.from_dict(reason) for reason in found]
 
 
 def _looked(seen: Known, host: str) -> t.Iterator[dict[str, t.Any]]:

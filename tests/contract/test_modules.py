@@ -97,7 +97,7 @@ def test_action_groups_name_modules_that_exist() -> None:
 
 
 def test_the_table_of_the_action_fits_the_options_of_a_module(name: str) -> None:
-    if name in ("plan", "show"):
+    if name in ("plan", "refuse", "show"):
         assert name not in _module_table.MODULES
         return
     handling = _module_table.MODULES[name]

@@ -810,6 +810,14 @@ class Show(World):
         self.params = {"msg": ["1. isolate dr1", "2. create a cluster on dr1"]}
 
 
+class Refuse(World):
+    module = "refuse"
+    refused = {"var": "plan"}
+
+    def make(self) -> None:
+        self.params = {"reasons": []}
+
+
 class ReportPage(World):
     """A report of a drill, and no page yet."""
 

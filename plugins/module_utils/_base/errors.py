@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from .reasons import FORMER_CODES, Reason, accepting, split
+from .offers import Offer, beside
+from .reasons import FORMER_CODES, Reason, accepting, offered, split
 
 
 class DsmError(Exception):
@@ -24,6 +25,8 @@ class DsmError(Exception):
     default_code = "FAILED"
     #: Codes of soft reasons that this run has already accepted.
     accepted: t.Sequence[str] = ()
+    #: The parts of the remedy that repeat this run. Reasons have their own.
+    offers: t.Sequence[Offer] = ()
     #: Whether the module has changed files before it failed. Its commands are counted anyway.
     changed = False
     #: The remedy if neither the error nor its reasons have one.
@@ -54,6 +57,7 @@ class DsmError(Exception):
             "reasons": [dict(reason.as_dict(), remedy=reason.remedy or remedy) for reason in reasons],
             "remedy": remedy,
             "details": dict(self.details),
+            **beside([*self.offers, *offered(self.reasons, self.accepted)]),
         }
 
 
@@ -119,6 +123,6 @@ def _sentence(message: str, reasons: t.Sequence[Reason], accepted: t.Sequence[st
     if not reasons:
         return message
     parts = [f"{reason.code}: {reason.message.rstrip('.')}{'' if reason.hard else ' (soft)'}" for reason in reasons]
-    option = accepting(reasons, accepted)
-    accept = f" To accept the soft reasons: {option} (option accept of a module)." if option else ""
+    offer = accepting(reasons, accepted)
+    accept = f" To accept the soft reasons (option accept of a module): {offer.text}." if offer else ""
     return f"{message} {'; '.join(parts)}.{accept}"

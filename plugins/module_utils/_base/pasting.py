@@ -16,7 +16,8 @@ import typing as t
 from dataclasses import dataclass, field
 
 from . import launching, names, variables
-from .playbooks import HOST, OPTION, TEMPLATE, THIS_RUN, YOUR_NAME, is_placeholder, option, read_options, text_of
+from .command_lines import Command
+from .playbooks import HOST, TEMPLATE, THIS_RUN, YOUR_NAME, is_placeholder, option, text_of
 from .reasons import codes
 from .variables import Repeated
 
@@ -106,22 +107,20 @@ def left_out(start: Start) -> str:
     return f"Add these -e options again, which commands omit because they may be secret: {listed}."
 
 
-def adapted(start: Start, inventory: str, playbook: str | None, given: str) -> str:
-    """Return a command of a message as it is started where this run was: in a shell, in a recovery kit or in AWX.
-
-    :param playbook: None for a command of ``ansible``, and :data:`THIS_RUN` for this run with more options
-    """
-    inventory = start.inventory if inventory == "inventory" else inventory
+def adapted(start: Start, command: Command) -> str:
+    """Return a command of a message as it is started where this run was: in a shell, in a recovery kit or in AWX."""
+    inventory = start.inventory if command.inventory == "inventory" else command.inventory
     files = "".join(f" -e {shlex.quote('@' + file)}" for file in start.files)
-    if not playbook:
-        return f"ansible -i {inventory} {re.sub(f' ?{OPTION}', '', given)}{files}{start.options}"
-    named = read_options(given)
+    if command.ad_hoc:
+        return f"ansible -i {inventory} {command.ad_hoc}{files}{start.options}"
+    playbook = command.playbook
+    named = dict(command.variables)
     for name in ("dsm_confirm", "dsm_rehearsal_host"):
         if named.get(name) == HOST:
             named[name] = start.dr_node
     again = playbook == THIS_RUN
     values = _repeated(start, named) if again else _carried_on(start, playbook, named)
-    check = " --check" if " --check" in given or (again and start.check) else ""
+    check = " --check" if command.check or (again and start.check) else ""
     if start.template and launching.has_template(playbook):
         job = launching.Job(start.template, start.playbook, start.typed)
         return launching.launch(job, playbook, _answered(start, values), bool(check))

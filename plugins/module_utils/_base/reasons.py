@@ -10,6 +10,7 @@ import typing as t
 from dataclasses import dataclass
 
 from . import names
+from .offers import Offer, adding, beside, offers_in
 
 #: Characters of the fingerprint of a cluster that people have to type to accept a reason
 TYPED_LENGTH = 32
@@ -37,6 +38,15 @@ class Reason:
     hard: bool = True
     #: what people have to name to accept it; with that, the bare code does not count
     about: str = ""
+    #: the parts of the remedy that repeat this run
+    offers: tuple[Offer, ...] = ()
+
+    @classmethod
+    def from_dict(cls, fields: t.Mapping[str, t.Any]) -> Reason:
+        """Return a reason from plain data, as :meth:`as_dict` or a task has written it."""
+        is_hard = fields.get("hard") is not False
+        remedy = str(fields.get("remedy") or "")
+        return cls(str(fields["code"]), str(fields["message"]), remedy, is_hard, offers=offers_in(fields))
 
     @property
     def token(self) -> str:
@@ -50,7 +60,7 @@ class Reason:
 
     def as_dict(self) -> dict[str, t.Any]:
         """Return the reason as plain data for the result of a module."""
-        return {"code": self.code, "message": self.message, "remedy": self.remedy, "hard": self.hard}
+        return {"code": self.code, "message": self.message, "remedy": self.remedy, "hard": self.hard, **beside(self.offers)}
 
 
 class Reasons(t.List[Reason]):
@@ -75,10 +85,22 @@ def codes(given: str | t.Iterable[str] | None) -> list[str]:
     return list(dict.fromkeys(code.upper() + colon + about for code, colon, about in parts))
 
 
-def accepting(reasons: t.Iterable[Reason], accepted: str | t.Iterable[str] | None = ()) -> str:
-    """Return the option that accepts all soft reasons and the codes accepted so far; "" without a soft reason."""
+def accepting(reasons: t.Iterable[Reason], accepted: str | t.Iterable[str] | None = ()) -> Offer | None:
+    """Return the option that accepts all soft reasons and the codes accepted so far, if there is a soft reason."""
     soft = [reason.token for reason in reasons if not reason.hard]
-    return f"-e dsm_accept={','.join(codes([*codes(accepted), *soft]))}" if soft else ""
+    return adding("", dsm_accept=",".join(codes([*codes(accepted), *soft]))) if soft else None
+
+
+def offered(reasons: t.Sequence[Reason], accepted: str | t.Iterable[str] | None = ()) -> list[Offer]:
+    """Return the offers of a refusal. Those of one reason are alternatives, also to accepting it."""
+    found = []
+    for reason in reasons:
+        confirmations = [offer for offer in reason.offers if offer.only_confirms]
+        needed = confirmations[:1] if reason.hard else []
+        found += [offer._replace(is_needed=offer in needed) for offer in reason.offers]
+    if acceptance := accepting(reasons, accepted):
+        found.append(acceptance._replace(is_needed=True))
+    return found
 
 
 def split(reasons: t.Sequence[Reason], accept: str | t.Iterable[str]) -> tuple[list[Reason], list[Reason]]:
@@ -103,6 +125,7 @@ def passed_on(result: t.Mapping[str, t.Any], speaker: str, code: str, remedy: st
             f"{speaker}: {str(reason['message']).rstrip('.')}",
             str(reason.get("remedy") or remedy).rstrip("."),
             reason.get("hard") is not False,
+            offers=offers_in(reason),
         )
         for reason in reported
     ]

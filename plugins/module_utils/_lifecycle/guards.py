@@ -16,6 +16,7 @@ from dataclasses import dataclass
 
 from .._base.appliance import named
 from .._base.names import alike
+from .._base.offers import adding
 from .._base.reasons import Reason, Reasons
 from .._cluster import quorum, versions
 from .._cluster.kubeadm import TOKEN
@@ -138,12 +139,9 @@ def _dead_node_reasons(others: t.Sequence[Member], also_dead: t.Sequence[str], r
     down = [member.name for member in others if not member.up(ring_known) and member not in declared_dead]
     if down:
         all_dead = ",".join([member.name for member in declared_dead] + down)
-        reasons.add(
-            "OTHER_NODE_DOWN",
-            f"{', '.join(down)}: not healthy either.",
-            f"Repair it first: it rejoins when it boots. If it is permanently lost, add -e dsm_also_dead={all_dead} "
-            "(option also_dead of module cluster_remove).",
-        )
+        give_up = adding("If it is permanently lost (option also_dead of the module), add", dsm_also_dead=all_dead)
+        remedy = f"Repair it first: it rejoins when it boots. {give_up.text}."
+        reasons.append(Reason("OTHER_NODE_DOWN", f"{', '.join(down)}: not healthy either.", remedy, offers=(give_up,)))
     alive = [member.name for member in declared_dead if member.up(ring_known)]
     if alive:
         reasons.add("ALSO_DEAD_ALIVE", f"{', '.join(alive)}: named in also_dead, but up.", "Remove it from also_dead.")

@@ -102,7 +102,7 @@ def none_chosen(host: restore_rules.Host, passed_over: Sequence[Mapping[str, Any
     """Return the error if :func:`choose` found no candidate."""
     # Another backup would not help if only the host's version is unknown, because its certificate is not trusted.
     message = f"None of the candidates ({len(passed_over)}) can be restored onto {host.name}."
-    reasons = [Reason(**reason) for entry in passed_over for reason in entry["reasons"]]
+    reasons = [Reason.from_dict(reason) for entry in passed_over for reason in entry["reasons"]]
     code = "NO_CANDIDATE"
     remedy = ""
     answer = health.Answer(None) if host.version else api.ask_health("plain")

@@ -9,30 +9,44 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from .._base.reasons import Reason, accepting
+from .._base.offers import beside
+from .._base.reasons import Reason, accepting, offered
 
 
-def sentences(reasons: t.Iterable[t.Mapping[str, t.Any]], accepted: str | t.Iterable[str] | None = ()) -> list[str]:
+Given = t.Mapping[str, t.Any]
+Codes = t.Union[str, t.Iterable[str], None]
+
+
+def sentences(reasons: t.Iterable[Given], accepted: Codes = ()) -> list[str]:
     """Return a line for each reason, and how to accept those that are soft.
 
     :param accepted: codes that this run already accepts; the suggested option repeats them
     """
     reasons = list(reasons)
-    found = [
-        Reason(str(given["code"]), str(given["message"]), str(given["remedy"]), given.get("hard") is not False)
-        for given in reasons
-    ]
+    found = [Reason.from_dict(given) for given in reasons]
     # The message of a module may already end with a full stop.
     lines = [f"{reason.code}: {reason.message.rstrip('.')}. {_remedy(reason.remedy)}" for reason in found]
-    # The planner adds whom a reason is about, and the day.
-    tokens = [replace(reason, code=str(given.get("token") or reason.code)) for reason, given in zip(found, reasons)]
+    acceptance = accepting(_with_tokens(reasons), accepted)
+    if not acceptance:
+        return lines
     soft = list(dict.fromkeys(reason.code for reason in found if not reason.hard))
     if len(soft) == 1:
         last = max(number for number, reason in enumerate(found) if not reason.hard)
-        lines[last] += f" To accept it: {accepting(tokens, accepted)}."
-    elif soft:
-        lines.append(f"To accept {', '.join(soft[:-1])} and {soft[-1]}: {accepting(tokens, accepted)}.")
+        lines[last] += f" To accept it: {acceptance.text}."
+    else:
+        lines.append(f"To accept {', '.join(soft[:-1])} and {soft[-1]}: {acceptance.text}.")
     return lines
+
+
+def refusal(reasons: t.Sequence[Given], accepted: Codes = (), notes: t.Sequence[str] = ()) -> dict[str, t.Any]:
+    """Return the result of a task that refuses: these sentences after the notes, and the offers in them."""
+    lines = [*notes, *sentences(reasons, accepted)]
+    return {"msg": "\n".join(lines), **beside(offered(_with_tokens(reasons), accepted))}
+
+
+def _with_tokens(reasons: t.Iterable[Given]) -> list[Reason]:
+    """Return reasons with what accepts them as their codes. The planner adds whom a reason is about, and the day."""
+    return [replace(Reason.from_dict(given), code=str(given.get("token") or given["code"])) for given in reasons]
 
 
 def _remedy(text: str) -> str:

@@ -220,4 +220,4 @@ def _cluster_on(host: str, report: NodeReport) -> str:
 
 def _reasons(result: Result) -> tuple[Reason, ...]:
     """Return what a module has found in check mode."""
-    return tuple(Reason(**reason) for reason in result.get("reasons") or ())
+    return tuple(Reason.from_dict(reason) for reason in result.get("reasons") or ())

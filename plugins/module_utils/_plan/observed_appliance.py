@@ -18,7 +18,7 @@ from .reports import Endpoint, HostIdentity, NodeReport
 def misfits(members: t.Iterable[NodeReport]) -> tuple[Reason, ...]:
     """Return what all members of a cluster have found. What only some of them see is a failure, not a setting."""
     found = [report.get("misfits") or () for report in members if report.get("cluster")]
-    common = [Reason(**fields) for fields in next(iter(found), ())]
+    common = [Reason.from_dict(fields) for fields in next(iter(found), ())]
     for of_member in found:
         codes = {fields["code"] for fields in of_member}
         common = [reason for reason in common if reason.code in codes]

@@ -16,6 +16,8 @@ from .site import NONE, Site, Stage
 
 #: States of an endpoint that answers read requests.
 READS = frozenset(("full", "degraded", "read_only"))
+#: States of one that also writes.
+WRITES = frozenset(("full", "degraded"))
 
 
 class ServiceName:
@@ -53,6 +55,7 @@ class ServiceName:
             service = proved
         return site._replace(
             api_responds=responding(self._endpoints, self._known),
+            api_writes=responding((one for one in self._endpoints if one["state"] in WRITES), self._known),
             service=service,
             is_balanced=not is_direct,
             service_is_assumed=assumed,

@@ -12,7 +12,7 @@ from .goal_facts import holds_last_writes, why_it_needs_a_token
 from .plan_types import Goal, Plan, Step
 from .remedies import Action, Remedy
 from .rules.setup_rules import goes_without_backups, how_to_enable_backups
-from .site import Site, Stage
+from .site import NO_MAJORITY, Site, Stage
 from .site_facts import current_recovery, lacks_last_backup, store_takes_backups
 from .steps.host_steps import RESET
 from .steps.member_steps import JOIN, JOIN_AS_GUEST
@@ -23,11 +23,13 @@ from .steps.store_steps import TAKE_LAST_BACKUP
 _SAVE_FORMER = Remedy(Action.SAVE_FORMER).text
 
 
+def about_silent_hosts(site: Site) -> list[str]:
+    return [f"No response from {', '.join(sorted(site.silent))}: nothing changes there."] if site.silent else []
+
+
 def about_the_site(goal: Goal, site: Site) -> list[str]:
     """Return the notes that do not depend on a step."""
-    notes = []
-    if site.silent:
-        notes.append(f"No response from {', '.join(sorted(site.silent))}: nothing changes there.")
+    notes = about_silent_hosts(site)
     if site.store is None and goal.kind != "test_node":
         notes.append("The store does not respond. It may have newer backups.")
     if goal.kind in ("prepare", "rehearse"):
@@ -57,7 +59,7 @@ def warning(goal: Goal, planned: Plan, site: Site) -> str:
         return f"{two_clusters} {_backups_are_left_out(goal, site)}".strip()
     if planned.refusals:
         return _former_is_not_saved(goal, site)
-    return _is_not_saved(goal, planned, site) or _no_backups_are_made(goal, site) or _newer_data(goal, planned, site)
+    return is_not_saved(goal, planned, site) or _no_backups_are_made(goal, site) or _newer_data(goal, planned, site)
 
 
 def before_first_backup(goal: Goal, planned: Plan) -> str:
@@ -80,8 +82,12 @@ def _production_is_alive(goal: Goal, site: Site) -> str:
     production = site.production()
     members = (production.members - site.nodes_without(production.cluster)) | site.listed_as_production
     danger = "A recovery creates a second cluster with the same keys; nodes that are only down rejoin on reboot."
-    if responding := sorted(site.api_responds & members):
-        return f"PRODUCTION IS ALIVE: {', '.join(responding)} responded. {danger}"
+    responding = ", ".join(sorted(site.api_responds & members))
+    living = site.production_cluster()
+    if responding and living and living.state == NO_MAJORITY:
+        return f"PRODUCTION CAN COME BACK: {responding} responded, without a majority. {danger}"
+    if responding:
+        return f"PRODUCTION IS ALIVE: {responding} responded. {danger}"
     if site.service_answers and not cluster:
         return f"PRODUCTION MAY BE ALIVE: the service name responded. {danger}"
     return ""
@@ -113,7 +119,7 @@ def _former_is_not_saved(goal: Goal, site: Site) -> str:
     )
 
 
-def _is_not_saved(goal: Goal, planned: Plan, site: Site) -> str:
+def is_not_saved(goal: Goal, planned: Plan, site: Site) -> str:
     """Return the warnings for people who wipe a recovery while the store cannot keep its data, or record that."""
     warnings = []
     kinds = {step.kind for step in planned.steps}

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.reasons import Reason
-from . import kept_report, move_wording, next_look, plan_notes, plan_options, plan_wording
+from . import kept_report, move_wording, next_look, plan_options, plan_wording
 from .identities import Host
 from .next_round import After, Chores, Position, next_round
 from .observed import observed
@@ -17,6 +17,7 @@ from .observed_backups import Times
 from .observed_cluster import ThisRun
 from .overview import overview
 from .plan_options import Seen
+from .plan_summary import for_the_summary
 from .plan_types import Goal, Plan, Refusal, Step
 from .planner import expected_after, plan
 from .released_steps import as_released, released_name
@@ -26,6 +27,7 @@ from .run_facts import Given, Run
 from .runners import silent_runners
 from .site import Site
 from .site_facts import current_recovery, running_clusters
+from .standing import standing
 from .states import state
 from .steps.recovery_steps import RESTORE
 from .surroundings import Inventory, Surroundings
@@ -44,8 +46,8 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
     site = site._replace(
         second_store=seen["second_store"],
         silent_runners=silent_runners(seen.get("runners", {}), seen["reports"], seen["inventory"].get("stores", ())),
-        unreadable=tuple((name, Reason(**reason)) for name, reason in seen.get("unreadable", ())),
-        recovery_backup_problems=tuple(Reason(**reason) for reason in seen.get("recovery_backup_problems", ())),
+        unreadable=tuple((name, Reason.from_dict(reason)) for name, reason in seen.get("unreadable", ())),
+        recovery_backup_problems=tuple(Reason.from_dict(reason) for reason in seen.get("recovery_backup_problems", ())),
     )
     goal = plan_options.goal_of(params, site, check_mode)
     planned = plan(goal, site)
@@ -77,7 +79,7 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
         "progress": after.step,
         "news": news,
         "round": next_round(run, planned, Chores(around["watcher_is_behind"], bool(news)), after, position),
-        **_for_people(goal, planned, site),
+        **_for_people(run, planned),
         **_for_tasks(run, planned),
     }
 
@@ -94,16 +96,17 @@ def _to_remove(run: Run, planned: Plan, today: str) -> Data:
     return {"expired": kept_report.expired(reports, hosts, today), "store_keys": store_keys}
 
 
-def _for_people(goal: Goal, planned: Plan, site: Site) -> Data:
-    notes = [note for note in (planned.warning, *planned.notes) if note]
-    is_a_move = bool(goal.hosts and planned.steps)
+def _for_people(run: Run, planned: Plan) -> Data:
+    answer = move_wording.answer(run.goal, run.site, planned)
+    summary = for_the_summary(run, planned, answer)
+    # A plan that waits for tries is not the one that the run follows.
+    is_followed = run.goal.kind not in ("status", "ship") and not next_look.tries(run, planned)
     return {
-        "notes": notes,
-        "restore_notes": list(planned.restore_notes),
-        "outline": plan_wording.lines(planned._replace(refusals=()), site) if is_a_move else notes,
-        "lines": plan_wording.lines(planned, site),
-        "answer": move_wording.answer(goal, site, planned),
-        "alarm": move_wording.alarm(goal, site, planned) or plan_notes.before_first_backup(goal, planned),
+        "notes": [note for note in (planned.warning, *planned.notes) if note],
+        "outline": [note for note in (planned.warning, *summary.restore_notes, *summary.notes) if note],
+        "lines": plan_wording.lines(planned, run.site),
+        "answer": answer,
+        "summary": summary._asdict() if is_followed else {},
     }
 
 
@@ -143,7 +146,8 @@ def _arguments(run: Run, step: Step | None) -> Data:
 
 def _state(run: Run, hosts: t.Sequence[Host]) -> Data:
     if not run.goal.host:
-        return overview(run.site, hosts, run.reports).as_result()
+        described = overview(run.site, hosts, run.reports).as_result()
+        return {**described, "standing": standing(run.site, run.log, run.given.store)}
     plain_secrets = run.reports["cluster_info"].get(run.goal.host, {}).get("plain_secrets")
     are_of_production = plain_secrets and run.given.restore_needs_secrets
     return {**state(run.goal, run.site, run.reports), **({"plain_secrets": plain_secrets} if are_of_production else {})}
@@ -170,8 +174,8 @@ def _refusal(refusal: Refusal, today: str) -> Data:
 def _host(fields: Result) -> Host:
     typed: Data = {
         **fields,
-        "identity_problems": tuple(Reason(**reason) for reason in fields["identity_problems"]),
-        "command_problems": tuple((name, Reason(**reason)) for name, reason in fields["command_problems"]),
+        "identity_problems": tuple(Reason.from_dict(reason) for reason in fields["identity_problems"]),
+        "command_problems": tuple((name, Reason.from_dict(reason)) for name, reason in fields["command_problems"]),
     }
     return Host(**typed)
 

@@ -6,7 +6,8 @@
 
 from __future__ import annotations
 
-from .._base.playbooks import YOUR_NAME, option
+from .._base.offers import adding
+from .._base.playbooks import YOUR_NAME
 from .._base.reasons import Reason
 from .._lifecycle.wording import sentences
 from .plan_types import ACCEPTED_BY_NAME, Plan, Refusal
@@ -19,12 +20,15 @@ def reason(refusal: Refusal) -> Reason:
     One that people accept with their name counts as hard there, so that nobody is told to accept its code instead.
     """
     remedy = refusal.remedy.text
+    offers = refusal.remedy.offers
     variable = next((name for name, codes in ACCEPTED_BY_NAME.items() if refusal.code in codes), "")
     if refusal.is_hard or not variable:
-        return Reason(refusal.code, refusal.why, remedy, hard=refusal.is_hard)
-    if YOUR_NAME not in remedy:
-        remedy += f". If you take that upon yourself, add {option(variable, YOUR_NAME)}"
-    return Reason(refusal.code, refusal.why, remedy, hard=True)
+        return Reason(refusal.code, refusal.why, remedy, hard=refusal.is_hard, offers=offers)
+    if not any(variable in dict(offer.variables) for offer in offers):
+        by_name = adding("If you take that upon yourself, add", **{variable: YOUR_NAME})
+        remedy = f"{remedy}. {by_name.text}"
+        offers = (*offers, by_name)
+    return Reason(refusal.code, refusal.why, remedy, hard=True, offers=offers)
 
 
 def outcome(playbook: str, planned: Plan) -> str:
@@ -36,12 +40,17 @@ def outcome(playbook: str, planned: Plan) -> str:
 
 def lines(planned: Plan, site: Site) -> list[str]:
     """Return a plan as lines: the warning, the steps, what speaks against them, and the notes."""
-    steps = [step.summary(site) for step in planned.steps]
-    steps += [f"later: {step.summary(site)}" for step in planned.later]
     found = [planned.warning] if planned.warning else []
-    found += [f"{number}. {step}" for number, step in enumerate(steps, 1)]
+    found += numbered(planned, site)
     found += _refusals(planned)
     return [*(found or ["Nothing to do."]), *planned.notes]
+
+
+def numbered(planned: Plan, site: Site) -> list[str]:
+    """Return a line for each step."""
+    steps = [step.summary(site) for step in planned.steps]
+    steps += [f"later: {step.summary(site)}" for step in planned.later]
+    return [f"{number}. {step}" for number, step in enumerate(steps, 1)]
 
 
 def _refusals(planned: Plan) -> list[str]:

@@ -93,7 +93,7 @@ def _plan(goal: Goal, site: Site, only_while_equal: bool = False) -> Plan:
     :param only_while_equal: end it as soon as the sites of a move no longer have as many members
     """
     draft = _Draft(against_the_goal(goal, site), plan_notes.about_the_site(goal, site))
-    step = next_step(goal, site) if draft.knows_the_hosts(goal) else None
+    step = next_step(goal, site) if draft.has_steps(goal) else None
     for _round in range(MOST_STEPS):
         if not step or (only_while_equal and not sides(goal, site).are_equal):
             break
@@ -116,9 +116,9 @@ class _Draft:
         self._notes = notes
         self._restore_notes: list[str] = []
 
-    def knows_the_hosts(self, goal: Goal) -> bool:
-        """Return whether it is known which hosts and which cluster the steps would be about."""
-        if self._goal_is_refused("NODE_UNREADABLE") or self._goal_is_refused("NAME_TAKEN"):
+    def has_steps(self, goal: Goal) -> bool:
+        """Return whether steps are wanted, and it is known which hosts and which cluster they would be about."""
+        if any(map(self._goal_is_refused, ("NODE_UNREADABLE", "NAME_TAKEN", "PRODUCTION_RESTORED"))):
             return False
         return not (goal.kind == "move" and self._goal_is_refused("CLIENTS_ELSEWHERE"))
 

@@ -10,6 +10,7 @@ import shlex
 import typing as t
 
 from .._base.names import items
+from .._base.offers import adding
 from .._base.reasons import Reason
 from .._cluster.versions import is_older
 from .copies import ENOUGH
@@ -57,12 +58,15 @@ def _target(given: Result, host: str) -> t.Iterator[Reason]:
     name = str(given["host_name"])
     confirm = str(given["confirm"] or "")
     allowed = items(given["allowed_hosts"])
-    add = f"add -e dsm_confirm={name}"
+    confirming = adding("add", dsm_confirm=name)
     if given["confirm_required"] and not confirm:
-        yield Reason("CONFIRM_MISSING", f"this changes {name} irreversibly and was not confirmed", add)
+        why = f"this changes {name} irreversibly and was not confirmed"
+        yield Reason("CONFIRM_MISSING", why, confirming.text, offers=(confirming,))
     elif given["confirm_required"] and confirm != name:
-        remedy = f"check the target; to continue here, {add}; for {confirm}, also add -e dsm_dr_host={confirm}"
-        yield Reason("CONFIRM_OTHER_HOST", f"the confirmation names {confirm}, but this host is {name}", remedy)
+        elsewhere = adding("also add", dsm_dr_host=confirm)
+        why = f"the confirmation names {confirm}, but this host is {name}"
+        remedy = f"check the target; to continue here, {confirming.text}; for {confirm}, {elsewhere.text}"
+        yield Reason("CONFIRM_OTHER_HOST", why, remedy, offers=(confirming, elsewhere))
     if allowed and host not in allowed:
         why = f"{host} is not declared for this task (declared: {', '.join(allowed)})"
         remedy = "if this is the right host, add it to the inventory group of the hosts that this task is for"

@@ -173,7 +173,7 @@ def preparation_reasons(
 
 def _backup_reasons(known: Result) -> list[Reason]:
     """Return why no golden backup could follow a join, going by the results that a playbook has collected."""
-    found = Reasons(Reason(**fields) for fields in known.get("config_problems") or ())
+    found = Reasons(Reason.from_dict(fields) for fields in known.get("config_problems") or ())
     sections = (known.get("configured") or {}).get("before") or {}
     if "backup" in sections and not sections["backup"]:
         found.add("BACKUP_NOT_CONFIGURED", "production has no backup destination", command("configure_backup"))
@@ -256,7 +256,7 @@ def replacement_plan(
 
 def _reasons_in(result: Result | None) -> list[Reason]:
     """Return the reasons for which a module has refused."""
-    return [Reason(**fields) for fields in (result or {}).get("reasons") or ()]
+    return [Reason.from_dict(fields) for fields in (result or {}).get("reasons") or ()]
 
 
 def _all_have_labels(production: Result) -> bool:

@@ -11,12 +11,32 @@ import shlex
 import typing as t
 
 from .._base import variables
-from .._base.playbooks import ACCEPTED, ATTESTED
+from .._base.offers import Offer, adding
+from .._base.playbooks import ACCEPTED, ATTESTED, YOUR_NAME
+from .._base.reasons import Reason
+
+
+class _Again:
+    """Words that offer to repeat the run. The options for these variables follow them."""
+
+    def __init__(self, words: str, **added: str) -> None:
+        self._words = words
+        self._added = added
+
+    def offer(self, fields: t.Mapping[str, str]) -> Offer:
+        added = {name: value.format(**fields) for name, value in self._added.items()}
+        return adding(self._words.format(**fields), **added)
+
+
+def _starting_over(words: str, **added: str) -> _Again:
+    return _Again(words, **added, dsm_start_over="true", dsm_attested_by=YOUR_NAME)
+
 
 _RUN = "ansible-playbook -i inventory kmsops.fortanix_dsm."
 _DECLARE = f"{_RUN}declare_production {ATTESTED}"
-_START_OVER = f"-e dsm_start_over=true {ATTESTED}"
-_GIVE_UP = f". Only to wipe the recovery and begin again, add {_START_OVER}"
+_ABORT = _RUN + "abort_recovery -e dsm_confirm={hosts} " + ATTESTED
+_AGAIN = _Again("run this again")
+_GIVE_UP = _starting_over("Only to wipe the recovery and begin again, add")
 _START = "start {hosts}: nodes that are only down rejoin on reboot"
 _KUBECONFIG = variables.default_of("dsm_kubeconfig")
 _PODS = f"find out why DSM does not start: ssh {{hosts}} sudo kubectl --kubeconfig {_KUBECONFIG} get pods"
@@ -27,10 +47,17 @@ _LEAD_AWAY = (
 
 
 class Action(enum.Enum):
-    """What people do, with its words. ``{hosts}`` and ``{detail}`` are the fields of :class:`Remedy`."""
+    """What people do, with its words. ``{hosts}`` and ``{detail}`` are the fields of :class:`Remedy`.
+
+    The words of an action that repeats the run are several parts, and that offer is one of them.
+    """
 
     # -- run a playbook
-    ABORT = _RUN + "abort_recovery -e dsm_confirm={hosts} " + ATTESTED
+    ABORT = _ABORT
+    ABORT_AS_TOO_LATE = (
+        "the recovery on {hosts} is not needed. To wipe it: " + _ABORT + ". Only if the cluster on {detail} has the wrong "
+        "data, switch that off, and repeat this run"
+    )
     ABORT_ON_SPARE = _RUN + "abort_recovery -e dsm_dr_host={hosts} -e dsm_confirm={hosts} " + ATTESTED
     BACK_UP = _RUN + "ship_backups -e dsm_backup_now=true"
     CONFIGURE_BACKUP = _RUN + "configure_backup"
@@ -44,6 +71,11 @@ class Action(enum.Enum):
     )
     EXPAND = _RUN + "expand_cluster"
     FAIL_OVER = _RUN + "fail_over -e dsm_confirm={hosts}"
+    FAIL_OVER_OR_CONNECT = (
+        "if only this controller cannot reach production, repair its connection, and ",
+        _AGAIN,
+        ". If production is lost, go on with the recovery: " + _RUN + "fail_over -e dsm_confirm={hosts}",
+    )
     KEEP_RESTORED_BY_HAND = "if somebody has finished the restore by hand, keep it, and make it production: " + (
         _RUN + "fail_over -e dsm_confirm={hosts} -e dsm_open_service=true -e dsm_accept=HALF_DONE:{detail} " + ACCEPTED
     )
@@ -51,55 +83,57 @@ class Action(enum.Enum):
     PREPARE = _RUN + "prepare_dr_node -e dsm_confirm={hosts}"
     REPLACE = _RUN + "replace_node -e dsm_broken_node={hosts} -e dsm_new_node=HOST"
     RESTORE_ANOTHER = "start the replaced production. Or, to restore another backup instead: " + (
-        _RUN + "fail_over -e dsm_confirm={hosts} " + _START_OVER
+        _RUN + "fail_over -e dsm_confirm={hosts} -e dsm_start_over=true " + ATTESTED
     )
     RETIRE = "to wipe {hosts} and make it a DR node again: " + (
         _RUN + "prepare_dr_node -e dsm_confirm={hosts} " + ATTESTED
     )
     SAVE_FORMER = _RUN + "save_former_production"
     SHIP = _RUN + "ship_backups"
-    SHIP_FORMER = f"copy it to the store: {_RUN}save_former_production. Then run this again"
+    SHIP_FORMER = (f"copy it to the store: {_RUN}save_former_production. Then ", _AGAIN)
     SHIP_AND_KEEP = (
         "copy it to the store: " + _RUN + "ship_backups. Only a prepared DR node can restore it. Do not start over on "
         "{hosts}, where no backup should open"
     )
     SHIP_AND_START_OVER = (
-        f"copy it to the store: {_RUN}ship_backups. Then, to wipe the recovery and restore that backup, add "
-        + _START_OVER
+        f"copy it to the store: {_RUN}ship_backups. ",
+        _starting_over("Then, to wipe the recovery and restore that backup, add"),
     )
 
     # -- run the same playbook in another way
-    ASK_DATABASE_AGAIN = "run this again when nodetool responds in each database pod. Cassandra before 4.0 never tells"
-    ATTEST = "if you know that no client wrote there, add " + ATTESTED
+    ASK_DATABASE_AGAIN = (
+        _Again("run this again when nodetool responds in each database pod"),
+        ". Cassandra before 4.0 never tells",
+    )
+    ATTEST = (_Again("if you know that no client wrote there, add", dsm_attested_by=YOUR_NAME),)
     EARLIER_BACKUP = "choose another DR node, or an earlier backup with -e dsm_backup_id=before:{detail}"
     FINISH_OTHER_RUN = "let that run finish, or run the same playbook for {hosts}"
     OTHER_HOST = "choose another host than {hosts}"
     OTHER_HOST_OR_REPAIR = (
-        "choose another DR node. If the cause is on {hosts}, such as an HSM that it does not reach, repair that and "
-        "run this again"
+        "choose another DR node. If the cause is on {hosts}, such as an HSM that it does not reach, repair that and ",
+        _AGAIN,
     )
     OTHER_HOST_OR_SWITCH_OFF = "choose a DR node that was no member, or switch these off: {power_off}"
     OTHER_STORE = "start the store or mount its disk, or use the second store with -e dsm_store_group={detail}"
-    START_OVER = "to wipe it and restore that backup, add " + _START_OVER
+    START_OVER = (_starting_over("to wipe it and restore that backup, add"),)
     START_OVER_WITH = (
-        "if clients have not written to {hosts}, wipe it and restore that backup: add -e dsm_backup_id={detail} "
-        + _START_OVER
+        "if clients have not written to {hosts}, ",
+        _starting_over("wipe it and restore that backup: add", dsm_backup_id="{detail}"),
     )
     VOUCH_FOR_KEYS = (
         "{detail}. A backup only knows the API key of its time. If that is gone, log in at {hosts} and check a few "
         "keys before you accept this"
     )
-    WAIT = "wait until more hosts respond, then run this again"
+    WAIT = ("wait until more hosts respond, then ", _AGAIN)
 
     # -- start hosts
     START = _START
     START_APART = _START + ". If clients use another cluster, first make sure that they cannot reach {hosts}"
-    START_FORMER = "start {hosts} where no client reaches the old site, then run this again"
-    START_OR_GIVE_UP = _START + _GIVE_UP
-    START_OR_LOSE = "start {hosts}: it rejoins on reboot. If it never comes back, add -e dsm_also_dead={hosts}"
-    START_OR_RUN_ELSEWHERE = (
-        "start {hosts}. Or use another host that has the same commands, and that the isolation lets through to port "
-        "443 of the nodes: add {detail}"
+    START_FORMER = ("start {hosts} where no client reaches the old site, then ", _AGAIN)
+    START_OR_GIVE_UP = (_START, ". ", _GIVE_UP)
+    START_OR_LOSE = (
+        "start {hosts}: it rejoins on reboot. ",
+        _Again("If it never comes back, add", dsm_also_dead="{hosts}"),
     )
     START_OR_OPEN = "start {hosts}. Or go on with the other nodes of the recovery: " + (
         _RUN + "fail_over -e dsm_dr_host={detail} -e dsm_confirm={detail} -e dsm_open_service=true " + ACCEPTED
@@ -116,7 +150,7 @@ class Action(enum.Enum):
     )
     LEAD_AWAY = _LEAD_AWAY
     LEAD_TO_ANOTHER = "lead the service name to another member than {hosts}"
-    SWITCH_OFF = "{power_off}"
+    SWITCH_OFF = ("{power_off}. Then ", _AGAIN)
     SWITCH_OFF_BEHIND = "find the nodes behind the service name, and switch them off"
 
     # -- repair or set something
@@ -125,7 +159,7 @@ class Action(enum.Enum):
         "A move does that with dsm_replication_steps"
     )
     CHECK_PODS = _PODS
-    CHECK_PODS_OR_GIVE_UP = _PODS + ". When it has started, run this again" + _GIVE_UP
+    CHECK_PODS_OR_GIVE_UP = (_PODS, ". When it has started, ", _AGAIN, ". ", _GIVE_UP)
     FREE_SPACE = "repair the disk of {hosts}, or free space there"
     INSTALL = "install DSM {detail} on {hosts}"
     PUT_CONFIG = (
@@ -160,6 +194,10 @@ class Remedy(t.NamedTuple):
     action: Action
     hosts: str = ""  # separated by commas
     detail: str = ""
+    #: Words before those of the action, with a way that people should consider first
+    first: str = ""
+    #: The offers in ``detail``
+    offered: tuple[Offer, ...] = ()
 
     @property
     def starts_hosts(self) -> bool:
@@ -168,16 +206,32 @@ class Remedy(t.NamedTuple):
     @property
     def text(self) -> str:
         """How to go on, as a command if there is one."""
-        text = self.action.value.format(
-            hosts=self.hosts.replace(",", ", ") or "HOST",
-            detail=self.detail,
-            power_off="; ".join(f"ssh {shlex.quote(host)} sudo poweroff" for host in self.hosts.split(",")),
-        )
+        text = self.first + "".join(part.text if isinstance(part, Offer) else part for part in self._parts())
         if self.action is Action.SET and self.detail in variables.BY_NAME:
             return f"{text}: {variables.wanted(self.detail)}"
         return text
 
+    @property
+    def offers(self) -> tuple[Offer, ...]:
+        """The parts of the text that repeat the run."""
+        return (*(part for part in self._parts() if isinstance(part, Offer)), *self.offered)
 
-def in_words(text: str) -> Remedy:
+    def _parts(self) -> list[str | Offer]:
+        fields = {
+            "hosts": self.hosts.replace(",", ", ") or "HOST",
+            "detail": self.detail,
+            "power_off": "; ".join(f"ssh {shlex.quote(host)} sudo poweroff" for host in self.hosts.split(",")),
+        }
+        words = self.action.value
+        parts = words if isinstance(words, tuple) else (words,)
+        return [part.offer(fields) if isinstance(part, _Again) else part.format(**fields) for part in parts]
+
+
+def in_words(*parts: str | Offer) -> Remedy:
     """Return a remedy that only one refusal has."""
-    return Remedy(Action.OTHER, detail=text)
+    text = "".join(part.text if isinstance(part, Offer) else part for part in parts)
+    return Remedy(Action.OTHER, detail=text, offered=tuple(part for part in parts if isinstance(part, Offer)))
+
+
+def of_a_module(reason: Reason) -> Remedy:
+    return Remedy(Action.OTHER, detail=reason.remedy, offered=reason.offers)

@@ -61,6 +61,8 @@ CANARY = "dsm_api_key"
 NEVER = "never"
 #: How the name of a cluster begins whose state is on a host without a fingerprint. The name of that host follows.
 UNKNOWN_CLUSTER = "unknown, on "
+#: Stands for the fingerprint of a cluster that a plan has yet to create
+PLANNED_CLUSTER = "new"
 #: Why the last backup of a former production is pinned
 LAST_BACKUP = "last backup of a replaced production"
 
@@ -281,6 +283,7 @@ class Site(t.NamedTuple):
     service: frozenset[str] = NONE  # nodes that the service name leads to
     is_balanced: bool = False  # only a load balancer knows which of these nodes clients reach
     api_responds: frozenset[str] = NONE  # nodes whose API responds to the controller or to the store
+    api_writes: frozenset[str] = NONE  # those of them whose API says that writes work
     reached_by_store: frozenset[str] = NONE  # those of them that the store reaches, which an isolation would prevent
     took_canary: frozenset[str] = NONE  # nodes on which production's app has written a value in this run
     seen_isolated: frozenset[str] = NONE  # silent to the store alone, which other nodes answer on that port

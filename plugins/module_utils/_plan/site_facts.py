@@ -30,6 +30,22 @@ def any_cluster_serves_clients(site: Site) -> bool:
     return any(serves_clients(cluster, site) for cluster in site.clusters.values())
 
 
+def writing_out_of_reach(site: Site) -> frozenset[str]:
+    """Return the members of production whose API says that writes work, while this run can log in to none.
+
+    What the store reaches is not down: only the connection of the controller may be.
+    """
+    if site.production_cluster():
+        return NONE
+    responding_hosts = {node.name for node in site.nodes.values()}
+    return (site.production().members & site.api_writes) - responding_hosts
+
+
+def production_works(site: Site) -> bool:
+    """Return whether its nodes or its API say that production can write."""
+    return bool(site.production_with_quorum() or writing_out_of_reach(site))
+
+
 # -- recoveries --------------------------------------------------------------------------------------------------------
 
 

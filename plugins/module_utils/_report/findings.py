@@ -10,6 +10,7 @@ import re
 import typing as t
 
 from .._base import playbooks
+from .._base.command_lines import COMMAND
 from .charts import icon
 from .formatting import Record, duration, moment, record, records, seconds_of, text, texts
 from .heading import STATES, is_drill, is_rehearsal, purpose
@@ -55,7 +56,7 @@ def _repairs(drill: Record) -> list[Html]:
 
 def _remedy(remedy: str) -> Html:
     """Show a text with each of its commands in a box."""
-    found = playbooks.COMMAND.search(remedy)
+    found = COMMAND.search(remedy)
     if not found:
         return tag("p", remedy)
     command = tag("code", found[0].rstrip(".,;"), class_="remedy")
@@ -74,7 +75,7 @@ def _fact(fact: Record) -> Html:
     code = join(text(fact.get("code")), " ", text(fact.get("subject")))
     message = text(fact.get("message"), "no message")
     remedy = text(fact.get("remedy"))
-    if remedy and not playbooks.COMMAND.match(remedy):
+    if remedy and not COMMAND.match(remedy):
         remedy = f"Remedy: {remedy}"
     return marked(
         text(fact.get("state")),

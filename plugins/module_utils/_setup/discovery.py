@@ -12,6 +12,7 @@ import re
 import typing as t
 
 from .._base import certificate, names, variables
+from .._base.offers import adding
 from .._base.playbooks import command
 from .._base.reasons import Reason, Reasons
 from .._cluster import ca_fingerprint, config_yaml
@@ -515,12 +516,10 @@ def conflicts(foreign: t.Mapping[str, str], directory: str) -> list[Reason]:
     if not foreign:
         return []
     why = "; ".join(dict.fromkeys(foreign.values()))
-    return Reasons.of(
-        "FILE_EXISTS",
-        f"{' and '.join(foreign)} would be replaced ({why}), and nothing was written",
-        f"write to another directory with -e dsm_discover_directory={directory.rstrip('/')}-new, or replace the "
-        "files with -e dsm_discover_replace=true, which keeps a copy of each",
-    )
+    elsewhere = adding("write to another directory with", dsm_discover_directory=f"{directory.rstrip('/')}-new")
+    replacing = adding("or replace the files, keeping a copy of each, with", dsm_discover_replace="true")
+    message = f"{' and '.join(foreign)} would be replaced ({why}), and nothing was written"
+    return [Reason("FILE_EXISTS", message, f"{elsewhere.text}, {replacing.text}", offers=(elsewhere, replacing))]
 
 
 def by_hand(found: Inventory, groups: t.Mapping[str, str], successor: Successor, why: str) -> list[str]:

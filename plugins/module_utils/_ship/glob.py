@@ -16,7 +16,7 @@ import stat
 import typing as t
 
 from .._base.errors import Refused
-from .._base.playbooks import defused, reads_like_advice
+from .._base.playbooks import defused, reads_like_a_command
 from .._sftp.endpoint import Item, Session
 from .._sftp.sftp import Attributes
 from .._store.sidecar_files import excluded, is_sidecar
@@ -75,7 +75,7 @@ class Glob:
             if is_hidden:
                 continue
             path = posixpath.join(directory, name)
-            if reads_like_advice(name):
+            if reads_like_a_command(name):
                 # No backup has such a name, and messages would repeat it.
                 self.excluded[defused(path)] = "names that read like commands"
                 continue

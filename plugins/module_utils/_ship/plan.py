@@ -13,6 +13,7 @@ import posixpath
 import typing as t
 
 from .._base.names import host_pattern, spellings
+from .._base.offers import adding
 from .._base.reasons import Reason, Reasons
 from .._cluster.event_log import EventLog, names_of
 from .._store.suspects import IN_DOUBT
@@ -206,11 +207,13 @@ def _measured_at(host: str, hashes: Result | None, skews: Result | None) -> dict
 
 def _no_source_left(foreign_places: t.Sequence[str]) -> Reason:
     """Return the refusal for a cluster whose sources all belong to another one."""
+    take_over = adding("If it has taken over that place, add", dsm_accept="SHARED_DIRECTORY")
     return Reason(
         "FORMER_PRODUCTION_DELIVERS",
         f"only another cluster has delivered to {', '.join(foreign_places)}, and this one delivers to another place",
         "set dsm_recovery_sources to where it delivers, and run ship_backups from a controller, which also "
-        "corrects the timers of the store. If it has taken over that place, add -e dsm_accept=SHARED_DIRECTORY",
+        f"corrects the timers of the store. {take_over.text}",
+        offers=(take_over,),
     )
 
 

@@ -19,7 +19,7 @@ from dataclasses import dataclass, field
 
 from .._base.documents import digest
 from .._base.errors import Refused
-from .._base.playbooks import defused, reads_like_advice
+from .._base.playbooks import defused, reads_like_a_command
 from .._base.reasons import Reason
 from .._sftp.endpoint import Endpoint, Item, Link, Session, at_source
 from .._sftp.sftp import Attributes, Piece
@@ -250,7 +250,7 @@ class Delivery:
         """Take a regular file, a link to one of the same backup, or all that is in a directory."""
         self._visited += 1
         relative = posixpath.relpath(path, self._base)
-        problem = "reads like a command" if reads_like_advice(relative) else path_problem(path.strip("/"))
+        problem = "reads like a command" if reads_like_a_command(relative) else path_problem(path.strip("/"))
         if self._visited >= MOST_ENTRIES:
             if self._visited == MOST_ENTRIES:
                 self.refuse("TOO_MANY_FILES", f"{self._root} has {MOST_ENTRIES} or more entries")

@@ -13,10 +13,3 @@
     carry_out_accept: "{{ abort_recovery_accept }}"
     carry_out_run_id: "{{ abort_recovery_run_id }}"
     carry_out_preflight: {confirm: true, hosts: "{{ abort_recovery_hosts }}"}
-
-- name: Show the result
-  kmsops.fortanix_dsm.show:
-    msg: >-
-      {{ inventory_hostname }} has no recovery now, and no host that responds has a rehearsal.
-      {{- (carry_out_plan.production.hosts | length > 0) | ternary(' Production is ' ~ carry_out_plan.production.hosts | join(', ') ~ '.', '') }}
-  when: not ansible_check_mode

@@ -27,5 +27,5 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    msg: "The backup settings are {{ (__backup_config_set is changed) | ternary('now', 'already') }} in force."
+    answer: "The backup settings are {{ (__backup_config_set is changed) | ternary('now', 'already') }} in force."
   when: backup_config_apply | bool and not ansible_check_mode

@@ -19,9 +19,9 @@
 
 - name: Show details of every backup
   kmsops.fortanix_dsm.show:
-    msg: "{{ __backup_prune_listed.table }}"
+    details: "{{ __backup_prune_listed.table }}"
   when: __backup_prune_listed.table != __backup_prune_listed.summary
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    msg: "{{ __backup_prune_listed.summary }}"
+    answer: "{{ __backup_prune_listed.summary }}"

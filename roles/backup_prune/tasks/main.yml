@@ -24,11 +24,11 @@
 
 - name: Show details of every backup
   kmsops.fortanix_dsm.show:
-    msg: "{{ __backup_prune_result.table }}"
+    details: "{{ __backup_prune_result.table }}"
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    msg: "{{ __backup_prune_result.summary }}"
+    answer: "{{ __backup_prune_result.summary }}"
 
 - name: Return the deleted backups
   ansible.builtin.set_fact:

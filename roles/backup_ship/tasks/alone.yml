@@ -13,8 +13,9 @@
   register: __backup_ship_book
 
 - name: Refuse to ship without the members while their state is unknown
-  ansible.builtin.fail:
-    msg: "{{ __backup_ship_alone_reasons | kmsops.fortanix_dsm.dsm_sentences('dsm_accept' | kmsops.fortanix_dsm._setting) | join('\n') }}"
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ __backup_ship_alone_reasons }}"
+    accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
   when: __backup_ship_alone_reasons | length > 0
 
 - name: Ship backups without querying the members

@@ -44,13 +44,14 @@
   when: __backup_ship_whose.cluster.fingerprint | length == 0
 
 - name: Fail if only a former production delivers to the sources
-  ansible.builtin.fail:
-    msg: "{{ __backup_ship_from.reasons | kmsops.fortanix_dsm.dsm_sentences('dsm_accept' | kmsops.fortanix_dsm._setting) | join('\n') }}"
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ __backup_ship_from.reasons }}"
+    accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
   when: __backup_ship_from.reasons | length > 0
 
 - name: Show what will be done
   kmsops.fortanix_dsm.show:
-    msg: >-
+    plan: >-
       {{ (backup_ship_now | bool) | ternary('A backup is started. ', '') }}{{ backup_ship_store }} copies new backups from
       {{ __backup_ship_from.places | join(', ') }} and verifies them.
 
@@ -138,7 +139,7 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    msg: "{{ __backup_ship_report.lines }}"
+    answer: "{{ __backup_ship_report.lines }}"
   when: not (__backup_ship_ahead | bool)
 
 - name: Return the shipped backups

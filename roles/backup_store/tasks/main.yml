@@ -46,7 +46,7 @@
 
 - name: Show what will be done
   kmsops.fortanix_dsm.show:
-    msg: >-
+    plan: >-
       {{ inventory_hostname }}: {{ (backup_store_plan | length > 0) | ternary(backup_store_plan | join(' -> '),
       'the store is already set up, nothing to do') }}
 

@@ -25,11 +25,11 @@
 
 - name: Show details of every backup
   kmsops.fortanix_dsm.show:
-    msg: "{{ __backup_verify_result.table }}"
+    details: "{{ __backup_verify_result.table }}"
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    msg: "{{ __backup_verify_result.summary }}"
+    answer: "{{ __backup_verify_result.summary }}"
 
 - name: Return the verification results
   ansible.builtin.set_fact:

@@ -7,7 +7,7 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    msg: "{{ [carry_out_reported.drill.sentence] + carry_out_plan.notes }}"
+    outcome: "{{ carry_out_reported.drill.sentence }}"
   when: carry_out_reported.drill.ended | default('', true) | length > 0
 
 - name: Write the page of the drill or recovery

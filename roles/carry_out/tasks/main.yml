@@ -38,6 +38,16 @@
     - carry_out_confirm == carry_out_plan.host.node
     - __carry_out_checks | selectattr('refuse') | list | length == 0
 
+# The summary takes what it needs from the plan itself.
+- name: Show the steps
+  kmsops.fortanix_dsm.show:
+    details: "{{ carry_out_plan.lines }}"
+  when:
+    - carry_out_goal.goal != 'status'
+    - carry_out_plan.steps | length > 0 or carry_out_plan.answer | length == 0
+    # The preflight checks say why a plan is refused. The steps of a move are worth reading all the same.
+    - carry_out_plan.refusals | length == 0 or carry_out_goal.goal == 'move'
+
 - name: Run the preflight checks
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.preflight
@@ -56,13 +66,6 @@
     preflight_notes: "{{ (carry_out_plan.refusals | length > 0) | ternary(carry_out_plan.outline, []) }}"
     preflight_reasons: "{{ carry_out_plan.refusals }}"
   when: carry_out_goal.goal != 'status'
-
-- name: Show the steps
-  kmsops.fortanix_dsm.show:
-    msg: "{{ carry_out_plan.lines }}"
-  when:
-    - carry_out_goal.goal != 'status'
-    - carry_out_plan.steps | length > 0 or carry_out_plan.answer | length == 0
 
 - name: Carry out the plan
   when: carry_out_goal.goal != 'status' and not ansible_check_mode

@@ -3,4 +3,4 @@
 ---
 - name: Show what the plan did not say before
   kmsops.fortanix_dsm.show:
-    msg: "{{ carry_out_plan.news }}"
+    details: "{{ carry_out_plan.news }}"

@@ -2,5 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Fail because something speaks against the next step
-  ansible.builtin.fail:
-    msg: "{{ carry_out_plan.refusals | kmsops.fortanix_dsm.dsm_sentences(carry_out_accept) | join('\n') }}"
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ carry_out_plan.refusals }}"
+    accepted: "{{ carry_out_accept }}"

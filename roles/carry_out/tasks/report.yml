@@ -59,6 +59,6 @@
 
 - name: Show that the run is not recorded
   kmsops.fortanix_dsm.show:
-    msg: "{{ __carry_out_not_recorded }}"
+    warning: "{{ __carry_out_not_recorded }}"
   when: carry_out_reported.drill is not defined
   register: __carry_out_unrecorded

@@ -48,5 +48,5 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    msg: "{{ cluster_status_found.report }}"
+    answer: "{{ cluster_status_found.report }}"
   run_once: true

@@ -29,10 +29,10 @@
   register: __discover_controller
 
 - name: Fail if a command template is invalid
-  ansible.builtin.fail:
-    msg: "{{ __discover_commands.reasons | kmsops.fortanix_dsm.dsm_sentences | join('\n') }}"
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ __discover_commands.reasons }}"
   when: __discover_commands.reasons | length > 0
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    msg: "{{ inventory_hostname }}: all programs exist, and all placeholders are valid."
+    answer: "{{ inventory_hostname }}: all programs exist, and all placeholders are valid."

@@ -123,8 +123,8 @@
   register: __discover_texts
 
 - name: Fail if the inventory cannot be written
-  ansible.builtin.fail:
-    msg: "{{ __discover_found.reasons | kmsops.fortanix_dsm.dsm_sentences | join('\n') }}"
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ __discover_found.reasons }}"
   run_once: true
   when: __discover_found.reasons | length > 0
 
@@ -172,5 +172,5 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    msg: "{{ __discover_found.told }}"
+    answer: "{{ __discover_found.told }}"
   run_once: true

@@ -20,5 +20,5 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    msg: "{{ inventory_hostname }} has joined. The cluster has {{ expand_cluster_plan.nodes | length }} nodes."
+    answer: "{{ inventory_hostname }} has joined. The cluster has {{ expand_cluster_plan.nodes | length }} nodes."
   when: not ansible_check_mode and expand_cluster_plan.join | bool

@@ -40,8 +40,9 @@
   changed_when: ansible_check_mode and label_datacenters_plan.move | length > 0
 
 - name: Fail if databases would not start again with their labels
-  ansible.builtin.fail:
-    msg: "{{ label_datacenters_plan.reasons | kmsops.fortanix_dsm.dsm_sentences('dsm_accept' | kmsops.fortanix_dsm._setting) | join('\n') }}"
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ label_datacenters_plan.reasons }}"
+    accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
   when: label_datacenters_plan.reasons | length > 0
 
 - name: Label the nodes whose database stays where it is

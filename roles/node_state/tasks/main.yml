@@ -11,8 +11,8 @@
     carry_out_hosts: "{{ (node_state_members + [inventory_hostname]) | unique }}"
 
 - name: Fail if the node does not respond
-  ansible.builtin.fail:
-    msg: "{{ carry_out_plan.state.reasons.prepare | kmsops.fortanix_dsm.dsm_sentences | join('\n') }}"
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ carry_out_plan.state.reasons.prepare }}"
   when:
     - node_state_must_respond | bool
     - carry_out_plan.state.kind == 'unknown'

@@ -28,6 +28,8 @@
   when: __preflight_warnings | length > 0
 
 - name: Fail if a preflight check failed
-  ansible.builtin.fail:
-    msg: "{{ __preflight_sentences | join('\n') }}"
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ __preflight_reasons }}"
+    accepted: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
+    notes: "{{ preflight_notes }}"
   when: __preflight_reasons | length > 0

@@ -3,6 +3,6 @@
 ---
 # Ansible skips a play that matches no host and reports success.
 - name: Fail if the inventory has no host for this task
-  ansible.builtin.fail:
-    msg: "{{ __preflight_target_sentences | join('\n') }}"
-  when: __preflight_target_sentences | length > 0
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ __preflight_target_reasons }}"
+  when: __preflight_target_reasons | length > 0

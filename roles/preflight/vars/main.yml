@@ -7,7 +7,4 @@ __preflight_checked: >-
      | kmsops.fortanix_dsm.dsm_preflight(inventory_hostname, __preflight_python, __preflight_config) }}
 __preflight_reasons: "{{ __preflight_checked.reasons }}"
 __preflight_warnings: "{{ __preflight_checked.warnings }}"
-__preflight_sentences: "{{ preflight_notes + __preflight_reasons | kmsops.fortanix_dsm.dsm_sentences('dsm_accept' | kmsops.fortanix_dsm._setting) }}"
-__preflight_target_sentences: >-
-  {{ groups | kmsops.fortanix_dsm.dsm_inventory_problems(preflight_groups, host=preflight_host)
-     | kmsops.fortanix_dsm.dsm_sentences }}
+__preflight_target_reasons: "{{ groups | kmsops.fortanix_dsm.dsm_inventory_problems(preflight_groups, host=preflight_host) }}"

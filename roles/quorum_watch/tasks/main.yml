@@ -9,8 +9,8 @@
     - quorum_watch_endpoints | length == 0
 
 - name: Fail if the quorum watcher cannot work as configured
-  ansible.builtin.fail:
-    msg: "{{ __quorum_watch_reasons | kmsops.fortanix_dsm.dsm_sentences | join('\n') }}"
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ __quorum_watch_reasons }}"
   when:
     - quorum_watch_state == 'present'
     - __quorum_watch_reasons | length > 0

@@ -118,5 +118,5 @@
 
 - name: Show details of a failover if production were lost now
   kmsops.fortanix_dsm.show:
-    msg: "{{ __readiness_takeovers | flatten }}"
+    details: "{{ __readiness_takeovers | flatten }}"
   when: __readiness_takeovers | length > 0

@@ -24,5 +24,5 @@
 
 - name: Show what is done, and what is left
   kmsops.fortanix_dsm.show:
-    msg: "{{ __readiness_protection.protection }}"
+    details: "{{ __readiness_protection.protection }}"
   when: __readiness_protection.protection | default([]) | length > 0

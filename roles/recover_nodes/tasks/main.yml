@@ -71,7 +71,7 @@
 
 - name: Show the result
   kmsops.fortanix_dsm.show:
-    msg: "All {{ cluster_status_found.nodes | length }} nodes have rejoined. Their pods and databases are healthy."
+    answer: "All {{ cluster_status_found.nodes | length }} nodes have rejoined. Their pods and databases are healthy."
   run_once: true
   when: recover_nodes_missing | length == 0
 

@@ -65,8 +65,8 @@
       when: __recovery_kit_built.reasons is not defined
 
     - name: Fail if no recovery kit can be built
-      ansible.builtin.fail:
-        msg: "{{ __recovery_kit_built.reasons | kmsops.fortanix_dsm.dsm_sentences | join('\n') }}"
+      kmsops.fortanix_dsm.refuse:
+        reasons: "{{ __recovery_kit_built.reasons }}"
       when: __recovery_kit_built.reasons | length > 0
 
     - name: Keep the recovery kit in the store
@@ -91,11 +91,11 @@
 
     - name: Show details of the files of this site
       kmsops.fortanix_dsm.show:
-        msg: "{{ __recovery_kit_built.contents }}"
+        details: "{{ __recovery_kit_built.contents }}"
 
     - name: Show the result
       kmsops.fortanix_dsm.show:
-        msg: "{{ __recovery_kit_built.lines }}"
+        answer: "{{ __recovery_kit_built.lines }}"
 
   always:
     - name: Delete the temporary directory on the controller

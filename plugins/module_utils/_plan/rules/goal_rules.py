@@ -9,13 +9,14 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.names import alike
+from ..._base.offers import adding
 from ..backups import has_another_backup
 from ..copies import ENOUGH
 from ..goal_facts import is_given_up, may_leave, sides
 from ..plan_types import DELAY, Goal, Refusal, joined
 from ..remedies import Action, Remedy, in_words
 from ..site import RECOVERING, Cluster, Site, Stage
-from ..site_facts import current_recovery, replaced_by, serves_clients, was_taken_back
+from ..site_facts import current_recovery, is_abandoned, replaced_by, serves_clients, was_taken_back
 from .service_rules import newer_backups
 
 #: Goals that need to know for sure which cluster is production
@@ -27,6 +28,7 @@ def against_the_goal(goal: Goal, site: Site) -> list[Refusal]:
     rules = (
         hosts_respond,
         can_be_cancelled,
+        failover_is_still_needed,
         recovery_is_current,
         clients_use_production,
         names_are_free,
@@ -101,6 +103,22 @@ def _is_no_recovery_any_more(host: str, accepted: Cluster, site: Site) -> Refusa
         why = f"the cluster on {host} is production, and the one that it replaced does not work"
         action = Action.RESTORE_ANOTHER
     return Refusal("NOT_A_RECOVERY", host, why, Remedy(action, host))
+
+
+def failover_is_still_needed(goal: Goal, site: Site) -> t.Iterator[Refusal]:
+    """No other recovery has become production since that on the host was restored, and works.
+
+    Two people may have begun at once. Nothing else that speaks against the later one matters then.
+    """
+    recovery = site.cluster_on(goal.host)
+    production = site.production_with_quorum()
+    if not goal.is_failover or goal.start_over or goal.choice.is_given or not recovery or not production:
+        return
+    responding = site.api_responds & production.members
+    if recovery.stage is Stage.RESTORED and production.purpose and responding and is_abandoned(recovery, site):
+        hosts = ", ".join(sorted(production.up))
+        why = f"the failover is already done: production runs on {hosts}"
+        yield Refusal("PRODUCTION_RESTORED", goal.host, why, Remedy(Action.ABORT_AS_TOO_LATE, goal.host, hosts))
 
 
 def recovery_is_current(goal: Goal, site: Site) -> t.Iterator[Refusal]:
@@ -199,7 +217,7 @@ def move_is_meant(goal: Goal, site: Site) -> t.Iterator[Refusal]:
     staying = {site.nodes[host].name for host in goal.hosts}
     wrongly_named = joined(node for node in staying if goal.may_leave and may_leave(goal, node, site))
     not_named = joined(node for node in leaving if not may_leave(goal, node, site))
-    confirm = in_words(f"write -e dsm_confirm={joined(leaving)}")
+    confirm = in_words(adding("write", dsm_confirm=joined(leaving)))
     if wrongly_named:
         yield Refusal(
             "CONFIRM_OTHER_HOST", "", f"dsm_confirm names {wrongly_named}, where production moves to", confirm

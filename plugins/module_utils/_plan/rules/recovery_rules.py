@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..._base.offers import adding
 from ..._cluster import versions
 from ..backups import best, may_try, why_not_on
 from ..client_facts import why_in_use
@@ -143,7 +144,7 @@ def choice_is_kept(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     if not requested or goal.kind == "rehearse" or goal.choice.is_given or goes_on_with_it:
         return
     why = f"the last failover on {step.host} was asked for {requested}, and this run would restore the newest backup"
-    remedy = in_words(f"to keep that choice, add -e dsm_backup_id={requested}")
+    remedy = in_words(adding("to keep that choice, add", dsm_backup_id=requested))
     yield Refusal("BACKUP_WAS_CHOSEN", step.host, why, remedy, OLDER_DATA)
 
 

@@ -8,12 +8,13 @@ from __future__ import annotations
 
 import typing as t
 
+from ..._base.playbooks import command
 from .. import losses
 from ..backups import best, is_newer, newer_beside, newer_delivery, newer_in_store, opens_nothing
 from ..client_facts import Use, use_by_clients
 from ..plan_types import DATA_LOSS, OLDER_DATA, Goal, Refusal, Risk, Step, joined
 from ..remedies import Action, Remedy, in_words
-from ..site import NOT_RESTORED, Backup, Cluster, Site, Stage
+from ..site import NO_MAJORITY, NOT_RESTORED, PLANNED_CLUSTER, Backup, Cluster, Site, Stage
 from ..site_facts import any_cluster_serves_clients, is_recovery_with_data, serves_clients
 from .host_rules import commands_are_for_the_host
 from .shared_refusals import use_another_store
@@ -30,13 +31,33 @@ def nobody_else_serves(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     responding = joined(site.api_responds & rivals)
     if responding:
         why = f"{responding}: a node of another production responds to the controller or to the store"
-        yield Refusal(_code_for_rival(cluster, site), step.host, why, Remedy(Action.SWITCH_OFF, responding))
+        first = _before_switching_off(goal, step.host, site) if _may_work(site.api_responds & rivals, site) else ""
+        yield Refusal(_code_for_rival(cluster, site), step.host, why, Remedy(Action.SWITCH_OFF, responding, first=first))
     elif site.served_elsewhere:
         why = "another cluster with production's keys serves clients through the service name"
-        yield Refusal("NOT_FENCED", "service", why, Remedy(Action.SWITCH_OFF_BEHIND))
+        first = _before_switching_off(goal, step.host, site)
+        yield Refusal("NOT_FENCED", "service", why, Remedy(Action.SWITCH_OFF_BEHIND, first=first))
     # The person who declares production says which cluster clients use.
     if goal.kind != "declare":
         yield _is_it_off(cluster, rivals, site)
+
+
+def _may_work(nodes: frozenset[str], site: Site) -> bool:
+    """Return whether nodes may belong to a cluster that works. Only one without a majority is known not to."""
+    without_majority = [cluster.members for cluster in site.clusters.values() if cluster.state == NO_MAJORITY]
+    return bool(nodes & site.api_writes) or bool(nodes.difference(*without_majority))
+
+
+def _before_switching_off(goal: Goal, host: str, site: Site) -> str:
+    """Return what people consider before they switch off a cluster that works. Their own run may be the mistake."""
+    if not goal.is_failover:
+        return f"see which cluster clients use: {command('cluster_status')}. Only if it is not that one: "
+    only_if = "Only if clients cannot use that cluster, or its data is corrupt: "
+    cluster = site.cluster_on(host)
+    is_only_planned = cluster is not None and cluster.name == PLANNED_CLUSTER
+    if is_only_planned and not goal.start_over:
+        return f"if that cluster serves clients, stop here: no failover is needed. {only_if}"
+    return f"if that cluster serves clients, call this recovery off: {Remedy(Action.ABORT, host).text}. {only_if}"
 
 
 def _nodes_of_other_productions(cluster: Cluster, site: Site) -> frozenset[str]:

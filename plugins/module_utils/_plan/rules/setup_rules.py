@@ -14,7 +14,7 @@ import typing as t
 
 from ..._base import unreadable
 from ..._base.documents import utc_text
-from ..._base.playbooks import option
+from ..._base.offers import adding
 from ..plan_types import DELAY, OLDER_DATA, Goal, Refusal, Risk, Step
 from ..remedies import Action, Remedy, in_words
 from ..site import CANARY, CONFIG, NEVER, RECOVERY, Cluster, Site
@@ -63,10 +63,12 @@ def without_runner(needs: t.Iterable[str], site: Site) -> t.Iterator[Refusal]:
             continue
         work = "send the requests to DSM" if runner.variable == "dsm_api_host" else "run the commands of the site"
         why = f"{runner.host} does not respond, and is to {work} ({runner.variable})"
-        other = option(runner.variable, runner.substitute or "OTHER-HOST")
-        yield Refusal(
-            "HOST_UNREACHABLE", runner.variable, why, Remedy(Action.START_OR_RUN_ELSEWHERE, runner.host, other)
+        words = (
+            f"start {runner.host}. Or use another host that has the same commands, and that the isolation lets through "
+            "to port 443 of the nodes: "
         )
+        other = adding("add", **{runner.variable: runner.substitute or "OTHER-HOST"})
+        yield Refusal("HOST_UNREACHABLE", runner.variable, why, in_words(words, other))
 
 
 def _in_closed_vault(name: str, site: Site) -> Refusal | None:

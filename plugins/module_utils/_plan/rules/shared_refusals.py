@@ -10,7 +10,7 @@ import typing as t
 
 from ..._base.reasons import TYPED_LENGTH, Reason
 from ..plan_types import DELAY, Refusal, Risk, joined
-from ..remedies import Action, Remedy, in_words
+from ..remedies import Action, Remedy, in_words, of_a_module
 from ..site import Cluster, Site
 from ..site_facts import all_members, can_serve_again
 
@@ -19,7 +19,7 @@ def found_by_module(subject: str, reasons: t.Iterable[Reason]) -> t.Iterator[Ref
     """Yield what a module has found on a host, or about something else, as refusals."""
     for reason in reasons:
         risk: Risk | None = None if reason.hard else DELAY
-        yield Refusal(reason.code, subject, f"{subject}: {reason.message}", in_words(reason.remedy), risk)
+        yield Refusal(reason.code, subject, f"{subject}: {reason.message}", of_a_module(reason), risk)
 
 
 def untrusted_certificate(cluster: Cluster) -> Refusal:

@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._base.playbooks import ATTESTED
+from ..._base.offers import adding
+from ..._base.playbooks import YOUR_NAME
 from ..._cluster.quorum import is_majority
 from ..backups import can_be_restored_again, has_another_backup, opens_nothing
 from ..client_facts import Use, use_by_clients
@@ -23,7 +24,7 @@ from ..goal_facts import (
 from ..plan_types import DATA_LOSS, DELAY, Goal, Refusal, Risk, Step, joined
 from ..remedies import Action, Remedy, in_words
 from ..site import NO_MAJORITY, NOT_RESTORED, RECOVERING, RECOVERY, UNACCEPTED, Cluster, Node, Site, Stage
-from ..site_facts import reached_by_clients
+from ..site_facts import reached_by_clients, writing_out_of_reach
 from .shared_refusals import allow_last_backup, bring_back, bring_back_former, keep_restored_by_hand
 
 
@@ -45,7 +46,8 @@ def serves_nobody(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     host = goal.host or step.host
     if _is_unchecked(goal.host, cluster, site):
         why = f"DSM does not run on {goal.host}, so it cannot be checked there whether clients still use its cluster"
-        remedy = in_words(f"wait until it has started, or add -e dsm_dr_host={min(cluster.up)} and confirm that host")
+        other = min(cluster.up)
+        remedy = in_words("wait until it has started, ", adding("or add", dsm_dr_host=other, dsm_confirm=other))
         yield Refusal(code, cluster.name, why, remedy)
     elif not _clients_may_have_left(cluster, site):
         why = f"the service name leads to the cluster on {host}"
@@ -89,7 +91,8 @@ def a_person_allows_it(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
         yield _against_wiping_a_member(step.host, cluster, site)
     elif cluster.generation:
         why = f"{step.host} has the data of a former production, some of which may exist nowhere else"
-        yield Refusal("RETIRED_MEMBER", step.host, why, in_words(f"to wipe it, add {ATTESTED}"), DATA_LOSS)
+        remedy = in_words(adding("to wipe it, add", dsm_attested_by=YOUR_NAME))
+        yield Refusal("RETIRED_MEMBER", step.host, why, remedy, DATA_LOSS)
     else:
         why = f"{step.host} has a cluster that neither the store nor its own nodes describe"
         if node.state_files:
@@ -153,9 +156,10 @@ def _against_losing_its_data(goal: Goal, host: str, recovery: Cluster, site: Sit
     production = site.production_with_quorum()
     if production == recovery:
         production = None
-    if goal.kind == "abort" and not production and recovery.state != NO_MAJORITY:
-        why = f"production does not respond, and {host} has its data"
-        yield Refusal("PRODUCTION_SILENT", host, why, Remedy(Action.FAIL_OVER, host))
+    is_backed_by_production = bool(production or writing_out_of_reach(site))
+    if goal.kind == "abort" and not is_backed_by_production and recovery.state != NO_MAJORITY:
+        why = f"nothing shows that production works, and {host} has its data"
+        yield Refusal("PRODUCTION_SILENT", host, why, Remedy(Action.FAIL_OVER_OR_CONNECT, host_to_name(goal, host, site)))
         return
     if production and _has_all_data_of(recovery, production, site):
         return

@@ -9,18 +9,16 @@ from __future__ import annotations
 from ..plan_types import Observe, Refusal, Step, StepKind
 from ..remedies import Action, Remedy
 from ..rules import host_rules, recovery_rules, setup_rules, store_rules
-from ..site import CONFIG, NONE, SERVING, Cluster, Site
+from ..site import CONFIG, NONE, PLANNED_CLUSTER, SERVING, Cluster, Site
 from .step_parts import CHECK_DISK, expecting, with_backups, with_cluster, with_node
 
-#: Stands for the fingerprint of a cluster that does not exist yet
-_NEW = "new"
 
 
 def _created(step: Step, site: Site) -> Site:
     node = site.nodes[step.host]
     alone = frozenset({node.name})
-    cluster = Cluster(_NEW, members=alone, up=alone, release=node.release, purpose=step.purpose, is_own=True)
-    return with_cluster(with_node(site, node._replace(cluster=_NEW)), cluster)
+    cluster = Cluster(PLANNED_CLUSTER, members=alone, up=alone, release=node.release, purpose=step.purpose, is_own=True)
+    return with_cluster(with_node(site, node._replace(cluster=PLANNED_CLUSTER)), cluster)
 
 
 CREATE = StepKind(

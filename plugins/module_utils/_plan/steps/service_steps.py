@@ -86,7 +86,7 @@ CHECK_SERVICE = StepKind(
     effect=leaves_no_trace,
     changes_backups=False,
     no_progress=expecting(
-        "clients should have read the value", but="the run has no note of that", remedy="run this again"
+        "clients should have read the value", but="the run has no note of that", remedy="repeat this run"
     ),
 )
 

@@ -49,10 +49,10 @@
 
     - name: Show which backup has the writes to the recovery
       kmsops.fortanix_dsm.show:
-        msg: "The store keeps {{ __backup_ship_requested }} as the last backup of the recovery. To fetch keys from it, see docs/after-the-disaster.md."
+        outcome: "The store keeps {{ __backup_ship_requested }} as the last backup of the recovery. To fetch keys from it, see docs/after-the-disaster.md."
       when: __carry_out_step.of_recovery
   rescue:
     # The next plan decides whether the run may go on without it.
     - name: Show why the cluster has no last backup
       kmsops.fortanix_dsm.show:
-        msg: "NO LAST BACKUP: that of the {{ __carry_out_step.of_recovery | ternary('recovery', 'former production') }} has failed: {{ __carry_out_failure }}"
+        warning: "NO LAST BACKUP: that of the {{ __carry_out_step.of_recovery | ternary('recovery', 'former production') }} has failed: {{ __carry_out_failure }}"

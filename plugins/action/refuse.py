@@ -1,0 +1,27 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Fails with the reasons of the module refuse."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.wording import refusal
+
+
+class ActionModule(ActionBase):
+    TRANSFERS_FILES = False
+    _VALID_ARGS = frozenset(["reasons", "accepted", "notes"])
+    _requires_connection = False
+    _supports_check_mode = True
+
+    def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+        result: dict[str, t.Any] = super().run(tmp, task_vars)
+        options = self._task.args
+        reasons = list(options["reasons"])
+        refused = refusal(reasons, options.get("accepted"), options.get("notes") or ())
+        return {**result, "changed": False, "failed": bool(reasons), **refused}

@@ -1,0 +1,140 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Says who serves clients, and what else has production's keys. The summary of a disaster or a move begins so. Pure.
+
+A production that is silent, out of this controller's reach, not trusted or not in the inventory needs another action
+each time, so each has its own words.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._cluster.event_log import EventLog
+from .move_wording import half_done
+from .site import RECOVERING, Cluster, Site, Stage
+from .site_facts import is_abandoned, is_former_production, reached_by_clients, writing_out_of_reach
+
+
+def standing(site: Site, log: EventLog, store: str) -> list[str]:
+    """Return a line about clients and production, and one for each other cluster, and one for an unfinished move.
+
+    :param store: the host of the store
+    """
+    used = [cluster for cluster in site.clusters.values() if reached_by_clients(cluster, site)]
+    sentences = [_clients(used, site, log)]
+    if not any(map(site.is_production, used)):
+        sentences.append(_production(site, store))
+    others = [cluster for cluster in site.clusters.values() if cluster not in used and not site.is_production(cluster)]
+    lines = [" ".join(filter(None, sentences)), *(_other(cluster, site) for cluster in others), *half_done(site)]
+    return list(filter(None, lines))
+
+
+def hosts_of(nodes: t.Iterable[str], site: Site) -> str:
+    """Return nodes as the inventory calls them, as far as they have told."""
+    hosts = {node.name: host for host, node in reversed(site.nodes.items())}
+    return ", ".join(sorted(hosts.get(name, name) for name in nodes))
+
+
+def data_of(recovery: Cluster, site: Site) -> str:
+    """Return what a recovery was restored from."""
+    backup = site.backup_with(recovery.restored)
+    if backup and backup.taken:
+        return f"the data of {backup.taken_text}"
+    return f"backup {backup.name if backup else recovery.restored}"
+
+
+# -- clients -----------------------------------------------------------------------------------------------------------
+
+
+def _clients(used: t.Sequence[Cluster], site: Site, log: EventLog) -> str:
+    if len(used) > 1:
+        return f"Clients reach two clusters: {', and '.join(hosts_of(cluster.up, site) for cluster in used)}."
+    if used:
+        reach = _reach(reached_by_clients(used[0], site), site)
+        return f"{reach}{_on_whose_word(used[0], site, log)}. That cluster works."
+    if out_of_reach := writing_out_of_reach(site) & site.service:
+        return f"{_reach(out_of_reach, site)}{_since(site.production().cluster, log)}."
+    if site.served_elsewhere or site.service_answers:
+        return "Something responds to clients under the service name, and no run can tell which cluster that is."
+    production = site.production_cluster()
+    if production and production.serves_reads and not production.has_quorum and site.service & production.up:
+        return "Clients can read at best."
+    return "No cluster is seen to serve clients."
+
+
+def _reach(nodes: frozenset[str], site: Site) -> str:
+    """Behind a load balancer, only a value that a run has written shows where clients are."""
+    return f"{'By the records, clients' if site.service_is_assumed else 'Clients'} reach {hosts_of(nodes, site)}"
+
+
+def _on_whose_word(cluster: Cluster, site: Site, log: EventLog) -> str:
+    if site.is_production(cluster):
+        return _since(cluster.name, log)
+    if is_former_production(cluster, site):
+        return ", which was replaced as production"
+    return ", which nobody has accepted as production"
+
+
+def _since(cluster: str, log: EventLog) -> str:
+    """Return when a person has made a cluster production, if the store knows."""
+    record = log.generation(cluster)
+    if not record.get("accepted_by") or not record.get("accepted_at"):
+        return ""
+    return f", production since {record['accepted_at']} on the word of {record['accepted_by']}"
+
+
+# -- production, unless clients are seen to use it ---------------------------------------------------------------------
+
+
+def _production(site: Site, store: str) -> str:
+    cluster = site.production_cluster()
+    if not cluster:
+        return _without_a_login(site, store)
+    production = f"Production ({hosts_of(site.production().members | cluster.members, site)})"
+    if cluster.certificate_problem:
+        return f"{production} responds. Its certificate is not trusted, so no run can tell whether it works."
+    if not cluster.has_quorum:
+        return f"{production} has no quorum: {cluster.why}."
+    if all(site.nodes[host].isolated for host in site.hosts_with(cluster.name)):
+        return f"{production} works, and is still isolated."
+    return f"{production} works, and nothing shows that clients are led there."
+
+
+def _without_a_login(site: Site, store: str) -> str:
+    """Return what is known of a production on none of whose hosts this run has logged in."""
+    recorded = site.production().members or site.listed_as_production
+    members = recorded - {node.name for node in site.nodes.values()}
+    if not members:
+        return "" if recorded or site.store else "Without the store, nothing tells which cluster is production."
+    production = f"Production ({hosts_of(members, site)})"
+    writing = writing_out_of_reach(site)
+    if writing & site.reached_by_store:
+        return f"{production} works, and answers {store}. Only this controller cannot log in: check your connection."
+    if writing:
+        return f"{production} works. Only SSH fails, or the inventory lacks its hosts."
+    if responding := members & site.api_responds:
+        return f"{production} is not seen to work, but the API port of {hosts_of(responding, site)} responds."
+    if not site.nodes and not site.store:
+        return "No host responds: check your own connection first."
+    if not site.silent:
+        return f"{production} is not in the inventory, so it was not asked."
+    return f"{production} does not respond, neither here nor to {store}." if site.store else f"{production} is silent."
+
+
+# -- other clusters ----------------------------------------------------------------------------------------------------
+
+
+def _other(cluster: Cluster, site: Site) -> str:
+    """Return a line about a cluster beside production that clients do not reach. A rehearsal needs none."""
+    hosts = ", ".join(sorted(site.hosts_with(cluster.name)))
+    if cluster.stage is Stage.RESTORED:
+        state = "not needed any more" if is_abandoned(cluster, site) else "not open to clients"
+        return f"The recovery on {hosts} has {data_of(cluster, site)}, and is {state}."
+    if cluster.stage in RECOVERING:
+        return f"A recovery was begun on {hosts}, and its restore is not complete."
+    if is_former_production(cluster, site):
+        return f"A former production {'runs' if cluster.has_quorum else 'has power'} on {hosts}."
+    return ""

@@ -1,0 +1,73 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: refuse
+short_description: (Private) Fail with all reasons, and with the commands that go on
+version_added: 0.3.0
+description:
+  - Fails like M(ansible.builtin.fail), with a line for each reason. Without a reason, it does not fail.
+  - Beside that text, it returns the options that these lines offer. The summary of the run makes commands of them.
+  - Always runs on the controller.
+options:
+  reasons:
+    description: Each has a C(code), a C(message) and a C(remedy), and may have C(hard), C(token) and C(offers).
+    type: list
+    elements: dict
+    required: true
+  accepted:
+    description: The codes that this run accepts already, as a list or a text.
+    type: raw
+  notes:
+    description: Lines to put before the reasons.
+    type: list
+    elements: str
+    default: []
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes
+  - kmsops.fortanix_dsm.attributes.store_group
+attributes:
+  diff_mode:
+    support: N/A
+    details: Nothing changes.
+"""
+
+EXAMPLES = r"""
+- name: Fail if something speaks against the next step
+  kmsops.fortanix_dsm.refuse:
+    reasons: "{{ carry_out_plan.refusals }}"
+"""
+
+RETURN = r"""
+msg:
+  description: The notes and the reasons.
+  returned: always
+  type: str
+"""
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.wording import refusal
+
+ARGUMENT_SPEC = {
+    "reasons": {"type": "list", "elements": "dict", "required": True},
+    "accepted": {"type": "raw"},
+    "notes": {"type": "list", "elements": "str", "default": []},
+}
+
+
+def body(shell: Shell) -> Outcome:
+    """Return the text. Only the action of this module fails with it."""
+    options = shell.params
+    return Outcome(False, **refusal(options["reasons"], options["accepted"], options["notes"]))
+
+
+def main() -> None:
+    run_module(ARGUMENT_SPEC, body)
+
+
+if __name__ == "__main__":
+    main()
