@@ -39,7 +39,7 @@
 
     - name: Show who serves clients
       kmsops.fortanix_dsm.show:
-        standing: "{{ __dsm_planned.state.standing | default([]) }}"
+        standing: "{{ __dsm_planned.standing | default([]) }}"
 
     - name: Show which hosts are production
       kmsops.fortanix_dsm.show:

@@ -159,6 +159,10 @@ requested:
   returned: success
   type: str
   sample: before:2026-11-22T12:00:00Z
+staged:
+  description: Private data about a backup that was copied to this node.
+  returned: success
+  type: dict
 release:
   description: DSM release of this host, or null if it is unknown.
   returned: success
@@ -304,6 +308,7 @@ def body(shell: module.Shell) -> module.Outcome:
         marker=node.read_marker(),
         restore=node.read_restore(),
         requested=node.read_request(),
+        staged=node.read_staged(),
         joining=_is_joining(shell, membership),
         isolated=bool(node.present_state([node.ISOLATED_MARKER])),
         release=release or printed.result(),

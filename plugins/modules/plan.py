@@ -271,6 +271,11 @@ around:
   description: Private data for the quorum watcher, and for the list of what is left after a failover or a move.
   returned: success
   type: dict
+standing:
+  description: Who serves clients, with the goals of a disaster or a move, and with V(status).
+  returned: success
+  type: list
+  elements: str
 summary:
   description: Private data for the summary of a run.
   returned: success

@@ -81,6 +81,9 @@ class ModuleAction(FastPipelining):
         except AnsibleConnectionFailure as error:
             why = summary.reason(str(error))
             self._cache.note_silence(self._host, why)
+            if self._module == "ledger":
+                # The next plan must not count on a store that was lost since it was read.
+                self._cache.put(self._module, self._host, {})
             if not self._variable(SKIP_SILENT):
                 raise
             return self._silence(why)

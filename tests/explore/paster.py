@@ -120,7 +120,9 @@ class Paster:
                 continue
             has_acted = self._act(read) or has_acted
             line = text.strip().replace("YOUR-NAME", NAME)
-            if line != done and (self._state(), line) not in self._tried:
+            # He knows that he wants the failover, and reads on to the way that leads there.
+            calls_it_off = ".abort_recovery " in line and "Only if" in last.played.summary
+            if not calls_it_off and line != done and (self._state(), line) not in self._tried:
                 return line
         # The runbook says: "If a command fails, do what its summary says and run it again."
         has_acted = self._act(read) or has_acted

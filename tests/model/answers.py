@@ -123,6 +123,7 @@ def cluster_info(world: World, name: str) -> Result:
         "marker": _marker(host),
         "restore": _restore(host),
         "isolated": host.noted_isolated,
+        "staged": host.staged,
         # The settings of the model fit its appliances.
         "misfits": [],
         "create_config": {"path": "config.yaml", "is_own": False, "readable": not lacks_config, "addresses": []},

@@ -158,6 +158,9 @@ def insist(world: World, name: str, tries: int = TRIES) -> Outcome:
 def obey(world: World, remedy: Remedy, tries: int) -> World:
     """Do what a refusal advises: switch hosts off, install a release, or run another command."""
     hosts = [world.hosts[name] for name in map(world.inventory.get, remedy.hosts.split(",")) if name]
+    if remedy.action is Action.ABORT_AS_TOO_LATE:
+        # People who insist on their recovery switch the other one off.
+        remedy = Remedy(Action.SWITCH_OFF, remedy.detail.replace(" ", ""))
     if remedy.action in (Action.SWITCH_OFF, Action.OTHER_HOST_OR_SWITCH_OFF):
         named = (one for one in world.hosts.values() if one.name in remedy.hosts.split(","))
         return world.with_hosts(*(one._replace(up=False) for one in named))
@@ -168,6 +171,7 @@ def obey(world: World, remedy: Remedy, tries: int) -> World:
     if remedy.action is Action.INSTALL:
         return world.with_hosts(*(one._replace(release=remedy.detail) for one in hosts))
     name = "declare" if remedy.action is Action.DECLARE_TO_STORE else remedy.action.name.lower()
+    name = name.removesuffix("_or_connect")
     command = f"{name} {remedy.hosts}" if f"{name} {remedy.hosts}" in COMMANDS else name
     return insist(world, command, tries).world if command in COMMANDS else world
 

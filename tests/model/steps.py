@@ -32,6 +32,7 @@ from model.world import (
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.keep_rules import needs_a_copy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed_cluster import ThisRun
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Action, Remedy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.setup_rules import lacking
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.run_facts import Run
@@ -108,7 +109,21 @@ class Tasks:
 
     def _do_isolate(self) -> None:
         need(not self._host().cluster, "the host has a cluster")
+        restore = next((step for step in plan(self._goal, self._run.site).steps if step.kind.name == "restore"), None)
+        if restore:
+            self._copy(task_arguments(self._run, restore))
         self._change_host(isolated=True, noted_isolated=True)
+
+    def _copy(self, restoring: Data) -> Backup:
+        """Copy a backup from the store to the host, unless the plan takes the copy that is there."""
+        store, staged = self.world.stores[self._store], self._host().staged_backup
+        there = [staged] if restoring["is_staged"] else store.backups if store.up else ()
+        backup = next((one for one in there if one and one.name == restoring["backup_id"]), None)
+        if not backup:
+            raise Impossible("neither the store nor the host gives the backup")
+        note = Table(cluster=restoring["staged"]["cluster"], taken=tuple(restoring["staged"]["taken"]))
+        self._change_host(staged=note | {"copy": Table(id=backup.name)}, staged_backup=backup)
+        return backup
 
     def _do_lift_isolation(self) -> None:
         self._change_host(isolated=False, noted_isolated=False)
@@ -133,10 +148,7 @@ class Tasks:
 
     def _do_restore(self) -> None:
         """If the master key does not open, at most the journal tells, and the cluster is of no use any more."""
-        host, store = self._host(), self.world.stores[self._store]
-        backup = next((one for one in store.backups if one.name == self._arguments["backup_id"]), None)
-        if not store.up or not backup:
-            raise Impossible("the store does not give the backup")
+        backup, host = self._copy(self._arguments), self._host()
         need(host.cluster, "the host has no cluster")
         goes_on = host.journal is not None and host.journal["fingerprint"] == host.cluster
         self._change_host(note=Table(self._arguments["note"]))
@@ -170,7 +182,6 @@ class Tasks:
 
     def _do_check_keys(self) -> None:
         need(self._host().cluster and self._here().restored, "nothing is restored")
-        self._record(self._arguments["missed"])
         self.world = self.world.started()
         if self.world.running(self._host().cluster) != self._here().members:
             raise Stopped("a replica does not respond")
@@ -198,6 +209,7 @@ class Tasks:
             raise Stopped("the host has another name than was confirmed")
         kept = self._host().kept | (self._here().data if self._needs_a_copy() else frozenset())
         self._change_host(cluster="", marker=None, opened="", note=Table(), starting=False, kept=kept)
+        self._change_host(staged=None, staged_backup=None)
         self._record(self._arguments["after"])
 
     def _needs_a_copy(self) -> bool:
@@ -225,7 +237,7 @@ class Tasks:
     def _do_accept(self) -> None:
         cluster = self._host().cluster
         need(cluster, "the host has no cluster")
-        for event in ("restored", "fenced", "accepted"):
+        for event in ("fenced", "accepted"):
             self._record(self._arguments[event])
         given_up = frozenset(range(1, self.world.written + 1)) - self._here().data
         self.world = self.world._replace(given_up=given_up)
@@ -322,6 +334,10 @@ class Tasks:
         if self._run.event_log():
             self._label(name, self._folded()["generations"], self._folded()["guests"])
 
+    def _do_catch_up(self) -> None:
+        for event in self._arguments["events"]:
+            self._record(event)
+
     def _do_record_move(self) -> None:
         self._record(self._arguments["moving"])
 
@@ -376,7 +392,6 @@ class Tasks:
         has_no_source = self._arguments["needs_destination"] and "dsm_recovery_sources" in self.world.unset
         if not self.world.landing_up or has_no_source:
             return
-        self._record(self._arguments["missed"])
         if self._arguments["needs_destination"]:
             recovery = self.world.clusters[self._step.cluster]
             self.world = self.world.with_cluster(self._step.cluster, recovery._replace(destination="B"))

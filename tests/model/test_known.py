@@ -44,6 +44,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_typ
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Action, Remedy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules import (
+    goal_rules,
     join_rules,
     leave_rules,
     recovery_rules,
@@ -459,7 +460,10 @@ KNOWN = (
     Known(
         "an old copy of the store takes clients to older data",
         f"{BOTH}; store copied; {LOST}; write; open d2 using copy accepting IS_IT_OFF:c1",
-        with_rules(accept=(), lift_isolation=(), redirect=(), restore=()),
+        [
+            *with_rules(accept=(), lift_isolation=(), redirect=(), restore=()),
+            mock.patch.object(goal_rules, "failover_is_still_needed", lambda goal, site: ()),
+        ],
     ),
     Known(
         "the disk of the store is not mounted, and shipping is green",

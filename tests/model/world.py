@@ -74,6 +74,8 @@ class Host(NamedTuple):
     marker: Table[Any] | None = None  # of a cluster that the collection has created
     journal: Table[Any] | None = None  # of the last restore
     note: Table[Any] = Table()  # whether a person chose that backup, and whether it was proved
+    staged: Table[Any] | None = None  # about the backup that was copied there
+    staged_backup: Backup | None = None
     destination: str = "A"  # the site of the delivery host in its config.yaml
     inherited: bool = False  # it has joined a cluster since that file was applied
     kept: Writes = frozenset()  # in the copies that were put aside before its wipes

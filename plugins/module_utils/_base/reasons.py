@@ -60,7 +60,13 @@ class Reason:
 
     def as_dict(self) -> dict[str, t.Any]:
         """Return the reason as plain data for the result of a module."""
-        return {"code": self.code, "message": self.message, "remedy": self.remedy, "hard": self.hard, **beside(self.offers)}
+        return {
+            "code": self.code,
+            "message": self.message,
+            "remedy": self.remedy,
+            "hard": self.hard,
+            **beside(self.offers),
+        }
 
 
 class Reasons(t.List[Reason]):

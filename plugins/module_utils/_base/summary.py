@@ -91,7 +91,7 @@ def lines(run: Run, failed: t.Collection[str]) -> list[str]:
         _tell_ending(run, told)
     else:
         _tell_success(run, told)
-    told.add([f"Report: {page}" for page in run.pages], run.copies)
+    told.add([f"Report: {page}" for page in dict.fromkeys(run.pages)], list(dict.fromkeys(run.copies)))
     told.add(list(_silence(run, failed)))
     told.add(_after_a_failure(run, failed) if failed else _what_comes_next(run))
     return for_the_screen(run, told.lines)

@@ -103,10 +103,16 @@ class EventLog:
             for entry in self._entries(self.folded.get("generations"))
             if self.is_retired(str(entry.get("fingerprint")))
         ]
-        newest = self.newest or ""
-        if self.restored(newest) and not self.is_accepted(newest) and not self.is_called_off(newest):
-            found.append((newest, self.members(newest)))
+        if recovery := self.open_recovery:
+            found.append((recovery, self.members(recovery)))
         return found
+
+    @property
+    def open_recovery(self) -> str:
+        """Fingerprint of the newest recovery if it was neither accepted nor cancelled, or ""."""
+        newest = self.newest or ""
+        is_open = self.restored(newest) and not self.is_accepted(newest) and not self.is_called_off(newest)
+        return newest if is_open else ""
 
     def is_drill(self, fingerprint: str | None) -> bool | None:
         """Whether a cluster was created for a rehearsal, or None if unknown."""

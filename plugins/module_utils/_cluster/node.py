@@ -37,6 +37,8 @@ RESTORE_JOURNAL = "/var/lib/kmsops/restore.json"
 RESTORE_NOTE = "/var/lib/kmsops/restore-note.json"
 #: The backup that a failover was asked for, from its first step until the isolation is lifted.
 REQUEST_NOTE = "/var/lib/kmsops/requested"
+#: The backup that the store has copied here last
+STAGED_NOTE = "/var/lib/kmsops/staged.json"
 #: The ``config.yaml`` that each run has made for its cluster
 RUNS = "/var/lib/kmsops/runs"
 #: Production's Kubernetes secrets, while the steps of a restore need them. This directory does not survive a reboot.
@@ -182,6 +184,13 @@ def read_restore(path: str = RESTORE_JOURNAL) -> dict[str, t.Any] | None:
 def read_request() -> str | None:
     """Return the backup that an unfinished failover on this node was asked for, or None."""
     return (_read(REQUEST_NOTE) or "").strip() or None
+
+
+def read_staged() -> dict[str, t.Any] | None:
+    """Return what a run has noted about the backup that it copied to this node, while that copy is there."""
+    note = _read_object(STAGED_NOTE)
+    path = (note.get("copy") or {}).get("path")
+    return note if path and os.path.exists(path) else None
 
 
 def _read_object(path: str) -> dict[str, t.Any]:

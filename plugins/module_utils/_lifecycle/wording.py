@@ -12,7 +12,6 @@ from dataclasses import replace
 from .._base.offers import beside
 from .._base.reasons import Reason, accepting, offered
 
-
 Given = t.Mapping[str, t.Any]
 Codes = t.Union[str, t.Iterable[str], None]
 

@@ -14,6 +14,7 @@ import typing as t
 
 from .._base.reasons import Reason, passed_on
 from .._cluster.event_log import EventLog
+from .._store.backup_time import Taken
 from . import move_record, observed_appliance
 from .identities import Host, Identities, reported_release
 from .observed_backups import NO_TIMES, Times, delivery_problems, stored, unshipped
@@ -21,7 +22,7 @@ from .observed_cluster import NO_RUN, ObservedCluster, Sources, ThisRun
 from .observed_service import ServiceName, responding, silent_to
 from .reports import NodeReport, Reports, Result, endpoints_in, marker_of
 from .requests import contents
-from .site import CONFIG, NEVER, UNKNOWN_CLUSTER, Accepted, Cluster, Node, Site, Stage, Store
+from .site import CONFIG, NEVER, UNKNOWN_CLUSTER, Accepted, Backup, Cluster, Node, Site, Stage, Store
 
 
 def observed(
@@ -96,6 +97,7 @@ class _Observer:
             nodes={host.name: self._node(host) for host in self._hosts if host.name in self._cluster_on},
             clusters=clusters,
             store=self._store(clusters),
+            staged=tuple(self._staged(clusters)),
             # Nothing was ever shipped to a new store, which therefore cannot be compared with the deliveries.
             unshipped=unshipped(deliveries, self._log, self._known) if self._log.production else (),
             silent=frozenset(host.name for host in self._hosts if host.name not in self._cluster_on),
@@ -167,14 +169,38 @@ class _Observer:
     def _store(self, clusters: t.Mapping[str, Cluster]) -> Store | None:
         if not self._sources.ledger:
             return None
+        recovery = self._log.open_recovery
         has_backups = bool(self._log.folded.get("backups"))
         return Store(
             backups=tuple(self._sources.backups),
             accepted=tuple(sorted(self._accepted(name, clusters.get(name)) for name in self._sources.generations)),
             problem=self._sources.ledger.get("unwritable", ""),
             production=self._log.production or "",
+            recovery=Accepted(0, recovery, self._known.names(self._log.members(recovery))) if recovery else None,
             cannot_list_backups=has_backups and self._store_host not in self._reports["backup_info"],
         )
+
+    def _staged(self, clusters: t.Mapping[str, Cluster]) -> t.Iterator[Backup]:
+        """Yield the backups that wait on hosts. Any wipe deletes them, so they only count where none comes first."""
+        for host, report in self._sources.reports.items():
+            note = report.get("staged")
+            cluster = clusters.get(self._cluster_on[host])
+            if not note or (cluster and cluster.stage not in (Stage.EMPTY, Stage.RESTORING)):
+                continue
+            name = note["copy"]["id"]
+            # The run that has copied it has found that it should open there.
+            target = frozenset({self._known.seal_target(self._known.of_host(host))})
+            yield Backup(
+                number=int(name.partition("-")[0]),
+                cluster=note["cluster"],
+                sealed_for=target,
+                may_open_on=target,
+                verified=True,
+                content=self._sources.contents.get(name, name),
+                taken=Taken(*note["taken"]) if note["taken"] else None,
+                name=name,
+                staged_on=host,
+            )
 
     def _accepted(self, name: str, living: Cluster | None) -> Accepted:
         """Return a cluster that became production as the store knows it. If it responds, its own labels count."""

@@ -118,6 +118,7 @@ class ObservedCluster:
             restored=self._content(restore.restored),
             restoring=self._content(restore.restoring),
             restored_on=self._restored_on,
+            restore_is_unrecorded=bool(restore.restored) and not self._log.restored(self._name),
             has_failed=restore.has_failed,
             replaces=self._replaced_generation() or int(self._journal.get("replaces") or 0),
             keys_proved=self._log.is_proved(self._name) or bool(self._journal.get("proved")),

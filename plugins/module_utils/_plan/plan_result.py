@@ -27,7 +27,6 @@ from .run_facts import Given, Run
 from .runners import silent_runners
 from .site import Site
 from .site_facts import current_recovery, running_clusters
-from .standing import standing
 from .states import state
 from .steps.recovery_steps import RESTORE
 from .surroundings import Inventory, Surroundings
@@ -106,6 +105,7 @@ def _for_people(run: Run, planned: Plan) -> Data:
         "outline": [note for note in (planned.warning, *summary.restore_notes, *summary.notes) if note],
         "lines": plan_wording.lines(planned, run.site),
         "answer": answer,
+        "standing": list(summary.standing),
         "summary": summary._asdict() if is_followed else {},
     }
 
@@ -146,8 +146,7 @@ def _arguments(run: Run, step: Step | None) -> Data:
 
 def _state(run: Run, hosts: t.Sequence[Host]) -> Data:
     if not run.goal.host:
-        described = overview(run.site, hosts, run.reports).as_result()
-        return {**described, "standing": standing(run.site, run.log, run.given.store)}
+        return overview(run.site, hosts, run.reports).as_result()
     plain_secrets = run.reports["cluster_info"].get(run.goal.host, {}).get("plain_secrets")
     are_of_production = plain_secrets and run.given.restore_needs_secrets
     return {**state(run.goal, run.site, run.reports), **({"plain_secrets": plain_secrets} if are_of_production else {})}

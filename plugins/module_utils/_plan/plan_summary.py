@@ -37,7 +37,7 @@ def for_the_summary(run: Run, planned: Plan, answer: list[str]) -> Planned:
     is_a_result = is_reached and not run.given.check_mode
     left_out = (*plan_notes.about_silent_hosts(site), *planned.restore_notes)
     return Planned(
-        standing=standing(site, run.log, run.given.store) if is_about_clients else [],
+        standing=standing(site, run.log, run.given.store) if is_about_clients or goal.kind == "status" else [],
         standing_meanwhile=_while_clients_are_let_in(goal, planned),
         alarm="" if run.given.check_mode else _alarm(goal, planned, site),
         warning=planned.warning,
@@ -85,7 +85,7 @@ def _cluster_of(goal: Goal, site: Site) -> Cluster | None:
 
 
 def _data(cluster: Cluster, site: Site) -> str:
-    restored = f"It was restored with {data_of(cluster, site)}, and lacks later writes to the old production."
+    restored = f"It began with {data_of(cluster, site)}, without later writes."
     sentences = [restored if cluster.restored else "", "Backups run." if cluster.makes_backups else ""]
     return " ".join(filter(None, sentences)) or "Nothing was restored."
 

@@ -55,7 +55,9 @@ class Action(enum.Enum):
     # -- run a playbook
     ABORT = _ABORT
     ABORT_AS_TOO_LATE = (
-        "the recovery on {hosts} is not needed. To wipe it: " + _ABORT + ". Only if the cluster on {detail} has the wrong "
+        "the recovery on {hosts} is not needed. To wipe it: "
+        + _ABORT
+        + ". Only if the cluster on {detail} has the wrong "
         "data, switch that off, and repeat this run"
     )
     ABORT_ON_SPARE = _RUN + "abort_recovery -e dsm_dr_host={hosts} -e dsm_confirm={hosts} " + ATTESTED

@@ -94,6 +94,7 @@ class NodeReport(t.TypedDict, total=False):
     joining: bool
     isolated: bool
     requested: str | None
+    staged: Result | None
     free: int | None
     state_files: list[str]
     kept_copies: list[Result]

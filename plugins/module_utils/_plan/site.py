@@ -136,6 +136,7 @@ class Cluster(t.NamedTuple):
     backup_config_problem: str = ""  # the code of the reason why its config.yaml delivers no backup
     restoring: str = ""  # the content of the backup whose restore was interrupted and can go on
     restored_on: str = ""  # the host with the journal of its restore, if it responds
+    restore_is_unrecorded: bool = False  # its nodes have noted a restore that the event log lacks
     has_failed: bool = False  # its creation or its restore has failed, so that no restore can begin here
     changing: frozenset[str] = NONE  # members that are joining or leaving
     unrecorded: frozenset[str] = NONE  # members that the event log lacks
@@ -212,6 +213,7 @@ class Backup(t.NamedTuple):
     is_last: bool = False  # taken after its cluster was replaced, so that it has all that clients wrote there
     suspect: str = ""  # why it is only restored if a person names it
     is_in_doubt: bool = False  # it is suspect because another cluster may have made it
+    staged_on: str = ""  # the host that has its copy, if it is only known from there
 
     @property
     def taken_text(self) -> str:
@@ -244,6 +246,7 @@ class Store(t.NamedTuple):
     problem: str = ""  # why nothing can be written, such as a full disk
     cannot_list_backups: bool = False  # although its event log can be read
     production: str = ""  # the cluster that its event log has accepted last
+    recovery: Accepted | None = None  # one that its event log has as restored, and neither as accepted nor as cancelled
 
     def knows(self, cluster: str) -> bool:
         """Return whether the event log says that a cluster has been production."""
@@ -288,6 +291,7 @@ class Site(t.NamedTuple):
     took_canary: frozenset[str] = NONE  # nodes on which production's app has written a value in this run
     seen_isolated: frozenset[str] = NONE  # silent to the store alone, which other nodes answer on that port
     unshipped: tuple[Backup, ...] | None = ()  # deliveries that the store lacks, None if their host is silent
+    staged: tuple[Backup, ...] = ()  # copies on hosts that have yet to restore them
     silent: frozenset[str] = NONE  # names in the inventory that do not respond
     silent_runners: tuple[SilentRunner, ...] = ()
     unset: frozenset[str] = NONE  # variables that are not set, and files that a host lacks ("config.yaml on dr1")
@@ -313,7 +317,8 @@ class Site(t.NamedTuple):
 
     @property
     def backups(self) -> tuple[Backup, ...]:
-        return self.store.backups if self.store else ()
+        """The backups in the store. While that is silent, those that it has copied to hosts."""
+        return self.store.backups if self.store else self.staged
 
     @property
     def last_number(self) -> int:

@@ -20,7 +20,7 @@ from .steps.host_steps import RESET
 from .steps.member_steps import REMOVE
 from .steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
 from .steps.service_steps import ACCEPT, ENABLE_BACKUPS, REDIRECT
-from .steps.store_steps import RECORD_MEMBERS, RECORD_MOVE, TAKE_LAST_BACKUP
+from .steps.store_steps import CATCH_UP, RECORD_MEMBERS, RECORD_MOVE, TAKE_LAST_BACKUP
 
 Data = t.Dict[str, t.Any]
 
@@ -205,12 +205,16 @@ def _of_recovery(run: Run, step: Step) -> Data:
     }
     if backup:
         found["backup"] = _catalogue_entry(run, step.host, backup)
+        found["staged"] = {"cluster": backup.cluster, "taken": list(backup.taken or ())}
+        found["is_staged"] = bool(backup.staged_on)
         found["restored"] = {**event, **losses.record(run.site, node, backup, run.goal.choice)}
     return found
 
 
 def _catalogue_entry(run: Run, host: str, backup: Backup) -> Data:
     """Return the copy of a backup to use. If the store has it twice, an interrupted restore goes on with the same."""
+    if backup.staged_on:
+        return dict(_staged_note(run, backup.staged_on)["copy"])
     catalogue = run.reports["backup_info"][run.given.store]["backups"]
     cluster = run.site.cluster_on(host)
     begun = str(journal_of(run.report(host)).get("candidate") or "")
@@ -218,6 +222,11 @@ def _catalogue_entry(run: Run, host: str, backup: Backup) -> Data:
     entry = {entry["id"]: entry for entry in catalogue}[begun if goes_on else backup.name]
     names = ("id", "version", "snapshot_started", "sealed_for", "verified", "cluster_id")
     return {name: entry.get(name) for name in names}
+
+
+def _staged_note(run: Run, host: str) -> Data:
+    """Return what ``copy.yml`` has noted on a host, or nothing."""
+    return dict(run.report(host).get("staged") or {})
 
 
 def _restore_event(run: Run, host: str, backup: str) -> Data:
@@ -255,19 +264,13 @@ def _endpoints_of_production(run: Run) -> list[Data]:
     port = run.given.api_port or ASSUMED.api_port
     known = [{"address": address.partition("/")[0], "port": port} for address in addresses if address]
     listed = [{"address": endpoint["address"], "port": endpoint["port"]} for endpoint in run.given.production]
+    if not site.store:
+        known = known or list(_staged_note(run, run.goal.host).get("production") or ())
     return known + [endpoint for endpoint in listed if endpoint not in known]
 
 
-def _of_key_check(run: Run, step: Step) -> Data:
-    """Return those values, and the event of a restore whose run has ended before DSM had started."""
-    cluster = run.site.cluster_on(step.host)
-    found = _of_recovery(run, step)
-    is_missed = cluster is not None and "restored" in found and not run.log.restored(cluster.name)
-    return {**found, "missed": {"kind": "restored", "data": found["restored"]} if is_missed else {}}
-
-
 def _of_last_backup(run: Run, step: Step) -> Data:
-    """Return why it is pinned, and whether it is of a recovery, which may lack a destination or a record."""
+    """Return why it is pinned, and whether it is of a recovery, which may lack a destination."""
     cluster = run.site.clusters[step.cluster]
     is_on_this_host = bool(step.source) and step.source == run.goal.host
     return {
@@ -275,7 +278,6 @@ def _of_last_backup(run: Run, step: Step) -> Data:
         "of_recovery": bool(step.source),
         # Its config.yaml has the destination of production, where its backup could be taken for one of production's.
         "needs_destination": is_on_this_host and not cluster.makes_backups,
-        "missed": _missed_restore(run, step.source, cluster) if step.source else {},
     }
 
 
@@ -288,24 +290,12 @@ def _of_opening(run: Run, step: Step) -> Data:
     if not cluster:
         return {}
     declares = run.goal.kind in ("declare", "abort")
-    accepted: Data = {
-        "fingerprint": cluster.name,
-        "by": run.given.accepted_by or run.given.attested_by,
-        "generation": step.generation,
-    }
-    if run.given.at_home:
-        accepted["home"] = True
-    # The event log has no restore of a cluster that people have restored by hand.
-    if declares or (cluster.purpose and not cluster.restored):
-        accepted["declared"] = True
-        accepted["after"] = str((run.ledger.get("head") or {}).get("sequence") or 0)
     return {
         "declares": declares,
         "home_commands": run.given.home_commands,
         "store_responds": run.site.store is not None,
-        "restored": {} if declares else _missed_restore(run, step.host, cluster),
         "fenced": {} if run.goal.kind in ("move", "abort") else _fence_event(run, cluster),
-        "accepted": {"kind": "accepted", "subject": cluster.name[:16], "data": accepted},
+        "accepted": _acceptance(run, step, cluster, run.given.accepted_by or run.given.attested_by, declares),
     }
 
 
@@ -316,13 +306,16 @@ def _of_redirection(run: Run, step: Step) -> Data:
     return {**_of_opening(run, step), "moving": followed}
 
 
-def _missed_restore(run: Run, host: str, cluster: Cluster) -> Data:
-    """Return the event of a restore if the store was silent or read-only at that time."""
-    if not cluster.restored or run.log.restored(cluster.name):
-        return {}
-    backup = run.site.backup_with(cluster.restored)
-    data = _restore_event(run, host, backup.name if backup else cluster.restored)
-    return {"kind": "restored", "subject": run.site.nodes[host].name, "data": data}
+def _acceptance(run: Run, step: Step, cluster: Cluster, by: str, is_declared: bool) -> Data:
+    """Return the event that makes a cluster production."""
+    data: Data = {"fingerprint": cluster.name, "by": by, "generation": step.generation}
+    if run.given.at_home:
+        data["home"] = True
+    # The event log has no restore of a cluster that people have restored by hand.
+    if is_declared or (cluster.purpose and not cluster.restored):
+        data["declared"] = True
+        data["after"] = str((run.ledger.get("head") or {}).get("sequence") or 0)
+    return {"kind": "accepted", "subject": cluster.name[:16], "data": data}
 
 
 def _fence_event(run: Run, cluster: Cluster) -> Data:
@@ -339,6 +332,39 @@ def _fence_event(run: Run, cluster: Cluster) -> Data:
     return {"kind": "fenced", "subject": old.cluster[:16], "data": data}
 
 
+# -- what the store has missed -----------------------------------------------------------------------------------------
+
+
+def _of_catching_up(run: Run, step: Step) -> Data:
+    """Return the ``events`` to record, in their order."""
+    cluster = run.site.clusters.get(step.cluster)
+    if not cluster:
+        data = {"fingerprint": step.cluster, "called_off": True}
+        return {"events": [{"kind": "trial_reset", "subject": step.node, "data": data}]}
+    events = [_missed_restore(run, step)] if cluster.restore_is_unrecorded else []
+    if step.generation:
+        events += _missed_acceptance(run, step, cluster)
+    return {"events": events}
+
+
+def _missed_restore(run: Run, step: Step) -> Data:
+    of_recovery = _of_recovery(run, step)
+    # This store may not have the backup.
+    data = of_recovery.get("restored") or _restore_event(run, step.host, run.site.clusters[step.cluster].restored)
+    return {"kind": "restored", "subject": run.site.nodes[step.host].name, "data": data}
+
+
+def _missed_acceptance(run: Run, step: Step, cluster: Cluster) -> list[Data]:
+    """Return the events of a cluster that has become production. Only its own failover knows who said so."""
+    is_opening = run.goal.kind == "open"
+    was_production_before = run.site.store is not None and run.site.store.knows(cluster.name)
+    by = run.given.accepted_by if is_opening else ""
+    accepted = _acceptance(run, step, cluster, by, is_declared=was_production_before)
+    members = {"kind": "observed_members", "subject": cluster.name[:16], "data": _of_recording(run, step)["observed"]}
+    fenced = _fence_event(run, cluster) if is_opening else {}
+    return [event for event in (fenced, accepted, members) if event]
+
+
 _OF_KIND: dict[StepKind, t.Callable[[Run, Step], Data]] = {
     REMOVE: _of_removal,
     RECORD_MEMBERS: _of_recording,
@@ -346,7 +372,8 @@ _OF_KIND: dict[StepKind, t.Callable[[Run, Step], Data]] = {
     RESET: _of_wipe,
     CREATE: _of_recovery,
     RESTORE: _of_recovery,
-    CHECK_KEYS: _of_key_check,
+    CHECK_KEYS: _of_recovery,
+    CATCH_UP: _of_catching_up,
     ACCEPT: _of_opening,
     REDIRECT: _of_redirection,
     ENABLE_BACKUPS: lambda run, _step: {"writes_canary": not run.site.canary_problems},

@@ -16,7 +16,7 @@
   delegate_to: "{{ __carry_out_store_host }}"
   when: __carry_out_event | length > 0 and carry_out_plan.log | length > 0
   register: carry_out_log
-  # A rehearsal goes on to its clean-up without the store, and fails afterwards because it is not recorded.
-  ignore_unreachable: "{{ __carry_out_rehearses }}"
+  failed_when: carry_out_log is failed and not __carry_out_goes_on_unrecorded
+  ignore_unreachable: "{{ __carry_out_goes_on_unrecorded }}"
   vars:
-    __dsm_skip_if_silent: "{{ __carry_out_rehearses }}"
+    __dsm_skip_if_silent: "{{ __carry_out_goes_on_unrecorded }}"

@@ -14,4 +14,4 @@
   delegate_to: "{{ __carry_out_store_host }}"
   failed_when: false
   ignore_unreachable: true
-  when: __carry_out_report | length > 0
+  when: __carry_out_report | length > 0 and carry_out_plan.log.cluster_id is defined

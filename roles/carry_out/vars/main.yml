@@ -49,6 +49,8 @@ __carry_out_step: "{{ carry_out_plan.next }}"
 # People accept a reason for one host and day, which only the planner can compare. Modules know bare codes.
 __carry_out_accept_in_step: "{{ carry_out_accept + __carry_out_step.waived }}"
 __carry_out_rehearses: "{{ carry_out_goal.goal == 'rehearse' }}"
+# A recovery and a clean-up do not wait for the store. The step catch_up records later what it has missed.
+__carry_out_goes_on_unrecorded: "{{ carry_out_goal.goal in ['fail_over', 'open', 'expand', 'abort', 'rehearse'] }}"
 __carry_out_cleans_up: "{{ __carry_out_rehearses and not carry_out_goal.keep | default(false) }}"
 __carry_out_checks: >-
   {{ carry_out_preflight.checks | default([])

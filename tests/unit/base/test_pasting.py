@@ -12,8 +12,12 @@ import pytest
 from ansible.parsing.splitter import parse_kv
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import pasting, playbooks, summary, variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.offers import Offer, adding, offers_in
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.playbooks import ACCEPTED, ATTESTED, command
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.summary import Run
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.run_notes import Run
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import wording
 
 CANARY = "canary-7f3a"
 BEGIN = "ansible-playbook -i inventory kmsops.fortanix_dsm."
@@ -30,9 +34,22 @@ DECIDED = {
 }
 
 
-def failed(*refusal: str, file: dict[str, Any] | None = None, **typed: Any) -> Run:
-    """Return a run of ``fail_over`` that ended with this refusal."""
-    run = Run("fail_over", failures={"dr1": "\n".join(refusal)}, dr_node="dr1")
+AGAIN = Offer("run this again")
+ATTEST = adding("to wipe it, add", dsm_attested_by="YOUR-NAME")
+ACCEPT = adding("pass", dsm_accepted_by="YOUR-NAME")
+START_OVER = adding("to start over, add", dsm_start_over="true", dsm_attested_by="YOUR-NAME")
+
+
+def reason(code: str, *remedy: str | Offer, hard: bool = True) -> Reason:
+    words = "; ".join(part.text if isinstance(part, Offer) else part for part in remedy or ["wait"])
+    return Reason(code, "why", words, hard, offers=tuple(part for part in remedy if isinstance(part, Offer)))
+
+
+def failed(*refusal: str | Reason, file: dict[str, Any] | None = None, **typed: Any) -> Run:
+    """Return a run of ``fail_over`` that ended with these lines and reasons."""
+    reasons = [part.as_dict() for part in refusal if isinstance(part, Reason)]
+    result = wording.refusal(reasons, notes=[part for part in refusal if isinstance(part, str)])
+    run = Run("fail_over", failures={"dr1": result["msg"]}, offers={result["msg"]: offers_in(result)}, dr_node="dr1")
     if file:
         run.note_variables(file, "my site.yml")
     run.note_variables(typed)
@@ -103,7 +120,7 @@ def test_a_file_wins_over_an_earlier_option() -> None:
     ],
 )
 def test_no_secret_is_repeated(secret: dict[str, Any], template: str) -> None:
-    run = failed(f"A: a. What to do: {command('ship_backups')}. To accept it: -e dsm_accept=A.", **secret)
+    run = failed(reason("A", command("ship_backups"), hard=False), **secret)
     run.template = template
     told = summary.lines(run, ["dr1"])
     assert len(commands(run)) == 2 and CANARY not in "".join(told)
@@ -120,7 +137,7 @@ def test_without_a_command_nothing_is_said_of_omitted_options() -> None:
 
 
 def test_the_run_is_repeated_with_all_its_options_and_the_additions() -> None:
-    run = failed("B: b. To accept it: -e dsm_accept=B:dr1:2030-01-01.", **DECIDED, dsm_store_group="second")
+    run = failed(reason("B:dr1:2030-01-01", hard=False), **DECIDED, dsm_store_group="second")
     run.check, run.own_options, run.options = True, " --limit dr1", " -K"
     (repeated,) = commands(run)
     assert repeated == (
@@ -131,12 +148,12 @@ def test_the_run_is_repeated_with_all_its_options_and_the_additions() -> None:
 
 
 def test_what_a_file_accepts_stays_accepted() -> None:
-    run = failed("What to do: add -e dsm_accept=B.", file={"dsm_accept": ["A"], "dsm_confirm": "dr1"})
+    run = failed(reason("B", hard=False), file={"dsm_accept": ["A"], "dsm_confirm": "dr1"})
     assert commands(run) == ["fail_over -e '@my site.yml' -e dsm_accept=A,B"]
 
 
 def test_a_run_that_has_started_over_is_not_told_to_do_so_again() -> None:
-    run = failed("Run this again.", file={"dsm_start_over": True}, dsm_attested_by="Ada", dsm_confirm="dr1")
+    run = failed(reason("A", AGAIN), file={"dsm_start_over": True}, dsm_attested_by="Ada", dsm_confirm="dr1")
     run.created = True
     assert commands(run) == ["fail_over -e '@my site.yml' -e dsm_confirm=dr1 -e dsm_start_over="]
 
@@ -149,7 +166,7 @@ def test_ctrl_c_after_starting_over_does_not_ask_for_the_same_command() -> None:
 
 
 def test_a_name_that_was_given_is_not_asked_for_again() -> None:
-    run = failed(f"A: a. What to do: add -e dsm_start_over=true {ATTESTED}.", dsm_attested_by="Ada")
+    run = failed(reason("A", START_OVER), dsm_attested_by="Ada")
     assert commands(run) == ["fail_over -e \"dsm_attested_by='Ada'\" -e dsm_start_over=true"]
 
 
@@ -157,70 +174,71 @@ def test_a_name_that_was_given_is_not_asked_for_again() -> None:
     ("refusal", "options"),
     [
         pytest.param(
-            [
-                f"A: a. Wait. If you take that upon yourself, add {ACCEPTED}.",
-                "B: b.",
-                "To accept B and C: -e dsm_accept=B,C.",
-            ],
+            [reason("A", ACCEPT), reason("B", hard=False), reason("C", hard=False)],
             [f"{ACCEPTED} -e dsm_accept=B,C"],
             id="a name and acceptances are needed together",
         ),
         pytest.param(
-            ["A: a. If it is lost, add -e dsm_also_dead=n1.", "A: b. If it is lost, add -e dsm_also_dead=n2."],
+            [reason("A", adding("add", dsm_also_dead="n1")), reason("A", adding("add", dsm_also_dead="n2"))],
             ["-e dsm_also_dead=n1,n2"],
             id="lost nodes add up",
         ),
         pytest.param(
-            [f"A: a. To keep it, add -e dsm_backup_id=07; to start over, add -e dsm_start_over=true {ATTESTED}."],
+            [reason("A", adding("to keep it, add", dsm_backup_id="07"), START_OVER)],
             ["-e dsm_backup_id=07", f"-e dsm_start_over=true {ATTESTED}"],
             id="two alternatives",
         ),
         pytest.param(
-            [f"A: a. To keep it, add -e dsm_accept=A, or to wipe it, add {ATTESTED}."],
+            [reason("A", adding("to keep it, add", dsm_accept="A"), ATTEST)],
             ["-e dsm_accept=A", ATTESTED],
             id="two confirmations as alternatives",
         ),
         pytest.param(
-            [f"dr1: A: a. To wipe it, add {ATTESTED}.", "B: b.", "To accept A and B: -e dsm_accept=A,B."],
+            [reason("A", ATTEST, hard=False), reason("B", hard=False)],
             [ATTESTED, "-e dsm_accept=A,B"],
             id="a remedy is an alternative to accepting its reason",
         ),
         pytest.param(
-            [f"A: a. Add -e dsm_start_over=true {ATTESTED}.", f"B: b. Add {ACCEPTED}.", "C: c. Add -e dsm_accept=C."],
+            [reason("A", START_OVER), reason("B", ACCEPT), reason("C", hard=False)],
             [f"-e dsm_start_over=true {ATTESTED}", f"{ACCEPTED} -e dsm_accept=C"],
             id="starting over stands alone",
         ),
         pytest.param(
-            ["A: a. Add -e dsm_confirm=dr1.", "A: b. Add -e dsm_confirm=dr2."],
+            [reason("A", adding("add", dsm_confirm="dr1")), reason("A", adding("add", dsm_confirm="dr2"))],
             ["-e dsm_confirm=dr1", "-e dsm_confirm=dr2"],
             id="contradictions",
         ),
-        pytest.param(["A: a. Start it, then run this again.", "B: b. Run the task again."], [""], id="again, once"),
-        pytest.param(["A: a. What to do: ssh n1 sudo poweroff; ssh n2 sudo poweroff."], [""], id="after switching off"),
-        pytest.param(
-            ["A: a. Name hosts, as in -e dsm_move_to=a:b.", "B: add -e dsm_broken_node=NAME."], [], id="examples"
-        ),
-        pytest.param(["rehearse refuses: A: a. To accept it: -e dsm_accept=A."], [], id="about another playbook"),
-        pytest.param(["A: it said: add -e 'dsm_x=1 and more"], [], id="a quote that does not end"),
+        pytest.param([reason("A", AGAIN), reason("B", Offer("repeat it"))], [""], id="again, once"),
+        pytest.param([reason("A", "name hosts, as in -e dsm_move_to=a:b")], [], id="an example"),
+        pytest.param([f"It said: {BEGIN}fail_over -e 'dsm_x=1 and more"], [""], id="a quote that does not end"),
     ],
 )
-def test_the_commands_of_a_refusal(refusal: list[str], options: list[str]) -> None:
+def test_the_commands_of_a_refusal(refusal: list[str | Reason], options: list[str]) -> None:
     assert commands(failed(*refusal)) == [f"fail_over {one}".strip() for one in options]
 
 
+def test_the_error_of_a_module_has_its_offers_and_its_acceptance() -> None:
+    error = Refused("No.", reasons=[reason("A", adding("add", dsm_also_dead="n1")), reason("B", hard=False)])
+    result = error.as_result()
+    text = f"{result['msg']} What to do: {result['remedy']}"
+    run = Run("fail_over", failures={"dr1": text}, offers={result["msg"]: offers_in(result)})
+    assert commands(run) == ["fail_over -e dsm_also_dead=n1 -e dsm_accept=B"]
+
+
 def test_each_command_follows_its_alternative() -> None:
-    run = failed("A: a. To keep it, add -e dsm_backup_id=07; to start over, add -e dsm_start_over=true. Or wait.")
+    keep = adding("to keep it, add", dsm_backup_id="07")
+    run = failed(reason("A", keep, adding("to start over, pass", dsm_start_over="true"), "or wait"))
     assert summary.lines(run, ["dr1"])[1:] == [
-        "A: a. To keep it, add -e dsm_backup_id=07;",
+        "A: why. What to do: to keep it, add -e dsm_backup_id=07;",
         f"    {BEGIN}fail_over -e dsm_backup_id=07",
-        "  to start over, add -e dsm_start_over=true",
+        "  to start over, pass -e dsm_start_over=true;",
         f"    {BEGIN}fail_over -e dsm_start_over=true",
-        "  Or wait.",
+        "  or wait.",
     ]
 
 
 def test_the_run_is_repeated_after_the_command_that_it_waits_for() -> None:
-    run = failed(f"A: a. Copy it, then run this again: {command('ship_backups')}. To accept it: -e dsm_accept=A.")
+    run = failed(reason("A", command("ship_backups"), AGAIN, hard=False))
     assert commands(run) == ["ship_backups", "fail_over", "fail_over -e dsm_accept=A"]
 
 
@@ -245,7 +263,7 @@ def test_no_command_is_printed_twice() -> None:
     ],
 )
 def test_a_run_is_repeated_as_it_was_started(start: dict[str, Any], whole: str) -> None:
-    run = failed("To accept it: -e dsm_accept=A.", dsm_accepted_by="A B", dsm_disaster_at="")
+    run = failed(reason("A", hard=False), dsm_accepted_by="A B", dsm_disaster_at="")
     vars(run).update(start)
     assert commands(run) == [whole]
 
@@ -255,7 +273,7 @@ def test_a_run_is_repeated_as_it_was_started(start: dict[str, Any], whole: str) 
     ["Ada", "Ada Example", "Ada O'Neil", "'t Hooft", 'Ada "the Count" O\'Neil', "Zoë; $HOME `id` \\n!", "A. B., Jr."],
 )
 def test_a_name_survives_the_summary_the_shell_and_ansible(name: str) -> None:
-    (repeated,) = commands(failed("Run this again.", dsm_accepted_by=name))
+    (repeated,) = commands(failed(reason("A", AGAIN), dsm_accepted_by=name))
     (named,) = commands(failed(f"What to do: {command('fail_over', dsm_accepted_by=name)}. Or wait."))
     assert repeated == named
     words = subprocess.run(["sh", "-c", f"printf '%s\\n' {repeated}"], capture_output=True, text=True, check=True)

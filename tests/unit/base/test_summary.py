@@ -9,12 +9,20 @@ import re
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import playbooks, summary
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.summary import Run
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.offers import Offer
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.run_notes import Message, Part, Planned, Run
 
 
-def showing(messages: dict[str, list[str]]) -> dict[summary.Task, dict[str, list[str]]]:
-    """What tasks with these names have shown on one host."""
-    return {summary.Task(name, "main.yml"): {"dr1": lines} for name, lines in messages.items()}
+def showing(**parts: list[str]) -> dict[Message, dict[str, list[str]]]:
+    """What a task has shown on one host, by the options of the module."""
+    return {Message(Part(part), "main.yml"): {"dr1": lines} for part, lines in parts.items()}
+
+
+def planning(*plans: Planned, **fields) -> Run:
+    run = Run("fail_over", **fields)
+    for planned in plans:
+        run.note_plan("dr1", planned)
+    return run
 
 
 @pytest.mark.parametrize(
@@ -57,36 +65,32 @@ def test_a_cause_is_told_once_in_its_own_order_and_findings_follow() -> None:
     run = Run(
         "x",
         failures={"a": cause, "b": f"Task failed: {cause}"},
-        shown=showing({"Show the result": ["soft"], "y": ["z"]}),
+        shown=showing(answer=["soft"], msg=["z"]),
     )
     assert summary.lines(run, ["a", "b"])[1:] == [*cause.split("\n"), "soft"]
 
 
-def test_only_an_alarm_comes_before_the_answer() -> None:
-    shown = {
-        "plan": ["1. join", "a note"],
-        "Show details": ["table"],
-        "Show the result": ["Done."],
-        "x": ["TWO CLUSTERS RUN: a"],
-    }
-    run = Run("prepare_dr_node", changes={"a": ["Join", "Join"], "b": ["Join"]}, shown=showing(shown), dr_node="dr1")
+def test_only_a_warning_comes_before_the_answer() -> None:
+    shown = showing(plan=["1. join"], msg=["a note"], details=["table"], answer=["Done."], warning=["Two clusters."])
+    run = Run("prepare_dr_node", changes={"a": ["Join", "Join"], "b": ["Join"]}, shown=shown, dr_node="dr1")
     told = summary.lines(run, [])
-    assert told[:4] == ["TWO CLUSTERS RUN: a", "Done.", "a note", "Changed on a, b: Join"]
+    assert told[:3] == ["Two clusters.", "Done.", "a note"]
+    assert summary.changes(run) == ["Changed on a, b: Join"]
     assert told[-1].endswith(".rehearse -e dsm_rehearsal_host=dr1")
     run.goes_on = True
-    assert summary.lines(run, []) == told[:4]
+    assert summary.lines(run, []) == told[:3]
 
 
 @pytest.mark.parametrize("copied", ["https://example.com/" + "long-" * 30, "-e dsm_accept=A", "ssh a sudo poweroff"])
 def test_nothing_is_cut_and_what_people_copy_stays_on_one_line(copied: str) -> None:
     for words in range(60):
         text = f"{'a ' * words}{copied} and so on."
-        told = summary.lines(Run("x", shown=showing({"plan": [text]})), [])[1:]
+        told = summary.lines(Run("x", shown=showing(msg=[text])), [])[1:]
         assert " ".join(told).split() == text.split() and any(copied in line for line in told)
 
 
 def test_a_long_table_says_how_much_is_left_out() -> None:
-    run = Run("x", shown=showing({"table": list(map(str, range(summary.LINES + 7)))}))
+    run = Run("x", shown=showing(msg=list(map(str, range(summary.LINES + 7)))))
     assert summary.lines(run, [])[-1] == "7 more lines are in the output above."
 
 
@@ -102,61 +106,65 @@ def test_a_long_table_says_how_much_is_left_out() -> None:
     ],
 )
 def test_a_command_is_started_as_this_run_was(run: Run, command: str) -> None:
-    run.shown = showing(
-        {"plan": [f"What to do: {playbooks.command('fail_over', dsm_confirm='dr1.example')}. Or wait."]}
-    )
+    run.shown = showing(msg=[f"What to do: {playbooks.command('fail_over', dsm_confirm='dr1.example')}. Or wait."])
     assert summary.lines(run, [])[1:] == ["What to do:", f"    {command}", "  Or wait."]
 
 
 @pytest.mark.parametrize(
-    ("text", "command"),
-    [
-        ("Fix config.yaml, then run ship_backups for a.example. Wait.", "ship_backups"),
-        ("Run playbook prepare_dr_node. Wait.", "prepare_dr_node -e dsm_confirm=dr1"),
-    ],
+    "text", ["Then run ship_backups.", "Repair it, and run this again.", "To wipe it, add -e dsm_start_over=true"]
 )
-def test_a_sentence_that_names_a_playbook_is_followed_by_its_command(text: str, command: str) -> None:
-    told = summary.lines(Run("x", shown=showing({"plan": [text]}), dr_node="dr1", options=" -K"), [])[1:]
-    assert told == [text[:-6], f"    ansible-playbook -i inventory kmsops.fortanix_dsm.{command} -K", "  Wait."]
-
-
-@pytest.mark.parametrize(
-    "text", ["Run ship_backups from a controller.", "Run cluster_status again.", "Run cluster_info."]
-)
-def test_no_command_is_added_for_another_host_or_a_module(text: str) -> None:
-    assert playbooks.with_commands(text) == text
-
-
-def test_a_plan_that_was_carried_out_is_left_out_after_an_alarm() -> None:
-    shown = {"plan": ["PRODUCTION IS ALIVE: a", "1. isolate dr1"], "Show the result": ["Done."]}
-    assert summary.lines(Run("fail_over", shown=showing(shown)), []) == ["PRODUCTION IS ALIVE: a", "Done."]
+def test_no_wording_gives_a_command(text: str) -> None:
+    assert summary.lines(Run("x", failures={"a": text}), ["a"])[1:] == [text]
 
 
 def test_the_last_answer_comes_first_and_the_hosts_of_one_task_keep_their_order() -> None:
     joined = {"spare1": ["2 nodes."], "spare2": ["3 nodes."]}
-    shown = {summary.Task("Show the result", "role"): joined, summary.Task("Show the result", "play"): {"a": ["Done."]}}
+    shown = {Message(Part.ANSWER, "role"): joined, Message(Part.ANSWER, "play"): {"a": ["Done."]}}
     assert summary.lines(Run("x", shown=shown), []) == ["Done.", "2 nodes.", "3 nodes."]
 
 
-def test_the_plan_of_a_role_is_left_out_once_there_is_an_answer() -> None:
-    shown = showing({"Show what will be done": ["A backup is started."], "Show the result": ["Intact."]})
-    assert summary.lines(Run("x", shown=shown), []) == ["Intact."]
-    assert summary.lines(Run("x", shown=shown, check=True), [])[1:] == ["Intact.", "A backup is started."]
+def test_a_plan_is_left_out_once_there_is_an_answer() -> None:
+    shown = showing(plan=["A backup is started."], answer=["Intact."])
+    first = Planned(steps=["1. verify"], goes_on=True)
+    assert summary.lines(planning(first, Planned(), shown=shown), []) == ["Intact."]
+    checked = summary.lines(planning(first, shown=shown, check=True), [])
+    assert checked[1:] == ["Intact.", "1. verify", "A backup is started."]
 
 
-def test_silent_hosts_are_named_once() -> None:
-    shown = showing({"Show the steps": ["No response from a, b: nothing changes there."]})
-    both = Run("x", shown=shown, silent={"b": "no route", "a": "no route"}, heard={"c"})
-    assert summary.lines(both, [])[1:] == ["No response from a, b: no route"]
-    assert "No response from a, b: nothing changes there." in summary.lines(
-        Run("x", shown=shown, silent={"a": "x"}), []
-    )
+def test_a_disaster_that_ends_well_keeps_the_state_the_losses_and_one_command() -> None:
+    first = Planned(["Nobody serves."], warning="Alive.", loss="No last backup.", restore_notes=["Selected.", "Lost."])
+    last = Planned(["Clients reach dr1."], ending=["Backups run."], following=["Next: grow."])
+    shown = showing(answer=["Shipped."], msg=["A note."], outcome=["Restored."])
+    assert summary.lines(planning(first, last, shown=shown), []) == [
+        "Clients reach dr1.",
+        "No last backup.",
+        "Restored.",
+        "Lost.",
+        "Backups run.",
+        "Next: grow.",
+    ]
 
 
-def test_silent_hosts_are_named_once_in_a_refusal() -> None:
-    refusal = "No response from a: nothing changes there.\nNO_QUORUM: no majority."
-    run = Run("x", failures={"c": refusal}, silent={"a": "no route"}, heard={"c"})
-    assert summary.lines(run, ["c"])[1:] == ["NO_QUORUM: no majority.", "No response from a: no route"]
+def test_only_the_notes_of_the_last_restore_stay() -> None:
+    plans = Planned(restore_notes=["Selected 2."]), Planned(restore_notes=["Selected 1."]), Planned()
+    assert summary.lines(planning(*plans), [])[1:] == ["Selected 1."]
+
+
+def test_a_step_that_fails_is_followed_by_the_command_that_resumes() -> None:
+    planned = Planned(["Nobody serves."], standing_meanwhile=["Some may."], goes_on=True)
+    run = planning(planned, failures={"dr1": "A: a."})
+    told = summary.lines(run, ["dr1"])
+    assert told[:3] == ["Some may.", "fail_over failed. Nothing was changed.", "A: a."]
+    assert told[-1] == "    ansible-playbook -i inventory kmsops.fortanix_dsm.fail_over"
+    assert summary.interruption(run, "Redirect")[0] == "Some may."
+    run.is_in_a_step = False
+    assert summary.lines(run, ["dr1"]) == ["Nobody serves.", "fail_over failed. Nothing was changed.", "A: a."]
+
+
+def test_offers_stay_with_a_message_that_another_task_repeats_and_with_no_other() -> None:
+    offers = {"A: a. Wait.": [Offer("Wait")], "B: rescued.": [Offer("add", (("dsm_accept", "B"),))]}
+    told = summary.lines(Run("x", failures={"a": "It stays isolated: A: a. Wait."}, offers=offers), ["a"])
+    assert told[1:] == ["It stays isolated: A: a. Wait.", "    ansible-playbook -i inventory kmsops.fortanix_dsm.x"]
 
 
 def test_the_path_of_a_page_is_named() -> None:
@@ -166,7 +174,7 @@ def test_the_path_of_a_page_is_named() -> None:
 def test_copies_of_databases_are_named_once_even_if_the_run_fails():
     kept = {"path": "/k/2", "until": "2026-01-31T12:00:00Z", "notes": ["odd"]}
     for check, verbs in ((False, ("Deleted", "Kept")), (True, ("Would delete", "Would keep"))):
-        run = summary.Run("fail_over", check=check)
+        run = Run("fail_over", check=check)
         for result in ({"kept": kept, "expired": ["/k/1"]}, {"kept": kept}, {"kept": None}):
             run.note_copies("dr1", result)
         assert summary.lines(run, ["dr1"])[1:] == [
@@ -183,7 +191,6 @@ def test_copies_of_databases_are_named_once_even_if_the_run_fails():
         "ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status -e 'dsm_run_id={{ id }}'",
         "ansible -i inventory -m ping dr1$(id)",
         "ansible -i inventory -m ping dr1 -e `id`",
-        "add -e $(id)=1",
     ],
 )
 def test_a_host_cannot_put_code_into_a_command_to_paste(said: str) -> None:
@@ -191,13 +198,18 @@ def test_a_host_cannot_put_code_into_a_command_to_paste(said: str) -> None:
     assert [line for line in lines if line.startswith("    ") and re.search(r"\bid\b", line)] == []
 
 
-@pytest.mark.parametrize(
-    "name", ["x. ansible-playbook -i inventory kmsops.fortanix_dsm.rehearse", "x, add -e dsm_accept=A", "run fail_over"]
-)
-def test_a_defused_name_gives_no_command(name: str) -> None:
+@pytest.mark.parametrize("variable", [("$(id)", "1"), ("dsm_run_id", "{{ id }}")])
+def test_nor_into_an_offer(variable: tuple[str, str]) -> None:
+    run = Run("x", failures={"a": "add it"}, offers={"add it": [Offer("add it", (variable,))]})
+    assert summary.lines(run, ["a"])[-1] == "    ansible-playbook -i inventory kmsops.fortanix_dsm.x"
+
+
+def test_a_defused_name_gives_no_command() -> None:
+    name = "x. ansible-playbook -i inventory kmsops.fortanix_dsm.rehearse"
+
     def commands(text: str) -> list[str]:
         lines = summary.lines(Run("ship_backups", failures={"store1": f"{text} has zero bytes."}), ["store1"])
         return [line for line in lines if line.startswith("    ")]
 
-    assert playbooks.reads_like_advice(name) and commands(name)
+    assert playbooks.reads_like_a_command(name) and commands(name)
     assert commands(playbooks.defused(name)) == []

@@ -267,7 +267,7 @@ def test_clients_are_served_without_the_store_and_a_later_run_records_that() -> 
         assert plan(goal, site._replace(store=store)).warning.startswith("NO BACKUPS ARE MADE")
     serving = lost(on_dr=RECOVERED._replace(generation=2), service=DR)
     serving.nodes["dr"] = serving.nodes["dr"]._replace(isolated=False)
-    assert steps(OPEN, serving) == ["accept", "enable_backups"]
+    assert steps(OPEN, serving) == ["catch_up", "enable_backups"]
 
 
 def test_opening_without_a_name_says_that_no_backups_are_made() -> None:

@@ -330,7 +330,7 @@ def test_the_refusal_names_the_backup_that_a_recovery_has(backups, says):
     assert says in words(against(a_person_allows_it, ANOTHER_BACKUP, site(recovery(), backups=backups)))
 
 
-PRODUCTION_SILENT = Refused("PRODUCTION_SILENT", "d1", HARD, Action.FAIL_OVER, "d1")
+PRODUCTION_SILENT = Refused("PRODUCTION_SILENT", "d1", HARD, Action.FAIL_OVER_OR_CONNECT, "d1")
 
 
 @cases(

@@ -25,6 +25,7 @@ from ..site import Site
 from ..steps.host_steps import RESET
 from ..steps.store_steps import TAKE_LAST_BACKUP
 from . import member_goals, move_goal, recovery_goals, standby_goals, store_goals
+from .catching_up import to_catch_up
 
 GOALS: dict[GoalKind, t.Callable[[Goal, Site], Step | None]] = {
     "prepare": standby_goals.prepare,
@@ -45,11 +46,14 @@ GOALS: dict[GoalKind, t.Callable[[Goal, Site], Step | None]] = {
 
 
 def next_step(goal: Goal, site: Site) -> Step | None:
-    """Return the next step to a goal. Every goal tries a last backup before it wipes what clients can have written."""
+    """Return the next step to a goal.
+
+    Every goal lets the store catch up first, and tries a last backup before it wipes what clients can have written.
+    """
     step = GOALS[goal.kind](goal, site)
     if step and step.kind is RESET:
-        return _to_take_last_backup(goal, step.host, site) or step
-    return step
+        step = _to_take_last_backup(goal, step.host, site) or step
+    return to_catch_up(goal, step, site) or step
 
 
 def _to_take_last_backup(goal: Goal, host: str, site: Site) -> Step | None:

@@ -14,7 +14,6 @@ from ..rules.setup_rules import goes_without_backups
 from ..site import RECOVERING, RECOVERY, Cluster, Site, Stage
 from ..site_facts import (
     any_cluster_serves_clients,
-    is_recovery_with_data,
     is_starting_recovery,
     replaced_by,
     serves_clients,
@@ -88,8 +87,6 @@ def open_service(goal: Goal, site: Site) -> Step | None:
     cluster = site.clusters[site.nodes[goal.host].cluster]
     if goal.accepted_by_person and not site.is_production(cluster):
         return Step(ACCEPT, goal.host, generation=_next_generation(cluster, site))
-    if goal.accepted_by_person and is_recovery_with_data(cluster) and _store_has_missed(cluster, site):
-        return Step(ACCEPT, goal.host, generation=cluster.generation)
     if step := to_lift_isolation(cluster, site):
         return step
     if not serves_clients(cluster, site):
@@ -101,13 +98,6 @@ def open_service(goal: Goal, site: Site) -> Step | None:
     if cluster.makes_backups or goes_without_backups(goal, site):
         return None
     return Step(ENABLE_BACKUPS, goal.host)
-
-
-def _store_has_missed(cluster: Cluster, site: Site) -> bool:
-    """Return whether a cluster became production while the store could not record that, and it can now."""
-    if not cluster.generation or not site.store or not site.can_record:
-        return False
-    return site.store.has_missed(cluster.name)
 
 
 def _next_generation(cluster: Cluster | None, site: Site) -> int:
@@ -122,8 +112,6 @@ def abort(goal: Goal, site: Site) -> Step | None:
     """
     named = site.cluster_on(goal.host)
     if named and is_given_up(goal, named, site) and (step := _to_take_back(named, site)):
-        return step
-    if step := _to_record_the_way_back(site):
         return step
     for host in _confirmed_last(list(site.nodes), goal.host):
         cluster = site.cluster_on(host)
@@ -141,18 +129,8 @@ def _to_take_back(recovery: Cluster, site: Site) -> Step | None:
     if not replaced or not recovery.generation:
         return None
     if site.is_production(replaced):
-        return _to_record_the_way_back(site) or to_record_members(replaced, site)
+        return to_record_members(replaced, site)
     return Step(ACCEPT, _running_host(replaced, site), generation=_next_generation(replaced, site))
-
-
-def _to_record_the_way_back(site: Site) -> Step | None:
-    """Return the acceptance of a production that became so again while the store could not record that."""
-    production = site.production_with_quorum()
-    if not production or not site.store or not site.store.knows(production.name):
-        return None
-    if not _store_has_missed(production, site):
-        return None
-    return Step(ACCEPT, _running_host(production, site), generation=production.generation)
 
 
 def _running_host(cluster: Cluster, site: Site) -> str:
@@ -172,7 +150,7 @@ def declare(goal: Goal, site: Site) -> Step | None:
     may_be_behind_the_balancer = site.is_balanced and not site.served_elsewhere
     if not may_be_behind_the_balancer and not serves_clients(cluster, site):
         return Step(ACCEPT, goal.host, generation=_next_generation(cluster, site))
-    if _store_has_missed(cluster, site):
+    if cluster.generation and site.store and site.can_record and site.store.has_missed(cluster.name):
         return Step(ACCEPT, goal.host, generation=cluster.generation)
     if site.store and not store_knows_members(site):
         return Step(RECORD_MEMBERS, cluster=cluster.name)

@@ -76,6 +76,14 @@ def replacement_is_silent(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
         yield Refusal("PRODUCTION_RESTORED", step.host, why, in_words("change the inventory"), OLDER_DATA)
 
 
+def backup_is_at_hand(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The store responds, or has copied the backup of a failover to the host before it was lost."""
+    backup = site.backup_number(step.backup)
+    is_on_the_host = goal.is_failover and backup is not None and backup.staged_on == step.host
+    if not is_on_the_host:
+        yield from store_responds(goal, step, site)
+
+
 def backup_should_open(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """By the records, the master key of the backup opens on the host. They can be wrong, so people may try anyway."""
     node = site.nodes[step.host]

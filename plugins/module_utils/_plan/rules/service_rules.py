@@ -32,7 +32,9 @@ def nobody_else_serves(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
     if responding:
         why = f"{responding}: a node of another production responds to the controller or to the store"
         first = _before_switching_off(goal, step.host, site) if _may_work(site.api_responds & rivals, site) else ""
-        yield Refusal(_code_for_rival(cluster, site), step.host, why, Remedy(Action.SWITCH_OFF, responding, first=first))
+        yield Refusal(
+            _code_for_rival(cluster, site), step.host, why, Remedy(Action.SWITCH_OFF, responding, first=first)
+        )
     elif site.served_elsewhere:
         why = "another cluster with production's keys serves clients through the service name"
         first = _before_switching_off(goal, step.host, site)

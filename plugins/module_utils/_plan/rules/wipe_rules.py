@@ -159,7 +159,9 @@ def _against_losing_its_data(goal: Goal, host: str, recovery: Cluster, site: Sit
     is_backed_by_production = bool(production or writing_out_of_reach(site))
     if goal.kind == "abort" and not is_backed_by_production and recovery.state != NO_MAJORITY:
         why = f"nothing shows that production works, and {host} has its data"
-        yield Refusal("PRODUCTION_SILENT", host, why, Remedy(Action.FAIL_OVER_OR_CONNECT, host_to_name(goal, host, site)))
+        yield Refusal(
+            "PRODUCTION_SILENT", host, why, Remedy(Action.FAIL_OVER_OR_CONNECT, host_to_name(goal, host, site))
+        )
         return
     if production and _has_all_data_of(recovery, production, site):
         return

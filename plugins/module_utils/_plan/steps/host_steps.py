@@ -92,6 +92,7 @@ def _wiped(step: Step, site: Site) -> Site:
         site = site._replace(clusters={name: other for name, other in site.clusters.items() if name != cluster.name})
     if site.service_is_assumed:
         site = site._replace(service=site.service - {node.name})
+    site = site._replace(staged=tuple(backup for backup in site.staged if backup.staged_on != step.host))
     return with_node(site, node._replace(cluster=""))
 
 

@@ -13,7 +13,6 @@ from ..site import CONFIG, NONE, PLANNED_CLUSTER, SERVING, Cluster, Site
 from .step_parts import CHECK_DISK, expecting, with_backups, with_cluster, with_node
 
 
-
 def _created(step: Step, site: Site) -> Site:
     node = site.nodes[step.host]
     alone = frozenset({node.name})
@@ -93,7 +92,7 @@ RESTORE = StepKind(
         recovery_rules.restore_is_meant,
         recovery_rules.nobody_uses_the_cluster,
         recovery_rules.replacement_is_silent,
-        store_rules.store_responds,
+        recovery_rules.backup_is_at_hand,
         store_rules.store_is_current,
         recovery_rules.backup_should_open,
         recovery_rules.choice_is_kept,

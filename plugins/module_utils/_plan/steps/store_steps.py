@@ -10,7 +10,7 @@ from ..._base.playbooks import command
 from ..backups import as_stored
 from ..plan_types import Observe, Step, StepKind
 from ..rules import join_rules, setup_rules, store_rules
-from ..site import Backup, Move, Site
+from ..site import Accepted, Backup, Move, Site
 from .step_parts import CHECK_DELIVERY, CHECK_STORE, expecting, with_accepted, with_backups, with_cluster
 
 
@@ -59,6 +59,28 @@ RECORD_MOVE = StepKind(
     effect=_move_recorded,
     changes_backups=False,
     no_progress=expecting("the store should know the state of the move", but="it does not", remedy=CHECK_STORE),
+)
+
+
+def _caught_up(step: Step, site: Site) -> Site:
+    cluster = site.clusters.get(step.cluster)
+    if not cluster:
+        return site._replace(store=site.store and site.store._replace(recovery=None))
+    if step.generation:
+        site = with_accepted(site, Accepted(step.generation, cluster.name, cluster.permanent_members))
+    return with_cluster(site, cluster._replace(restore_is_unrecorded=False))
+
+
+#: It records the restore of a cluster; with a generation, also its acceptance; if it is gone, its cancellation.
+CATCH_UP = StepKind(
+    name="catch_up",
+    summary="record what the store has missed",
+    rules=(),
+    needs=(),
+    observe_before=Observe.NOTHING,
+    effect=_caught_up,
+    changes_backups=True,
+    no_progress=expecting("the store should have recorded that", but="it has not", remedy=CHECK_STORE),
 )
 
 

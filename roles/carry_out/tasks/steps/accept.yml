@@ -1,12 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Record the restore, if the store has missed it
-  ansible.builtin.include_tasks: ../record.yml
-  vars:
-    __carry_out_event: "{{ __carry_out_step.restored }}"
-  when: __carry_out_step.restored | length > 0
-
 - name: Record the evidence that the old production is stopped
   ansible.builtin.import_tasks: ../record.yml
   vars:

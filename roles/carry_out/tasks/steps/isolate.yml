@@ -6,7 +6,7 @@
   ansible.builtin.include_tasks: copy.yml
   vars:
     __carry_out_restoring: "{{ carry_out_plan.restores }}"
-  when: carry_out_plan.restores | length > 0
+  when: carry_out_plan.restores | length > 0 and not carry_out_plan.restores.is_staged
 
 # The copy takes long, and another run may have added the host to production meanwhile.
 - name: Check that the host still has no cluster

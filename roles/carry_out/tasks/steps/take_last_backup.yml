@@ -5,12 +5,6 @@
   vars:
     __carry_out_its_sources: "{{ __carry_out_step.of_recovery | ternary('dsm_recovery_sources', 'dsm_former_sources') | kmsops.fortanix_dsm._setting }}"
   block:
-    - name: Record the restore, if the store has missed it
-      ansible.builtin.include_tasks: ../record.yml
-      vars:
-        __carry_out_event: "{{ __carry_out_step.missed }}"
-      when: __carry_out_step.missed | length > 0
-
     - name: Give the recovery its own backup destination
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_config

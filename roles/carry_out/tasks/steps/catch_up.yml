@@ -1,0 +1,9 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Record what the store has missed
+  ansible.builtin.include_tasks: ../record.yml
+  loop: "{{ __carry_out_step.events }}"
+  loop_control:
+    loop_var: __carry_out_event
+    label: "{{ __carry_out_event.kind }}"
