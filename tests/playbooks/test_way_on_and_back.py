@@ -46,7 +46,7 @@ def test_a_failed_redirection_is_called_off(recovered: Site, balancer: bool) -> 
     recovered.bring_production_back()
     played = recovered.paste(recovered.play("abort_recovery", **NAMED).command_with("WAS_OPENED"))
     assert played.code == 0 and not recovered.world.hosts["dr1"].cluster, played.output
-    assert "Production is dc1-n1" in played.summary and "Do not start" not in played.summary
+    assert "reach dc1-n1" in played.summary and "Do not start" not in played.summary
     assert production(recovered) == (recovered.production, set(NODES))
     assert "server_ip" in recovered.file("dc1-n1", "/etc/dsm/config.yaml").read_text()
     prepared = recovered.play("prepare_dr_node", dsm_confirm="dr1")
@@ -100,3 +100,29 @@ def test_clients_are_redirected_in_one_run_while_the_store_is_silent(recovered: 
     played = recovered.play("fail_over", **OPENING, dsm_accept="STORE_UNREADABLE")
     assert played.code == 0 and recovered.served_by() == recovered.cluster_on("dr1"), played.output
     assert "Clients reach dr1" in played.summary and "NO BACKUPS ARE MADE" in played.summary
+
+
+@pytest.mark.nightly
+def test_a_failover_outlives_its_store_which_catches_up_later(prepared: Site) -> None:
+    prepared.lose_production()
+    prepared.world.lost_at["cluster_create"] = "store1"
+    stopped = prepared.play("fail_over", dsm_confirm="dr1", dsm_open_service=True, dsm_accepted_by="Ada")
+    served = prepared.paste(stopped.command_with("dsm_accept=STORE_UNREADABLE"))
+    assert served.code == 0, served.summary
+    assert prepared.served_by() == prepared.cluster_on("dr1")
+    assert "NO BACKUPS ARE MADE" in served.summary
+
+    prepared.world.hosts["store1"].alive = True
+    grown = prepared.play("expand_cluster")
+    assert grown.code == 0, grown.summary
+    assert [kind for kind, _subject in prepared.events("restored", "accepted")] == ["restored", "accepted"]
+
+
+@pytest.mark.nightly
+def test_an_operator_whose_vpn_is_down_is_led_back(prepared: Site) -> None:
+    prepared.world.cut_off = True
+    restored = prepared.play("fail_over", dsm_confirm="dr1")
+    assert "Only this controller cannot log in" in restored.summary
+    assert restored.summary.index("abort_recovery") < restored.summary.index("switch the old production off")
+    assert prepared.paste(restored.command_with("abort_recovery")).code == 0
+    assert not prepared.cluster_on("dr1")

@@ -105,6 +105,8 @@ def _production(site: Site, store: str) -> str:
 
 def _without_a_login(site: Site, store: str) -> str:
     """Return what is known of a production on none of whose hosts this run has logged in."""
+    if not site.nodes and not site.store and not site.api_responds:
+        return "No host responds: check your own connection first."
     recorded = site.production().members or site.listed_as_production
     members = recorded - {node.name for node in site.nodes.values()}
     if not members:
@@ -117,8 +119,6 @@ def _without_a_login(site: Site, store: str) -> str:
         return f"{production} works. Only SSH fails, or the inventory lacks its hosts."
     if responding := members & site.api_responds:
         return f"{production} is not seen to work, but the API port of {hosts_of(responding, site)} responds."
-    if not site.nodes and not site.store:
-        return "No host responds: check your own connection first."
     if not site.silent:
         return f"{production} is not in the inventory, so it was not asked."
     return f"{production} does not respond, neither here nor to {store}." if site.store else f"{production} is silent."
