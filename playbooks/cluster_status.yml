@@ -116,5 +116,8 @@
         cluster_status_nodes: "{{ hostvars.localhost.__dsm_advice.hosts | kmsops.fortanix_dsm._from_host }}"
         cluster_status_store: "{{ __dsm_store }}"
         cluster_status_urgent: "{{ hostvars.localhost.__dsm_advice.urgent | kmsops.fortanix_dsm._from_host }}"
+        __cluster_status_responding: >-
+          {{ __dsm_standby | map('extract', hostvars, ['node_state_planned', 'state']) | select('defined')
+             | rejectattr('silence', 'defined') | map(attribute='node') | list | kmsops.fortanix_dsm._from_host }}
         __cluster_status_alone: "{{ hostvars.localhost.__dsm_advice.alone | kmsops.fortanix_dsm._from_host }}"
       when: hostvars.localhost.__dsm_advice.hosts | length > 0

@@ -56,6 +56,7 @@ def test_the_status_is_shown_when_nothing_responds_but_the_dr_node(prepared: Sit
     played = prepared.play("cluster_status")
     assert "The store does not respond" in played.output, played.output
     assert "3 of 3 nodes are down" in played.output and "dr1: unknown" not in played.output, played.output
+    assert "your own connection" not in played.output, played.output
 
 
 def test_without_the_store_the_nodes_tell_that_the_inventory_is_outdated(replaced: Site) -> None:
@@ -88,3 +89,26 @@ def test_a_spare_that_missed_the_opening_is_connected_by_the_printed_command(exp
 def test_the_status_is_shown_even_if_no_plan_can_be_made(prepared: Site) -> None:
     played = prepared.play("cluster_status", dsm_backup_id="00000099-20260101T000000Z")
     assert played.code != 0 and "Reads and writes work" in played.summary, played.output
+
+
+def test_production_works_while_only_the_controller_is_cut_off(prepared: Site) -> None:
+    prepared.world.cut_off = True
+    told = prepared.play("cluster_status").summary
+    assert told.startswith("Production works: all 3 nodes respond to store1. Only this controller"), told
+    assert "Next: Check your own connection" in told, told
+    assert not any(wrong in told for wrong in ("are down", "does not respond", "fail_over", "Start ")), told
+
+
+@pytest.mark.nightly
+def test_the_own_connection_comes_first_if_no_host_responds(prepared: Site) -> None:
+    for host in prepared.world.hosts.values():
+        host.alive = False
+    told = prepared.play("cluster_status").summary
+    assert "Next: Check your own connection" in told, told
+
+
+@pytest.mark.nightly
+def test_a_crashed_database_is_named(site: Site) -> None:
+    site.world.hosts["dc1-n1"].database = False
+    told = site.play("cluster_status").summary
+    assert "dc1-n1 is up, but its database is down" in told and "kubectl logs" in told and "Start " not in told, told

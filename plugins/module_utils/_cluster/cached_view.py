@@ -38,6 +38,7 @@ def cluster_seen(
     """Return ``nodes`` of Kubernetes and the database ``ring``, each None if unknown, and the ``problems``.
 
     ``backend`` of a node says whether a pod of the DSM back end is ready there. It is None if the node has no such pod.
+    ``database`` has ``namespace``, ``name`` and ``ready`` of the pod of its database, or is None.
 
     :param nodetool_argv: command that runs nodetool on this node without Kubernetes; empty if there is none
     :param timeout: seconds for one request
@@ -58,6 +59,7 @@ def cluster_seen(
                 "addresses": list(node.addresses),
                 "datacenter": node.datacenter,
                 "backend": _backend(node, pods),
+                "database": _database(node, pods),
             }
             for node in nodes
         ],
@@ -73,6 +75,11 @@ def cluster_seen(
 def _backend(node: Member, pods: t.Iterable[Pod]) -> bool | None:
     ready = [pod.ready for pod in pods if pod.node == node.name and pod.app != DATABASE]
     return any(ready) if ready else None
+
+
+def _database(node: Member, pods: t.Iterable[Pod]) -> dict[str, t.Any] | None:
+    pod = next((pod for pod in pods if pod.node == node.name and pod.app == DATABASE), None)
+    return {"namespace": pod.namespace, "name": pod.name, "ready": pod.ready} if pod else None
 
 
 def _at_nodes(ring: t.Iterable[RingNode], nodes: t.Sequence[Member], pods: t.Iterable[Pod]) -> list[RingNode]:

@@ -6,10 +6,12 @@
 
 Pure. The input is the result of ``health_info`` on each of these hosts. A node only counts as working if it responds
 itself. It only counts as down if it does not respond to two hosts, or to one host and the database of another node.
+The first result is that of the host that sends the requests of a run, usually the controller.
 """
 
 from __future__ import annotations
 
+import enum
 import typing as t
 from collections import Counter
 from dataclasses import dataclass, replace
@@ -29,7 +31,39 @@ _VERIFIED = ("down", "read_only", "degraded", "full")
 #: Maximum number of nodes that repeat the health checks, one in each data centre.
 MOST_PLACES = 2
 
+CONTROLLER = "the controller"
+
 Result = t.Mapping[str, t.Any]
+
+
+class Finding(enum.Enum):
+    """What is wrong with a node itself. Each has its own advice. The loss of the global quorum is none of them."""
+
+    NONE = enum.auto()
+    #: nothing shows that the host is up
+    SILENT = enum.auto()
+    #: the host is up, and something on it does not work
+    DATABASE_DOWN = enum.auto()
+    SERVICE_FAILS = enum.auto()
+    API_SILENT = enum.auto()
+    #: it may work, but could not be checked
+    NOT_TRUSTED = enum.auto()
+    NOT_LISTED = enum.auto()
+    NO_ADDRESS = enum.auto()
+    UNCLEAR = enum.auto()
+
+    @property
+    def is_unchecked(self) -> bool:
+        """Whether a node with this finding may well work."""
+        return self in (Finding.NOT_TRUSTED, Finding.NOT_LISTED, Finding.NO_ADDRESS, Finding.UNCLEAR)
+
+
+class DatabasePod(t.NamedTuple):
+    """The pod that runs the database of a node."""
+
+    namespace: str
+    name: str
+    ready: bool
 
 
 @dataclass(frozen=True)
@@ -48,9 +82,9 @@ class Node:
 
     ``all_copies_respond``: it reported that about the data. ``label``: its data centre in Kubernetes, None if unknown.
     ``ring`` and ``code``: data centre and state of its database, if known. ``kube``: its name in Kubernetes.
-    ``responds``: DSM on it handles requests, even without the global quorum. ``unheard``: hosts that it did not respond
-    to, although it did to others. ``problem``: what is wrong with its certificate. ``remedy``: what to do if starting
-    the node does not help.
+    ``responds``: DSM on it handles requests, even without the global quorum. ``heard``: hosts that it responded to.
+    ``unheard``: hosts that it did not respond to, although it did to others. ``problem`` and ``remedy``: what is wrong
+    with its certificate, and what helps.
     """
 
     name: str
@@ -60,6 +94,7 @@ class Node:
     all_copies_respond: bool = False
     label: str | None = None
     silent: bool = False
+    heard: tuple[str, ...] = ()
     unheard: tuple[str, ...] = ()
     problem: str = ""
     remedy: str = ""
@@ -67,6 +102,8 @@ class Node:
     code: str = ""
     kube: str = ""
     responds: bool = False
+    finding: Finding = Finding.NONE
+    database_pod: DatabasePod | None = None
 
     @property
     def mislabelled(self) -> bool:
@@ -81,11 +118,17 @@ class Node:
 
 @dataclass(frozen=True)
 class Status:
-    """The state of a cluster. ``problems`` are messages about hosts that could not send health checks."""
+    """The state of a cluster. ``problems`` are messages about hosts that could not send health checks.
+
+    ``cut_off``: the host that sends the requests of a run, if it alone reaches no node.
+    ``nothing_responds``: the controller has heard from no node and from no other host, so it may be offline itself.
+    """
 
     state: str
     nodes: tuple[Node, ...]
     problems: tuple[str, ...] = ()
+    cut_off: str = ""
+    nothing_responds: bool = False
 
     def working(self, *works: str) -> list[Node]:
         return [node for node in self.nodes if node.works in works]
@@ -109,20 +152,41 @@ def status(declared: t.Sequence[Declared], results: t.Mapping[str, Result]) -> S
             nodes.append(_node(node, results, kubernetes, ring))
         else:
             why = "its dsm_address is missing, or points to other nodes as well"
-            nodes.append(Node(node.name, node.datacenter, UNKNOWN, why))
+            nodes.append(Node(node.name, node.datacenter, UNKNOWN, why, finding=Finding.NO_ADDRESS))
     for name, seen in kubernetes.items():
         is_declared = any(not seen.known_as.isdisjoint(_known(node)) for node in declared)
         if not is_declared:
-            why = "not in the inventory, so it was not checked"
-            database = _database(seen.known_as, ring)
-            nodes.append(Node(name, seen.label, UNKNOWN, why, label=seen.label, ring=database.datacenter))
+            nodes.append(_not_listed(name, seen, _database(seen.known_as, ring)))
     nodes = [_local_quorum(node, nodes) for node in nodes]
     problems = tuple(
         f"{_place(place)} could not query the nodes: {result.get('msg') or 'no response'}"
         for place, result in results.items()
         if "endpoints" not in result and not result.get("unreachable") and not result.get("skipped")
     )
-    return Status(_state(nodes), tuple(nodes), problems)
+    return Status(_state(nodes), tuple(nodes), problems, _cut_off(nodes, results), _nothing_responds(results))
+
+
+def _cut_off(nodes: t.Sequence[Node], results: t.Mapping[str, Result]) -> str:
+    """Return the first host that sent health checks, if it is the only one to which the nodes do not respond."""
+    first = _place(next(iter(results), ""))
+    unheard = {node.unheard for node in nodes if node.heard}
+    return first if unheard == {(first,)} else ""
+
+
+def _nothing_responds(results: t.Mapping[str, Result]) -> bool:
+    """Return whether the controller has sent health checks, and has had no sign of life from any other host."""
+    if any(_is_up(place, results) for place in results if _place(place) != CONTROLLER):
+        return False
+    checks = [check for result in results.values() for check in result.get("endpoints") or ()]
+    answers = [answer for check in checks for answer in check["answers"].values()]
+    has_sign_of_life = any(answer.get("connected") or answer["failure"] == "refused" for answer in answers)
+    return bool(answers) and not has_sign_of_life
+
+
+def _is_up(host: str, results: t.Mapping[str, Result]) -> bool:
+    """Return whether a host has run a module, even one that failed."""
+    result = results.get(host)
+    return result is not None and not result.get("unreachable") and not result.get("skipped")
 
 
 def places(found: Status, inventory: t.Collection[str]) -> list[str]:
@@ -145,11 +209,12 @@ def _known(node: Declared) -> frozenset[str]:
 
 
 class _KubeNode(t.NamedTuple):
-    """A node that Kubernetes knows: its names and addresses, its label, and whether its back end is ready."""
+    """A node that Kubernetes knows: its names and addresses, its label, and its pods."""
 
     known_as: frozenset[str]
     label: str
-    backend: bool | None
+    backend: bool | None  # whether it is ready
+    database_pod: DatabasePod | None
 
 
 def _kubernetes(results: t.Mapping[str, Result]) -> dict[str, _KubeNode]:
@@ -162,6 +227,7 @@ def _kubernetes(results: t.Mapping[str, Result]) -> dict[str, _KubeNode]:
                     names.spellings([node["name"], *node["addresses"]]),
                     str(node["datacenter"] or ""),
                     node.get("backend"),
+                    DatabasePod(**node["database"]) if node.get("database") else None,
                 )
                 for node in nodes
             }
@@ -191,6 +257,21 @@ def _database(known: t.Iterable[str], ring: t.Mapping[str, _Database]) -> _Datab
     return next((ring[name] for name in known if name in ring), _Database("", "", ""))
 
 
+def _not_listed(name: str, seen: _KubeNode, database: _Database) -> Node:
+    """Return a member that Kubernetes knows, and the inventory lacks."""
+    return Node(
+        name,
+        datacenter=seen.label,
+        works=UNKNOWN,
+        why="not in the inventory, so it was not checked",
+        label=seen.label,
+        ring=database.datacenter,
+        code=database.code,
+        kube=name,
+        finding=Finding.NOT_LISTED,
+    )
+
+
 def _node(
     declared: Declared,
     results: t.Mapping[str, Result],
@@ -212,20 +293,45 @@ def _node(
         ring=database.datacenter,
         code=database.code,
         kube=kube_name,
+        database_pod=kube_node.database_pod if kube_node else None,
     )
     checks = _checks_of(declared.name, results)
     if all(check["state"] == "unreachable" for check in checks.values()):
         works, why = _silence(checks, database)
-        return replace(node, works=works, why=why, silent=True)
+        node = replace(node, works=works, why=why, silent=True)
+        return replace(node, finding=_finding_of_silence(node, _is_up(node.name, results)))
     node = _responding(node, checks)
     # The cluster's load balancer may forward requests for this node to the back ends of other nodes.
     own_backend_is_down = kube_node is not None and kube_node.backend is False
     another_backend_is_up = any(other.backend for other in kubernetes.values())
     if node.works == FULL and own_backend_is_down and another_backend_is_up:
         why = "its DSM pod is not ready, so other nodes respond in its place"
-        remedy = f"See why the DSM pod on {kube_name} is not ready: kubectl get pods --all-namespaces -o wide."
-        return replace(node, works=UNKNOWN, why=why, all_copies_respond=False, responds=False, remedy=remedy)
-    return node
+        node = replace(
+            node, works=UNKNOWN, why=why, all_copies_respond=False, responds=False, finding=Finding.SERVICE_FAILS
+        )
+    if node.finding.is_unchecked or not _database_is_down(node):
+        return node
+    why = node.why if node.responds else f"its database is down, and {node.why}"
+    return replace(node, why=why, finding=Finding.DATABASE_DOWN)
+
+
+def _finding_of_silence(node: Node, has_run_a_module: bool) -> Finding:
+    """Return the finding about a node whose API responded to no host."""
+    if has_run_a_module and _database_is_down(node):
+        return Finding.DATABASE_DOWN
+    is_up = has_run_a_module or node.code.startswith("U")
+    return Finding.API_SILENT if is_up else Finding.SILENT
+
+
+def _database_is_down(node: Node) -> bool:
+    """Return whether the database of a host that is up does not run.
+
+    The ring alone does not show that for a node that handles requests: it may come from across a broken network.
+    """
+    if node.all_copies_respond or node.code.startswith("U"):
+        return False
+    pod_is_down = node.database_pod is not None and not node.database_pod.ready
+    return pod_is_down or (node.code.startswith("D") and not node.responds)
 
 
 def _kubernetes_name(declared: Declared, kubernetes: t.Mapping[str, _KubeNode]) -> str:
@@ -251,18 +357,25 @@ def _responding(node: Node, checks: t.Mapping[str, Result]) -> Node:
     works, why = _meaning(worst)
     responds = works in (FULL, READ_ONLY, LIKELY) or bool(worst.get("reading"))
     if works == UNKNOWN and unheard:
-        return replace(node, why=f"responds to {_listed(list(heard))}, not to {_listed(unheard)}", responds=responds)
+        why = f"responds to {_listed(list(heard))}, not to {_listed(unheard)}"
     if works == FULL and node.code not in ("", "UN"):
         why = f"responds, but its database is {node.code} in the ring"
+    finding = Finding.NONE
+    if not responds:
+        finding = Finding.SERVICE_FAILS if works == DOWN else Finding.UNCLEAR
     node = replace(
         node,
         works=works,
         why=why,
         all_copies_respond=worst["state"] == "full",
+        heard=tuple(map(_place, heard)),
         unheard=tuple(map(_place, unheard)),
         responds=responds,
+        finding=finding,
     )
-    return _with_certificate_problem(node, worst) if works == UNKNOWN else node
+    # Even if another host trusts the node, other playbooks depend on the first one.
+    first = next(iter(checks.values()))
+    return _with_certificate_problem(node, worst if finding is Finding.UNCLEAR else first)
 
 
 def _worst(checks: t.Sequence[Result]) -> Result:
@@ -276,9 +389,10 @@ def _with_certificate_problem(node: Node, check: Result) -> Node:
     for answer in check["answers"].values():
         if answer["failure"] == "tls":
             problem = str(answer["why"] or check["reason"])
-            return replace(
-                node, why="its certificate is not trusted", problem=problem, remedy=str(answer["remedy"] or "")
-            )
+            node = replace(node, problem=problem, remedy=str(answer["remedy"] or ""))
+            if node.finding is Finding.UNCLEAR:
+                return replace(node, why="its certificate is not trusted", finding=Finding.NOT_TRUSTED)
+            return node
     return node
 
 
@@ -350,7 +464,7 @@ def _state(nodes: t.Sequence[Node]) -> str:
 
 def _place(name: str) -> str:
     """Return the name of a host for messages."""
-    return "the controller" if name == "localhost" else name
+    return CONTROLLER if name == "localhost" else name
 
 
 def _listed(found: t.Sequence[str]) -> str:

@@ -12,7 +12,8 @@ import typing as t
 from .._base.playbooks import HOST, command
 from . import quorum
 from .layout_report import some, table
-from .status import DEGRADED, DOWN, FULL, LIKELY, READ_ONLY, UNKNOWN, Node, Status
+from .status import CONTROLLER, DEGRADED, DOWN, FULL, LIKELY, READ_ONLY, UNKNOWN, Finding, Node, Status
+from .status_findings import WAIT, Advice, explained, joined, named, subject
 
 WORKS = {
     FULL: "reads and writes",
@@ -21,14 +22,10 @@ WORKS = {
     DOWN: "nothing (down)",
     UNKNOWN: "unknown",
 }
-_WAIT = command("recover_nodes")
-_COME_BACK = (
-    f"Start these nodes, or repair the network to them, then wait until they have rejoined: {_WAIT}. Do not remove "
-    "nodes. If they are lost for good, "
-)
 _KEEP_READING = "leave the read-only data centre serving, and "
 _NOTHING = "nothing to do."
 _LAST_RESORT = f"call the vendor or plan a failover: {command('fail_over', '--check', dsm_confirm=HOST)}."
+_OWN_CONNECTION = "Check your own connection first, such as the VPN."
 
 
 def report(found: Status, urgent: str = "", alone: bool = False) -> list[str]:
@@ -42,12 +39,17 @@ def headline(found: Status) -> str:
     total = len(found.nodes)
     writing = found.working(FULL)
     reading = found.working(READ_ONLY, LIKELY)
+    if found.nothing_responds:
+        return "The state of the cluster is unknown: no host responds to this controller."
+    if found.cut_off and writing:
+        return _works_for_others(found)
     if found.state == FULL:
         return f"Reads and writes work. All {total} nodes are healthy."
     if found.state == DEGRADED:
         if reading:
             return f"Reads and writes work in {_where(writing)}, reads only in {_where(reading)}."
-        return f"Reads and writes work, on {len(writing)} of {total} nodes."
+        at_least = "at least " if any(node.finding.is_unchecked for node in found.nodes) else ""
+        return f"Reads and writes work, on {at_least}{len(writing)} of {total} nodes."
     if found.state == READ_ONLY:
         return f"Read-only mode: only reads work, in {_where(found.working(READ_ONLY))}. Nothing can be written."
     if found.state == LIKELY:
@@ -60,17 +62,33 @@ def headline(found: Status) -> str:
     return "The state of the cluster is unknown."
 
 
+def _works_for_others(found: Status) -> str:
+    """Return the headline if nodes take writes, and the host that sends the requests of a run reaches none of them."""
+    total = len(found.nodes)
+    writing = found.working(FULL)
+    share = f"all {total}" if len(writing) == total else f"{len(writing)} of {total}"
+    others = some(list(dict.fromkeys(place for node in writing for place in node.heard)), "and")
+    who = "this controller" if found.cut_off == CONTROLLER else found.cut_off
+    return f"Production works: {share} nodes respond to {others}. Only {who} cannot reach them."
+
+
 def advice(found: Status, urgent: str = "", alone: bool = False) -> tuple[str, str]:
     """Return the cause and the next step. ``urgent``: what to do before it, or in its place if that comes ``alone``."""
     cause, following = _advice(found)
     if urgent and alone:
         return cause, urgent
-    if urgent:
-        following = urgent if following == _NOTHING else f"{urgent} {following}"
-    stopped = [node for node in found.nodes if node.mislabelled and node.code.startswith("D")]
+    # All other advice is worth little while this run may be the one that is cut off.
+    connection = _connection(found)
+    if connection.cause and following == _NOTHING:
+        cause = ""
+    steps = [connection.following, urgent, "" if following == _NOTHING else following]
+    cause = f"{connection.cause} {cause}".strip()
+    following = " ".join(filter(None, steps)) or _NOTHING
+    listed = [node for node in found.nodes if node.finding is not Finding.NOT_LISTED]
+    stopped = [node for node in listed if node.mislabelled and node.code.startswith("D")]
     if not stopped:
         return cause, following
-    whose = f"The database of {some([node.name for node in stopped], 'and')} does not start"
+    whose = f"The database of {named(stopped)} does not start"
     before: dict[str, list[str]] = {}
     for node in stopped:
         before.setdefault(node.ring, []).append(node.kube)
@@ -84,53 +102,98 @@ def advice(found: Status, urgent: str = "", alone: bool = False) -> tuple[str, s
     )
 
 
-def _advice(found: Status) -> tuple[str, str]:
+def _connection(found: Status) -> Advice:
+    """Return the advice about the network of the host that sends the requests of a run. It is empty if that works."""
+    if found.nothing_responds:
+        return Advice("This controller may be offline.", _OWN_CONNECTION)
+    if found.cut_off == CONTROLLER:
+        return Advice("This controller has no connection to the nodes.", _OWN_CONNECTION)
+    if found.cut_off:
+        return Advice(
+            f"{found.cut_off} has no connection to the nodes.", f"Check the network of {found.cut_off} first."
+        )
+    return Advice("", "")
+
+
+def _advice(found: Status) -> Advice:
     """Return the cause and the next step that follow from the state of the cluster."""
-    absent = [node for node in found.nodes if node.works in (DOWN, UNKNOWN)]
     if found.state == FULL:
         return _healthy(found)
     if found.state == DEGRADED:
-        return _degraded(found, absent)
+        return _degraded(found)
     if found.state == UNKNOWN and found.problems:
-        return f"{found.problems[0].rstrip('.')}.", "Fix this, then run cluster_status again."
-    distrusted = [node for node in absent if node.problem]
-    if found.state == UNKNOWN and distrusted:
-        return f"{distrusted[0].problem.rstrip('.')}.", distrusted[0].remedy
-    cause, following = _without_quorum(found, absent)
-    unlabelled = _without_read_only_mode(found)
-    if unlabelled:
+        return Advice(f"{found.problems[0].rstrip('.')}.", "Fix this, then run cluster_status again.")
+    if _may_have_quorum(found):
+        return joined([*explained(found.nodes), *_some_are_silent(found)])
+    without_quorum = _without_quorum(found)
+    if unlabelled := _without_read_only_mode(found):
         label = f"When writes work again, label the nodes: {command('label_datacenters')}."
-        return f"{cause} {unlabelled}", f"{following} {label}"
-    return cause, following
+        return joined([without_quorum, Advice(unlabelled, label)])
+    return without_quorum
 
 
-def _healthy(found: Status) -> tuple[str, str]:
+def _healthy(found: Status) -> Advice:
     """Return the cause and the next step if all nodes work."""
-    cut_off = {place for node in found.working(FULL) for place in node.unheard}
-    if cut_off:
-        return f"{some(sorted(cut_off), 'and')} does not reach all nodes.", "Check the network from there."
-    return "none, all copies of the data respond.", _NOTHING
+    parts = []
+    unheard = {place for node in found.nodes for place in node.unheard}
+    if unheard and not found.cut_off:
+        parts.append(
+            Advice(f"{some(sorted(unheard), 'and')} does not reach all nodes.", "Check the network from there.")
+        )
+    if distrusted := [node for node in found.nodes if node.problem]:
+        cause = f"Not all hosts trust {named(distrusted)}: {distrusted[0].problem.rstrip('.')}."
+        parts.append(Advice(cause, distrusted[0].remedy))
+    return joined(parts) if parts else Advice("none, all copies of the data respond.", _NOTHING)
 
 
-def _without_quorum(found: Status, absent: t.Sequence[Node]) -> tuple[str, str]:
+def _may_have_quorum(found: Status) -> bool:
+    """Return whether the nodes that could not be checked are enough for writes, and no other one denies that."""
+    unchecked = sum(node.finding.is_unchecked for node in found.nodes)
+    denies_quorum = any(node.responds for node in found.nodes)
+    return quorum.is_majority(unchecked, len(found.nodes)) and not denies_quorum
+
+
+def _silent(found: Status) -> list[Node]:
+    return [node for node in found.nodes if node.finding is Finding.SILENT]
+
+
+def _some_are_silent(found: Status) -> list[Advice]:
+    """Return the advice about silent nodes while the others may be enough for writes."""
+    silent = _silent(found)
+    if not silent:
+        return []
+    following = (
+        f"Start the nodes that are down, then wait for them: {WAIT}. Replace only permanently broken nodes "
+        "(replace_node)."
+    )
+    return [Advice(f"{subject(silent, 'does not work', 'do not work')}.", following)]
+
+
+def _without_quorum(found: Status) -> Advice:
     """Return the cause and the next step if no node can write."""
     total = len(found.nodes)
+    findings = explained(found.nodes)
     responding = sum(node.responds for node in found.nodes)
     if quorum.is_majority(responding, total):
-        return (
+        no_quorum = Advice(
             f"{responding} of {total} nodes respond, but the database has no global quorum.",
             "Check the database with kubectl get pods -o wide and nodetool status. Do not remove nodes.",
         )
-    unclear = [node for node in absent if node.works == UNKNOWN and not node.responds]
-    if not unclear:
-        state = "down"
-    elif all(node.silent for node in unclear):
-        state = "down or cannot be reached"
-    else:
-        state = "down or in an unknown state"
-    keep_reading = _KEEP_READING if found.working(READ_ONLY, LIKELY) else ""
-    cause = f"{total - responding} of {total} nodes are {state}. Writes need {found.needed}."
-    return cause, _COME_BACK + keep_reading + _LAST_RESORT
+        return joined([no_quorum, *findings])
+    needed = f"Writes need {found.needed}."
+    last_resort = (_KEEP_READING if found.working(READ_ONLY, LIKELY) else "") + _LAST_RESORT
+    silent = _silent(found)
+    if not silent:
+        too_few = Advice(f"{responding} of {total} nodes are known to handle requests. {needed}", "")
+        return joined([too_few, *findings, Advice("", f"Do not remove nodes. If none of this helps, {last_resort}")])
+    state = "down" if all(node.works == DOWN for node in silent) else "down or cannot be reached"
+    which = named(silent) if findings else "these nodes"
+    start = "If it works, start" if found.nothing_responds else "Start"
+    come_back = Advice(
+        f"{len(silent)} of {total} nodes are {state}. {needed}",
+        f"{start} {which}, or repair the network to them, then wait until they have rejoined: {WAIT}.",
+    )
+    return joined([come_back, *findings, Advice("", f"Do not remove nodes. If they are lost for good, {last_resort}")])
 
 
 def _without_read_only_mode(found: Status) -> str:
@@ -152,32 +215,35 @@ def _without_read_only_mode(found: Status) -> str:
     return ""
 
 
-def _degraded(found: Status, absent: t.Sequence[Node]) -> tuple[str, str]:
-    reading = found.working(READ_ONLY, LIKELY)
-    if reading:
-        return (
-            f"{_where(reading)} has no global quorum, but the other nodes do: the network between them is down.",
-            f"Repair the network between the data centres, then wait for the nodes: {_WAIT}. Do not remove nodes.",
+def _degraded(found: Status) -> Advice:
+    """Return the cause and the next step if writes work, but not on all nodes or not with all copies."""
+    parts = [*_some_are_silent(found), *explained(found.nodes)]
+    without_quorum = [
+        node for node in found.nodes if node.responds and node.works != FULL and node.finding is Finding.NONE
+    ]
+    if without_quorum:
+        split = Advice(
+            f"{_where(without_quorum)} has no global quorum, but the other nodes do: the network between them is down.",
+            f"Repair the network between the data centres, then wait for the nodes: {WAIT}. Do not remove nodes.",
         )
-    if not absent:
-        return (
+        return joined([split, *parts])
+    if not parts:
+        return Advice(
             "all nodes respond, but not all copies of the data.",
-            f"Check the database (nodetool status), or wait until it is complete: {_WAIT}.",
+            f"Check the database (nodetool status), or wait until it is complete: {WAIT}.",
         )
-    spare = len(found.working(FULL)) - found.needed
-    margin = "no other node can fail"
-    if spare > 0:
-        margin = "one more node can fail" if spare == 1 else f"{spare} more nodes can fail"
-    verb = "does not work" if len(absent) == 1 else "do not work"
-    following = list(dict.fromkeys(node.remedy for node in absent if node.remedy))
-    if not all(node.remedy for node in absent):
-        following.append(
-            f"Start the nodes that are down, then wait for them: {_WAIT}. "
-            "Replace only permanently broken nodes (replace_node)."
-        )
-    return f"{some([node.name for node in absent], 'and')} {verb}. {margin.capitalize()} before writes stop.", " ".join(
-        following
-    )
+    return joined([*parts, Advice(_margin(found), "")])
+
+
+def _margin(found: Status) -> str:
+    """Return how many more nodes can fail, or "" if that depends on nodes that could not be checked."""
+    if any(node.finding.is_unchecked for node in found.nodes):
+        return ""
+    spare = sum(node.finding is Finding.NONE for node in found.working(FULL)) - found.needed
+    if spare <= 0:
+        return "No other node can fail before writes stop."
+    more = "One more node" if spare == 1 else f"{spare} more nodes"
+    return f"{more} can fail before writes stop."
 
 
 def _where(nodes: t.Sequence[Node]) -> str:

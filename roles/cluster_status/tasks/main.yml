@@ -28,7 +28,7 @@
   kmsops.fortanix_dsm.health_info:
     endpoints: >-
       {{ __cluster_status_endpoints | selectattr('name', 'in', __cluster_status_decided.ask_again) | list }}
-    ca_path: "{{ __cluster_status_member | ternary(cluster_status_node_api_ca, '') | default(omit, true) }}"
+    ca_path: "{{ __cluster_status_member | ternary(cluster_status_node_api_ca, cluster_status_api_ca) | default(omit, true) }}"
     kubeconfig: "{{ __cluster_status_member | ternary(cluster_status_kubeconfig, omit) }}"
     nodetool_argv: "{{ cluster_status_nodetool_argv }}"
     timeout: "{{ cluster_status_timeout }}"

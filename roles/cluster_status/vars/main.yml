@@ -13,8 +13,10 @@ __cluster_status_before: >-
        hostvars, __cluster_status_own) }}
 __cluster_status_now: >-
   {{ __cluster_status_nodes | kmsops.fortanix_dsm.dsm_cluster_status(
-       hostvars, __cluster_status_own | combine(__cluster_status_others, __cluster_status_own),
+       hostvars, __cluster_status_own | combine(__cluster_status_bystanders, __cluster_status_others, __cluster_status_own),
        cluster_status_urgent, __cluster_status_alone | default(false)) }}
 __cluster_status_own: "{{ {cluster_status_api_host: __cluster_status_first} }}"
+# Other hosts that have responded in this run. They send no health checks, but show that the controller is online.
+__cluster_status_bystanders: "{{ dict(__cluster_status_responding | default([]) | product([{'endpoints': []}])) }}"
 __cluster_status_others: >-
   {{ dict(ansible_play_hosts_all | zip(ansible_play_hosts_all | map('extract', hostvars, '__cluster_status_again'))) | kmsops.fortanix_dsm._from_host }}

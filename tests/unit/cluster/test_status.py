@@ -24,6 +24,9 @@ def endpoint(name: str, said: str) -> dict[str, Any]:
     state, _, reading = said.partition(" ")
     silent = state in ("unreachable", "mute")
     answer = {"failure": "timeout" if silent else None, "connected": state != "unreachable", "remedy": "See there."}
+    if state == "distrusted":
+        state = "unknown"
+        answer.update(failure="tls", why="the certificate has expired", remedy="Renew it.")
     return {
         "name": name,
         "state": "unreachable" if silent else state,
@@ -39,6 +42,7 @@ def place(said: str, **more: Any) -> dict[str, Any]:
     states = {
         "F": "full", "D": "degraded", "R": "read_only answered", "L": "read_only", "K": "unknown refused",
         "E": "unknown failed", "W": "unknown late", "X": "down", ".": "unreachable", "m": "mute", "?": "unknown",
+        "T": "distrusted",
     }  # fmt: skip
     told = [endpoint(name, states[letter]) for name, letter in zip(SITES, said) if letter != "-"]
     return {"endpoints": told, "cluster_seen": more or None}
@@ -97,11 +101,11 @@ def test_the_table(places: dict[str, Any], state: str, works: str) -> None:
 
 def test_full_needs_a_verified_answer_of_every_node_and_no_other_answer() -> None:
     hostvars = {name: HOSTVARS[name] for name in ("p1", "m1")}
-    for here, there in itertools.product(itertools.product("FDRLKEWX.m?-", repeat=2), repeat=2):
+    for here, there in itertools.product(itertools.product("FDRLKEWX.m?T-", repeat=2), repeat=2):
         seen = {"here": place(f"{here[0]}--{here[1]}"), "store": place(f"{there[0]}--{there[1]}")}
         found = decide(hostvars, hostvars, seen)
         if found["state"] == "full":
-            assert all("F" in said and set(said) <= set("F.m?-") for said in zip(here, there))
+            assert all("F" in said and set(said) <= set("F.m?T-") for said in zip(here, there))
         assert found["cause"] and found["next"] and max(map(len, found["report"][1:-2])) <= 69
 
 
@@ -164,13 +168,13 @@ def test_a_database_that_its_label_stops_is_told_with_the_way_back() -> None:
 
 def test_a_database_without_quorum_on_nodes_that_all_respond_is_no_outage_of_nodes() -> None:
     assert decide(SITES, HOSTVARS, {"here": place("EEEEE")})["cause"].startswith("5 of 5 nodes respond, but")
-    assert decide(SITES, HOSTVARS, {"here": place("?????")})["cause"].startswith("5 of 5 nodes are down or in")
+    assert "down" not in decide(SITES, HOSTVARS, {"here": place("?????")})["cause"]
 
 
 def test_a_node_that_others_respond_for_has_its_own_next_step() -> None:
     known = [{**one, "backend": one["name"] != "p2"} for one in kubernetes()]
     found = decide(SITES, HOSTVARS, {"here": place("FFFFF"), "p1": place("-----", nodes=known)})
-    assert found["cause"].startswith("p2 does not work.") and found["next"].startswith("See why the DSM pod on p2")
+    assert found["cause"].startswith("p2 does not work,") and found["next"].startswith("See why the DSM pod on p2")
     assert "Start the nodes" not in found["next"]
     found = decide(SITES, HOSTVARS, {"here": place("FFFF."), "p1": place("----.", nodes=known)})
     assert "pod on p2" in found["next"] and "Start the nodes that are down" in found["next"]
@@ -262,3 +266,118 @@ def test_nodes_that_only_read_are_back_and_wait_for_the_others() -> None:
     places = {"here": place("...RR"), "store": place("...--")}
     assert [one["name"] for one in missing(decide(SITES, HOSTVARS, places))] == ["p1", "p2", "p3"]
     assert [one["name"] for one in missing(decide(SITES, HOSTVARS, {"here": place("RRRRR")}))] == list(SITES)
+
+
+SILENT = {"skipped": True, "no_response": "host"}
+REPAIRS = ("Start ", "fail_over", "replace_node")
+
+
+def told(places: dict[str, Any], hosts: str = "p1 p2 p3 m1 m2", urgent: str = "") -> tuple[str, str, str]:
+    """Headline, cause and next step for an inventory with these hosts."""
+    found = decide(hosts.split(), HOSTVARS, places, urgent)
+    return found["report"][0], found["cause"], found["next"]
+
+
+def with_databases(*down: str) -> list[dict[str, Any]]:
+    return [
+        {**node, "database": {"namespace": "dsm", "name": f"cassandra-{number}", "ready": node["name"] not in down}}
+        for number, node in enumerate(kubernetes())
+    ]
+
+
+def test_what_the_store_reaches_is_not_down() -> None:
+    assert told({"localhost": place("....."), "p1": SILENT, "store": place("FFFFF")}) == (
+        "Production works: all 5 nodes respond to store. Only this controller cannot reach them.",
+        "This controller has no connection to the nodes.",
+        "Check your own connection first, such as the VPN.",
+    )
+
+
+@pytest.mark.parametrize(
+    ("said", "also"), [(".DDDD", "p1 does not work"), ("TTTTT", "not trusted"), ("RRRRR", "quorum")]
+)
+def test_the_own_connection_comes_first_whatever_else_the_store_finds(said: str, also: str) -> None:
+    _headline, cause, following = told({"localhost": place("....."), "store": place(said)}, urgent="Do this.")
+    assert following.startswith("Check your own connection first, such as the VPN. Do this.")
+    assert also in cause and "are down" not in cause and "fail_over" not in following
+
+
+def test_a_host_that_sends_the_requests_for_the_controller_is_named_if_it_is_cut_off() -> None:
+    headline, _cause, following = told({"jump": place("....."), "store": place("FFFFF")})
+    assert headline.endswith("Only jump cannot reach them.") and following == "Check the network of jump first."
+
+
+def test_the_controller_is_not_blamed_alone_if_the_store_reaches_no_node_either() -> None:
+    headline, cause, _following = told({"localhost": place("....."), "store": place("....."), "p1": place("FFFFF")})
+    assert "Only" not in headline and cause == "store and the controller does not reach all nodes."
+
+
+def test_if_nothing_responds_the_own_connection_comes_first() -> None:
+    offline = {"localhost": place("....."), "p1": SILENT, "store": SILENT}
+    headline, _cause, following = told(offline, urgent="Do this.")
+    assert "no host responds" in headline and following.startswith("Check your own connection first")
+    for sign_of_life in ({"dr1": {"endpoints": []}}, {"store": place(".....")}, {"localhost": place("m....")}):
+        assert told({**offline, **sign_of_life})[2].startswith("Start these nodes")
+
+
+@pytest.mark.parametrize("said", ["TTTTT", "TTT..", "TFFFF", "T...."])
+def test_a_node_that_is_not_trusted_is_not_down(said: str) -> None:
+    _headline, cause, following = told({"localhost": place(said), "store": place(said.replace("F", "-"))})
+    assert "not trusted: the certificate has expired" in cause and "Renew it." in following
+    assert ("Start " in following) is ("." in said) and "Start these" not in following
+    assert ("fail_over" in following) is (said == "T....") and "5 of 5" not in cause
+
+
+def test_distrust_of_the_controller_is_told_although_the_nodes_trust_each_other() -> None:
+    headline, cause, following = told({"localhost": place("TTTTT"), "p1": place("FFFFF")})
+    assert headline.startswith("Reads and writes work") and "has expired" in cause and following == "Renew it."
+
+
+@pytest.mark.parametrize(
+    ("said", "asked", "seen"),
+    [
+        ("DXDDD", "p1", {"nodes": with_databases("p2"), "ring": ring("p2")}),
+        # Its own database cannot show the ring.
+        ("DXDDD", "p2", {"nodes": with_databases("p2")}),
+        # Other nodes respond in its place.
+        ("DDDDD", "p1", {"nodes": with_databases("p2"), "ring": ring("p2")}),
+        # Only SSH shows that the host is up.
+        ("D.DDD", "p2", {"nodes": with_databases("p2")}),
+    ],
+)
+def test_a_crashed_database_is_named_with_its_log(said: str, asked: str, seen: dict[str, Any]) -> None:
+    _headline, cause, following = told({"localhost": place(said), asked: place("-----", **seen)})
+    assert cause == "p2 is up, but its database is down. One more node can fail before writes stop."
+    assert "(kubectl logs --namespace dsm cassandra-1 --tail=50)" in following
+    assert not any(repair in following for repair in REPAIRS)
+
+
+def test_hosts_that_are_up_are_not_to_be_started() -> None:
+    for places in (
+        {"localhost": place("XXXXX")},
+        {"localhost": place("XXXXX"), "p1": place("-----", nodes=with_databases(*SITES))},
+        {"localhost": place("F.FFF"), "p1": place("-.---", ring=ring(""))},
+    ):
+        _headline, cause, following = told(places)
+        assert " up" in cause and "nodes are down" not in cause
+        assert "kubectl" in following and "Start " not in following
+
+
+def test_a_database_across_a_broken_network_has_not_crashed() -> None:
+    seen = place("-----", nodes=with_databases(), ring=ring("p1 p2 p3"))
+    assert told({"localhost": place("DDDRR"), "m1": seen})[1].endswith("the network between them is down.")
+
+
+def test_a_member_that_the_inventory_lacks_is_neither_down_nor_to_be_started() -> None:
+    seen = place("-----", nodes=kubernetes(), ring=ring(""))
+    assert told({"localhost": place("FFFF-"), "p1": seen}, "p1 p2 p3 m1") == (
+        "Reads and writes work, on at least 4 of 5 nodes.",
+        "m2 is a member of the cluster, but not in the inventory.",
+        "Add m2 to dsm_nodes in the inventory, then run cluster_status again.",
+    )
+    seen = place("-----", nodes=kubernetes(), ring=ring("m2"))
+    assert told({"localhost": place("DDDD-"), "p1": seen}, "p1 p2 p3 m1")[1].endswith("The database is down on m2.")
+    seen = place("..---", nodes=kubernetes(), ring=ring("p1 p2 p3"))
+    _headline, cause, following = told({"localhost": place("..-RR"), "m1": seen}, "p1 p2 m1 m2")
+    assert cause.startswith("2 of 5 nodes are down.") and "p3 is a member" in cause
+    assert following.startswith("Start p1 and p2,")
