@@ -11,7 +11,7 @@ import time
 import typing as t
 from dataclasses import replace
 
-from .._base import cron
+from .._base import cron, disk
 from .._base.errors import Refused
 from .._base.playbooks import prepare
 from .._store import freshness, ledger
@@ -60,6 +60,8 @@ def reports(
             drills=drills.read_all(store),
             recovery_kit=kits.newest(store),
             missing_directories=[path for path in recovery_directories if not os.path.isdir(path)],
+            store_path=root,
+            unwritable=disk.unwritable(store.root),
         )
         if known.schedule and (published := freshness.latest(store.entries())):
             late = freshness.problems(published, now=known.now, schedule=cron.parse(known.schedule), grace=known.grace)

@@ -9,6 +9,7 @@ Pure. The verdict is the worst state of any fact.
 
 from __future__ import annotations
 
+import shlex
 import typing as t
 
 from .._base.documents import utc_seconds, utc_text
@@ -120,7 +121,22 @@ def _facts(
     # Among facts of the same state, what is left to do after a change comes first, in its own order.
     left_to_do = [fact for fact in protection if fact.state != GOOD]
     others = [fact for fact in facts if fact not in left_to_do]
-    return sorted(left_to_do + others, key=lambda fact: -ORDER.index(fact.state)), protection
+    worst_first = sorted(left_to_do + others, key=lambda fact: -ORDER.index(fact.state))
+    return _after_the_store(known, worst_first), protection
+
+
+def _after_the_store(known: Situation, facts: list[Fact]) -> list[Fact]:
+    """Return the facts, led by a store that cannot be written: no remedy that ships or records works before that.
+
+    :param facts: worst first
+    """
+    if not known.unwritable:
+        return facts
+    look = shlex.join(["findmnt", "-o", "TARGET,SOURCE,OPTIONS,AVAIL", "-T", known.store_path])
+    message = f"the store cannot be written, because {known.unwritable}: no new backup arrives in {known.store_path}"
+    remedy = f"Repair its disk before anything else. On the store, see dmesg, the owner of that directory, and: {look}"
+    state = BAD if facts[0].state == BAD else AT_RISK
+    return [Fact("STORE_UNWRITABLE", known.cluster_id, state, OBSERVED, message, remedy), *facts]
 
 
 def _without(fields: Result, key: str) -> dict[str, t.Any]:
@@ -332,7 +348,7 @@ def _site_facts(known: Situation) -> list[Fact]:
     else:
         seen = known.folded.get("observed_at")
         why = known.silence or "no member was asked"
-        message = f"production does not respond: {why}. This report relies on the event log"
+        message = f"production could not be checked from here: {why}. This report relies on the event log"
         found.append(Fact("PRODUCTION", known.cluster_id, AT_RISK, UNKNOWN, message, command("cluster_status"), seen))
     for name, article in known.missing.items():
         message = f"{name} is not set, and a recovery stops without it"

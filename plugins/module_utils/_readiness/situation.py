@@ -49,6 +49,7 @@ class Situation:
     :param inventory: whether the inventory has this cluster, so that ``standby`` is complete
     :param surroundings: what is set up around production, as :mod:`_plan.surroundings` describes it
     :param missing_directories: those on the store to which a restored cluster would deliver, if they do not exist
+    :param store_path: the directory of the store; ``unwritable`` says why nothing can be written there, or is empty
     """
 
     now: float = 0.0
@@ -75,6 +76,8 @@ class Situation:
     inventory: bool = True
     surroundings: Result = field(default_factory=dict)
     missing_directories: t.Sequence[str] = ()
+    store_path: str = ""
+    unwritable: str = ""
 
     @property
     def allowed_loss(self) -> int:

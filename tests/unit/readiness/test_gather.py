@@ -107,3 +107,10 @@ def test_a_recovery_kit_counts_with_its_checksum_and_by_the_day_in_its_name(tmp_
     assert kits.newest(store) == utc_seconds("2026-12-01T00:00:00Z")
     after = gather.reports(str(tmp_path), "", "", [], gather.Situation())
     assert after[0]["backups"] == before[0]["backups"]
+
+
+def test_a_read_only_store_is_noticed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    filled(tmp_path, "one", True)
+    monkeypatch.setattr("os.access", lambda _path, _mode: False)
+    (report,) = gather.reports(str(tmp_path), "", "", [], gather.Situation())
+    assert report["facts"][0]["code"] == "STORE_UNWRITABLE" and str(tmp_path) in report["facts"][0]["message"]

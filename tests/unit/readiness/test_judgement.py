@@ -383,3 +383,22 @@ def test_a_page_can_be_made_of_it(changes: dict[str, Any]) -> None:
 
 def test_times_are_utc_text() -> None:
     assert judgement.judge(READY)["made_at"] == utc_text(READY.now) == NOW
+
+
+@pytest.mark.parametrize(
+    ("why", "days_later", "verdict"), [("it is read-only", 0, "at_risk"), ("its disk is full", 9, "not_ready")]
+)
+def test_a_store_that_cannot_be_written_comes_before_what_follows_from_it(
+    why: str, days_later: int, verdict: str
+) -> None:
+    report = judgement.judge(replace(READY, now=READY.now + days_later * 86400, store_path="/srv/dsm", unwritable=why))
+    assert report["verdict"] == verdict and f"the store cannot be written, because {why}" in report["sentence"]
+    assert report["facts"][0]["remedy"].endswith("-T /srv/dsm")
+    assert "ship_backups" not in "\n".join(readiness_wording.lines([report])).partition("findmnt")[0]
+
+
+@pytest.mark.parametrize("silence", ["n1: its API certificate: it has expired", "n1: no quorum (503)"])
+def test_a_production_that_responds_is_not_called_silent(silence: str) -> None:
+    facts = judgement.judge(replace(READY, production={}, silence=silence))["facts"]
+    (message,) = (fact["message"] for fact in facts if fact["code"] == "PRODUCTION")
+    assert silence in message and "does not respond" not in message
