@@ -96,7 +96,10 @@ def test_a_drill_is_recorded_with_its_times_and_what_it_proved(prepared: Site) -
     failed = prepared.play("rehearse", dsm_rehearsal_host="dr1")
     assert failed.code != 0 and "OUT_OF_ORDER" in failed.codes, failed.output
     drill = drills(prepared)[-1]
-    assert (drill["result"], drill["sentence"]) == ("failed", "Failed on dr1: the backup could not be restored.")
+    assert (drill["result"], drill["sentence"]) == (
+        "failed",
+        "Failed on dr1: the restore failed, or could not be checked.",
+    )
     assert [one["name"] for one in drill["steps"] if "OUT_OF_ORDER" in one["message"]] == ["restore"]
     assert drill["ended"] and prepared.cluster_on("dr1") == ""
 

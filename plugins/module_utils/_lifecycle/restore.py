@@ -279,8 +279,8 @@ def await_service(api: Api, timeout: float, fingerprint: str) -> float:
 def _not_serving(api: Api, answer: health.Answer, timeout: float, fingerprint: str) -> TimedOut:
     if answer.failure in health.NOT_VERIFIED:
         return TimedOut(
-            f"All steps succeeded, but the service on {api.endpoint.label} showed no certificate that is "
-            "trusted, so its state is unknown.",
+            f"The restore commands succeeded, but their result could not be checked: the service on "
+            f"{api.endpoint.label} showed no certificate that is trusted.",
             answer.reasons[0].code if answer.reasons else "API_CERTIFICATE",
             f"{answer.remedy or 'Check the certificate of the DSM API.'} Then run this again: no step is "
             "repeated. There is no need to reset this host.",
@@ -288,8 +288,8 @@ def _not_serving(api: Api, answer: health.Answer, timeout: float, fingerprint: s
             last_state=answer.as_dict(),
         )
     return TimedOut(
-        f"NOT_SERVING: all steps succeeded, but the service on {api.endpoint.label} is not up after {timeout:.0f} s "
-        f"({answer.status or answer.failure}). It may still be starting.",
+        f"NOT_SERVING: the restore commands succeeded, but the service on {api.endpoint.label} is not up after "
+        f"{timeout:.0f} s ({answer.status or answer.failure}). It may still be starting.",
         "NOT_SERVING",
         "Run this again: no step is repeated, and it continues to wait. Meanwhile, check the log of the DSM "
         "service. Only if that says that the master key cannot be opened, let fail_over wipe this restore and try "

@@ -27,7 +27,7 @@ STEPS = {
     "verify": ("own", "the backup could not be verified"),
     "copy": ("own", "the backup could not be copied to the node"),
     "create": ("vendor", "no cluster could be created"),
-    "restore": ("vendor", "the backup could not be restored"),
+    "restore": ("vendor", "the restore failed, or could not be checked"),
     "start": ("waiting", "DSM did not start after the restore"),
     "prove": ("own", "the keys could not be shown to work"),
     "clean up": ("vendor", "the node could not be cleaned up"),

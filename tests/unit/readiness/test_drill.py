@@ -89,7 +89,7 @@ def test_a_step_that_failed_is_the_reason_whatever_follows() -> None:
     found = drill.fail(found, now, "KEY_DID_NOT_OPEN: no.")
     found = drill.end(drill.step(found, "clean up", now), now + 5, nodes=NODES)
     assert found["result"] == "failed" and found["recovery_time"]["seconds"] is None
-    assert found["sentence"] == "Failed on dr1: the backup could not be restored."
+    assert found["sentence"] == "Failed on dr1: the restore failed, or could not be checked."
     assert found["not_proved"] == ["nothing was proved: no canary keys were checked"]
 
 
