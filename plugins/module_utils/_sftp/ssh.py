@@ -39,6 +39,12 @@ _KEY_ALONE = (
     "The store logs in with one key and nothing else. In sshd_config there, set PubkeyAuthentication yes and "
     "AuthenticationMethods publickey, for example below 'Match User {user}', and reload sshd."
 )
+_NO_SFTP = (
+    "The log of sshd on that host has the cause (journalctl -t sshd -t sshd-session -n 20). If it says 'bad ownership "
+    "or modes', ChrootDirectory and all directories above it must belong to root, and nobody else may write there. If "
+    "sshd_config has no Subsystem sftp, add 'Subsystem sftp internal-sftp' and reload sshd. The user's shell must "
+    "print nothing when it is not interactive."
+)
 _AGAIN = "then run this again: transferred data is kept, and checked before it is used."
 
 
@@ -243,14 +249,15 @@ class Connection:
                     raise self._lost(socket.timeout() if time.monotonic() >= deadline else error) from None
             if channel is None:
                 what = f"{target.label} accepts the login, but refuses to open a session."
-                remedy = "Allow this user a session there (MaxSessions of sshd), and read sshd's log of that host."
+                remedy = (
+                    "Read sshd's log of that host. Check MaxSessions there, and owner and modes of a ChrootDirectory."
+                )
                 raise Refused(what, "SESSION_ENDED", remedy) from None
             why = f" ({error.message})" if isinstance(error, ProtocolError) else ""
             raise Refused(
                 f"{target.label} accepts the login, but has no working SFTP subsystem{why}.",
                 "SFTP_MISSING",
-                "Add 'Subsystem sftp internal-sftp' to /etc/ssh/sshd_config of that host, reload sshd, and make sure "
-                "that the user's shell prints nothing when it is not interactive.",
+                _NO_SFTP,
             ) from None
         finally:
             timer.cancel()

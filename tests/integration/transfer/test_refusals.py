@@ -134,7 +134,9 @@ def test_a_host_that_says_nothing_does_not_hang(site: Site) -> None:
 def test_wrong_use_a_subsystem_that_only_talks(site: Site, own_server: Callable[..., Sshd]) -> None:
     site.deliver()
     site.sshd = own_server("Subsystem sftp /bin/echo This account is not available.")
-    assert "This account is not available" in refused(site.ship(), "SFTP_MISSING")
+    shipped = site.ship()
+    assert "This account is not available" in refused(shipped, "SFTP_MISSING")
+    assert "log of sshd" in shipped.remedy and "ChrootDirectory" in shipped.remedy
 
 
 def test_a_user_who_may_only_use_sftp_is_enough(site: Site, own_server: Callable[..., Sshd]) -> None:
