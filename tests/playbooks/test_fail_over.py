@@ -218,7 +218,7 @@ def test_accepted_is_what_a_new_value_proved_through_the_service_name(recovered:
 @pytest.mark.parametrize(
     ("wish", "code", "shown"),
     [
-        ("before:22.11.2026 12:00", "BACKUP_TIME_INVALID", "before:2026-11-22T12:00:00Z"),
+        ("before:22.11.2026 12:00", "BACKUP_TIME_INVALID", "before:YYYY-MM-DDTHH:MM:SSZ"),
         ("before:2026-01-01T00:30:00+01:00", "NO_BACKUP", "2025-12-31T23:30:00Z"),
     ],
 )

@@ -112,7 +112,7 @@ def _service_reasons(isolation: t.Mapping[str, t.Any], mine: frozenset[str]) -> 
         reasons.add(
             "SERVICE_ADDRESS_INVALID",
             f"the service address {address!a} is not an address, so it cannot be checked on this host.",
-            "Use the address that clients use, for example 192.0.2.60.",
+            "Use the IP address that clients use, without a port or a prefix length.",
         )
     return reasons
 

@@ -336,5 +336,5 @@ def _seconds(moment: str | None) -> float | None:
         raise Refused(
             f"token_expires cannot be read: {error}",
             "BAD_ARGUMENTS",
-            "Use the format of join_token, for example 2026-11-22T01:02:03Z, or omit it.",
+            "Use the format of join_token, YYYY-MM-DDTHH:MM:SSZ, or omit it.",
         ) from None

@@ -21,6 +21,8 @@ from .site import Backup, Site
 
 _BEFORE = re.compile(r"^before\s*:\s*(.*)$", re.IGNORECASE | re.DOTALL)
 _TIME = re.compile(r"^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d)(:\d\d(?:\.\d+)?)?\s*([Zz]|[+-]\d\d:?\d\d)$")
+#: How to write a time. An example would be valid, and select the wrong backups if somebody pasted it.
+TIME_FORM = "YYYY-MM-DDTHH:MM:SSZ"
 
 
 def choice_of(wanted: str, catalogue: t.Iterable[Result], site: Site) -> BackupChoice:
@@ -77,15 +79,15 @@ def wish_problems(wanted: str) -> list[Reason]:
     if before and not utc(before.group(1)):
         return Reasons.of(
             "BACKUP_TIME_INVALID",
-            f"'{before.group(1).strip()}' has no time zone, so it is not clear which backups are older",
-            "write the time in UTC, with a Z at its end: -e dsm_backup_id=before:2026-11-22T12:00:00Z",
+            f"'{before.group(1).strip()}' is not a time with a time zone, so it is not clear which backups are older",
+            f"write the time in UTC, with a Z at its end: -e dsm_backup_id=before:{TIME_FORM}",
         )
     if before or wanted.strip().lower() in ("", "latest") or BACKUP_ID.match(wanted.strip()):
         return []
     return Reasons.of(
         "BACKUP_ID_INVALID",
         f"dsm_backup_id is '{wanted.strip()}', which is not a backup",
-        "write latest, the ID of a backup such as 00000012-20261122T005300Z, or before: and a time in UTC",
+        "write latest, the ID of a backup as list_backups shows it, or before: and a time in UTC",
     )
 
 
@@ -117,7 +119,7 @@ def rotation_problems(rotated_at: str) -> list[Reason]:
     return Reasons.of(
         "ROTATION_TIME_INVALID",
         f"dsm_master_key_rotated_at is '{rotated_at}', which is not a time with a time zone",
-        "write the time in UTC, with a Z at its end: 2026-11-22T12:00:00Z",
+        f"write the time in UTC, with a Z at its end: {TIME_FORM}",
     )
 
 

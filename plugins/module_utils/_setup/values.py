@@ -14,7 +14,7 @@ from .._api import canary_rules, watch_rules
 from .._base import appliance, names, unquoted, variables
 from .._base.reasons import Reason, Reasons
 from .._lifecycle import backup_job_rules
-from .._plan.requests import asks_for_older, wish_problems
+from .._plan.requests import TIME_FORM, asks_for_older, wish_problems
 from .._readiness import scenarios
 from . import entries
 
@@ -98,7 +98,7 @@ def typed_problems(given: Known, hosts: t.Iterable[str]) -> list[Reason]:
             found.add(
                 "TIME_INVALID",
                 f"dsm_disaster_at is {given['dsm_disaster_at']}, which is not a time with a time zone",
-                "write the time in UTC, with a Z at its end: 2026-11-22T01:02:03Z",
+                f"write the time in UTC, with a Z at its end: {TIME_FORM}",
             )
     return found
 
