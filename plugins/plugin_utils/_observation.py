@@ -118,6 +118,7 @@ def seen(task_vars: Variables, settings: Settings, params: Variables, window: Wi
         "unset": unset,
         "unreadable": _unreadable(unset, hosts, settings),
         "recovery_backup_problems": [reason.as_dict() for reason in recovery.refused],
+        "recovery_backup_notes": list(recovery.notes),
         "today": str(today()),
         "api_port": appliance.read(settings.of_play(["dsm_appliance"]).get("dsm_appliance")).api_port,
         "people": {**_people(settings), "at_home": at_home, "home_commands": leads_home},

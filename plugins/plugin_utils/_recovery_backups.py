@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import unreadable
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import unreadable, variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import derived, recovery_backups
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup.recovery_backups import Machine, Places
@@ -27,6 +27,7 @@ class Problems(t.NamedTuple):
     refused: t.Sequence[Reason] = ()  # a failover would stop at them
     risks: t.Sequence[Reason] = ()
     directories: t.Sequence[str] = ()  # that have to exist, which only the store can tell
+    notes: t.Sequence[str] = ()  # for people who fail over
 
 
 def of_plan(task_vars: Known, settings: Settings, host: str, store: str, reports: ByHost) -> Problems:
@@ -48,10 +49,14 @@ def of_plan(task_vars: Known, settings: Settings, host: str, store: str, reports
     if errors:
         return Problems([unreadable.reason(name, error) for name, error in errors.items()])
     known = places(hostvars, store, group("dsm_backup_sources_group"), group("dsm_nodes_group"), reports)
+    # People may have swapped the groups of both stores for this run.
+    second_groups = (variables.default_of("dsm_second_store_group"), str(settings.value("dsm_second_store_group")))
+    is_on_second_store = any(store in (task_vars["groups"].get(name) or ()) for name in second_groups)
     return Problems(
         refused=recovery_backups.refused_settings(given, known.production),
         risks=recovery_backups.destination_problems(given, known),
         directories=recovery_backups.directories_on_the_store(given),
+        notes=recovery_backups.notes_on_second_store(given, known.store) if is_on_second_store else (),
     )
 
 

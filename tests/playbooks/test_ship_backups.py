@@ -74,3 +74,8 @@ def test_a_second_store_finds_a_first_one_that_the_inventory_only_names(prepared
     played = prepared.play("replicate_backups")
     assert played.code == 0, played.output
     assert list(prepared.file("dr2", "/srv/dsm-store").glob("*/backups/*/manifest.json"))
+
+    prepared.lose_production()
+    prepared.world.hosts["store1"].alive = False
+    planned = prepared.play("fail_over", "--check", dsm_confirm="dr1", dsm_store_group="dsm_second_store")
+    assert planned.code == 0 and "dsm_recovery_sources to dr2" in planned.summary, planned.output

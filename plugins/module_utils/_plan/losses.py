@@ -165,7 +165,11 @@ def how_to_get_newer_data(goal: Goal, site: Site, restored: int | None) -> str:
     if restored is None and opens_nothing(site.nodes[goal.host], site):
         keep = Remedy(Action.SHIP_AND_KEEP, goal.host)
         return f"NEWER DATA EXISTS: {delivery_waits(delivery, backup)}. What to do: {keep.text}."
-    again = command("fail_over", dsm_confirm=goal.host, dsm_start_over="true", dsm_attested_by=YOUR_NAME)
+    again = command("fail_over", dsm_confirm=goal.host)
+    # A run that goes on has restored the older backup by the time that people read this.
+    has_a_restore = cluster is not None and cluster.stage in (Stage.RESTORING, Stage.RESTORED, Stage.ACCEPTED)
+    if has_a_restore or not goal.only_checks:
+        again = command("fail_over", dsm_confirm=goal.host, dsm_start_over="true", dsm_attested_by=YOUR_NAME)
     return (
         f"NEWER DATA EXISTS: {delivery_waits(delivery, backup)}. To restore that instead, copy it to the store: "
         f"{command('ship_backups')}. Then: {again}"

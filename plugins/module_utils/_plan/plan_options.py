@@ -32,6 +32,7 @@ class _Problems(t.TypedDict, total=False):
 
     unreadable: list[tuple[str, Result]]
     recovery_backup_problems: list[Result]
+    recovery_backup_notes: list[str]
     runners: dict[str, str]  # the variables that name hosts for commands and requests, as far as they are set
 
 
@@ -79,6 +80,7 @@ def goal_of(params: Result, site: Site, check_mode: bool) -> Goal:
         move_to=params["move"].get("target", ""),
         redirect_clients=params["move"].get("opens", True),
         may_leave=_may_leave(params["move"], check_mode),
+        only_checks=check_mode,
     )
     if goal.kind == "move" and check_mode and goal.may_leave is None:
         # Such a check asks what the move would take. Its answer has the command with all that a person confirms.

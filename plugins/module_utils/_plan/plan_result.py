@@ -53,6 +53,8 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
 
     failures = [f"{host}: {result['msg']}" for host, result in seen["reports"]["silent"].items() if result.get("msg")]
     planned = planned._replace(notes=(*planned.notes, *failures, *asked_for(params["backup"])))
+    if goal.is_failover and planned.steps:
+        planned = planned._replace(notes=(*planned.notes, *seen.get("recovery_backup_notes", ())))
     run = Run(goal, site, hosts, seen["reports"], _given(params, check_mode))
     planned = next_look.with_impossible_tries(run, planned)
     shown = params["after"].get("shown") or []

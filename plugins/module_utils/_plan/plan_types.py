@@ -98,6 +98,7 @@ class Goal(t.NamedTuple):
     move_to: str = ""  # the value of dsm_move_to, empty on the way home
     redirect_clients: bool = True  # clients follow a production that moves
     may_leave: frozenset[str] | None = None  # hosts that a person allows to leave production, None if all may
+    only_checks: bool = False  # the run carries out no step
     done: tuple[Step, ...] = ()  # by this run; some steps leave no trace that a run could observe
     last_backups: tuple[Step, ...] = ()  # those of them that have tried to take the last backup of a cluster
     wiped: frozenset[str] = NONE  # the clusters of which they have wiped a host

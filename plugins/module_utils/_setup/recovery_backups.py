@@ -168,6 +168,18 @@ def destination_problems(given: Known, places: Places) -> list[Reason]:
     return [replace(reason, hard=False) for reason in reasons]
 
 
+def notes_on_second_store(given: Known, store: Machine) -> list[str]:
+    """Return what people should know who recover from the second store: backups may still go to the first one."""
+    server = scp_of(given.get(BACKUP) or given.get("dsm_backup")).get("server_ip")
+    if not server or store.is_called(server):
+        return []
+    note = (
+        f"This run uses the second store, but the recovery is to deliver its backups to {server}. If that host is "
+        f"lost, it makes none: point {BACKUP} and {SOURCES} to {store.called[0]}. Clients need not wait for that."
+    )
+    return [note]
+
+
 def _why_shared(given: Known, recovery: t.Iterable[Known], places: Places) -> str:
     """Return how it shows that both clusters would deliver to one place, or an empty text."""
     own, production = given.get(BACKUP), given.get("dsm_backup")

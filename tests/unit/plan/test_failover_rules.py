@@ -184,6 +184,15 @@ def test_a_restore_warns_of_a_newer_delivery_and_names_both_commands() -> None:
     assert "ship_backups" in planned.warning and "dsm_start_over=true" in planned.warning
 
 
+@pytest.mark.parametrize(
+    ("on_dr", "starts_over"), [(None, False), (plan_sites.empty_recovery("dr"), False), (RECOVERED, True)]
+)
+def test_a_check_only_offers_to_start_over_if_something_is_restored(on_dr: Cluster | None, starts_over: bool) -> None:
+    site = lost(on_dr=on_dr, unshipped=(backup(5)._replace(number=0),))
+    warning = plan(accepting(FAIL_OVER, "NEWER_BACKUP")._replace(only_checks=True), site).warning
+    assert "ship_backups" in warning and ("dsm_start_over" in warning) is starts_over
+
+
 def test_a_newer_backup_that_is_asked_for_by_its_id_has_one_refusal() -> None:
     site = lost(backup(1), backup(2), on_dr=RECOVERED)
     assert refused(FAIL_OVER._replace(choice=BackupChoice(content="b2")), site) == {"OTHER_BACKUP_RESTORED": True}

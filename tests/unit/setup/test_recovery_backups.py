@@ -118,3 +118,12 @@ def test_a_source_that_is_the_directory_of_all_backups_is_found() -> None:
     assert found({"path": "/home/dsm/recovery"}) and found({"path": "/home/dsm/recovery/"})
     assert found({**BUCKET, "path": "/new/"})
     assert not found({"path": "/home/dsm/recovery/current"}) and not found(BUCKET)
+
+
+def test_a_recovery_from_the_second_store_is_told_that_its_backups_go_elsewhere() -> None:
+    second = Machine(("store2", "198.51.100.9"))
+    (note,) = recovery_backups.notes_on_second_store(given(), second)
+    assert STORE in note and "point dsm_recovery_backup and dsm_recovery_sources to store2" in note
+    assert LANDING in recovery_backups.notes_on_second_store(given(backup=None), second)[0]
+    for elsewhere in (backup("198.51.100.9"), backup("store2"), TO_A_BUCKET):
+        assert recovery_backups.notes_on_second_store(given(backup=elsewhere), second) == []
