@@ -102,7 +102,7 @@ def test_production_works_while_only_the_controller_is_cut_off(prepared: Site) -
 @pytest.mark.nightly
 def test_the_own_connection_comes_first_if_no_host_responds(prepared: Site) -> None:
     for host in prepared.world.hosts.values():
-        host.alive = False
+        host.alive = host.name == "localhost"
     told = prepared.play("cluster_status").summary
     assert "Next: Check your own connection" in told, told
 

@@ -174,13 +174,16 @@ def _cut_off(nodes: t.Sequence[Node], results: t.Mapping[str, Result]) -> str:
 
 
 def _nothing_responds(results: t.Mapping[str, Result]) -> bool:
-    """Return whether the controller has sent health checks, and has had no sign of life from any other host."""
+    """Return whether the controller has tried other hosts, and has had no sign of life from any of them."""
     if any(_is_up(place, results) for place in results if _place(place) != CONTROLLER):
         return False
     checks = [check for result in results.values() for check in result.get("endpoints") or ()]
     answers = [answer for check in checks for answer in check["answers"].values()]
     has_sign_of_life = any(answer.get("connected") or answer["failure"] == "refused" for answer in answers)
-    return bool(answers) and not has_sign_of_life
+    has_met_silence = bool(answers) or any(
+        result.get("no_response") or result.get("unreachable") for result in results.values()
+    )
+    return has_met_silence and not has_sign_of_life
 
 
 def _is_up(host: str, results: t.Mapping[str, Result]) -> bool:

@@ -316,6 +316,7 @@ def test_if_nothing_responds_the_own_connection_comes_first() -> None:
     offline = {"localhost": place("....."), "p1": SILENT, "store": SILENT}
     headline, _cause, following = told(offline, urgent="Do this.")
     assert "no host responds" in headline and following.startswith("Check your own connection first")
+    assert told({"jump": SILENT, "store": SILENT})[2].startswith("Check your own connection first")
     for sign_of_life in ({"dr1": {"endpoints": []}}, {"store": place(".....")}, {"localhost": place("m....")}):
         assert told({**offline, **sign_of_life})[2].startswith("Start these nodes")
 
