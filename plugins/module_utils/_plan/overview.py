@@ -17,7 +17,7 @@ from .planner import plan
 from .reports import Reports, Result, endpoints_in
 from .rules.goal_rules import hosts_of_recoveries
 from .site import NONE, RECOVERING, RECOVERY, Cluster, Site, Stage
-from .site_facts import current_recovery, is_abandoned, was_taken_back
+from .site_facts import current_recovery, is_abandoned, production_works, was_taken_back
 from .steps.host_steps import LIFT_ISOLATION
 from .steps.service_steps import ENABLE_BACKUPS, REDIRECT
 
@@ -132,7 +132,7 @@ def _production(site: Site, hosts: t.Sequence[Host], reports: Reports) -> Seen:
         name=production.cluster,
         kind=RECOVERED if cluster and cluster.purpose else PRODUCTION,
         hosts={host.name: host.address for host in members},
-        works=bool(cluster and cluster.has_quorum),
+        works=production_works(site),
         led=is_led_to(production.members, site),
     )
 
@@ -153,7 +153,7 @@ def _kind(cluster: Cluster, site: Site) -> str:
 def _is_being_called_off(cluster: Cluster, site: Site) -> bool:
     """Return whether a recovery has given way to a production that works, and clients are not known to use it."""
     has_given_way = cluster.is_called_off or (cluster.purpose == RECOVERY and was_taken_back(cluster, site))
-    return has_given_way and site.production_with_quorum() is not None and not is_led_to(cluster.members, site)
+    return has_given_way and production_works(site) and not is_led_to(cluster.members, site)
 
 
 def _other(cluster: Cluster, site: Site, hosts: t.Sequence[Host]) -> Seen:

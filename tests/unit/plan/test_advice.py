@@ -206,6 +206,11 @@ def test_a_recovery_without_data_is_called_off_if_production_works() -> None:
     assert "abort_recovery -e dsm_confirm=dr2" in advised(site(GROWN, empty, service="dr1"))["urgent"]
 
 
+def test_a_production_that_only_the_store_reaches_works() -> None:
+    text = advised(site(WAITING)._replace(api_writes=frozenset(HOME)))["text"]
+    assert text.index(ABORT) < text.index(OPEN) and "stays down" not in text
+
+
 def test_of_two_recoveries_only_one_goes_on() -> None:
     found = advised(site(WAITING, ABANDONED._replace(state=NO_MAJORITY), service=""))
     assert OPEN in found["urgent"] and found["text"].count("ansible-playbook") == 1
