@@ -171,7 +171,7 @@ def obey(world: World, remedy: Remedy, tries: int) -> World:
     if remedy.action is Action.INSTALL:
         return world.with_hosts(*(one._replace(release=remedy.detail) for one in hosts))
     name = "declare" if remedy.action is Action.DECLARE_TO_STORE else remedy.action.name.lower()
-    name = name.removesuffix("_or_connect")
+    name = name.removesuffix("_or_connect").removesuffix("_first")
     command = f"{name} {remedy.hosts}" if f"{name} {remedy.hosts}" in COMMANDS else name
     return insist(world, command, tries).world if command in COMMANDS else world
 

@@ -39,6 +39,7 @@ DR = {"dr1": "203.0.113.11"}
 #: Names of the paths at which the collection notes the state of a node
 NODE_FILES = (
     *("CREATION_MARKER", "OPENED_MARKER", "ISOLATED_MARKER", "RESTORE_JOURNAL", "RESTORE_NOTE", "REQUEST_NOTE"),
+    "STAGED_NOTE",
     *("RUNS", "LENT_SECRETS"),
 )
 SEALED = {"node": "dr1", "platform_id": "SN-1", "version": VERSION, "joined_at": "2026-11-21T00:00:00Z"}

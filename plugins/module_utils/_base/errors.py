@@ -124,5 +124,5 @@ def _sentence(message: str, reasons: t.Sequence[Reason], accepted: t.Sequence[st
         return message
     parts = [f"{reason.code}: {reason.message.rstrip('.')}{'' if reason.hard else ' (soft)'}" for reason in reasons]
     offer = accepting(reasons, accepted)
-    accept = f" To accept the soft reasons (option accept of a module): {offer.text}." if offer else ""
+    accept = f" To accept the soft reasons: {offer.text} (option accept of a module)." if offer else ""
     return f"{message} {'; '.join(parts)}.{accept}"

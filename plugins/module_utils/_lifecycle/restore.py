@@ -19,6 +19,7 @@ from .._base.disk import pieces
 from .._base.documents import utc_text
 from .._base.errors import CommandFailed, DsmError, Refused, TimedOut, reasons_of
 from .._base.files import read_json, write_json
+from .._base.offers import Offer, adding
 from .._base.reasons import TYPED_LENGTH, Reason, Reasons, split
 from .._base.runner import Operations, fill_template
 from .._cluster import kept_copies
@@ -287,15 +288,18 @@ def _not_serving(api: Api, answer: health.Answer, timeout: float, fingerprint: s
             answer.reasons,
             last_state=answer.as_dict(),
         )
-    return TimedOut(
+    again = Offer("Run this again: no step is repeated, and it continues to wait")
+    give_up = adding("try another backup: add", dsm_accept=f"KEY_DID_NOT_OPEN:{fingerprint[:TYPED_LENGTH]}")
+    error = TimedOut(
         f"NOT_SERVING: the restore commands succeeded, but the service on {api.endpoint.label} is not up after "
         f"{timeout:.0f} s ({answer.status or answer.failure}). It may still be starting.",
         "NOT_SERVING",
-        "Run this again: no step is repeated, and it continues to wait. Meanwhile, check the log of the DSM "
-        "service. Only if that says that the master key cannot be opened, let fail_over wipe this restore and try "
-        f"another backup: add -e dsm_accept=KEY_DID_NOT_OPEN:{fingerprint[:TYPED_LENGTH]}.",
+        f"{again.text}. Meanwhile, check the log of the DSM service. Only if that says that the master key cannot be "
+        f"opened, let fail_over wipe this restore and {give_up.text}.",
         last_state=answer.as_dict(),
     )
+    error.offers = (again, give_up)
+    return error
 
 
 def _operation(number: int, name: str) -> str:

@@ -93,6 +93,7 @@ class Action(enum.Enum):
     SAVE_FORMER = _RUN + "save_former_production"
     SHIP = _RUN + "ship_backups"
     SHIP_FORMER = (f"copy it to the store: {_RUN}save_former_production. Then ", _AGAIN)
+    SHIP_FIRST = (f"copy it to the store: {_RUN}ship_backups. Then ", _AGAIN)
     SHIP_AND_KEEP = (
         "copy it to the store: " + _RUN + "ship_backups. Only a prepared DR node can restore it. Do not start over on "
         "{hosts}, where no backup should open"

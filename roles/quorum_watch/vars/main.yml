@@ -17,7 +17,9 @@ __quorum_watch_files:
   - _base/errors.py
   - _base/files.py
   - _base/names.py
+  - _base/offers.py
   - _base/pem.py
+  - _base/playbooks.py
   - _base/reasons.py
   - _base/site_commands.py
   - _base/texts.py

@@ -8,6 +8,8 @@ import pathlib
 
 import pytest
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.wording import sentences
+
 ROLES = pathlib.Path(__file__).resolve().parents[3] / "roles"
 
 GOOD = {
@@ -112,8 +114,8 @@ def test_preflight_tells_what_its_caller_found_among_its_own_reasons_one_a_line(
             {"code": "MODULE_SAID", "message": "It is gone.", "remedy": "Bring it back.", "refuse": True},
         ],
     }
-    told = decide("preflight", {**GOOD, **more}, "__preflight_sentences")["__preflight_sentences"]
-    assert told == [
+    reasons = decide("preflight", {**GOOD, **more}, "__preflight_reasons")["__preflight_reasons"]
+    assert sentences(reasons) == [
         "CONFIRM_MISSING: this changes dr1 irreversibly and was not confirmed. What to do: add -e dsm_confirm=dr1.",
         "SOURCE_MISSING: nothing is there. What to do: put it there.",
         "MODULE_SAID: It is gone. What to do: Bring it back.",

@@ -213,8 +213,14 @@ def _newer_than(backup: Backup, was_chosen: bool, goal: Goal, host: str, site: S
     elif delivery := newer_delivery(backup, goal.choice, site):
         about = delivery.taken_text.replace(":", "")
         why = losses.delivery_waits(delivery, backup)
-        action = Action.SHIP_AND_KEEP if opens_nothing(site.nodes[host], site) else Action.SHIP_AND_START_OVER
-        yield Refusal("NEWER_BACKUP", about, why, Remedy(action, host), OLDER_DATA)
+        yield Refusal("NEWER_BACKUP", about, why, Remedy(_to_get_a_delivery(host, site), host), OLDER_DATA)
+
+
+def _to_get_a_delivery(host: str, site: Site) -> Action:
+    """Return how a host gets a backup that waits at the delivery host. Before its restore, nothing has to be wiped."""
+    if site.nodes[host].cluster == PLANNED_CLUSTER:
+        return Action.SHIP_FIRST
+    return Action.SHIP_AND_KEEP if opens_nothing(site.nodes[host], site) else Action.SHIP_AND_START_OVER
 
 
 def _made_elsewhere_since(accepted: Cluster, goal: Goal, host: str, site: Site) -> t.Iterator[Refusal]:
