@@ -204,6 +204,7 @@ next:
 ask:
   description:
     - Whom to ask after the first step. C(hosts), and whether to query the C(api) and to read the C(store) again.
+    - C(deliveries) says whether the store also looks at the delivery hosts.
     - C(spoken_for) names the member that can answer for a host.
   returned: success
   type: dict

@@ -997,3 +997,27 @@ def test_home_nodes_with_their_old_file_get_their_destination_applied() -> None:
     assert findings() == []
     with mock.patch.object(events, "has_to_be_applied", lambda changed, **_others: changed):
         assert "go elsewhere" in findings()[0].sentence
+
+
+@pytest.mark.parametrize("site_has", ["", f"{BALANCER}; "])
+@pytest.mark.parametrize(
+    "joining",
+    [
+        f"{OPEN}; expand s1 with d1",
+        f"expand s1 with d1 after 1: {OPEN}; expand s1 with d1",
+        f"expand s1 with d1 cut after 1; {OPEN}; expand s1 with d1",
+        f"{OPEN} after 2: expand s1 with d1",
+    ],
+)
+def test_a_node_that_joins_during_or_after_the_redirection_is_not_isolated(site_has: str, joining: str) -> None:
+    line = f"{site_has}prepare d1; power lost at A; fail_over d1; {joining}"
+    assert wrong(Known("", line, [], "done")) == []
+
+
+@pytest.mark.parametrize("site_has", ["", f"{BALANCER}; "])
+def test_a_member_that_the_redirection_has_missed_does_not_stay_isolated(site_has: str) -> None:
+    grown = f"{site_has}prepare d1; power lost at A; fail_over d1; expand d2 with d1; expand s1 with d1"
+    line = f"{grown}; s1 dies; {OPEN}; s1 returns; expand s1 with d1"
+    known = Known("", line, instead("_to_be_reachable", lambda *_arguments: None), "done")
+    assert wrong(known) == []
+    assert wrong_before(known) == ["s1 is still isolated"]

@@ -113,7 +113,10 @@ def _newer(goal: Goal, host: Host, before: World, after: World, store: str) -> B
 def _expanded(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:
     one, other = (after.hosts[after.inventory[name]] for name in (goal.host, goal.peer))
     together = one.cluster == other.cluster and after.works(one.cluster)
-    return "" if together else "the host is in no working cluster with its peer"
+    if not together:
+        return "the host is in no working cluster with its peer"
+    is_left_behind = one.isolated and other.opened and not other.isolated
+    return f"{one.name} is still isolated" if is_left_behind else ""
 
 
 def _replaced(goal: Goal, before: World, after: World, store: str, accept: Accept) -> str:

@@ -21,6 +21,28 @@ def test_spare_nodes_join_until_the_recovery_has_three(recovered: Site) -> None:
 
 
 @pytest.mark.nightly
+def test_nodes_that_join_a_serving_recovery_are_not_isolated_although_nobody_has_accepted_it(recovered: Site) -> None:
+    opened = recovered.play("fail_over", dsm_confirm="dr1", dsm_open_service=True)
+    assert opened.code == 0, opened.output
+    played = recovered.play("expand_cluster")
+    assert (played.code, played.ran("isolate")) == (0, []), played.output
+    assert recovered.cluster_on("spare2") == recovered.served_by()
+
+
+@pytest.mark.nightly
+def test_a_member_that_stays_isolated_fails_the_run_and_the_next_one_connects_it(expanded: Site) -> None:
+    expanded.world.hosts["spare1"].alive = False
+    opened = expanded.play("fail_over", dsm_confirm="dr1", dsm_open_service=True, dsm_accepted_by="Ada")
+    assert expanded.served_by() == expanded.cluster_on("dr1"), opened.output
+    expanded.world.hosts["spare1"].alive = True
+    expanded.fail("unisolate", "localhost", "FIREWALL_REFUSES")
+    failed = expanded.play("expand_cluster")
+    assert failed.code != 0 and "COMMAND_FAILED" in failed.codes, failed.output
+    played = expanded.play("expand_cluster")
+    assert (played.code, expanded.world.hosts["spare1"].isolated) == (0, False), played.output
+
+
+@pytest.mark.nightly
 def test_nobody_is_told_to_switch_off_a_production_that_is_back(recovered: Site) -> None:
     for name in NODES:
         recovered.world.hosts[name].alive = True

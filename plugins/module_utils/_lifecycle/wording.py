@@ -56,6 +56,8 @@ def _remedy(text: str) -> str:
 def shortfall(hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]], target: int = 3) -> list[str]:
     """Return lines that say why the restored cluster has too few nodes; none if it has enough or no host refused.
 
+    If it has enough, they say why a member is still isolated.
+
     :param hostvars: variables of each host. ``expand_cluster_plan`` and ``__dsm_expansion_problem`` (why the host did
         not join) are used if they are set.
     """
@@ -67,8 +69,18 @@ def shortfall(hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.
         (len(variables["expand_cluster_plan"]["nodes"]) for variables in known if variables.get("expand_cluster_plan")),
         default=0,
     )
-    if size >= target or not problems:
+    if size >= target:
+        return [str(variables["__dsm_expansion_problem"]) for variables in known if _stays_isolated(variables)]
+    if not problems:
         return []
     heading = [f"The restored cluster has {size} of {target} nodes."] if size else []
     meanwhile = ["Clients can be redirected with fewer nodes, and the others added afterwards."] if size else []
     return [*heading, *dict.fromkeys(problems), *meanwhile]
+
+
+def _stays_isolated(variables: t.Mapping[str, t.Any]) -> bool:
+    """Return whether the run has failed for a host when nothing was left but to lift its isolation."""
+    if not variables.get("__dsm_expansion_problem"):
+        return False
+    steps = (variables.get("carry_out_plan") or {}).get("steps") or ()
+    return [step["do"] for step in steps] == ["connect"]

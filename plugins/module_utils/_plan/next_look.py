@@ -16,7 +16,7 @@ from .site import CANARY, NONE, NOT_RESTORED, UNACCEPTED, Cluster, Site
 from .steps.host_steps import LIFT_ISOLATION, RESET
 from .steps.member_steps import JOIN, JOIN_AS_GUEST, REMOVE
 from .steps.recovery_steps import AWAIT_START, CHECK_KEYS, CREATE, RESTORE
-from .steps.service_steps import REDIRECT
+from .steps.service_steps import ENABLE_BACKUPS, REDIRECT
 from .steps.store_steps import BACK_UP, TAKE_LAST_BACKUP, VERIFY
 
 #: The tasks of each are in ``roles/carry_out/tasks/try_NAME.yml``.
@@ -31,6 +31,8 @@ class Ask(t.TypedDict):
     spoken_for: dict[str, str]
     api: bool
     store: bool
+    #: The store also looks for backups on the delivery hosts, and waits for those that are lost.
+    deliveries: bool
 
 
 def asked_next(run: Run, steps: t.Sequence[Step]) -> Ask:
@@ -39,18 +41,26 @@ def asked_next(run: Run, steps: t.Sequence[Step]) -> Ask:
     about = steps[:2] if next_step_observes else steps[:1]
     clusters = {run.site.production().cluster, *map(run.cluster_of, about)} - {""}
     named = set(map(run.host_of, about))
+    isolated = {host for host, node in run.site.nodes.items() if node.isolated}
+    # A join and a redirection may overlap. Whichever ends last has to see the other, and to lift the isolation.
+    if steps[0].kind is REDIRECT:
+        named |= isolated
+    clients_may_come_meanwhile = steps[0].kind is JOIN and steps[0].host in isolated
     hosts = sorted(host for host, node in run.site.nodes.items() if host in named or node.cluster in clusters)
     # A busy member may have missed one question, although its cluster lists it as running.
     running = NONE.union(*(run.site.clusters[name].up for name in clusters if name in run.site.clusters))
     # A new cluster notes which production it replaces, and modules get no event log that is older than two minutes.
     creates_next = len(steps) > 1 and steps[1].kind is CREATE
     # A move counts the hosts that respond at each site.
-    everybody_answers = next_step_observes or run.goal.kind == "move"
+    everybody_answers = next_step_observes or clients_may_come_meanwhile or run.goal.kind == "move"
+    # The keys are checked after a restore, and that step looks. After the first backup of a recovery, clients are in.
+    deliveries_matter = steps[0].kind.changes_backups and steps[0].kind not in (RESTORE, ENABLE_BACKUPS)
     return Ask(
         hosts=sorted({*hosts, *(run.site.silent & running)}),
         spoken_for={} if everybody_answers else _spoken_for(run.site, [host for host in hosts if host not in named]),
-        api=any(step.kind.observe_before is Observe.NODES_AND_CLIENTS for step in about),
+        api=clients_may_come_meanwhile or any(step.kind.observe_before is Observe.NODES_AND_CLIENTS for step in about),
         store=steps[0].kind.changes_backups or creates_next,
+        deliveries=deliveries_matter,
     )
 
 

@@ -47,6 +47,7 @@
       failed_when: false
       when:
         - (__carry_out_ledger.folded | default({})).accepted_fingerprint | default('', true) | length > 0
+        - __carry_out_ask.deliveries | default(true)
         - __carry_out_deliveries.options | length > 0
       vars:
         ansible_python_interpreter: "{{ __carry_out_store_python }}"

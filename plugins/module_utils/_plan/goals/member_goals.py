@@ -21,7 +21,10 @@ from .goal_parts import to_lift_isolation, to_record_members
 
 
 def expand(goal: Goal, site: Site) -> Step | None:
-    """The host is a member of the cluster on another host, by default of the recovery, or that one is large enough."""
+    """The host is a member of the cluster on another host, by default of the recovery, or that one is large enough.
+
+    If clients have been let in, they reach this member like the others.
+    """
     cluster = site.cluster_on(goal.peer) if goal.peer else current_recovery(site)
     if not cluster:
         return Step(JOIN, goal.host)
@@ -30,7 +33,18 @@ def expand(goal: Goal, site: Site) -> Step | None:
     is_large_enough = not goal.peer and len(cluster.up) >= goal.wanted_size
     if is_large_enough and site.nodes[goal.host].name not in cluster.members:
         return None
-    return to_be_member(goal.host, cluster, site)
+    return to_be_member(goal.host, cluster, site) or _to_be_reachable(goal.host, cluster, site)
+
+
+def _to_be_reachable(host: str, cluster: Cluster, site: Site) -> Step | None:
+    """Return the lifting of the isolation of a member. Another run may have let clients in while it joined."""
+    if site.nodes[host].isolated and _has_let_clients_in(cluster, site):
+        return Step(LIFT_ISOLATION, host)
+    return None
+
+
+def _has_let_clients_in(cluster: Cluster, site: Site) -> bool:
+    return cluster.was_opened or serves_clients(cluster, site)
 
 
 def replace(goal: Goal, site: Site) -> Step | None:
@@ -88,9 +102,10 @@ def to_be_member(host: str, cluster: Cluster, site: Site) -> Step | None:
         return Step(RESET, host, cluster=node.cluster)
     # The command may be meant for the DR node alone. No client knows the others yet.
     can_be_isolated = "dsm_isolate_argv" not in dict(node.command_problems)
-    if cluster.stage in UNACCEPTED and can_be_isolated and not node.isolated:
+    is_kept_from_clients = cluster.stage in UNACCEPTED and not _has_let_clients_in(cluster, site)
+    if is_kept_from_clients and can_be_isolated and not node.isolated:
         return Step(ISOLATE, host)
-    if node.isolated and cluster.stage not in UNACCEPTED:
+    if node.isolated and not is_kept_from_clients:
         return Step(LIFT_ISOLATION, host)
     return Step(JOIN, host, cluster=cluster.name)
 
