@@ -21,6 +21,7 @@
   vars_files: [vars/hosts.yml]
   vars:
     __dsm_opens: "{{ 'dsm_open_service' | kmsops.fortanix_dsm._setting | bool }}"
+    __dsm_recovery_began: "{{ hostvars.localhost.__dsm_began | kmsops.fortanix_dsm._from_host }}"
   tasks:
     - name: Recover, and sign what was recorded
       block:

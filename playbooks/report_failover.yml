@@ -33,8 +33,10 @@
 
     - name: Show how the failover ended
       kmsops.fortanix_dsm.show:
-        msg: "{{ ['dsm_failover_ended' | kmsops.fortanix_dsm._setting | default(__dsm_no_step, true)] + __dsm_steps }}"
+        msg: "{{ ['dsm_failover_ended' | kmsops.fortanix_dsm._setting | default(__dsm_no_step, true)] + __dsm_time + __dsm_steps }}"
       vars: &unknown
+        # The step that has redirected the clients passes it on.
+        __dsm_time: "{{ [__dsm_time_to_serve | default('')] | select | list }}"
         __dsm_steps: "{{ (__dsm_answer.json | default({}, true)).results | default([], true) | kmsops.fortanix_dsm.dsm_awx_steps }}"
         __dsm_no_step: >-
           STEP_MISSING: this playbook is the last step of a workflow in AWX, and does not know with which step that ended. What to do: see the state:

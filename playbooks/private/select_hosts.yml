@@ -17,6 +17,7 @@
     - name: Read the variables that name groups and hosts  # noqa: var-naming[read-only]
       ansible.builtin.set_fact:
         __dsm_selection: "{{ hostvars | kmsops.fortanix_dsm._selection(groups['all'], ansible_play_hosts_all) }}"
+        __dsm_began: "{{ now().timestamp() }}"
         # Variables such as dsm_api_ca are written with it, and a controller that is not in the inventory lacks it.
         inventory_dir: >-
           {{ hostvars.localhost.inventory_dir | default(hostvars[(groups['all'] + ['localhost'])[0]].inventory_dir) | default(omit, true) }}

@@ -53,6 +53,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import (
     _settings,
     _setup_report,
     _standby,
+    _stopwatch,
     _variables,
     _watcher,
 )
@@ -209,6 +210,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_by_variable": _role_options.by_variable,
     "_clock_hosts": clocks.hosts_to_ask,
     "_clock_skews": clocks.skews,
+    "_command_seconds": _stopwatch.seconds_of_commands,
     "_duration": formatting.duration,
     "_failed_commands": _failed_commands.described,
     "_former_cluster": ship_plan.former_cluster,
@@ -217,6 +219,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_host_keys_of_inventory": _host_keys.of_inventory,
     "_host_keys_of_job": _host_keys.of_job,
     "_rival_of": ship_plan.rival_of,
+    "_run_time": _stopwatch.run_time,
     "_named_endpoints": _inventory.named_endpoints,
     "_scenario": scenarios.understood,
     "_scenario_problems": scenario_problems,

@@ -100,6 +100,11 @@ seconds:
   returned: success
   type: float
   version_added: 0.2.0
+command_seconds:
+  description: The part of RV(seconds) after the checks, from the start of the vendor's command.
+  returned: success
+  type: float
+  version_added: 0.2.0
 derived_config:
   description: Path of the derived configuration that the cluster was created with.
   returned: success

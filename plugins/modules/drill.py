@@ -22,8 +22,10 @@ options:
     description:
       - V(begun) starts the record, or continues that of an earlier run. V(step) ends the current step and starts
         O(step). V(failed) ends the current step with O(problem). V(ended) determines the result.
+      - V(served) adds the time until clients were served to the record of a recovery, whose result stays as it is.
+        V(timed) only adds O(run).
     type: str
-    choices: [begun, step, failed, ended]
+    choices: [begun, step, failed, ended, served, timed]
     required: true
   scenario:
     description: What was tried, with O(state=begun).
@@ -77,7 +79,7 @@ options:
         the restored cluster with O(state=ended).
     type: int
   proved:
-    description: What was proved, with O(state=ended). A drill that proved nothing has failed.
+    description: What was proved, with O(state=ended) or O(state=served). A drill that proved nothing has failed.
     type: list
     elements: str
     default: []
@@ -86,6 +88,29 @@ options:
     type: list
     elements: str
     default: []
+  run:
+    description:
+      - The time that the present run of a recovery has taken so far. The last value of each run counts.
+      - Without it, O(state=served) says that clients were served before this run, at a time that nobody recorded.
+    type: dict
+    version_added: 0.2.0
+    suboptions:
+      id:
+        description: Tells the run from others of the same recovery.
+        type: str
+        required: true
+      seconds:
+        description: Time since the run began.
+        type: float
+        required: true
+      vendor:
+        description: The part of it in which DSM was created, restored or starting.
+        type: float
+        default: 0
+      site:
+        description: The part of it that isolation and redirection took, and the wait for the service name.
+        type: float
+        default: 0
   target_data_loss:
     description: Time whose data may be lost, in seconds.
     type: int
@@ -142,6 +167,14 @@ drill:
       description: Name, duration and result of each step, and what the time was spent on.
       type: list
       elements: dict
+    served:
+      description:
+        - When a run saw that clients were served (C(at)), and the C(seconds) that all runs took until then, divided
+          into C(vendor), C(site) and C(own). The seconds C(between_runs) are not among them. C(sentence) says all this.
+        - C(complete) is false if the run that redirected the clients did not record its time.
+      returned: after O(state=served)
+      type: dict
+      version_added: 0.2.0
 """
 
 import time
@@ -149,22 +182,25 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import drill, drills
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import drill, drills, time_to_serve
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
     chosen_store,
     store_spec,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
 
 def argument_spec() -> dict[str, t.Any]:
     """Return the options of the module."""
     text = {"type": "str", "default": ""}
     texts = {"type": "list", "elements": "str", "default": []}
+    share = {"type": "float", "default": 0}
+    run = {"id": {"type": "str", "required": True}, "seconds": {"type": "float", "required": True}}
     return {
         **store_spec("cluster"),
         "id": {"type": "str", "required": True},
-        "state": {"type": "str", "choices": ["begun", "step", "failed", "ended"], "required": True},
+        "state": {"type": "str", "choices": ["begun", "step", "failed", "ended", "served", "timed"], "required": True},
         "scenario": {"type": "str", "choices": list(drill.SCENARIOS), "default": "rehearsal"},
         "node": {"type": "str"},
         "name": text,
@@ -179,6 +215,7 @@ def argument_spec() -> dict[str, t.Any]:
         "objects": {"type": "int"},
         "proved": texts,
         "not_proved": texts,
+        "run": {"type": "dict", "options": {**run, "vendor": share, "site": share}},
         "target_data_loss": {"type": "int"},
         "target_recovery_time": {"type": "int"},
     }
@@ -191,6 +228,8 @@ def body(shell: Shell) -> Outcome:
     store = chosen_store(params)
     name = drills.name_of(params["id"])
     earlier = drills.read(store, name)
+    if earlier and (params["run"] or params["state"] == "served"):
+        earlier = time_to_serve.with_runs_from_steps(earlier)
     nodes = drill.nodes_of(params["production"], params["configs"])
     if params["state"] == "begun":
         found = drill.begin(
@@ -214,19 +253,30 @@ def body(shell: Shell) -> Outcome:
         found = drill.step(earlier, params["step"], now, backup, params["problem"])
     elif params["state"] == "failed":
         found = drill.fail(earlier, now, params["problem"])
-    else:
+    elif params["state"] == "ended":
         more = {key: params[key] for key in ("proved", "not_proved", "objects", "version")}
         found = drill.end(earlier, now, nodes=nodes, problem=params["problem"], **more)
-        events = store.ledger.chain().events
-        found["log"] = {"events": len(events), "head": events[-1].hash if events else ""}
+        found["log"] = _end_of_log(store)
+    else:
+        found = earlier
+    if params["run"]:
+        found = time_to_serve.with_run(found, params["run"], now)
+    if params["state"] == "served" and not found.get("served"):
+        found = time_to_serve.served(found, now, is_complete=bool(params["run"]), proved=params["proved"])
+        found["log"] = _end_of_log(store)
     if not shell.check_mode:
         drills.write(store, found)
     return Outcome(False, drill=found)
 
 
+def _end_of_log(store: ClusterStore) -> dict[str, t.Any]:
+    events = store.ledger.chain().events
+    return {"events": len(events), "head": events[-1].hash if events else ""}
+
+
 def main() -> None:
     """Entry point."""
-    needed = [("state", "begun", ["node"]), ("state", "step", ["step"])]
+    needed = [("state", "begun", ["node"]), ("state", "step", ["step"]), ("state", "timed", ["run"])]
     run_module(argument_spec(), body, mutually_exclusive=ONE_NAME, required_if=needed)
 
 

@@ -7,11 +7,12 @@
 """Runs a module, and keeps its result for plans and safety checks, as its row in ``_module_table.py`` says.
 
 A module gets the arguments of its task. Only two things are added, for every task alike: the observations of this run,
-and the contents of ``dsm_api_ca``. A task asks for anything else with the four variables below.
+and the contents of ``dsm_api_ca``. A task asks for anything else with the variables below.
 """
 
 from __future__ import annotations
 
+import time
 import typing as t
 
 from ansible.errors import AnsibleConnectionFailure
@@ -24,6 +25,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._module_table 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import ObservationCache
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._pipelining import FastPipelining
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import Settings
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._stopwatch import Stopwatch
 
 Data = t.Dict[str, t.Any]
 #: Reuse a result of the host that is at most this many seconds old, unless a cluster has changed since.
@@ -37,6 +39,8 @@ SPOKEN_FOR_BY = "__dsm_spoken_for_by"
 SKIP_SILENT = "__dsm_skip_if_silent"
 #: The task asks the nodes, as the first part of an observation of the site.
 BEGINS_OBSERVATION = "__dsm_begins_observation"
+#: The task is repeated until the service name leads to a cluster. That time counts for the site.
+WAITS_FOR_SITE = "__dsm_waits_for_site"
 #: Keys that Ansible adds to the result of a module
 _OF_ANSIBLE = ("deprecations", "diff", "exception", "invocation", "warnings")
 
@@ -65,8 +69,19 @@ class ModuleAction(FastPipelining):
             Kind.COUNTS_COPIES: self._count_copies,
             Kind.UNRELATED: self._call,
         }
+        if self._variable(WAITS_FOR_SITE):
+            Stopwatch().note_attempt(self._task._uuid)
+        began = time.monotonic()
         result.update(handlers[self._handling.kind]())
+        self._note_vendor_time(result, whole_call=time.monotonic() - began)
         return result
+
+    def _note_vendor_time(self, result: Data, whole_call: float) -> None:
+        """Note how long a module has waited for DSM. One that has failed does not say, so all of its time counts."""
+        if not self._handling.vendor_seconds or self._task.check_mode:
+            return
+        reported = result.get(self._handling.vendor_seconds) or 0.0
+        Stopwatch().note_vendor(whole_call if result.get("failed") else reported)
 
     def _report(self) -> Data:
         """Return the state that a module reports, and keep it unless the module fails or runs in the background."""

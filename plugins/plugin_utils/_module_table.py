@@ -42,6 +42,8 @@ class Handling(t.NamedTuple):
     gets_observations: bool = False
     #: It queries the API of its own node, so it gets the contents of ``dsm_api_ca`` unless the task names a CA.
     gets_api_ca: bool = False
+    #: Its result that has the seconds in which it has waited for DSM during a recovery
+    vendor_seconds: str = ""
 
 
 MODULES = {
@@ -58,12 +60,12 @@ MODULES = {
     "backup_verify": Handling(Kind.CHANGES_STORE),
     "canary": Handling(Kind.USES_CANARY),
     "cluster_copies": Handling(Kind.COUNTS_COPIES),
-    "cluster_create": Handling(Kind.CHANGES_CLUSTER, gets_observations=True),
+    "cluster_create": Handling(Kind.CHANGES_CLUSTER, gets_observations=True, vendor_seconds="command_seconds"),
     "cluster_info": Handling(Kind.REPORTS, gets_api_ca=True),
     "cluster_join": Handling(Kind.CHANGES_CLUSTER),
     "cluster_remove": Handling(Kind.CHANGES_CLUSTER, gets_observations=True),
     "cluster_reset": Handling(Kind.CHANGES_CLUSTER, gets_observations=True, gets_api_ca=True),
-    "cluster_wait_for": Handling(Kind.CHANGES_CLUSTER, gets_api_ca=True),
+    "cluster_wait_for": Handling(Kind.CHANGES_CLUSTER, gets_api_ca=True, vendor_seconds="elapsed"),
     "datacenter_label": Handling(Kind.CHANGES_CLUSTER),
     "drill": Handling(Kind.CHANGES_STORE),
     "evidence": Handling(Kind.CHANGES_STORE),
@@ -74,7 +76,7 @@ MODULES = {
     "read_only_probe": Handling(Kind.UNRELATED),
     "report_page": Handling(Kind.UNRELATED),
     "report_readiness": Handling(Kind.REPORTS),
-    "restore": Handling(Kind.CHANGES_CLUSTER, gets_observations=True, gets_api_ca=True),
+    "restore": Handling(Kind.CHANGES_CLUSTER, gets_observations=True, gets_api_ca=True, vendor_seconds="seconds"),
     "source_clean": Handling(Kind.CHANGES_STORE),
     "source_hash": Handling(Kind.UNRELATED),
 }

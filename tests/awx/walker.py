@@ -29,7 +29,10 @@ APPROVED, DENIED, TIMED_OUT = "approved", "denied", "timed out"
 
 
 #: Variables that playbooks pass on to all later steps with set_stats, with a possible value
-PASSED_ON = {"report_readiness": {"kmsops_readiness": "at_risk"}}
+PASSED_ON = {
+    "report_readiness": {"kmsops_readiness": "at_risk"},
+    "fail_over": {"__dsm_time_to_serve": "Clients were served after 2 min."},
+}
 
 
 class Kit(yaml.SafeLoader):

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+from typing import Any
 
 import pytest
 from guide_site import GuideSite
@@ -41,6 +42,40 @@ def test_an_interrupted_recovery_goes_on_with_its_record(prepared: Site) -> None
     (record,) = (json.loads(path.read_text()) for path in prepared.file("store1", STORE).glob("*/drills/*.json"))
     assert record["result"] == "passed" and "create" in [one["name"] for one in record["steps"]]
     assert f"Step 1 of 2: restore backup {record['backup']['id']} on dr1" in played.output
+
+
+def recorded(site: Site) -> dict[str, Any]:
+    (record,) = (json.loads(path.read_text()) for path in site.file("store1", STORE).glob("*/drills/*.json"))
+    return dict(record)
+
+
+def test_the_record_reaches_over_all_runs_to_served_clients(recovered: Site) -> None:
+    recovered.fail("lead", "localhost", "DNS_REFUSES")
+    assert recovered.play("fail_over", **OPENING).code != 0
+    assert "served" not in recorded(recovered)
+    played = recovered.play("fail_over", **OPENING)
+    record = recorded(recovered)
+    assert (played.code, record["result"], len(record["runs"])) == (0, "passed", 3), played.output
+    assert record["served"]["complete"] and record["served"]["sentence"] in played.output
+    assert "clients reach the recovery" in record["proved"]
+
+
+@pytest.mark.nightly
+def test_a_run_that_finds_clients_served_ends_the_record(recovered: Site) -> None:
+    recovered.kill_before("drill", "store1")
+    assert recovered.play("fail_over", **OPENING).code != 0
+    played = recovered.play("fail_over", **OPENING)
+    assert (played.code, recorded(recovered)["served"]["complete"]) == (0, False), played.output
+
+
+@pytest.mark.nightly
+def test_clients_are_served_although_no_page_can_be_written(prepared: Site) -> None:
+    prepared.lose_production()
+    for _each_page in range(2):
+        prepared.fail("report_page", "localhost", "DISK_FULL")
+    played = prepared.play("fail_over", dsm_report_directory=str(prepared.top / "reports"), **OPENING)
+    assert played.code == 0 and prepared.served_by() == prepared.cluster_on("dr1"), played.output
+    assert len(recorded(prepared)["runs"]) == 1
 
 
 @pytest.mark.nightly

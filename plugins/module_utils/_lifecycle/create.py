@@ -45,6 +45,7 @@ class Creating:
         self._shell = shell
         self._params = shell.params
         self._begun = time.monotonic()
+        self._command_seconds = 0.0
         self._host = shell.host_identity()
         if "/" not in self._params["self_address"]:
             prefix = prefix_of(shell.runner, self._params["self_address"])
@@ -87,7 +88,9 @@ class Creating:
             marker = self._prepare()
         elif not under_way:
             self._write_config()
+        started = time.monotonic()
         self._start_and_wait()
+        self._command_seconds = time.monotonic() - started
         return self._settle(marker or {}, before, None)
 
     def _is_of_this_run(self, marker: dict[str, t.Any] | None) -> bool:
@@ -255,6 +258,7 @@ class Creating:
             fingerprint=fingerprint,
             derived_config=self._path,
             seconds=round(time.monotonic() - self._begun, 3),
+            command_seconds=round(self._command_seconds, 3),
             marker=marker,
             removed_blocks=list(self._derived.removed) if self._derived else [],
             host=self._host.as_dict(),

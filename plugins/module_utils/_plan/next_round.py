@@ -11,6 +11,8 @@ import typing as t
 from . import next_look
 from .plan_types import Plan
 from .run_facts import Run
+from .site_facts import serves_clients
+from .steps.host_steps import RESET
 from .steps.recovery_steps import CHECK_KEYS, RESTORE
 
 Data = t.Dict[str, t.Any]
@@ -31,6 +33,7 @@ class Chores(t.NamedTuple):
 
     watcher_is_behind: bool
     has_news: bool
+    clients_have_come: bool = False
 
 
 class After(t.NamedTuple):
@@ -58,6 +61,8 @@ def next_round(run: Run, planned: Plan, chores: Chores, after: After, last: Posi
     if tries := [f"try_{name}" for name in next_look.tries(run, planned)]:
         return Round(title="Try what later steps need", files=[*tries, "plan"], after=after.tries)
     first = _chores(chores) if run.goal.done else _before_the_first_step(run, planned)
+    if chores.clients_have_come:
+        first = ["served", *first]
     if planned.refusals:
         return Round(title="Stop before the next step", files=[*first, "refuse"], after={})
     if planned.steps:
@@ -68,6 +73,16 @@ def next_round(run: Run, planned: Plan, chores: Chores, after: After, last: Posi
         after_step = {**after.step, "position": list(position)}
         return Round(title=title, files=[*first, step, *asking, "plan"], after=after_step)
     return Round(title="Finish", files=[*first, "plan"] if first else [], after=after.chores)
+
+
+def recovery_serves(run: Run, planned: Plan) -> bool:
+    """Return whether clients use the recovery that a run opens, unless that run has nothing to do."""
+    cluster = run.site.cluster_on(run.goal.host)
+    if run.goal.kind != "open" or not cluster:
+        return False
+    starts_over = any(step.kind is RESET for step in planned.steps)
+    has_work = bool(run.goal.done or planned.steps)
+    return has_work and not starts_over and serves_clients(cluster, run.site)
 
 
 def _chores(chores: Chores) -> list[str]:

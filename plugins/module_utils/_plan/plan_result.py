@@ -11,7 +11,7 @@ import typing as t
 from .._base.reasons import Reason
 from . import kept_report, move_wording, next_look, plan_options, plan_wording
 from .identities import Host
-from .next_round import After, Chores, Position, next_round
+from .next_round import After, Chores, Position, next_round, recovery_serves
 from .observed import observed
 from .observed_backups import Times
 from .observed_cluster import ThisRun
@@ -61,7 +61,10 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
     surroundings = Surroundings(site, hosts, seen["reports"]["cluster_info"], run.log)
     around = surroundings.as_result(Inventory(**seen["inventory"]), params["after"].get("watched"))
     news = [note for note in planned.notes if note not in shown]
-    attended = {"shown": [*shown, *planned.notes], "watched": around["watched"]}
+    was_served = bool(params["after"].get("served"))
+    is_served = was_served or recovery_serves(run, planned)
+    chores = Chores(around["watcher_is_behind"], bool(news), clients_have_come=is_served and not was_served)
+    attended = {"shown": [*shown, *planned.notes], "watched": around["watched"], "served": is_served}
     after = After(
         tries={**params["after"], "tried": sorted(run.given.tried.union(next_look.tries(run, planned)))},
         chores={**params["after"], **attended},
@@ -75,14 +78,18 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
         "done": [released_name(step) for step in goal.done],
         "members": sorted(_members_after(planned, goal, site)),
         "state": _state(run, hosts) if goal.kind == "status" else {},
-        "around": {**around, "running": running_clusters(site), **_to_remove(run, planned, seen["today"])},
+        "around": {**around, **_as_seen(site), **_to_remove(run, planned, seen["today"])},
         "previous": params["after"],
         "progress": after.step,
         "news": news,
-        "round": next_round(run, planned, Chores(around["watcher_is_behind"], bool(news)), after, position),
+        "round": next_round(run, planned, chores, after, position),
         **_for_people(run, planned),
         **_for_tasks(run, planned),
     }
+
+
+def _as_seen(site: Site) -> Data:
+    return {"running": running_clusters(site), "clients_were_seen": not site.service_is_assumed}
 
 
 def _to_remove(run: Run, planned: Plan, today: str) -> Data:

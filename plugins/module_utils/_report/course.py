@@ -2,9 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Sections of a report about time: the steps of a drill, and what happens next if nothing is done. Pure."""
+"""Sections of a report about time: until clients were served, the steps of a drill, and what comes next. Pure."""
 
 from __future__ import annotations
+
+import typing as t
 
 from .._base.documents import utc_text
 from .charts import bars, icon
@@ -18,8 +20,39 @@ SPENT = {
     "people": "Waiting for people",
     "waiting": "Waiting for DSM",
 }
+#: Whose time it was until clients were served
+SHARES = {"vendor": "DSM", "site": "Your commands", "own": "The playbook"}
+_WHAT_COUNTS = (
+    "DSM: creating the cluster, restoring the backup, and starting. "
+    "Your commands: isolation, redirection, and the wait for the service name or load balancer. "
+    "The playbook: all the rest, with the wait for lost hosts. Verifying and copying the backup count here, "
+    "although they depend on its size and on your network."
+)
+_BETWEEN_RUNS = (
+    "between runs are nobody's share: people decided, other playbooks ran, or a run ended without recording its time."
+)
 #: If there are more steps, only the failed and the longest ones are shown.
 MOST_STEPS = 40
+
+
+def time_to_serve(document: Record) -> Html | None:
+    """Show how long a recovery took until clients were served, and whose time that was."""
+    served = record(document.get("served"))
+    if not served:
+        return None
+    shares = {kind: number(served.get(kind)) or 0.0 for kind in SHARES}
+    took = duration(served.get("seconds"))
+    if served.get("complete") is False:
+        took = f"At least {took}"
+    pause = number(served.get("between_runs"))
+    return section(
+        "Until clients were served",
+        _shares(shares, SHARES, always=SHARES),
+        tag("p", f"{duration(pause)} {_BETWEEN_RUNS}", class_="soft small") if pause else None,
+        tag("p", _WHAT_COUNTS, class_="soft small"),
+        intro=join(tag("strong", took), ". A run saw them served on ", moment(served.get("at")), "."),
+        class_="together",
+    )
 
 
 def time_spent(document: Record) -> Html | None:
@@ -32,10 +65,17 @@ def time_spent(document: Record) -> Html | None:
     intro = None
     if total:
         intro = f"{duration(total)} in all, {duration(spent['waiting'])} of it waiting for DSM."
-    return section("Timeline", _shares(spent, total) if total else None, _steps(steps, document), intro=intro)
+    shares = _shares(spent, SPENT, always=["waiting"]) if total else None
+    if record(document.get("served")):
+        # A step includes the checks around it, so its shares would contradict those that were measured.
+        shares = None
+        intro = "The steps until the keys worked, each with the checks around it."
+    return section("Timeline", shares, _steps(steps, document), intro=intro)
 
 
-def _shares(spent: dict[str, float], total: float) -> Html:
+def _shares(spent: dict[str, float], names: dict[str, str], always: t.Container[str]) -> Html:
+    """Draw the shares as one bar. Its key has those that took time, and those that are named ``always``."""
+    total = sum(seconds for seconds in spent.values() if seconds > 0)
     parts = []
     at = 0.0
     for kind, seconds in spent.items():
@@ -43,9 +83,9 @@ def _shares(spent: dict[str, float], total: float) -> Html:
             parts.append((at, seconds / total, kind))
             at += seconds / total
     key = [
-        tag("li", tag("span", class_=f"swatch {kind}"), tag("span", SPENT[kind], " ", tag("strong", duration(seconds))))
+        tag("li", tag("span", class_=f"swatch {kind}"), tag("span", names[kind], " ", tag("strong", duration(seconds))))
         for kind, seconds in spent.items()
-        if seconds > 0 or kind == "waiting"
+        if seconds > 0 or kind in always
     ]
     return join(bars(parts), tag("ul", key, class_="key"))
 

@@ -40,6 +40,7 @@ def page(document: t.Mapping[str, t.Any]) -> str:
         heading.heading(document),
         heading.targets(document),
         findings.to_do(document),
+        course.time_to_serve(document),
         course.time_spent(document),
         course.coming(document),
         findings.history(document),
@@ -59,7 +60,8 @@ def _name(document: Record) -> str:
     """Return the name by which signatures refer to the page. Another page about the same drill has another time."""
     cluster = record(document.get("cluster"))
     about = document.get("id") or document.get("kind")
-    written = document.get("made_at") or document.get("ended") or document.get("began")
+    served = record(document.get("served")).get("at")
+    written = document.get("made_at") or served or document.get("ended") or document.get("began")
     return " ".join(filter(None, map(text, (cluster.get("id"), about, written))))
 
 

@@ -11,22 +11,7 @@
   when: carry_out_reported.drill.ended | default('', true) | length > 0
 
 - name: Write the page of the drill or recovery
-  when:
-    - __carry_out_report_directory | length > 0
-    - carry_out_reported.drill.ended | default('', true) | length > 0
-  delegate_to: "{{ carry_out_report_host }}"
-  become: false
-  block:
-    - name: Create the directory for reports
-      ansible.builtin.file:
-        path: "{{ __carry_out_report_directory }}"
-        state: directory
-        mode: '0755'
-
-    - name: Write the page
-      kmsops.fortanix_dsm.report_page:
-        document: "{{ carry_out_reported.drill }}"
-        path: "{{ __carry_out_report_directory }}/{{ carry_out_reported.drill.id }}.html"
-        # The playbook signs the page at the end of the run.
-        log: {signed_by: "{{ 'dsm_evidence_key' | kmsops.fortanix_dsm._setting | basename }}"}
-      register: carry_out_page
+  ansible.builtin.import_tasks: page.yml
+  when: carry_out_reported.drill.ended | default('', true) | length > 0
+  vars:
+    __carry_out_document: "{{ carry_out_reported.drill }}"

@@ -18,6 +18,7 @@
       become: "{{ carry_out_isolate_become | bool }}"
       changed_when: false
       no_log: true
+      register: __carry_out_commands
   rescue:
     - name: Fail because the command did
       ansible.builtin.fail:
@@ -26,3 +27,7 @@
           What to do: repair that, then run this again.
       vars:
         __carry_out_as_step: {name: "{{ __carry_out_firewall.variable }}", argv: "{{ __carry_out_firewall_argv }}"}
+  always:
+    - name: Add the time of the site's commands
+      ansible.builtin.set_fact:
+        __carry_out_command_seconds: "{{ __carry_out_command_seconds | float + __carry_out_commands | kmsops.fortanix_dsm._command_seconds }}"

@@ -107,6 +107,10 @@
       vars:
         __carry_out_problem: "{{ __carry_out_failure }}"
 
+    - name: Record the time of a run that has failed after the check of the keys
+      ansible.builtin.include_tasks: record_time.yml
+      when: carry_out_goal.goal == 'open'
+
     - name: Fail as the task before did
       ansible.builtin.fail:
         msg: "{{ __carry_out_failure }}"

@@ -12,6 +12,8 @@
   delegate_to: "{{ __carry_out_api_host }}"
   become: false
   when: (carry_out_written | default({})).writing is defined
+  vars:
+    __dsm_waits_for_site: true
   register: carry_out_proof
   until: carry_out_proof is not failed
   retries: "{{ carry_out_timeout | int // 5 }}"

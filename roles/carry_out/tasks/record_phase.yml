@@ -11,6 +11,7 @@
     step: "{{ __carry_out_phase | default(omit, true) }}"
     problem: "{{ __carry_out_problem | default('') | replace('\n', ' ') }}"
     backup: "{{ (carry_out_plan.restores | default({}, true)).backup.id | default(omit, true) }}"
+    run: "{{ omit if __carry_out_rehearses else __carry_out_run_time }}"
   delegate_to: "{{ __carry_out_store_host }}"
   failed_when: false
   ignore_unreachable: true

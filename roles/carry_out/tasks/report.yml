@@ -48,6 +48,7 @@
       {{ ['canary ' ~ __carry_out_canary_name ~ ' of ' ~ carry_out_proof.written_at
           ~ ': its keys decrypt, sign and compute MACs'] if carry_out_proof.sequence is defined else [] }}
     not_proved: [that three nodes work together, that clients reach the recovery]
+    run: "{{ omit if __carry_out_rehearses else __carry_out_run_time }}"
   delegate_to: "{{ __carry_out_store_host }}"
   # A recovery continues even if it cannot be recorded.
   failed_when: false

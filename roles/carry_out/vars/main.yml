@@ -59,6 +59,10 @@ __carry_out_checks: >-
 __carry_out_new_run: "{{ __carry_out_rehearses | ternary('drill', 'recovery') ~ now(utc=true, fmt='-%Y%m%dT%H%M%SZ') }}"
 # The ID of the report that this run has begun and not ended, if there is one
 __carry_out_report: "{{ carry_out_reported.drill.id if carry_out_reported.drill is defined and not carry_out_reported.drill.ended else '' }}"
+# The ID of the record of the recovery on the host. An earlier run may have begun it.
+__carry_out_recovery: "{{ carry_out_plan.host.run_id | default(__carry_out_run | default(''), true) }}"
+__carry_out_has_record: "{{ __carry_out_recovery | length > 0 and carry_out_plan.log.cluster_id is defined }}"
+__carry_out_run_time: "{{ __carry_out_began | kmsops.fortanix_dsm._run_time(__carry_out_command_seconds) }}"
 __carry_out_not_recorded: >-
   NOT_RECORDED: the store has no complete record of this {{ __carry_out_rehearses | ternary('rehearsal', 'recovery') }}:
   {{ (carry_out_reported.msg | default('its event log cannot be written')).rstrip('.') }}. What to do: check {{ __carry_out_store_path }}

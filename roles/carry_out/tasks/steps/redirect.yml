@@ -36,6 +36,7 @@
       changed_when: true
       # Any argument may be a secret.
       no_log: true
+      register: __carry_out_commands
   rescue:
     - name: Fail because a command did
       ansible.builtin.fail:
@@ -43,6 +44,10 @@
           REDIRECT_FAILED: a command that redirects clients to {{ __carry_out_step.node }} has failed:
           {{ ansible_failed_result | kmsops.fortanix_dsm._failed_commands(__carry_out_steps_of_service) }}
           The steps before it are done, and clients may reach either site. What to do: repair that, then run this again.
+  always:
+    - name: Add the time of the site's commands
+      ansible.builtin.set_fact:
+        __carry_out_command_seconds: "{{ __carry_out_command_seconds | float + __carry_out_commands | kmsops.fortanix_dsm._command_seconds }}"
 
 - name: Wait until the service name leads to no node that leaves
   kmsops.fortanix_dsm.health_info:
@@ -80,6 +85,7 @@
   ignore_unreachable: true
   vars:
     __dsm_skip_if_silent: true
+    __dsm_waits_for_site: true
   register: __carry_out_outside
   until: __carry_out_outside.endpoints | default([]) | rejectattr('state', 'in', ['unreachable', 'down']) | list | length > 0
   retries: "{{ carry_out_timeout | int // 10 }}"

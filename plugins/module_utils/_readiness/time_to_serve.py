@@ -1,0 +1,92 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""How long a recovery took until clients were served, and whose time that was. Pure.
+
+A recovery may take several runs. Each adds its own time to the record, and the time between them is nobody's.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._base.documents import utc_seconds, utc_text
+from .._report.formatting import duration
+
+Drill = t.Mapping[str, t.Any]
+Data = t.Dict[str, t.Any]
+
+
+class RunTime(t.TypedDict):
+    """The option ``run`` of module ``drill``: the seconds that one run has taken so far."""
+
+    id: str
+    seconds: float
+    #: the part of them in which DSM was created, restored or starting
+    vendor: float
+    #: the part in which commands of the site ran, or the service name did not lead to the cluster yet
+    site: float
+
+
+def with_run(drill: Drill, run: RunTime, now: float) -> Data:
+    """Return the record with the time of a run, in place of what that run has reported before."""
+    if drill.get("served"):
+        return dict(drill)
+    others = [other for other in drill.get("runs", ()) if other["id"] != run["id"]]
+    seconds = max(0.0, run["seconds"])
+    this_run = _entry(run["id"], utc_text(now - seconds), seconds, run["vendor"], run["site"])
+    return {**drill, "runs": [*others, this_run]}
+
+
+def with_runs_from_steps(drill: Drill) -> Data:
+    """Return a record that has steps and no runs, as earlier releases wrote it, with these steps as its first run."""
+    if "runs" in drill or not drill["steps"]:
+        return dict(drill)
+    spent = drill["spent"]
+    vendor = spent["vendor"] + spent["waiting"]
+    return {**drill, "runs": [_entry("steps", drill["began"], vendor + spent["own"], vendor, site=0.0)]}
+
+
+def served(drill: Drill, now: float, *, is_complete: bool, proved: t.Sequence[str] = ()) -> Data:
+    """Return the record of a recovery that clients use. Only the first time counts.
+
+    :param is_complete: whether the run that led them there has reported its time up to now
+    :param proved: claims that the record has as not proved so far
+    """
+    if drill.get("served"):
+        return dict(drill)
+    runs = drill.get("runs", ())
+    seconds = round(sum(run["seconds"] for run in runs))
+    vendor = round(sum(run["vendor"] for run in runs))
+    site = round(sum(run["site"] for run in runs))
+    began = min((utc_seconds(run["began"]) for run in runs), default=now)
+    found = {
+        "at": utc_text(now),
+        "complete": is_complete,
+        "seconds": seconds,
+        "vendor": vendor,
+        "site": site,
+        "own": max(0, seconds - vendor - site),
+        "between_runs": max(0, round(now - began) - seconds) if len(runs) > 1 or not is_complete else 0,
+    }
+    settled = {f"that {claim}" for claim in proved}
+    return {
+        **drill,
+        "served": {**found, "sentence": _sentence(found)},
+        "proved": [*drill["proved"], *proved],
+        "not_proved": [claim for claim in drill["not_proved"] if claim not in settled],
+    }
+
+
+def _entry(run_id: str, began: str, seconds: float, vendor: float, site: float) -> Data:
+    times = {"seconds": seconds, "vendor": vendor, "site": site}
+    return {"id": run_id, "began": began, **{name: round(value, 1) for name, value in times.items()}}
+
+
+def _sentence(times: Drill) -> str:
+    took = duration(times["seconds"]) if times["complete"] else f"at least {duration(times['seconds'])}"
+    shares = f"DSM {duration(times['vendor'])}, your commands {duration(times['site'])}"
+    shares += f", the playbook {duration(times['own'])}"
+    pause = f", plus {duration(times['between_runs'])} between runs" if times["between_runs"] else ""
+    return f"Clients were served after {took} ({shares}){pause}."

@@ -1,0 +1,24 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Writes the page of __carry_out_document. A recovery continues without it.
+- name: Write the page of the drill or recovery
+  when: __carry_out_report_directory | length > 0
+  delegate_to: "{{ carry_out_report_host }}"
+  become: false
+  ignore_errors: "{{ not __carry_out_rehearses }}"
+  ignore_unreachable: "{{ not __carry_out_rehearses }}"
+  block:
+    - name: Create the directory for reports
+      ansible.builtin.file:
+        path: "{{ __carry_out_report_directory }}"
+        state: directory
+        mode: '0755'
+
+    - name: Write the page
+      kmsops.fortanix_dsm.report_page:
+        document: "{{ __carry_out_document }}"
+        path: "{{ __carry_out_report_directory }}/{{ __carry_out_document.id }}.html"
+        # The playbook signs the page at the end of the run.
+        log: {signed_by: "{{ 'dsm_evidence_key' | kmsops.fortanix_dsm._setting | basename }}"}
+      register: carry_out_page

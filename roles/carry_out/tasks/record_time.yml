@@ -1,0 +1,15 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# A later run adds its own time to this, and ends the record.
+- name: Record how long this run of the recovery has taken
+  kmsops.fortanix_dsm.drill:
+    store: "{{ __carry_out_store_path }}"
+    cluster_id: "{{ carry_out_plan.log.cluster_id }}"
+    id: "{{ __carry_out_recovery }}"
+    state: timed
+    run: "{{ __carry_out_run_time }}"
+  delegate_to: "{{ __carry_out_store_host }}"
+  failed_when: false
+  ignore_unreachable: true
+  when: __carry_out_has_record
