@@ -152,12 +152,6 @@ workflows:
         ended: >-
           The restore failed, and no client was redirected. What to do: read the summary of the step "restore", correct what it names,
           and launch the workflow again. It continues where it stopped.
-      - step: expand
-        template: expand_cluster
-        ended: >-
-          The recovered cluster has fewer than three nodes, and no client was redirected. What to do: read the summary of the step
-          "expand", correct what it names, and launch the workflow again. Only an administrator can redirect clients to the smaller
-          cluster, without the second approval: $fail_over with dsm_confirm, dsm_open_service and dsm_accepted_by.
       - step: approve the redirection of clients
         approval: >-
           Is the old production switched off? From now on clients write to the recovered cluster, and there is no way back without
@@ -172,6 +166,11 @@ workflows:
         ended: >-
           Clients may not reach the recovered cluster. What to do: read the summary of the step "redirect clients", correct what it names,
           and launch the workflow again. It continues where it stopped.
+      - step: expand
+        template: expand_cluster
+        ended: >-
+          Clients use the recovered cluster, but it may not survive the loss of a node. What to do: read the summary of the step "expand"
+          at once, correct what it names, and launch the workflow again, or have an administrator launch $expand_cluster.
     report: report_failover
     complete: Production has moved to the recovered cluster, and clients use it.
     survey:

@@ -20,14 +20,37 @@
       ansible.builtin.command: lab/lab fault set birth-label --node dr1 datacenter=oor
       changed_when: true
 
-    - name: Fail over to three nodes
-      ansible.builtin.command: molecule/play kmsops.fortanix_dsm.{{ item }}
-      loop: [fail_over, expand_cluster, "fail_over {{ to_the_end }}"]
+    - name: Serve clients from the DR node, with one command
+      ansible.builtin.command: molecule/play kmsops.fortanix_dsm.fail_over {{ to_the_end }}
       changed_when: true
 
-    - name: Switch the old site on
+    # With these commands the spare nodes could be isolated, too.
+    - name: Grow to three nodes while a client writes
+      ansible.builtin.command: "{{ with_client }} molecule/play kmsops.fortanix_dsm.expand_cluster -e @molecule/day_after/isolate_each.yml"
+      changed_when: true
+
+    - name: Decrypt every acknowledged value through the service name and on each node
+      ansible.builtin.command: lab/lab load --prove service dr1 spare1 spare2
+      changed_when: false
+
+    # An isolated host reaches no other site, and is reached from none.
+    - name: Switch a host of the old site on
+      ansible.builtin.command: lab/lab power on landing
+      changed_when: true
+
+    - name: Check that this host reaches the API of each node
+      ansible.builtin.command: lab/lab ssh landing curl --insecure --silent --fail --max-time 10 https://{{ hostvars[item].dsm_address }}/sys/v1/health
+      loop: [dr1, spare1, spare2]
+      changed_when: false
+
+    - name: Check that no node has a note that it is isolated
+      ansible.builtin.command: lab/lab ssh {{ item }} sudo test ! -e /var/lib/kmsops/isolated
+      loop: [dr1, spare1, spare2]
+      changed_when: false
+
+    - name: Switch the old production on
       ansible.builtin.command: lab/lab power on {{ item }}
-      loop: "{{ groups['dsm_backup_sources'] + groups['dsm_nodes'] }}"
+      loop: "{{ groups['dsm_nodes'] }}"
       changed_when: true
 
     - name: Wait until the old production is healthy

@@ -47,13 +47,13 @@ def test_a_denied_restore_changes_nothing_and_the_workflow_fails(prepared: Site)
 def test_two_approvals_lead_clients_to_the_recovery(prepared: Site) -> None:
     prepared.lose_production()
     followed = Followed(prepared, APPROVED, APPROVED)
-    after = ["restore", "expand", "approve the redirection of clients", "redirect clients", "report"]
+    after = ["restore", "approve the redirection of clients", "redirect clients", "expand", "report"]
     assert followed.names == [*BEFORE, *after], followed.output
     assert followed.status == "successful", followed.output
     assert prepared.world.service == prepared.cluster_on("dr1") != prepared.production
     assert {prepared.cluster_on(name) for name in ("spare1", "spare2")} == {prepared.cluster_on("dr1")}
     assert prepared.events("accepted")
-    assert "clients use it" in followed.report
+    assert "clients use it" in followed.report and "Clients were served after 2 min." in followed.report
 
 
 @pytest.mark.nightly
@@ -67,16 +67,24 @@ def test_nobody_answers_before_clients_are_redirected(recovered: Site) -> None:
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize(("module", "step"), [("restore", "restore"), ("cluster_join", "expand")])
-def test_a_step_that_fails_ends_in_the_report(prepared: Site, module: str, step: str) -> None:
+def test_a_restore_that_fails_ends_in_the_report(prepared: Site) -> None:
     prepared.lose_production()
-    # A join is tried in check mode first.
-    for host in ("dr1",) if module == "restore" else ("spare1", "spare2") * 2:
-        prepared.fail(module, host, "DISK_FULL")
+    prepared.fail("restore", "dr1", "DISK_FULL")
     followed = Followed(prepared, APPROVED)
-    assert followed.names[-2:] == [step, f"report: {step}"], followed.output
+    assert followed.names[-2:] == ["restore", "report: restore"], followed.output
     assert followed.status == "failed" and "no client was redirected" in followed.report
     assert prepared.world.service == prepared.production
+
+
+@pytest.mark.nightly
+def test_clients_are_served_although_no_node_can_join(recovered: Site) -> None:
+    # A join is tried in check mode first.
+    for host in ("spare1", "spare2") * 2:
+        recovered.fail("cluster_join", host, "DISK_FULL")
+    followed = Followed(recovered, APPROVED, APPROVED)
+    assert followed.names[-2:] == ["expand", "report: expand"], followed.output
+    assert followed.status == "failed" and "Clients use the recovered cluster" in followed.report
+    assert recovered.world.service == recovered.cluster_on("dr1")
 
 
 @pytest.mark.nightly

@@ -27,6 +27,7 @@ def build() -> Iterator[Path]:
 def test_the_demo_ends_with_served_clients_and_pages_that_say_they_are_simulated(build: Path) -> None:
     done = subprocess.run([sys.executable, DEMO, f"--build={build}"], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
+    assert "Clients are served by dr1, and payroll-key is there." in done.stdout
     assert "Clients are served by dr1, spare1, spare2, and payroll-key is there." in done.stdout
     pages = re.findall(r"^  (/.+\.html)$", done.stdout, re.MULTILINE)
     assert len(pages) == 3

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 
 HOME = ("dc1-n1", "dc2-n1", "dc3-n1")
@@ -29,3 +30,16 @@ def test_the_dr_node_was_wiped_once_after_each_use(commands):
     member, restored = ["join", "reset"], ["create", "restore-all", "reset"]
     ran = [one for one in commands("dr1") if one in member + restored]
     assert ran == member + restored + restored
+
+
+def test_clients_were_served_before_a_node_joined(events):
+    kinds = [event["kind"] for event in events]
+    assert kinds.index("accepted") < kinds.index("expanded")
+
+
+def test_the_record_of_the_recovery_reaches_to_served_clients(host, of):
+    of("store")
+    with host.sudo():
+        served = json.loads(host.check_output("sh -c 'cat /srv/dsm-store/*/drills/recovery-*.json'"))["served"]
+    assert served["complete"]
+    assert served["seconds"] == served["vendor"] + served["site"] + served["own"]

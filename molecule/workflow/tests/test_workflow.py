@@ -8,7 +8,7 @@ from __future__ import annotations
 def test_each_step_was_done_once(events):
     kinds = [event["kind"] for event in events]
     assert [kinds.count(kind) for kind in ("trial_created", "restored", "accepted")] == [1, 1, 1]
-    assert kinds.index("expanded") < kinds.index("accepted")
+    assert kinds.index("accepted") < kinds.index("expanded")
 
 
 def test_the_commands_were_not_repeated(commands):

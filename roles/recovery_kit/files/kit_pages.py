@@ -142,9 +142,15 @@ def commands(node: str) -> list[tuple[str, str]]:
         ("./recover.sh report_readiness", "tells from which backup a recovery would start; changes nothing"),
         ("./recover.sh ship_backups", "fetches what the delivery host still has. If that host is lost it fails: go on"),
         (f"{recover} --check", "shows the plan; changes nothing"),
-        (recover, f"restores production on {node}, in isolation. Started again, it goes on where it stopped"),
-        ("./recover.sh expand_cluster", "adds nodes until the recovered cluster has three"),
-        (f"{recover} -e dsm_open_service=true -e \"dsm_accepted_by='YOUR-NAME'\"", "leads clients to the recovery"),
+        (
+            f"{recover} -e dsm_backup_id=before:LAST-GOOD-TIME",
+            "only if data was deleted or corrupted: restores an earlier backup in isolation, while production serves",
+        ),
+        (
+            f"{recover} -e dsm_open_service=true -e \"dsm_accepted_by='YOUR-NAME'\"",
+            f"once the old production is off: restores on {node} and leads clients there. Started again, it resumes",
+        ),
+        ("./recover.sh expand_cluster", "adds nodes until there are three. Until then, losing one node loses data"),
     ]
 
 

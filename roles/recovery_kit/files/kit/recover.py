@@ -61,10 +61,9 @@ def refuse_misread_directory() -> None:
 
 def explain(kit: Mapping[str, Any]) -> None:
     """Print what can be done with this kit, and how."""
-    width = max(len(command) for command, _told in kit["help"][:-1])
     print(f"Recovery kit of {kit['name']}. Nothing was done yet. Type, in this order:\n")
     for command, description in kit["help"]:
-        print(f"  {command:{width}}  {description}")
+        print(f"  {command}\n      {description}")
     print("\nEach command checks the kit, installs Ansible into it (once, without a network), and runs a playbook with")
     print(
         "the inventory of the kit. Options of ansible-playbook can follow, such as --check, --limit or -e NAME=VALUE."
