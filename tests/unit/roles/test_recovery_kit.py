@@ -233,7 +233,7 @@ def test_a_page_of_the_documentation_becomes_a_page_of_the_kit(path: Path) -> No
 
 def test_the_runbook_has_the_commands_of_the_kit() -> None:
     page = kit_pages.documentation((ROOT / "docs/disaster-runbook.md").read_text("utf-8"), "dr1", "..")
-    assert ">./recover.sh fail_over -e dsm_confirm=dr1 --check\n" in page
+    assert "\n./recover.sh fail_over -e dsm_confirm=dr1 --check<" in page
     assert "<td><strong>Wait.</strong> Nodes rejoin by themselves. Remove nothing.</td>" in page
 
 
