@@ -183,7 +183,7 @@ notes:
   type: list
   elements: str
 outline:
-  description: What to print before the refusals. The notes, without that on hosts that do not respond.
+  description: What to print before the refusals. The notes, and with V(move) the steps.
   returned: success
   type: list
   elements: str
@@ -268,12 +268,27 @@ answer:
   returned: success
   type: list
   elements: str
+alarm:
+  description: What to say first if the run ends before its next plan. Empty unless both sites of a move are equal, or
+    clients use a recovery whose backups are not enabled yet.
+  returned: success
+  type: str
 around:
   description: Private data for the quorum watcher, and for the list of what is left after a failover or a move.
   returned: success
   type: dict
+restore_notes:
+  description: Private data for the summary of a run.
+  returned: success
+  type: list
+  elements: str
+refusal_notes:
+  description: Private data for the role C(carry_out).
+  returned: success
+  type: list
+  elements: str
 standing:
-  description: Who serves clients, with the goals of a disaster or a move, and with V(status).
+  description: Private data for the playbook C(cluster_status).
   returned: success
   type: list
   elements: str

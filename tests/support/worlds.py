@@ -850,5 +850,5 @@ WORLDS: list[type[World]] = [
     CanaryPresent, CanaryWritten, ClusterCreate, ClusterInfo, ClusterJoin, ClusterRemove, ClusterReset, ClusterWaitFor,
     DatacenterLabel, DrillRecord, EvidenceKept, EvidenceRead, EvidenceSigned, GenerationLabel, HealthInfo, JoinToken,
     JoinTokenAbsent, LedgerAppended, LedgerRead, LedgerRepaired, Plan, ReadOnlyProbe, ReportPage, ReportReadiness,
-    Restore, Show, SourceClean, SourceHash,
+    Refuse, Restore, Show, SourceClean, SourceHash,
 ]  # fmt: skip

@@ -106,7 +106,8 @@ class Run(Start):
         return [offer for text in repeated for offer in self.offers[text]]
 
     def note_plan(self, host: str, planned: Planned) -> None:
-        self.plans.append((host, planned))
+        # A check leaves nothing half done.
+        self.plans.append((host, planned._replace(alarm="") if self.check else planned))
         self.is_in_a_step = planned.goes_on and not self.check
 
     def note_copies(self, host: str, result: t.Mapping[str, t.Any]) -> None:

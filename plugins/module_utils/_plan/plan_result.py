@@ -109,9 +109,14 @@ def _for_people(run: Run, planned: Plan) -> Data:
     summary = for_the_summary(run, planned, answer)
     # A plan that waits for tries is not the one that the run follows.
     is_followed = run.goal.kind not in ("status", "ship") and not next_look.tries(run, planned)
+    notes = [note for note in (planned.warning, *planned.notes) if note]
+    is_a_move = bool(run.goal.hosts and planned.steps)
     return {
-        "notes": [note for note in (planned.warning, *planned.notes) if note],
-        "outline": [note for note in (planned.warning, *summary.restore_notes, *summary.notes) if note],
+        "notes": notes,
+        "restore_notes": summary.restore_notes,
+        "refusal_notes": [note for note in (planned.warning, *summary.restore_notes, *summary.notes) if note],
+        "outline": plan_wording.lines(planned._replace(refusals=()), run.site) if is_a_move else notes,
+        "alarm": summary.alarm,
         "lines": plan_wording.lines(planned, run.site),
         "answer": answer,
         "standing": list(summary.standing),

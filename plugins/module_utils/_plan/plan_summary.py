@@ -39,7 +39,7 @@ def for_the_summary(run: Run, planned: Plan, answer: list[str]) -> Planned:
     return Planned(
         standing=standing(site, run.log, run.given.store) if is_about_clients or goal.kind == "status" else [],
         standing_meanwhile=_while_clients_are_let_in(goal, planned),
-        alarm="" if run.given.check_mode else _alarm(goal, planned, site),
+        alarm=move_wording.alarm(goal, site, planned) or plan_notes.before_first_backup(goal, planned),
         warning=planned.warning,
         loss="" if planned.refusals else plan_notes.is_not_saved(goal, planned, site),
         # The many steps of a move stand above the summary.
@@ -50,10 +50,6 @@ def for_the_summary(run: Run, planned: Plan, answer: list[str]) -> Planned:
         following=_following(goal, site, bool(answer)) if is_reached else [],
         goes_on=bool(planned.steps) and not planned.refusals,
     )
-
-
-def _alarm(goal: Goal, planned: Plan, site: Site) -> str:
-    return move_wording.alarm(goal, site, planned) or plan_notes.before_first_backup(goal, planned)
 
 
 def _while_clients_are_let_in(goal: Goal, planned: Plan) -> list[str]:

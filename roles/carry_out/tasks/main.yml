@@ -63,7 +63,7 @@
     preflight_production_nodes: "{{ carry_out_preflight.datacenters | default(false) | ternary(carry_out_plan.production.nodes, []) }}"
     preflight_datacenter: "{{ 'dsm_datacenter' | kmsops.fortanix_dsm._setting | string }}"
     preflight_store_datacenter: "{{ carry_out_store_datacenter }}"
-    preflight_notes: "{{ (carry_out_plan.refusals | length > 0) | ternary(carry_out_plan.outline, []) }}"
+    preflight_notes: "{{ (carry_out_plan.refusals | length > 0) | ternary(carry_out_plan.refusal_notes, []) }}"
     preflight_reasons: "{{ carry_out_plan.refusals }}"
   when: carry_out_goal.goal != 'status'
 

@@ -110,4 +110,4 @@ def test_only_what_was_read_again_at_the_store_goes(tmp_path: Path, drop: Path, 
     left = set(os.listdir(drop))
     gone = {name for number, name in enumerate(filler.ids, 1) if f"backup_{number}" not in left}
     assert gone == set(planned.split(", ")), told
-    assert "Changed on store1: Delete the verified backups" in told.partition("SUMMARY")[2]
+    assert "Changed on store1: Delete the verified backups" in told

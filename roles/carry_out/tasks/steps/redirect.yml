@@ -92,11 +92,17 @@
   delay: 5
 
 - name: Fail if clients cannot reach the service
-  ansible.builtin.fail:
-    msg: >-
-      SERVICE_UNREACHABLE: clients are redirected to {{ __carry_out_step.node }}, but {{ __carry_out_client_host }}
-      cannot reach the service. What to do: lift the isolation and check the firewall, then run this again. If clients are in
-      another network, set dsm_client_host to a host there. If a client can log in, add -e dsm_accept=SERVICE_UNREACHABLE.
+  kmsops.fortanix_dsm.refuse:
+    reasons:
+      - code: SERVICE_UNREACHABLE
+        message: clients are redirected to {{ __carry_out_step.node }}, but {{ __carry_out_client_host }} cannot reach the service
+        remedy: >-
+          lift the isolation and check the firewall, then run this again. If clients are in another network, set dsm_client_host to a host
+          there. If a client can log in, add -e dsm_accept=SERVICE_UNREACHABLE
+        offers:
+          - text: then run this again
+          - text: add -e dsm_accept=SERVICE_UNREACHABLE
+            variables: {dsm_accept: SERVICE_UNREACHABLE}
   when:
     - "'SERVICE_UNREACHABLE' not in carry_out_accept"
     - __carry_out_outside.endpoints | default([]) | rejectattr('state', 'in', ['unreachable', 'down']) | list | length == 0
