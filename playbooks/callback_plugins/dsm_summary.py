@@ -70,6 +70,8 @@ REPEATED = {
 OWN = {"subset": "--limit", "tags": "--tags", "skip_tags": "--skip-tags"}
 #: The variable of the loop in which role carry_out deletes copies of databases
 EXPIRED_COPY = "__carry_out_expired_copy"
+#: The tasks that may refuse between a plan and its first step
+PREFLIGHT = "/roles/preflight/"
 #: The directory of the collection's playbooks
 PLAYBOOKS = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
 
@@ -142,7 +144,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
             if offers := offers_in(one):
                 self._run.offers[summary.plain(terminal.as_text(one["msg"]))] = offers
         self._note_response(result)
-        if _part(result, "task").action.endswith(".refuse"):
+        if PREFLIGHT in str(_part(result, "task").get_path()):
             self._run.is_in_a_step = False
         if _part(result, "task").action.endswith(".cluster_reset"):
             self._run.note_copies(_host(result), found.get("details") or {})
