@@ -1,0 +1,112 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs are killed after every step, behind a load balancer. People only paste what ``cluster_status`` prints next.
+
+Each pasted run is killed in turn, after its first step that no run was killed after. So one story has all of them.
+"""
+
+from __future__ import annotations
+
+import pytest
+from guide_site import GuideSite
+from playbook_site import NODES, Played
+
+pytestmark = pytest.mark.nightly
+
+OUT = ["dr1", "spare1", "spare2"]
+#: More than any story has steps
+MOST_RUNS = 60
+
+
+def next_command(status: Played) -> str:
+    """Return the only command of the next step, or "" if there is nothing to do."""
+    assert status.code == 0, status.output
+    lines = status.summary_lines
+    start = next(number for number, line in enumerate(lines) if line.startswith("Next: "))
+    commands = []
+    for line in lines[start + 1 :]:
+        if not line.startswith(" "):
+            break
+        if line.lstrip().startswith("ansible-playbook "):
+            commands.append(line.strip().replace("YOUR-NAME", "Ada"))
+    assert len(commands) == (0 if "nothing to do" in lines[start].lower() else 1), status.summary
+    return "".join(commands)
+
+
+def killed_until_done(site: GuideSite, playbook: str, **variables: object) -> list[str]:
+    """Begin with a playbook, and follow the status. Clients write whenever they can. Returns the steps of the kills."""
+    written: set[str] = set()
+    site.world.killed_after = []
+    played = site.play(playbook, **variables)
+    for number in range(MOST_RUNS):
+        assert played.code in (0, -9), played.output
+        if site.write(f"after run {number}"):
+            written.add(f"after run {number}")
+        command = next_command(site.play("cluster_status"))
+        print(f"killed after: {site.world.killed_after[-1]}\nnext: {command}")
+        if not command:
+            break
+        played = site.paste(command)
+    else:
+        pytest.fail(f"it never ends: {command}")
+    assert written and written <= keys(site)
+    return site.world.killed_after
+
+
+def keys(site: GuideSite) -> set[str]:
+    return set(site.world.clusters[site.served_by()].keys)
+
+
+def members(site: GuideSite) -> list[str]:
+    """Return the nodes of the cluster that clients use. No other host that runs has a cluster, and none is isolated."""
+    running = [host for host in site.world.hosts.values() if host.alive]
+    found = sorted(site.world.clusters[site.served_by()].nodes)
+    assert sorted(host.name for host in running if host.cluster) == found
+    assert [host.name for host in running if host.isolated] == []
+    return found
+
+
+def was_killed_after(steps: list[str], *expected: str) -> bool:
+    return all(any(step.startswith(text) for step in steps) for text in expected)
+
+
+def test_a_failover_serves_clients_and_grows(prepared: GuideSite) -> None:
+    site = prepared
+    site.world.balancer = True
+    site.deliver_scheduled("before the disaster")
+    assert site.play("ship_backups").code == 0
+    site.lose_production()
+    steps = killed_until_done(site, "fail_over", dsm_confirm="dr1", dsm_open_service=True, dsm_accepted_by="Ada")
+    assert was_killed_after(steps, "isolate", "restore", "redirect", "enable the backups", "join spare2"), steps
+    assert members(site) == OUT and "before the disaster" in keys(site)
+    assert site.back_up("dr1", "of the new production")
+
+
+def test_a_grown_recovery_is_called_off(expanded: GuideSite) -> None:
+    site = expanded
+    site.world.balancer = True
+    site.bring_production_back()
+    before = keys(site)
+    steps = killed_until_done(site, "abort_recovery", dsm_confirm="dr1", dsm_attested_by="Ada")
+    assert was_killed_after(steps, *(f"wipe {host}" for host in OUT)), steps
+    assert members(site) == sorted(NODES) and before <= keys(site)
+
+
+def test_production_moves_home_in_three_stages(replaced: GuideSite) -> None:
+    site = replaced
+    site.world.balancer = True
+    assert site.play("expand_cluster").code == 0
+    site.groups.update(dsm_nodes=OUT, dsm_dr_nodes=[], dsm_spare_nodes=[], dsm_home_nodes=list(NODES))
+    site.bring_production_back()
+    site.world.clusters[site.production].keys["only at home"] = {"kid": "only at home"}
+    before = keys(site)
+
+    checked = site.play("fail_back", "--check")
+    assert checked.code == 0 and "dsm_attested_by" in checked.command_with("fail_back"), checked.output
+    assert len(checked.summary_lines) <= 12, checked.summary
+
+    steps = killed_until_done(site, "fail_back", dsm_confirm=",".join(OUT), dsm_attested_by="Ada")
+    assert was_killed_after(steps, "redirect", *(f"wipe {host}" for host in (*NODES, *OUT))), steps
+    assert members(site) == sorted(NODES) and before <= keys(site)
+    stored = site.file("store1", "/srv/dsm-store").glob("*/backups/*/data/*")
+    assert any("only at home" in path.read_text() for path in stored)
