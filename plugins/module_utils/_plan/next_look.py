@@ -10,6 +10,7 @@ import typing as t
 
 from .goal_facts import is_given_up
 from .plan_types import Observe, Plan, Step, StepKind
+from .reports import endpoints_in
 from .rules.setup_rules import without_runner
 from .run_facts import Run
 from .site import CANARY, NONE, NOT_RESTORED, UNACCEPTED, Cluster, Site
@@ -89,6 +90,18 @@ def tries(run: Run, planned: Plan) -> list[Try]:
         "service": can_ask_dsm and _clients_have_to_be_found(run, planned),
     }
     return [name for name, due in is_due.items() if due]
+
+
+def service_was_silent(run: Run, planned: Plan) -> bool:
+    """Return whether clients wait for a redirection, and no host got a connection to the service name.
+
+    The try ``service`` then waits no longer than those hosts did. Before a wipe, it takes all the time.
+    """
+    if run.goal.kind != "open" or _has(planned, RESET):
+        return False
+    of_service = [endpoint for endpoint in endpoints_in(run.reports) if endpoint["service"]]
+    answers = [answer for endpoint in of_service for answer in endpoint["answers"].values()]
+    return bool(answers) and not any(answer["connected"] for answer in answers)
 
 
 def with_impossible_tries(run: Run, planned: Plan) -> Plan:

@@ -78,7 +78,7 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
         "done": [released_name(step) for step in goal.done],
         "members": sorted(_members_after(planned, goal, site)),
         "state": _state(run, hosts) if goal.kind == "status" else {},
-        "around": {**around, **_as_seen(site), **_to_remove(run, planned, seen["today"])},
+        "around": {**around, **_as_seen(run, planned), **_to_remove(run, planned, seen["today"])},
         "previous": params["after"],
         "progress": after.step,
         "news": news,
@@ -88,8 +88,12 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
     }
 
 
-def _as_seen(site: Site) -> Data:
-    return {"running": running_clusters(site), "clients_were_seen": not site.service_is_assumed}
+def _as_seen(run: Run, planned: Plan) -> Data:
+    return {
+        "running": running_clusters(run.site),
+        "clients_were_seen": not run.site.service_is_assumed,
+        "service_was_silent": next_look.service_was_silent(run, planned),
+    }
 
 
 def _to_remove(run: Run, planned: Plan, today: str) -> Data:

@@ -9,7 +9,7 @@
     id: "{{ __carry_out_recovery }}"
     state: served
     # Before its first step, this run has not led them there.
-    run: "{{ __carry_out_run_time if carry_out_plan.done | length > 0 else omit }}"
+    run: "{{ __carry_out_time_to_serve | default(__carry_out_run_time, true) if carry_out_plan.done | length > 0 else omit }}"
     proved: "{{ ['clients reach the recovery'] if carry_out_plan.around.clients_were_seen else [] }}"
   delegate_to: "{{ __carry_out_store_host }}"
   failed_when: false

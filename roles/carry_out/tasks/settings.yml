@@ -10,6 +10,7 @@
     __carry_out_api_host: "{{ 'dsm_api_host' | kmsops.fortanix_dsm._setting }}"
     __carry_out_began: "{{ __dsm_recovery_began | default(now().timestamp()) }}"
     __carry_out_command_seconds: 0
+    __carry_out_time_to_serve: {}
     __carry_out_config_path: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting }}"
     __carry_out_service_address: "{{ 'dsm_service_address' | kmsops.fortanix_dsm._setting | trim }}"
     __carry_out_service_name: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | trim }}"

@@ -26,6 +26,7 @@
     api_key: "{{ __carry_out_api_key }}"
     name: "{{ __carry_out_canary_name }}"
     state: proved
+    timeout: "{{ carry_out_plan.around.service_was_silent | ternary(3, omit) }}"
   delegate_to: "{{ __carry_out_api_host }}"
   become: false
   check_mode: false

@@ -107,6 +107,11 @@
     - "'SERVICE_UNREACHABLE' not in carry_out_accept"
     - __carry_out_outside.endpoints | default([]) | rejectattr('state', 'in', ['unreachable', 'down']) | list | length == 0
 
+# What follows does not keep clients waiting.
+- name: Save how long this run has taken to serve clients
+  ansible.builtin.set_fact:
+    __carry_out_time_to_serve: "{{ __carry_out_run_time }}"
+
 - name: Note on the host that clients are redirected
   ansible.builtin.copy:
     dest: /var/lib/kmsops/opened.json
