@@ -15,6 +15,7 @@ from walker import KIT, objects
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import launching, summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.playbooks import THIS_RUN, command
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.run_notes import Run
 
 MADE = objects("dr1", "store1", prefix="Acme KMS", variables={"dsm_service_name": "dsm.example.com"})
 TEMPLATES = {one["name"]: one for one in MADE["job_templates"]}
@@ -32,18 +33,18 @@ ANSWERS = {
 LAUNCH = re.compile(r'launch (the workflow )?"([^"]+)"( with the job type Check)?,?(?: with (\{.*\}))?$')
 
 
-def job(template: str, check: bool = False, **variables: Any) -> summary.Run:
-    run = summary.Run(Path(TEMPLATES[template]["playbook"]).stem, check, template=template, dr_node="dr1")
+def job(template: str, check: bool = False, **variables: Any) -> Run:
+    run = Run(Path(TEMPLATES[template]["playbook"]).stem, check, template=template, dr_node="dr1")
     run.note_variables({**TEMPLATES[template]["extra_vars"], **variables})
     return run
 
 
-def step(workflow: str, node: dict[str, Any], **answers: str) -> summary.Run:
+def step(workflow: str, node: dict[str, Any], **answers: str) -> Run:
     variables = {**node["extra_data"], **ANSWERS[workflow], **answers, "awx_workflow_job_name": workflow}
     return job(node["unified_job_template"]["name"], node.get("job_type") == "check", **variables)
 
 
-def advice(run: summary.Run, whole: str) -> str:
+def advice(run: Run, whole: str) -> str:
     run.failures = {"dr1": f"A: a. What to do: {whole}"}
     (line,) = [line.strip() for line in summary.lines(run, ["dr1"]) if line.startswith("    ")]
     return line

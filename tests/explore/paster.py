@@ -132,7 +132,7 @@ class Paster:
         """Do what a text asks of a person, and return whether that changed anything. Lost hosts cannot be started."""
         hosts = self._site.world.hosts
         off = set(re.findall(r"ssh (\S+) sudo poweroff", text))
-        if re.search(r"[Ss]witch (the )?old production off", text):
+        if re.search(r"[Ss]witch (the )?old production off|the old production is off", text):
             off.update(NODES)
         named = " ".join(re.findall(r"\b[Ss]tart ((?:[\w-]+(?:, | and )?)+)", text))
         on = set(re.findall(r"[\w-]+", named)) - {name for name, host in hosts.items() if host.production}

@@ -94,12 +94,12 @@ def test_clients_are_served_without_backups_if_a_person_says_so_and_backups_foll
 
     served = guide.paste(commands(refused)[-1])
     assert served.code == 0 and guide.served_by() == guide.cluster_on("dr1"), served.output
-    assert served.summary.startswith("NO BACKUPS ARE MADE") and "complete dsm_recovery_backup" in served.summary
+    assert "NO BACKUPS ARE MADE" in served.summary and "complete dsm_recovery_backup" in served.summary
     assert "configure_backup" not in served.summary
 
     del guide.variables["dsm_recovery_backup"]
     enabled = guide.play("fail_over", **OPEN)
-    assert enabled.code == 0 and "backups of production reach the store" in enabled.summary, enabled.output
+    assert enabled.code == 0 and "Backups run." in enabled.summary, enabled.output
     assert yaml.safe_load(guide.file("dr1", "/etc/dsm/config.yaml").read_text())["backup"]["scp"]["password"] == (
         RECOVERY_PASSWORD
     )
@@ -116,7 +116,7 @@ def test_a_recovery_without_audit_backups_goes_through_once_that_is_accepted(gui
     refused = guide.play("fail_over", **OPEN)
     assert refused.codes == {"AUDIT_LOG_LOST"} and not guide.cluster_on("dr1"), refused.output
     served = guide.paste(commands(refused)[-1])
-    assert served.code == 0 and "backups of production reach the store" in served.summary, served.output
+    assert served.code == 0 and "Backups run." in served.summary, served.output
 
 
 def test_a_password_that_the_vault_lacks_is_named_before_a_disaster(guide: GuideSite) -> None:

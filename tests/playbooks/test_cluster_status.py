@@ -62,7 +62,9 @@ def test_the_status_is_shown_when_nothing_responds_but_the_dr_node(prepared: Sit
 def test_without_the_store_the_nodes_tell_that_the_inventory_is_outdated(replaced: Site) -> None:
     replaced.world.hosts["store1"].alive = False
     told = replaced.play("cluster_status").summary
-    assert told.startswith("Reads and writes work") and "Production is dr1" in told, told
+    assert told.startswith("Clients reach dr1") and "Reads and writes work" in told and "Production is dr1" in told, (
+        told
+    )
     assert "Start these nodes" not in told and "Do not start its nodes" in told
 
 
@@ -70,7 +72,8 @@ def test_what_the_service_name_leads_to_is_not_switched_off(replaced: Site) -> N
     replaced.bring_production_back()
     replaced.world.service = replaced.production
     told = replaced.play("cluster_status").summary
-    assert told.startswith("TWO CLUSTERS RUN") and "poweroff" not in told and "serves clients" not in told, told
+    assert told.startswith("Clients reach dc1-n1, which was replaced as production"), told
+    assert "TWO CLUSTERS RUN" in told and "poweroff" not in told and "serves clients" not in told, told
     assert "abort_recovery -e dsm_confirm=dr1" in told and "dsm_confirm=dr1 -e dsm_open_service=true" in told
 
 
@@ -94,7 +97,7 @@ def test_the_status_is_shown_even_if_no_plan_can_be_made(prepared: Site) -> None
 def test_production_works_while_only_the_controller_is_cut_off(prepared: Site) -> None:
     prepared.world.cut_off = True
     told = prepared.play("cluster_status").summary
-    assert told.startswith("Production works: all 3 nodes respond to store1. Only this controller"), told
+    assert "Production works: all 3 nodes respond to store1. Only this controller" in told, told
     assert "Next: Check your own connection" in told, told
     assert not any(wrong in told for wrong in ("are down", "does not respond", "fail_over", "Start ")), told
 

@@ -121,7 +121,7 @@ def test_a_start_that_outlasts_the_wait_is_waited_for_again(prepared: GuideSite)
     prepared.wait(3600)
     played = prepared.paste(slow.command_with("KEY_DID_NOT_OPEN"))
     assert (played.code, played.ran("cluster_reset")) == (0, []), played.output
-    assert played.summary.startswith("Restored on dr1"), played.summary
+    assert "Restored on dr1" in played.summary, played.summary
     assert prepared.events("restored", "proved") == [("restored", "dr1"), ("proved", "dr1")]
 
 

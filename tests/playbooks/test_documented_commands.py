@@ -104,11 +104,13 @@ def test_the_commands_of_summaries_lead_through_a_rehearsal_and_a_disaster(prepa
     prepared.lose_production()
     wait, plan, *_others = printed(succeeded(prepared, commands("docs/disaster-runbook.md", "1. Decide")))
     assert wait[-1].endswith(".recover_nodes")
-    expand, redirect = printed(succeeded(prepared, [plan, [word for word in plan if word != "--check"]]))
-    assert printed(succeeded(prepared, [expand])) == [redirect]
+    (redirect,) = printed(succeeded(prepared, [plan, [word for word in plan if word != "--check"]]))
     told = succeeded(prepared, [redirect])
-    assert told.startswith("Clients reach dr1.\nProduction is dr1, spare1, spare2")
-    discover = [words for words in printed(told) if words[-1].endswith(".discover")]
+    assert told.startswith("Clients reach dr1, production since")
+    assert len(told.splitlines()) <= 12, told
+    (expand,) = printed(told)
+    (what_is_left,) = printed(succeeded(prepared, [expand]))
+    discover = [words for words in printed(succeeded(prepared, [what_is_left])) if words[-1].endswith(".discover")]
     assert "now has the new production" in " ".join(succeeded(prepared, discover).split())
 
 

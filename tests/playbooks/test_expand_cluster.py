@@ -13,7 +13,7 @@ def test_spare_nodes_join_until_the_recovery_has_three(recovered: Site) -> None:
     assert played.code == 0, played.output
     assert {recovered.cluster_on(name) for name in ("spare1", "spare2")} == {recovered.cluster_on("dr1")}
     assert recovered.events("expanded") == [("expanded", "spare1"), ("expanded", "spare2")]
-    assert "Next: switch the old production off" in played.summary
+    assert "Next: make sure that the old production is off" in played.summary
 
     again = recovered.play("expand_cluster")
     assert (again.code, again.ran("cluster_join")) == (0, []), again.output
@@ -47,7 +47,7 @@ def test_nobody_is_told_to_switch_off_a_production_that_is_back(recovered: Site)
     for name in NODES:
         recovered.world.hosts[name].alive = True
     played = recovered.play("expand_cluster")
-    assert played.code == 0 and played.summary_lines[0].startswith("TWO CLUSTERS RUN"), played.output
+    assert played.code == 0 and "TWO CLUSTERS RUN" in played.summary, played.output
     assert "cluster_status" in played.summary and "dsm_open_service" not in played.summary
 
 

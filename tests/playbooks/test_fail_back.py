@@ -45,7 +45,8 @@ def test_the_way_home_keeps_what_both_productions_had(replaced: Site) -> None:
     watched = json.loads(watcher.read_text())
     assert ([one["name"] for one in watched["endpoints"]], watched["replaced"]) == (list(NODES), [])
     assert watched["notify_argv"][1] == "canary-token" and "canary-token" not in played.output
-    assert "configure_backup" in played.summary.partition("Left until production is protected again")[2]
+    assert "configure_backup" in played.output.partition("Left until production is protected again")[2]
+    assert played.summary_lines[-1].endswith(".report_readiness")
 
 
 @pytest.mark.nightly
@@ -72,7 +73,7 @@ def test_the_printed_commands_lead_from_the_last_stage_to_ready(replaced: Site) 
 def test_a_run_that_fails_while_both_sites_are_equal_says_so_first(prepared: Site) -> None:
     prepared.fail("lead", "localhost", "DNS_REFUSED")
     played = prepared.play("move_production", **AWAY, dsm_open_service=True)
-    assert played.code != 0 and played.summary_lines[1].startswith("BOTH SITES ARE EQUAL"), played.output
+    assert played.code != 0 and "failed. BOTH SITES ARE EQUAL" in played.summary, played.output
 
 
 @pytest.mark.nightly

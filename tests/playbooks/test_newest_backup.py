@@ -66,7 +66,7 @@ def test_a_damaged_backup_is_passed_over_before_anything_changes(prepared: Site)
     played = prepared.play("fail_over", dsm_confirm="dr1")
     assert played.code == 0 and damaged not in attempts(played), played.output
     assert f"skipped (DAMAGED): {damaged}" in played.output and "is lost" in played.summary
-    assert f"Selected backup {damaged}" not in played.summary
+    assert f"It has backup {damaged}" not in played.summary
 
 
 @pytest.mark.nightly
@@ -127,7 +127,7 @@ def test_a_rotation_that_is_recorded_after_a_fallback_brings_back_the_backups_be
     prepared.lose_production()
     played = prepared.play("fail_over", dsm_confirm="dr1")
     assert played.code == 0 and attempts(played) == [after, golden], played.output
-    assert re.findall(r"Selected backup ([\w-]+)", played.summary) == [golden]
+    assert re.findall(r"It has backup ([\w-]+)", played.summary) == [golden]
     assert f"skipped (KEY_DID_NOT_OPEN): {after}, because" in played.summary
     assert f"not tried (KEY_DID_NOT_OPEN): {before}, because" in played.summary
     assert f"What was written after {golden} is lost" in played.summary

@@ -55,7 +55,8 @@ def test_a_replaced_production_that_runs_again_is_told_first(replaced: Site, gro
     replaced.groups.update(groups)
     replaced.bring_production_back()
     told = answer(replaced.play("cluster_status"))
-    assert told[0].startswith("TWO CLUSTERS RUN"), told
+    assert told[0].startswith("Clients reach dr1"), told
+    assert any(line.startswith("TWO CLUSTERS RUN") for line in told[:5]), told
     assert "ssh 192.0.2.11 sudo poweroff  # dc1-n1" in told and "Next: nothing to do" not in " ".join(told), told
 
 

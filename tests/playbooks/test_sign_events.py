@@ -140,4 +140,4 @@ def test_a_recovery_continues_although_the_store_dies_before_it_signs(prepared: 
     prepared.world.hosts["spare2"].alive = False
     played = prepared.play("fail_over", dsm_confirm="dr1", evidence_store="spare2", **signing(prepared))
     assert "UNREACHABLE" in played.output and played.code == 0, played.output
-    assert played.summary.startswith("Restored on dr1") and "expand_cluster" in played.summary
+    assert "Restored on dr1" in played.summary and "dsm_open_service=true" in played.summary

@@ -15,6 +15,7 @@ from .._base import names
 from .._base.documents import utc_seconds
 from .._base.errors import Refused, TimedOut, refuse_unless_accepted
 from .._base.module import Outcome, Shell
+from .._base.offers import adding
 from .._base.reasons import Reason, Reasons
 from .._base.runner import OperationResult
 from .._base.site_commands import argv_reasons
@@ -257,16 +258,18 @@ class Joining:
             "Remove this node on another member (cluster_remove), wipe it (cluster_reset with because: removed), and "
             "join again."
         )
-        if self._params["guest"]:
-            remedy += f" The playbook prepare_dr_node does all that if you add -e dsm_also_dead={member.name}"
-        raise vendor.failed(
+        by_playbook = adding("The playbook prepare_dr_node does all that if you add", dsm_also_dead=member.name)
+        offers = [by_playbook] if self._params["guest"] else []
+        error = vendor.failed(
             OPERATION,
             status,
             f"and {member.name} is in the cluster, but did not become a full member within {HALF_DONE_AFTER:g} s",
             "JOIN_HALF_DONE",
-            remedy,
+            " ".join([remedy, *(offer.text for offer in offers)]),
             node=member.as_dict(),
         )
+        error.offers = offers
+        raise error
 
     def _failed(self, ended: OperationResult) -> Outcome:
         self._shell.operations.acknowledge(OPERATION)

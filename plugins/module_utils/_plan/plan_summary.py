@@ -47,7 +47,7 @@ def for_the_summary(run: Run, planned: Plan, answer: list[str]) -> Planned:
         notes=[note for note in planned.notes if note not in left_out],
         restore_notes=list(planned.restore_notes),
         ending=(answer or _ending(goal, site)) if is_a_result and is_about_clients else [],
-        following=_following(goal, site, bool(answer)) if is_reached else [],
+        following=_following(goal, site, planned, bool(answer)) if is_reached else [],
         goes_on=bool(planned.steps) and not planned.refusals,
     )
 
@@ -81,7 +81,7 @@ def _cluster_of(goal: Goal, site: Site) -> Cluster | None:
 
 
 def _data(cluster: Cluster, site: Site) -> str:
-    restored = f"It began with {data_of(cluster, site)}, without later writes."
+    restored = f"It began with {data_of(cluster, site)}. It lacks later writes."
     sentences = [restored if cluster.restored else "", "Backups run." if cluster.makes_backups else ""]
     return " ".join(filter(None, sentences)) or "Nothing was restored."
 
@@ -98,7 +98,7 @@ def _keep_off(cluster: Cluster, site: Site) -> list[str]:
 # -- the next command --------------------------------------------------------------------------------------------------
 
 
-def _following(goal: Goal, site: Site, has_answer: bool) -> list[str]:
+def _following(goal: Goal, site: Site, planned: Plan, has_answer: bool) -> list[str]:
     """Return the next command, unless the answer has it."""
     if has_answer:
         has_arrived = goal.kind == "move" and bool(goal.done) and not sides(goal, site).leaving
@@ -109,7 +109,9 @@ def _following(goal: Goal, site: Site, has_answer: bool) -> list[str]:
     if not cluster:
         return []
     if cluster.stage is not Stage.ACCEPTED:
-        return [] if goal.kind == "open" else [_to_open(goal, cluster, site)]
+        # These runs warn of an unaccepted recovery, and their warning has the command.
+        is_said = goal.kind in ("open", "expand") and bool(planned.warning)
+        return [] if is_said else [_to_open(goal, cluster, site)]
     if len(cluster.up) < ENOUGH and goal.is_failover and _can_grow(site):
         return [f"Next: add nodes, because the service stops if one fails: {Remedy(Action.EXPAND).text}"]
     return [_WHAT_IS_LEFT]

@@ -41,9 +41,9 @@ def hosts_of(nodes: t.Iterable[str], site: Site) -> str:
 def data_of(recovery: Cluster, site: Site) -> str:
     """Return what a recovery was restored from."""
     backup = site.backup_with(recovery.restored)
-    if backup and backup.taken:
-        return f"the data of {backup.taken_text}"
-    return f"backup {backup.name if backup else recovery.restored}"
+    if not backup:
+        return f"backup {recovery.restored}"
+    return f"backup {backup.name}, taken {backup.taken_text}" if backup.taken else f"backup {backup.name}"
 
 
 # -- clients -----------------------------------------------------------------------------------------------------------
@@ -132,7 +132,7 @@ def _other(cluster: Cluster, site: Site) -> str:
     hosts = ", ".join(sorted(site.hosts_with(cluster.name)))
     if cluster.stage is Stage.RESTORED:
         state = "not needed any more" if is_abandoned(cluster, site) else "not open to clients"
-        return f"The recovery on {hosts} has {data_of(cluster, site)}, and is {state}."
+        return f"The recovery on {hosts} is {state}. It has {data_of(cluster, site)}."
     if cluster.stage in RECOVERING:
         return f"A recovery was begun on {hosts}, and its restore is not complete."
     if is_former_production(cluster, site):

@@ -60,7 +60,7 @@ def told(seen, log=None):
         "the former one serves": (site(production(), former(), service="o1"), "o1, which was replaced as production"),
         "a recovery waits": (
             site(recovery(), silent=ALL, backups=BACKUPS),
-            "on d1 has backup backup-1, and is not open",
+            "on d1 is not open to clients. It has backup backup-1.",
         ),
         "a recovery has begun": (site(empty_recovery(), silent=ALL), "A recovery was begun on d1"),
     },
@@ -135,5 +135,5 @@ def test_a_second_operator_has_one_refusal_and_it_wipes_only_that_recovery(kind)
     text = remedy(Goal(kind, "d2", accept=BY_NAME), seen)
     assert "abort_recovery -e dsm_confirm=d2" in text
     assert "poweroff" not in text
-    assert "on d2 has backup backup-1, and is not needed any more" in told(seen)
+    assert "on d2 is not needed any more" in told(seen)
     assert plan(Goal("abort", "d2", accept=BY_NAME), seen).refusals == ()
