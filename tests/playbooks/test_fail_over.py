@@ -76,6 +76,7 @@ def test_clients_are_served_although_no_page_can_be_written(prepared: Site) -> N
     played = prepared.play("fail_over", dsm_report_directory=str(prepared.top / "reports"), **OPENING)
     assert played.code == 0 and prepared.served_by() == prepared.cluster_on("dr1"), played.output
     assert len(recorded(prepared)["runs"]) == 1
+    assert "The report could not be written" in played.summary
 
 
 @pytest.mark.nightly

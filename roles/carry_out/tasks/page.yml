@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Writes the page of __carry_out_document. A recovery continues without it.
-- name: Write the page of the drill or recovery
+- name: Write the page of the drill or recovery  # noqa: ignore-errors
   when: __carry_out_report_directory | length > 0
   delegate_to: "{{ carry_out_report_host }}"
   become: false
@@ -22,3 +22,10 @@
         # The playbook signs the page at the end of the run.
         log: {signed_by: "{{ 'dsm_evidence_key' | kmsops.fortanix_dsm._setting | basename }}"}
       register: carry_out_page
+
+- name: Show that the recovery has no page
+  kmsops.fortanix_dsm.show:
+    warning: "The report could not be written to {{ __carry_out_report_directory }} on {{ carry_out_report_host }}. The store has its record."
+  when:
+    - carry_out_page is not skipped
+    - carry_out_page.checksums is not defined
