@@ -62,9 +62,8 @@ def test_the_status_is_shown_when_nothing_responds_but_the_dr_node(prepared: Sit
 def test_without_the_store_the_nodes_tell_that_the_inventory_is_outdated(replaced: Site) -> None:
     replaced.world.hosts["store1"].alive = False
     told = replaced.play("cluster_status").summary
-    assert told.startswith("Clients reach dr1") and "Reads and writes work" in told and "Production is dr1" in told, (
-        told
-    )
+    assert told.startswith("Clients reach dr1"), told
+    assert "Reads and writes work" in told and "Production is dr1" in told, told
     assert "Start these nodes" not in told and "Do not start its nodes" in told
 
 

@@ -109,7 +109,7 @@ class Action(enum.Enum):
         ". Cassandra before 4.0 never tells",
     )
     ATTEST = (_Again("if you know that no client wrote there, add", dsm_attested_by=YOUR_NAME),)
-    EARLIER_BACKUP = "choose another DR node, or an earlier backup with -e dsm_backup_id=before:{detail}"
+    EARLIER_BACKUP = ("choose another DR node, ", _Again("or an earlier backup with", dsm_backup_id="before:{detail}"))
     FINISH_OTHER_RUN = "let that run finish, or run the same playbook for {hosts}"
     OTHER_HOST = "choose another host than {hosts}"
     OTHER_HOST_OR_REPAIR = (
@@ -117,7 +117,10 @@ class Action(enum.Enum):
         _AGAIN,
     )
     OTHER_HOST_OR_SWITCH_OFF = "choose a DR node that was no member, or switch these off: {power_off}"
-    OTHER_STORE = "start the store or mount its disk, or use the second store with -e dsm_store_group={detail}"
+    OTHER_STORE = (
+        "start the store or mount its disk, ",
+        _Again("or use the second store with", dsm_store_group="{detail}"),
+    )
     START_OVER = (_starting_over("to wipe it and restore that backup, add"),)
     START_OVER_WITH = (
         "if clients have not written to {hosts}, ",

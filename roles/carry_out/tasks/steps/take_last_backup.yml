@@ -49,4 +49,5 @@
     # The next plan decides whether the run may go on without it.
     - name: Show why the cluster has no last backup
       kmsops.fortanix_dsm.show:
-        warning: "NO LAST BACKUP: that of the {{ __carry_out_step.of_recovery | ternary('recovery', 'former production') }} has failed: {{ __carry_out_failure }}"
+        warning: >-
+          NO LAST BACKUP: that of the {{ __carry_out_step.of_recovery | ternary('recovery', 'former production') }} has failed: {{ __carry_out_failure }}
