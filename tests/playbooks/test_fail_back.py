@@ -123,6 +123,7 @@ def test_the_copies_follow_if_dsm_does_not_adapt_them(replaced: GuideSite) -> No
     cluster = replaced.world.clusters[replaced.world.service]
     cluster.copies, cluster.labels = {"dc1": 1}, {"dr1": "dc1"}
     replaced.variables.update(RELEASES)
+    replaced.let_delivery_host_survive()
     replaced.world.decommissions = replaced.world.virtual_address = True
     stopped = replaced.play("fail_back", **HOME, **WHOLE)
     assert stopped.codes == {"TEMPLATE_MISSING"} and "Cassandra replication" in stopped.output, stopped.output
