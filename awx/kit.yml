@@ -185,13 +185,13 @@ workflows:
           # Otherwise AWX accepts an empty answer.
           min: 1
         - question_name: Which backup?
-          question_description: 'latest, the ID of a backup, or before: and a time, such as before:2026-11-22T12:00:00Z'
+          question_description: 'latest, the ID of a backup, or before: and a time, written as before:YYYY-MM-DDTHH:MM:SSZ'
           variable: dsm_backup_id
           type: text
           required: false
           default: latest
         - question_name: When did the disaster happen?
-          question_description: In UTC, such as 2026-11-22T12:00:00Z. The report computes from it how much data was lost.
+          question_description: In UTC, written as YYYY-MM-DDTHH:MM:SSZ. The report computes from it how much data was lost.
           variable: dsm_disaster_at
           type: text
           required: false
