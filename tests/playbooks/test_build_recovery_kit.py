@@ -143,7 +143,7 @@ def recover(kit: Kit, *words: str, passwords: tuple[str, ...] = (PASSWORD, VAULT
 
 def test_a_fresh_host_recovers_production_with_it(kit: Kit) -> None:
     code, output = recover(kit)
-    assert code == 0 and "  ./recover.sh fail_over -e dsm_confirm=dr1  " in output, output
+    assert code == 0 and "  ./recover.sh fail_over -e dsm_confirm=dr1 --check" in output, output
     assert not (kit.path / "installed").exists()
     code, output = recover(kit, "simulate_quorum", "-e", '{"dsm_layout": {"a": 3}}')
     assert code == 0 and "3 nodes with data centre labels" in output, output
