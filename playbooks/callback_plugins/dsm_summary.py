@@ -121,7 +121,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         groups = play.get_variable_manager()._inventory.get_groups_dict()
         nodes = groups.get(self._selection.get("dsm_dr_nodes_group") or "dsm_dr_nodes", [])
         named = [*given.values(), *self._selection.values()]
-        nodes = sorted(nodes, key=lambda one: (one not in named, one not in self._recoveries))
+        lost = [one for one in self._run.silent if one not in given.values()]
+        nodes = sorted(nodes, key=lambda one: (one in lost, one not in named, one not in self._recoveries))
         self._run.dr_node = next(iter(nodes), self._run.dr_node)
 
     def v2_playbook_on_task_start(self, task: t.Any, is_conditional: bool) -> None:

@@ -190,3 +190,8 @@ class ObservationCache:
         """Return all entries, the oldest first."""
         found = [json.loads(path.read_bytes()) for path in pathlib.Path(self.directory).glob("*.json")]
         return sorted(found, key=lambda entry: float(entry["at"]))
+
+
+def reported_cluster(host: str) -> str:
+    """Return the fingerprint of the cluster that a host has reported last in this run, or ""."""
+    return str(ObservationCache().last("cluster_info", host).get("fingerprint") or "")

@@ -243,3 +243,19 @@ def test_another_backup_than_the_one_that_is_restored(prepared: Site, wish: str)
         again = {"dsm_start_over": True, "dsm_attested_by": "Ada"}
         played = prepared.play("fail_over", dsm_confirm="dr1", dsm_backup_id=golden, **again)
         assert played.code == 0 and "corrupted" not in restored(prepared), played.output
+
+
+@pytest.mark.nightly
+def test_a_dr_node_that_was_reinstalled_does_not_pass_over_what_it_has_delivered(replaced: GuideSite) -> None:
+    replaced.wait(1800)
+    assert replaced.write("since the failover") and replaced.back_up("dr1", "scheduled on dr1")
+    replaced.wait(300)
+    replaced.exchange("dr1")
+    replaced.world.hosts["dr1"].exchanged = 0
+    refused = replaced.play("fail_over", dsm_confirm="dr1", dsm_open_service=True, dsm_accepted_by="Ada")
+    assert "NEWER_BACKUP" in refused.codes, refused.summary
+    shipped = replaced.paste(refused.command_with(".ship_backups"))
+    assert shipped.code == 0, shipped.summary
+    served = replaced.play("fail_over", dsm_confirm="dr1", dsm_open_service=True, dsm_accepted_by="Ada")
+    assert served.code == 0, served.summary
+    assert "since the failover" in replaced.world.clusters[replaced.served_by()].keys

@@ -74,7 +74,7 @@ def shortfall(hosts: t.Iterable[str], hostvars: t.Mapping[str, t.Mapping[str, t.
     if not problems:
         return []
     heading = [f"The restored cluster has {size} of {target} nodes."] if size else []
-    meanwhile = ["Clients can be redirected with fewer nodes, and the others added afterwards."] if size else []
+    meanwhile = ["Until it has more, losing one stops it. Clients need not wait for that."] if size else []
     return [*heading, *dict.fromkeys(problems), *meanwhile]
 
 

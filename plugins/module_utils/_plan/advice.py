@@ -222,6 +222,8 @@ class _Adviser:
         """Return how the records and the service name come to agree, while clients use a replaced production."""
         production = self._production
         back = f"To stay with {other.names}, put these hosts into dsm_nodes, and correct the record: {_DECLARE}"
+        if production.kind != RECOVERED and not production.works:
+            return [back]
         if production.kind != RECOVERED:
             return [back, f"Or lead the service name to {production.names}, which lacks what clients wrote meanwhile."]
         if self._outdated:
@@ -251,7 +253,7 @@ class _Adviser:
         """A restored recovery that nobody has accepted."""
         production = self._production
         go_on = self._open(other)
-        accept = f"Clients use the recovery on {other.names}. It makes no backups until a person accepts it: {go_on}"
+        accept = f"The service name leads to the recovery on {other.names}. Accept it, and let clients in: {go_on}"
         if other.led and not production.works:
             return Advice(urgent=f"Do not start these nodes. {accept}", alone=True)
         if not production.works:
@@ -263,7 +265,7 @@ class _Adviser:
             return Advice(urgent=f"{other.names} has a recovery that does not work. {wipe}")
         two = f"TWO CLUSTERS RUN: production is back, and {other.named} has a recovery that was not accepted."
         if other.led and not production.led:
-            back = f"The service name leads to the recovery. To stay with {production.names}, lead it back. {wipe}"
+            back = f"To stay with {production.names}, lead the service name back there. {wipe}"
             stay = f"To stay with the recovery instead, {production.names} must not run."
             return Advice((two, back, stay, *_switch_off(production), accept), _SEE_ABOVE, alone=True)
         used = "The service name leads to both." if other.led else _leads_to(production)
@@ -298,10 +300,12 @@ class _Adviser:
 
     def _growth(self) -> Advice | None:
         standby = {*self._standby.dr_nodes, *self._standby.spare_nodes}
-        if standby.isdisjoint(self._overview.can_join):
-            return None
         too_small = "Production has fewer than three nodes, so losing one stops it."
-        return Advice(urgent=f"{too_small} Add nodes: {command('expand_cluster')}")
+        if not standby.isdisjoint(self._overview.can_join):
+            return Advice(urgent=f"{too_small} Add nodes: {command('expand_cluster')}")
+        if silent := ", ".join(sorted(standby.intersection(self._overview.may_join))):
+            return Advice(urgent=f"{too_small} Start {silent}, then add it: {command('expand_cluster')}")
+        return None
 
     def _isolation(self) -> Advice:
         """An isolated, empty host is all that the first step of a failover leaves, or the last wipe of its end."""

@@ -45,7 +45,8 @@ def of_a_restore(site: Site, node: Node, number: int | None, choice: BackupChoic
     yield from _may_be_good(newer, choice)
     yield from _may_be_newer(chosen, choice, site)
     if newer:
-        yield f"What was written after {chosen.name} is lost: {_time_lost(chosen, newer)}."
+        until_the_newest = f"{_time_lost(chosen, newer)} up to the newest backup"
+        yield f"What was written after {chosen.name} is lost: {until_the_newest}, and all since."
     if delivery := newer_delivery(chosen, choice, site):
         yield f"Not shipped yet: {delivery_waits(delivery, chosen)}."
     may_wait_unseen = site.unshipped is None or bool(site.delivery_problems)

@@ -32,6 +32,8 @@ def half_done(site: Site) -> list[str]:
     arrived = len(members.staying)
     nodes = f"{arrived} {'node' if arrived == 1 else 'nodes'} {new_site}, {len(members.leaving)} {old_site}"
     danger = " Losing either site stops writes." if members.are_equal else ""
+    if members.new_site_has_majority:
+        danger = f" Losing the nodes {new_site} stops writes."
     return [f"{name} is half done: {nodes}.{danger}"]
 
 

@@ -66,6 +66,7 @@ class Overview(t.NamedTuple):
     store: bool  # it responds
     restarted: t.Sequence[str]  # hosts of a lost production on which a recovery was begun
     kept: t.Sequence[str]  # lines about the copies of wiped databases
+    may_join: t.Sequence[str] = ()  # silent hosts, while a recovered production is too small
 
     def as_result(self) -> dict[str, t.Any]:
         """Return it as a module can."""
@@ -103,6 +104,7 @@ def overview(site: Site, hosts: t.Sequence[Host], reports: Reports) -> Overview:
         move=move_wording.way_on(site),
         moving_to=list(site.move.hosts) if site.move else [],
         can_join=_can_join(site),
+        may_join=sorted(site.silent) if _is_too_small(site) else [],
         correction=elsewhere[0].remedy.text if elsewhere else "",
         store=site.store is not None,
         restarted=[] if site.production_cluster() else restarted,
@@ -195,13 +197,19 @@ def _undone(site: Site) -> dict[str, str]:
     return {step.summary(site): step.kind.name for step in steps if step.kind in visible}
 
 
+def _is_too_small(site: Site) -> bool:
+    """Return whether a recovered production has yet to grow."""
+    production = site.production_with_quorum()
+    if not production or production != current_recovery(site):
+        return False
+    joining = {node.name for node in site.nodes.values() if node.is_joining}
+    return len(production.permanent_members - joining - production.unrecorded) < ENOUGH
+
+
 def _can_join(site: Site) -> list[str]:
     """Return the hosts that ``expand_cluster`` would add to a recovered production that is too small."""
     production = site.production_with_quorum()
-    if not production or production != current_recovery(site):
-        return []
-    joining = {node.name for node in site.nodes.values() if node.is_joining}
-    if len(production.permanent_members - joining - production.unrecorded) >= ENOUGH:
+    if not production or not _is_too_small(site):
         return []
     candidates = [host for host, node in site.nodes.items() if node.name not in production.guests]
     plans = {host: plan(Goal("expand", host), site) for host in candidates}

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from .._base.playbooks import command
 from . import losses
-from .goal_facts import holds_last_writes, why_it_needs_a_token
+from .goal_facts import holds_last_writes, sides, why_it_needs_a_token
 from .plan_types import Goal, Plan, Step
 from .remedies import Action, Remedy
 from .rules.setup_rules import goes_without_backups, how_to_enable_backups
@@ -58,8 +58,13 @@ def warning(goal: Goal, planned: Plan, site: Site) -> str:
     if two_clusters := _production_is_alive(goal, site) or _production_works_beside(goal, site):
         return f"{two_clusters} {_backups_are_left_out(goal, site)}".strip()
     if planned.refusals:
-        return _former_is_not_saved(goal, site)
-    return is_not_saved(goal, planned, site) or _no_backups_are_made(goal, site) or _newer_data(goal, planned, site)
+        return _former_is_not_saved(goal, site) or _majority_moves_at_once(goal, site)
+    return (
+        is_not_saved(goal, planned, site)
+        or _no_backups_are_made(goal, site)
+        or _newer_data(goal, planned, site)
+        or _majority_moves_at_once(goal, site)
+    )
 
 
 def before_first_backup(goal: Goal, planned: Plan) -> str:
@@ -104,6 +109,17 @@ def _production_works_beside(goal: Goal, site: Site) -> str:
     return (
         "TWO CLUSTERS RUN: production works, and the recovery lacks what clients wrote there since its backup. Before "
         f"you switch production off, see which cluster clients use: {command('cluster_status')}"
+    )
+
+
+def _majority_moves_at_once(goal: Goal, site: Site) -> str:
+    """Return the warning for people who move a single node. It cannot keep the majority through the first stage."""
+    members = sides(goal, site)
+    if len(members.leaving) != 1 or members.staying or goal.done:
+        return ""
+    return (
+        f"THE MAJORITY MOVES AT ONCE: production only has {min(members.leaving)}, so from the first join on, losing "
+        f"the other site stops it. To avoid that, add nodes here first: {Remedy(Action.EXPAND).text}"
     )
 
 

@@ -87,11 +87,10 @@ def _data(cluster: Cluster, site: Site) -> str:
 
 
 def _keep_off(cluster: Cluster, site: Site) -> list[str]:
-    """Return the warning about the hosts of the production that a recovery has replaced."""
-    replaced = next((accepted for accepted in site.accepted() if accepted.cluster != cluster.name), None)
-    if not replaced or not site.is_production(cluster):
-        return []
-    members = replaced.members - site.nodes_without(replaced.cluster) - cluster.members
+    """Return the warning about the hosts of all productions that a recovery has replaced."""
+    members: set[str] = set()
+    for replaced in site.accepted() if site.is_production(cluster) else ():
+        members |= replaced.members - site.nodes_without(replaced.cluster) - cluster.members
     return [f"Keep {hosts_of(members, site)} switched off."] if members else []
 
 

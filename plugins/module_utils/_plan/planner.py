@@ -25,6 +25,8 @@ from .steps.store_steps import TAKE_LAST_BACKUP
 
 #: How far a plan looks ahead. The plans after later steps go on from there.
 MOST_STEPS = 100
+#: If one of these refuses a goal, what speaks against its steps would only mislead.
+_WITHOUT_STEPS = ("NODE_UNREADABLE", "NAME_TAKEN", "NOT_A_RECOVERY", "PRODUCTION_RESTORED")
 
 
 def plan(goal: Goal, site: Site) -> Plan:
@@ -118,7 +120,7 @@ class _Draft:
 
     def has_steps(self, goal: Goal) -> bool:
         """Return whether steps are wanted, and it is known which hosts and which cluster they would be about."""
-        if any(map(self._goal_is_refused, ("NODE_UNREADABLE", "NAME_TAKEN", "PRODUCTION_RESTORED"))):
+        if any(map(self._goal_is_refused, _WITHOUT_STEPS)):
             return False
         return not (goal.kind == "move" and self._goal_is_refused("CLIENTS_ELSEWHERE"))
 

@@ -81,6 +81,10 @@ class Action(enum.Enum):
     KEEP_RESTORED_BY_HAND = "if somebody has finished the restore by hand, keep it, and make it production: " + (
         _RUN + "fail_over -e dsm_confirm={hosts} -e dsm_open_service=true -e dsm_accept=HALF_DONE:{detail} " + ACCEPTED
     )
+    LEAVE_IT = (
+        "leave it. To move it to the old site: " + _RUN + "fail_back --check. Only if it has the wrong data, see "
+        "docs/way-back.md"
+    )
     OPEN = _RUN + "fail_over -e dsm_confirm={hosts} -e dsm_open_service=true " + ACCEPTED
     PREPARE = _RUN + "prepare_dr_node -e dsm_confirm={hosts}"
     REPLACE = _RUN + "replace_node -e dsm_broken_node={hosts} -e dsm_new_node=HOST"
@@ -136,6 +140,12 @@ class Action(enum.Enum):
     START = _START
     START_APART = _START + ". If clients use another cluster, first make sure that they cannot reach {hosts}"
     START_FORMER = ("start {hosts} where no client reaches the old site, then ", _AGAIN)
+    START_OR_FAIL_OVER = "start {hosts}. Or use another DR node: " + _RUN + "fail_over -e dsm_confirm={detail} --check"
+    START_OR_GO_BACK = (
+        "repair {hosts}. If it is lost for good, only the former production is left, without what clients wrote since. "
+        "Start its nodes, lead the service name there, and correct the record: " + _DECLARE
+    )
+    START_STANDBY = ("start or repair {hosts}, then ", _AGAIN)
     START_OR_GIVE_UP = (_START, ". ", _GIVE_UP)
     START_OR_LOSE = (
         "start {hosts}: it rejoins on reboot. ",

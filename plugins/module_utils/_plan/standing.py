@@ -108,9 +108,11 @@ def _without_a_login(site: Site, store: str) -> str:
     if not site.nodes and not site.store and not site.api_responds:
         return "No host responds: check your own connection first."
     recorded = site.production().members or site.listed_as_production
+    if not recorded:
+        return "" if site.store else "Without the store, nothing tells which cluster is production."
     members = recorded - {node.name for node in site.nodes.values()}
     if not members:
-        return "" if recorded or site.store else "Without the store, nothing tells which cluster is production."
+        return f"Production is no longer on {hosts_of(recorded, site)}."
     production = f"Production ({hosts_of(members, site)})"
     writing = writing_out_of_reach(site)
     if writing & site.reached_by_store:

@@ -70,14 +70,15 @@ def former_cluster(folded: Result) -> dict[str, t.Any]:
     return {"fingerprint": former["fingerprint"], "version": releases[-1] if releases else "", "nodes": []}
 
 
-def rival_of(folded: Result, endpoints: t.Iterable[Result]) -> str:
+def rival_of(folded: Result, on_the_host: str) -> str:
     """Return the cluster whose waiting deliveries may be newer than the recovery on a host.
 
-    That is production, or the one before it if the host has become production already.
+    That is production, or the one before it if the host has production itself. A member that was wiped since has not.
+
+    :param on_the_host: the fingerprint of the cluster that the host has reported
     """
     log = EventLog(folded)
-    names = spellings(str(endpoint[key]) for endpoint in endpoints for key in ("name", "address") if endpoint.get(key))
-    is_production = any(names & names_of(member) for member in log.members())
+    is_production = on_the_host == log.production
     former = former_cluster(folded) if is_production else {}
     return str(former.get("fingerprint") or log.production or "")
 

@@ -57,11 +57,13 @@ def _is_a_successor(goal: Goal, cluster: Cluster, site: Site) -> bool:
 def _cancellation(goal: Goal, site: Site) -> Step | None:
     """Return the record that a recovery was wiped while production works. All hosts have to say that it is gone."""
     recovery = site.store.recovery if site.store else None
-    if not recovery or recovery.cluster in site.clusters or recovery.cluster in goal.wiped:
+    if not recovery or not recovery.members:
+        return None
+    if recovery.cluster in site.clusters or recovery.cluster in goal.wiped:
         return None
     if site.silent or not site.production_with_quorum() or not recovery.members <= site.nodes_without(recovery.cluster):
         return None
-    return Step(CATCH_UP, node=min(recovery.members, default=""), cluster=recovery.cluster)
+    return Step(CATCH_UP, node=min(recovery.members), cluster=recovery.cluster)
 
 
 def _restore(goal: Goal, following: Step | None, site: Site) -> Step | None:

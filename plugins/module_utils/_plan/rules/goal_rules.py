@@ -10,7 +10,7 @@ import typing as t
 
 from ..._base.names import alike
 from ..._base.offers import adding
-from ..backups import has_another_backup
+from ..backups import best, has_another_backup
 from ..copies import ENOUGH
 from ..goal_facts import is_given_up, may_leave, sides
 from ..plan_types import DELAY, Goal, Refusal, joined
@@ -52,7 +52,23 @@ def _without_host(host: str, goal: Goal, site: Site) -> Remedy:
     recovery = current_recovery(site) if goal.kind == "open" else None
     if recovery and recovery.has_quorum and host in recovery.members:
         return Remedy(Action.START_OR_OPEN, host, site.hosts_with(recovery.name)[0])
+    if goal.is_failover:
+        return _without_dr_node(host, goal, site)
+    if goal.kind == "expand" and host == goal.host:
+        return Remedy(Action.START_STANDBY, host)
     return Remedy(Action.START_OR_LOSE if goal.kind == "move" else Action.START, host)
+
+
+def _without_dr_node(host: str, goal: Goal, site: Site) -> Remedy:
+    """Return how a failover goes on whose host is silent. That may have been all there was of production."""
+    prepared = [name for name, node in site.nodes.items() if not node.cluster and best(site, node, goal.choice)]
+    if prepared:
+        return Remedy(Action.START_OR_FAIL_OVER, host, prepared[0])
+    production = site.production()
+    has_replaced_another = production.generation > 1 and host in production.members
+    if has_replaced_another and not site.production_cluster():
+        return Remedy(Action.START_OR_GO_BACK, host)
+    return Remedy(Action.START_STANDBY, host)
 
 
 def can_be_cancelled(goal: Goal, site: Site) -> t.Iterator[Refusal]:
@@ -99,6 +115,9 @@ def _is_no_recovery_any_more(host: str, accepted: Cluster, site: Site) -> Refusa
     elif replaced_by(accepted, site):
         why = f"the cluster on {host} is production, and the service name leads there"
         action = Action.LEAD_AWAY
+    elif serves_clients(accepted, site):
+        why = f"the cluster on {host} is production, and serves clients"
+        action = Action.LEAVE_IT
     else:
         why = f"the cluster on {host} is production, and the one that it replaced does not work"
         action = Action.RESTORE_ANOTHER

@@ -136,7 +136,8 @@ def _against_wiping_a_recovery(goal: Goal, host: str, recovery: Cluster, site: S
     """
     if not goal.is_failover and goal.kind != "abort":
         cancel = Action.ABORT_ON_SPARE if goal.kind == "expand" else Action.ABORT
-        yield Refusal("NODE_HOLDS_RECOVERY", host, f"{host} has a recovery", Remedy(cancel, host))
+        first = "" if site.production_with_quorum() else "let the failover finish. Only if it is not needed: "
+        yield Refusal("NODE_HOLDS_RECOVERY", host, f"{host} has a recovery", Remedy(cancel, host, first=first))
         return
     if recovery.restored:
         yield from _against_losing_its_data(goal, host, recovery, site)

@@ -69,7 +69,16 @@
   ignore_errors: true
 
 - name: Check that the service name leads to the cluster
-  ansible.builtin.import_tasks: ../read_service.yml
+  block:
+    - name: Read the canary as clients do
+      ansible.builtin.import_tasks: ../read_service.yml
+  rescue:
+    - name: Fail because the service name has not followed
+      ansible.builtin.fail:
+        msg: >-
+          NO_PROGRESS: {{ __carry_out_step.node }} works, and the commands that redirect clients have succeeded, but the service name does not
+          lead there yet ({{ (ansible_failed_result.msg | default('no response')).rstrip('.') }}). What to do: check the DNS record or the load
+          balancer, and wait until cached answers have expired.
 
 # A separate check from a client host, because the isolation may have exceptions for the hosts above.
 # A load balancer that has no node is down.
