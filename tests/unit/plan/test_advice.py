@@ -186,7 +186,7 @@ def test_a_host_that_only_the_event_log_knows_counts_by_its_address(service: str
 
 def test_production_is_not_started_while_clients_use_a_recovery_without_a_name() -> None:
     found = advised(site(WAITING, service="dr1"))
-    assert found["alone"] and "makes no backups" in found["urgent"] and OPEN in found["urgent"]
+    assert found["alone"] and "Accept it" in found["urgent"] and OPEN in found["urgent"]
 
 
 @pytest.mark.parametrize("service", ["dr1", "dr2"])
