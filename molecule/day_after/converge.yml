@@ -26,7 +26,7 @@
 
     # With these commands the spare nodes could be isolated, too.
     - name: Grow to three nodes while a client writes
-      ansible.builtin.command: "{{ with_client }} molecule/play kmsops.fortanix_dsm.expand_cluster -e @molecule/day_after/isolate_each.yml"
+      ansible.builtin.command: "{{ with_client }} molecule/play kmsops.fortanix_dsm.expand_cluster -e @molecule/day_after/vars/isolate_each.yml"
       changed_when: true
 
     - name: Decrypt every acknowledged value through the service name and on each node

@@ -46,7 +46,7 @@ def test_a_failed_redirection_is_called_off(recovered: Site, balancer: bool) -> 
     recovered.bring_production_back()
     played = recovered.paste(recovered.play("abort_recovery", **NAMED).command_with("WAS_OPENED"))
     assert played.code == 0 and not recovered.world.hosts["dr1"].cluster, played.output
-    assert "reach dc1-n1" in played.summary and "Do not start" not in played.summary
+    assert "dc1-n1" in " ".join(played.summary_lines[:2]) and "Do not start" not in played.summary
     assert production(recovered) == (recovered.production, set(NODES))
     assert "server_ip" in recovered.file("dc1-n1", "/etc/dsm/config.yaml").read_text()
     prepared = recovered.play("prepare_dr_node", dsm_confirm="dr1")
