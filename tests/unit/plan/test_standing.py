@@ -115,6 +115,13 @@ def test_a_survivor_without_a_majority_is_just_switched_off():
     assert remedy(OPEN, seen).startswith("ssh p1 sudo poweroff")
 
 
+@cases("reached codes", {"it is isolated": ("", []), "the store reaches it": ("d2", ["NEWER_RECOVERY"])})
+def test_clients_may_have_written_to_another_recovery_of_the_same_backup(reached, codes):
+    both = recovery(keys_proved=True), recovery("d2", name="other")
+    seen = site(*both, isolated="d1 d2", silent=ALL, backups=BACKUPS, reached_by_store=names(reached))
+    assert [refusal.code for refusal in plan(OPEN, seen).refusals] == codes
+
+
 def test_an_open_port_does_not_let_a_recovery_go():
     seen = site(recovery(), isolated="d1", backups=BACKUPS, **{**VPN_IS_DOWN, "api_writes": frozenset()})
     assert [one.code for one in plan(Goal("abort", "d1", accept=BY_NAME), seen).refusals] == ["PRODUCTION_SILENT"]

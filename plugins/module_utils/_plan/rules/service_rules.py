@@ -258,6 +258,20 @@ def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
             yield Refusal("NEWER_RECOVERY", host, why, Remedy(Action.OPEN, host), OLDER_DATA)
 
 
+def no_recovery_was_reached(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """No other recovery for the same production has lost its isolation. Clients may have written there."""
+    cluster = site.cluster_on(step.host)
+    if goal.kind != "open" or not cluster or serves_clients(cluster, site):
+        return
+    for host, node in site.nodes.items():
+        other = site.cluster_on(host)
+        if not other or other == cluster or other.stage is not Stage.RESTORED or not other.has_quorum:
+            continue
+        if other.restored == cluster.restored and (other.was_opened or node.name in site.reached_by_store):
+            why = f"the recovery on {host} has the same backup, and clients can have written there"
+            yield Refusal("NEWER_RECOVERY", host, why, Remedy(Action.OPEN, host), OLDER_DATA)
+
+
 def _has_backup_of_another(recovery: Cluster, cluster: Cluster, site: Site) -> bool:
     """Return whether a recovery is known to have a backup that this cluster did not make."""
     backup = site.backup_with(recovery.restored)
@@ -265,7 +279,14 @@ def _has_backup_of_another(recovery: Cluster, cluster: Cluster, site: Site) -> b
 
 
 #: The rules of every step that may let clients in. They may be waiting for nothing but the end of an isolation.
-BEFORE_CLIENTS_COME = (nobody_else_serves, has_any_data, has_present_data, no_backup_is_newer, no_recovery_is_newer)
+BEFORE_CLIENTS_COME = (
+    nobody_else_serves,
+    has_any_data,
+    has_present_data,
+    no_backup_is_newer,
+    no_recovery_is_newer,
+    no_recovery_was_reached,
+)
 
 
 # -- clients arrive ----------------------------------------------------------------------------------------------------
