@@ -35,7 +35,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Remedy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.run_facts import Given, Run
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, Site
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import ACCEPT, REDIRECT
 
 #: What people accept with the name that they give when they call a recovery off, or start over
 ATTESTED = frozenset({"NOT_ATTESTED"})
@@ -224,7 +224,10 @@ class _Run:
         told = tell(self._tasks.world, self._command.meanwhile)
         self._findings += told.outcome.findings if told.outcome else ()
         has_moved = told.world is not None and told.world.service != self._tasks.world.service
-        self._is_led_back = has_moved and BALANCER in self._before.traits and self._goal.did(REDIRECT)
+        was_redirected_unseen = BALANCER in self._before.traits and self._goal.did(REDIRECT)
+        # A declaration says what clients used when it was made.
+        was_declared = self._goal.kind == "declare" and self._goal.did(ACCEPT)
+        self._is_led_back = has_moved and (was_redirected_unseen or was_declared)
         # What others did is not the fault of this run.
         self._before = self._tasks.world = told.world or self._tasks.world
         self._disturbed = True
