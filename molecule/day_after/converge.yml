@@ -53,8 +53,11 @@
       loop: "{{ groups['dsm_nodes'] }}"
       changed_when: true
 
+    # It lacks what the client has written since the failover.
     - name: Wait until the old production is healthy
-      ansible.builtin.command: lab/lab load --prove {{ groups['dsm_nodes'] | join(' ') }}
+      ansible.builtin.command: >-
+        lab/lab ssh landing curl --insecure --silent --fail --max-time 10 https://{{ hostvars[item].dsm_address }}/sys/v1/health?consistency=all
+      loop: "{{ groups['dsm_nodes'] }}"
       changed_when: false
       register: old
       until: old.rc == 0
