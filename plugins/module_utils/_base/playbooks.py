@@ -26,7 +26,7 @@ _COMMAND = re.compile(r"ansible(-playbook)? -i")
 
 
 def reads_like_a_command(name: str) -> bool:
-    """Whether a summary could take a name that somebody else has chosen for a command."""
+    """Whether a summary could mistake a name, such as that of a delivered file, for a command."""
     return bool(_COMMAND.search(name))
 
 

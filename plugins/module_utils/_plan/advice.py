@@ -156,19 +156,26 @@ class _Adviser:
 
     def advice(self) -> Advice:
         """Return the most urgent step as the next one. Those that can wait stand before the report."""
-        found = [self._about(other) for other in self._others]
-        disputes = [part for part in found if part.told]
-        has_to_choose = any(other.led for other in self._others) or (self._is_unclear and bool(disputes))
-        if not has_to_choose:
-            found = [*disputes, self._unfinished(), *(part for part in found if not part.told)]
-        if not any(part.urgent for part in found):
-            found += [self._growth() or self._isolation()]
+        found = self._most_urgent_first()
         urgent, *later = list(dict.fromkeys(part.urgent for part in found if part.urgent)) or [""]
         if not self._overview.store and not self._production.name:
             urgent = f"{urgent} {_MAY_BE_REPLACED}".strip()
         told = [line for part in found for line in part.told]
         told += [step for step in later if step != _SEE_ABOVE]
         return Advice(told, urgent, alone=any(part.alone for part in found))
+
+    def _most_urgent_first(self) -> list[Advice]:
+        """Return all advice. Unfinished work waits until it is clear which cluster stays, and growth comes last."""
+        found = [self._about(other) for other in self._others]
+        disputes = [part for part in found if part.told]
+        undisputed = [part for part in found if not part.told]
+        clients_reach_another = any(other.led for other in self._others)
+        clients_may_reach_another = self._is_unclear and bool(disputes)
+        if not clients_reach_another and not clients_may_reach_another:
+            found = [*disputes, self._unfinished(), *undisputed]
+        if any(part.urgent for part in found):
+            return found
+        return [*found, self._growth() or self._isolation()]
 
     # -- clusters beside production -----------------------------------------------------------------------------------
     def _about(self, other: Seen) -> Advice:

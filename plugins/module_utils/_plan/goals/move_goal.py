@@ -71,7 +71,7 @@ class _Move:
         )
 
     def _record_the_beginning(self) -> Step | None:
-        """Let every later run know of the move, whatever its goal."""
+        """Record the move, so that later runs of any playbook know that it is unfinished."""
         hosts = frozenset(self._goal.hosts)
         is_recorded = self._site.move is not None and frozenset(self._site.move.hosts) == hosts
         if is_recorded or not self.members.leaving:
