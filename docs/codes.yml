@@ -68,7 +68,9 @@ Ends of runs:
   NO_APPLIANCE: Playbook `check_appliance` could read no host that has `sdkms-cluster`.
   NOT_GOLDEN: None of the shipped backups was provably taken while the DR node was a member.
   NOT_RECORDED: The store has no complete record of this rehearsal or recovery.
-  REDIRECT_FAILED: A command that redirects clients has failed.
+  REDIRECT_BY_HAND: The run waits for people to redirect clients, and says what to change. Repeat it afterwards.
+  REDIRECT_FAILED: A step that redirects clients has failed, or would fail.
+  REDIRECTION: Whether the task files that redirect clients worked when a rehearsal last tried them.
   SERVICE_UNREACHABLE: Clients were redirected, and the service does not respond where a client would ask.
   WATCHER_FAILED: The quorum watcher is installed, and its first run failed.
 
@@ -88,7 +90,7 @@ Checks on a node before it is changed:
   FOREIGN_MEMBER: The host is a member of a cluster to which the peer does not belong.
   HOST_NOT_DECLARED: The inventory does not declare the host for this task.
   ISOLATION_UNDECLARED: No endpoint of production is declared, so isolation cannot be checked.
-  ISOLATION_UNPROVED: Production did not respond, in a way that does not prove isolation.
+  ISOLATION_UNPROVED: Production did not respond, in a way that does not prove isolation. Or the firewall of the node has lost its rules.
   IS_PRODUCTION: The cluster or the state on the host belongs to production.
   IS_RECOVERY: The cluster on the host is a recovery, not a rehearsal, so clients may use it.
   LAST_NODE: The node is the only one of its cluster.
@@ -157,7 +159,7 @@ Creating, joining, removing and restoring:
   SECRETS_EXPOSED: The decrypted Kubernetes secrets are in a file that other users can access, or that stays on the DR node.
   SECRETS_INVALID: The file that should contain the Kubernetes secrets contains none.
   SECRETS_MISSING: The file with the Kubernetes secrets is empty or cannot be read.
-  STEPS_INVALID: A list of steps has a step without a name, a name twice, or an invalid pattern.
+  STEPS_INVALID: A list of steps has a step without a name, a name twice, or an invalid pattern. Or a task file cannot run on this controller.
   UNVERIFIED: The backup was never verified on the store.
 
 Whether a backup opens on a node:

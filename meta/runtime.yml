@@ -19,6 +19,7 @@ action_groups:
     - kmsops.fortanix_dsm.datacenter_label
     - kmsops.fortanix_dsm.generation_label
     - kmsops.fortanix_dsm.join_token
+    - kmsops.fortanix_dsm.node_firewall
     - kmsops.fortanix_dsm.restore
   # Modules that run on the out-of-region backup store, or where it pulls from.
   dsm_store:
@@ -75,6 +76,7 @@ plugin_routing:
     health_info: *plain
     join_token: *plain
     ledger: *plain
+    node_firewall: *plain
     read_only_probe: *plain
     report_page: *plain
     report_readiness: *plain

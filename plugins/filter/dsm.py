@@ -12,7 +12,14 @@ import os
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import watch_rules
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import line_ends, names, pem, reasons, variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import (
+    line_ends,
+    names,
+    pem,
+    reasons,
+    site_tasks,
+    variables,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import (
     layout_report,
     node,
@@ -55,6 +62,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import (
     _setup_report,
     _standby,
     _stopwatch,
+    _task_files,
     _variables,
     _watcher,
 )
@@ -207,6 +215,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_appliance_read": _appliance_check.read,
     "_appliance_tested": _appliance_check.tested,
     "_audit_told_apart": backup_job_rules.told_apart,
+    "_automatic_steps": site_tasks.automatic,
     "_awx_roles": awx.roles_of,
     "_by_variable": _role_options.by_variable,
     "_clock_hosts": clocks.hosts_to_ask,
@@ -214,12 +223,16 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_command_seconds": _stopwatch.seconds_of_commands,
     "_duration": formatting.duration,
     "_failed_commands": _failed_commands.described,
+    "_failed_tasks": _task_files.failure,
     "_former_cluster": ship_plan.former_cluster,
     "_from_host": _host_text.as_text,
     "_host_keys_discovered": _host_keys.discovered,
     "_host_keys_of_inventory": _host_keys.of_inventory,
     "_host_keys_of_job": _host_keys.of_job,
+    "_isolation_file": _task_files.isolation_file,
+    "_kind_of_step": site_tasks.kind_of,
     "_reported_cluster": _observation_cache.reported_cluster,
+    "_request_to_redirect": site_tasks.request,
     "_rival_of": ship_plan.rival_of,
     "_run_time": _stopwatch.run_time,
     "_named_endpoints": _inventory.named_endpoints,
@@ -230,6 +243,8 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_vault_passwords": _recovery_kit.vault_passwords,
     "_setting_in": _settings.setting_in,
     "_standing_for": _role_options.standing_for,
+    "_task_file": _task_files.path_of,
+    "_task_file_problems": _task_files.of_steps,
     "_trimmed": line_ends.trimmed,
     "_watched": _watcher.watched,
     "_watcher_config": _watcher.following,

@@ -221,6 +221,11 @@ isolated:
   description: Whether a playbook has isolated this host from clients and has not lifted that yet.
   returned: success
   type: bool
+firewall:
+  description: Private. V(holds) or V(broken) if the host is isolated with its own firewall, else null.
+  returned: success
+  type: str
+  version_added: 0.3.0
 kept_copies:
   description:
     - The copies of wiped databases that M(kmsops.fortanix_dsm.cluster_reset) has kept on this host, the oldest first.
@@ -268,7 +273,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster impor
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config_file import ConfigFile
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Party
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.own_membership import MEMBER, NONE
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import left_behind
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import firewall_state, left_behind
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.virtual_address import addresses_in
 
 
@@ -298,6 +303,7 @@ def body(shell: module.Shell) -> module.Outcome:
         # The API of a host that is no member may be that of another one, behind a load balancer.
         release = version.result()[0] if version is not None and membership == MEMBER else None
     copies = kept_copies.listed(shell.appliance.kept_path)
+    firewall = firewall_state.state(shell.runner)
     return module.Outcome(
         False,
         host=host.as_dict(),
@@ -310,7 +316,8 @@ def body(shell: module.Shell) -> module.Outcome:
         requested=node.read_request(),
         staged=node.read_staged(),
         joining=_is_joining(shell, membership),
-        isolated=bool(node.present_state([node.ISOLATED_MARKER])),
+        isolated=bool(firewall or node.present_state([node.ISOLATED_MARKER])),
+        firewall=firewall,
         release=release or printed.result(),
         generation=described["generation"] if described is not None else None,
         free=free_bytes(shell.params["staging"]),

@@ -24,8 +24,9 @@ options:
         O(step). V(failed) ends the current step with O(problem). V(ended) determines the result.
       - V(served) adds the time until clients were served to the record of a recovery, whose result stays as it is.
         V(timed) only adds O(run).
+      - V(redirected) is private. It adds that a rehearsal has tried the redirection, and O(problem) if that failed.
     type: str
-    choices: [begun, step, failed, ended, served, timed]
+    choices: [begun, step, failed, ended, served, timed, redirected]
     required: true
   scenario:
     description: What was tried, with O(state=begun).
@@ -182,7 +183,12 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import drill, drills, time_to_serve
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import (
+    drill,
+    drills,
+    redirection,
+    time_to_serve,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
     ONE_NAME,
     chosen_store,
@@ -200,7 +206,11 @@ def argument_spec() -> dict[str, t.Any]:
     return {
         **store_spec("cluster"),
         "id": {"type": "str", "required": True},
-        "state": {"type": "str", "choices": ["begun", "step", "failed", "ended", "served", "timed"], "required": True},
+        "state": {
+            "type": "str",
+            "choices": ["begun", "step", "failed", "ended", "served", "timed", "redirected"],
+            "required": True,
+        },
         "scenario": {"type": "str", "choices": list(drill.SCENARIOS), "default": "rehearsal"},
         "node": {"type": "str"},
         "name": text,
@@ -257,6 +267,8 @@ def body(shell: Shell) -> Outcome:
         more = {key: params[key] for key in ("proved", "not_proved", "objects", "version")}
         found = drill.end(earlier, now, nodes=nodes, problem=params["problem"], **more)
         found["log"] = _end_of_log(store)
+    elif params["state"] == "redirected":
+        found = redirection.tried(earlier, now, params["problem"])
     else:
         found = earlier
     if params["run"]:

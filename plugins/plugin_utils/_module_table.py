@@ -73,6 +73,7 @@ MODULES = {
     "health_info": Handling(Kind.REPORTS),
     "join_token": Handling(Kind.UNRELATED),
     "ledger": Handling(Kind.REPORTS),
+    "node_firewall": Handling(Kind.UNRELATED),
     "read_only_probe": Handling(Kind.UNRELATED),
     "report_page": Handling(Kind.UNRELATED),
     "report_readiness": Handling(Kind.REPORTS),

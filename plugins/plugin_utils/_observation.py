@@ -12,9 +12,16 @@ import datetime
 import re
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import appliance, unreadable, variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import (
+    appliance,
+    names,
+    site_tasks,
+    unreadable,
+    variables,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import reported_identity_reasons
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import firewall_policy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.targets import command_reasons
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.places import (
     AWAY_STEPS,
@@ -32,7 +39,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.step_table import STEP_KINDS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import derived
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.brief import unpacked
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _recovery_backups, _variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _recovery_backups, _task_files, _variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import (
     WHOLE_RUN,
     ObservationCache,
@@ -64,6 +71,8 @@ _READ = (
     _ROTATED,
     _MAX_AGE,
     HOME_STEPS,
+    site_tasks.ISOLATION,
+    firewall_policy.VARIABLE,
     _LOSS,
     *_NEEDED,
 )
@@ -100,6 +109,9 @@ def seen(task_vars: Variables, settings: Settings, params: Variables, window: Wi
     command_problems = {host: _command_problems(host, known, leads_home) for host in hosts}
     if leads_home:
         known = {host: _with_home_steps(given) for host, given in known.items()}
+    # Reading them takes time, and the first plan refuses the whole run.
+    if not params["after"].get("done"):
+        _add_problems_of_task_files(command_problems, known, task_vars.get("ansible_inventory_sources") or ())
 
     # A move takes the commands for all hosts from the one that it runs on.
     command_sources = [known.get(task_vars["inventory_hostname"], {})] if is_move else list(known.values())
@@ -114,7 +126,8 @@ def seen(task_vars: Variables, settings: Settings, params: Variables, window: Wi
         "reports": reports,
         "store": store,
         "second_store": _second_store(task_vars, settings),
-        "runners": {name: str(host) for name, host in settings.of_play([*RUNS, CONTROL_HOST]).items()},
+        "runners": _runners(settings, command_sources),
+        "redirects_by_tasks": any(site_tasks.automatic(given.get(AWAY_STEPS)) for given in command_sources),
         "unset": unset,
         "unreadable": _unreadable(unset, hosts, settings),
         "recovery_backup_problems": [reason.as_dict() for reason in recovery.refused],
@@ -132,6 +145,16 @@ def seen(task_vars: Variables, settings: Settings, params: Variables, window: Wi
         "times": _times(known, is_move),
         "this_run": _this_run(reports["cluster_info"]),
     }
+
+
+def _runners(settings: Settings, hosts: t.Collection[Variables]) -> dict[str, str]:
+    """Return the variables that name hosts for commands and requests. Task files and the firewall need no such host."""
+    runners = {name: str(host) for name, host in settings.of_play([*RUNS, CONTROL_HOST]).items()}
+    if not any(given.get(name) for given in hosts for name in RUNS["dsm_isolate_host"]):
+        runners["dsm_isolate_host"] = "localhost"
+    if not any(site_tasks.has_commands(given.get(AWAY_STEPS)) for given in hosts):
+        runners["dsm_open_service_host"] = "localhost"
+    return runners
 
 
 def _unreadable(unset: list[str], hosts: t.Iterable[str], settings: Settings) -> list[Problem]:
@@ -175,6 +198,7 @@ def _host(name: str, given: Variables, report: Variables, command_problems: list
         "datacenter": str(given.get("dsm_datacenter") or ""),
         "config_path": str(given.get("dsm_config_path") or variables.default_of("dsm_config_path")),
         "service_address": str(given.get("dsm_service_address") or "").strip(),
+        "uses_firewall": site_tasks.uses_firewall(given),
         "identity_problems": _identity_problems(report, given),
         "command_problems": command_problems,
     }
@@ -213,6 +237,21 @@ def _command_problems(host: str, known: t.Mapping[str, Variables], leads_home: b
         reasons = command_reasons({shown_as: given[name]}, host, in_inventory, known)
         problems += [(name, reason.as_dict()) for reason in reasons]
     return problems
+
+
+def _add_problems_of_task_files(
+    problems: dict[str, list[Problem]], known: t.Mapping[str, Variables], inventories: t.Sequence[str]
+) -> None:
+    """Add why the task files or the firewall of each host could not work, under the names that steps need."""
+    for host, given in known.items():
+        of_isolation = _task_files.problems(site_tasks.ISOLATION, given.get(site_tasks.ISOLATION), inventories)
+        of_firewall = firewall_policy.problems(names.items(given.get(firewall_policy.VARIABLE)))
+        reasons = {
+            site_tasks.ISOLATE_ARGV: of_isolation + (of_firewall if site_tasks.uses_firewall(given) else []),
+            site_tasks.UNISOLATE_ARGV: of_isolation,
+            AWAY_STEPS: _task_files.problems(AWAY_STEPS, given.get(AWAY_STEPS), inventories),
+        }
+        problems[host] += [(name, reason.as_dict()) for name, found in reasons.items() for reason in found]
 
 
 def _first_value(name: str, known: t.Mapping[str, Variables]) -> t.Any:
@@ -292,6 +331,6 @@ def accepted_now(given: t.Iterable[str], today: datetime.date) -> list[str]:
 def _is_set(name: str, hosts: t.Collection[Variables]) -> bool:
     """Return whether a host has a value for a variable, or the variable has a default that is set."""
     default = variables.BY_NAME[name].default
-    if any(given.get(name) for given in hosts):
+    if any(given.get(name) or site_tasks.is_unnecessary(name, given) for given in hosts):
         return True
     return _is_set(default.path, hosts) if isinstance(default, variables.SameAs) else default is not None

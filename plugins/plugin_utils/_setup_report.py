@@ -34,6 +34,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import (
     _host_text,
     _inventory,
     _recovery_backups,
+    _task_files,
     _variables,
 )
 
@@ -127,6 +128,7 @@ def report(
     groups: t.Mapping[str, t.Sequence[str]],
     names: t.Mapping[str, str],
     accept: t.Any = (),
+    inventories: t.Sequence[str] = (),
 ) -> dict[str, t.Any]:
     """Return all problems of the setup, and notes for the user."""
     setup = _Setup(hostvars, groups, names)
@@ -137,6 +139,7 @@ def report(
         *_group_problems(setup),
         *_source_problems(setup),
         *_command_problems(setup),
+        *_task_file_problems(setup, inventories),
         *check.merged(_host_problems(setup) + _standby_problems(setup)),
         *_production_problems(setup),
         *_canary_problems(setup),
@@ -224,6 +227,16 @@ def _command_problems(setup: _Setup) -> list[Reason]:
         own_commands = {name: setup.variables[host].get(name) for name in commands.FOR_ONE_HOST}
         reasons += targets.command_reasons(own_commands, host, standby, setup.variables)
     return reasons
+
+
+def _task_file_problems(setup: _Setup, inventories: t.Sequence[str]) -> list[Reason]:
+    """Return why the task files that isolate nodes and redirect clients could not run on this controller."""
+    return [
+        reason
+        for host in setup.hosts_of("dsm_nodes", "dsm_dr_nodes", "dsm_spare_nodes")
+        for name in ("dsm_isolation", "dsm_open_service_steps", "dsm_home_service_steps")
+        for reason in _task_files.problems(name, setup.variables[host].get(name), inventories)
+    ]
 
 
 def _host_problems(setup: _Setup) -> list[Reason]:

@@ -128,6 +128,9 @@ class Tasks:
     def _do_lift_isolation(self) -> None:
         self._change_host(isolated=False, noted_isolated=False)
 
+    def _do_announce(self) -> None:
+        raise Impossible("the sites of the model redirect clients with commands")
+
     def _do_create(self) -> None:
         host, purpose, new = self._host(), self._step.purpose, f"c{len(self.world.clusters) + 1}"
         need(not host.cluster, "the host has a cluster")

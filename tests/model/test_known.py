@@ -108,7 +108,7 @@ def instead(name: str, function: Any, *modules: Any) -> Old:
 
 def only_joined(goal: Goal, hosts: list[str], cluster: Any, site: Site) -> Step | None:
     """A new member did not get its copies of the data."""
-    return next(filter(None, (member_goals.to_be_member(host, cluster, site) for host in hosts)), None)
+    return next(filter(None, (member_goals.to_be_member(host, goal, cluster, site) for host in hosts)), None)
 
 
 def hard(rule: Rule) -> Old:

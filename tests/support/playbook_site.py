@@ -185,6 +185,9 @@ class Host:
     clock_ahead: float = 0.0
     #: the free space of its disks; None for that of this machine
     free_bytes: int | None = None
+    #: the rules that the collection has put into its firewall, and the connections that these have dropped
+    rules: list[str] = field(default_factory=list)
+    blocked: list[tuple[str, int]] = field(default_factory=list)
 
     @property
     def machine(self) -> str:
@@ -630,6 +633,7 @@ class Site:
         host = self.world.hosts[name]
         host.exchanged += 1
         host.alive, host.isolated, host.cluster, host.operations = True, False, "", {}
+        host.rules = []
         for path in ("/etc/kubernetes", "/var"):
             shutil.rmtree(self.file(name, path), ignore_errors=True)
 

@@ -40,6 +40,7 @@ from unittest import mock
 import fake_node
 import module_run
 import site_clock
+import site_firewall
 import yaml
 from ansible.errors import AnsibleConnectionFailure
 from ansible.executor import task_executor
@@ -73,6 +74,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner i
     OperationResult,
     Runner,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import firewall
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import plan_result
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import endpoint
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import staged_names
@@ -216,9 +218,12 @@ class Network:
         is_api = port == self._world.appliance.port
         if is_api and self._here.name == "store1" and not self._world.store_reaches_api:
             raise ConnectionRefusedError("refused") if self._world.rejecting else TimeoutError("timed out")
-        isolated = there.production != self._here.production and (there.isolated or self._here.isolated)
+        if site_firewall.drops(self._here, there, port):
+            raise TimeoutError("timed out")
+        by_the_site = [host for host in (there, self._here) if host.isolated and not host.rules]
+        isolated = there.production != self._here.production and bool(by_the_site)
         # Only controllers reach port 443 of an isolated node. Hosts of its region reach its other ports.
-        isolated = isolated or (there.isolated and is_api and there is not self._here)
+        isolated = isolated or (there in by_the_site and is_api and there is not self._here)
         if isolated and not controller and self._world.rejecting:
             raise ConnectionRefusedError("refused")
         hidden = there.production and address not in (SERVICE, SERVICE_ADDRESS) and self._world.behind_balancer
@@ -436,10 +441,13 @@ class Commands(module_run.FakeRunner):
 
     def run(self, argv: Sequence[str], **more: Any) -> Completed:
         """Run ``ssh-keygen`` for real, because keys and signatures must be valid."""
+        self._input = more.get("stdin") or ""
         return Runner().run(argv, **more) if argv[0] == "ssh-keygen" else super().run(argv, **more)
 
     def _answer(self, words: list[str]) -> tuple[int, str, str]:
         here, cluster = self._here, self._world.cluster_of(self._here)
+        if words[0] in ("nft", "systemctl"):
+            return site_firewall.answer(here, words, self._input)
         if cluster is None and words[0] == "kubectl":
             return 1, "", "The connection to the server was refused - did you specify the right host or port?"
         addresses = {name: self._world.hosts[name].address for name in (cluster.nodes if cluster else [here.name])}
@@ -734,6 +742,8 @@ def run(world: World, here: Host, name: str, args: dict[str, Any], check: bool) 
         for patch in chain(files_of(world, here.name), network.patches(), waiting(world)):
             patches.enter_context(patch)
         patches.enter_context(mock.patch.object(MODULES["backup_ship"], "stage", push(network)))
+        patches.enter_context(mock.patch.object(MODULES["node_firewall"], "source_towards", lambda _to: here.address))
+        patches.enter_context(mock.patch.object(firewall, "_session", firewall.Session))
         if name in OURS:
             # The hosts have the same Python and the same user on every machine that runs the tests.
             patches.enter_context(mock.patch.object(platform, "python_version", lambda: HOST_PYTHON))
@@ -836,6 +846,8 @@ def execute(
         clock.enter_context(system_log(self._task.no_log))
         if name == "command":
             basic.AnsibleModule.log(None, f"Invoked with {args}")
+        if script is None and name == "command" and check:
+            return {"skipped": True, "changed": False, "rc": 0, "stdout": "", "stdout_lines": []}
         if script is None and name == "command":
             # build_kit.py packs files of this machine, so it runs unpatched.
             builds = args["argv"][-1].endswith("/build_kit.py")

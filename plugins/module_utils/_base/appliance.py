@@ -26,6 +26,7 @@ _SECRET_NAME = re.compile(r"(PASS(WORD|PHRASE)?|SECRET|TOKEN|CREDENTIALS?|(^|_)(
 _LOGIN_IN_URL = re.compile(r"://[^/@]*:[^/@]*@")
 _NAME = re.compile(r"([a-z0-9]([-a-z0-9]*[a-z0-9])?)?")
 _LABEL = re.compile(r"[\w./-]+=[\w.-]+", re.ASCII)
+_INTERFACES = re.compile(r"([\w.-]{1,14}( +|$))+", re.ASCII)
 _ENVIRONMENT_NAME = re.compile(r"[A-Za-z_]\w*", re.ASCII)
 
 
@@ -42,6 +43,7 @@ class Appliance(t.NamedTuple):
     database_container: str
     nodetool: tuple[str, ...]
     nodetool_login: tuple[str, ...]
+    pod_interfaces: str
     api_port: int
     service_port: int
     create_args: tuple[str, ...]
@@ -173,6 +175,8 @@ def _mistake_in_text(key: str, value: str) -> str:
         return "" if re.fullmatch(r"0?[0-7]{3}", value) else 'must have octal digits, such as "0022"'
     if key == "backend_label":
         return "" if _LABEL.fullmatch(value) else "must be written as key=value"
+    if key == "pod_interfaces":
+        return "" if _INTERFACES.fullmatch(value) else "must have the beginnings of names, separated by blanks"
     if key != "database_pods":
         return "" if _NAME.fullmatch(value) else "must be a name in Kubernetes"
     try:

@@ -140,6 +140,15 @@ GUESSES = (
         (),
     ),
     Guess(
+        "pod_interfaces",
+        "The network interfaces of pods have the usual names.",
+        "defaults of Flannel, Calico, Cilium, Weave and Docker",
+        f"{TESTING} with the node's own firewall",
+        "Beginnings of these names, separated by blanks. The [isolation](isolation.md) does not filter there.",
+        TEXT,
+        "cali cilium cni docker flannel kube- lxc tunl veth vxlan.calico weave",
+    ),
+    Guess(
         "api_port",
         "Each node serves the API on port 443 of its own address.",
         "the vendor's examples use `https` without a port",

@@ -502,12 +502,28 @@ VARIABLES = (
         "DR node has them only while a restore runs.",
     ),
     Variable(
+        "dsm_isolation",
+        "str",
+        None,
+        OPEN,
+        "`firewall` to isolate the DR node with its own firewall, or a file with your tasks. See "
+        "[Isolation](isolation.md).",
+    ),
+    Variable(
+        "dsm_isolation_allow",
+        "list",
+        None,
+        OPEN,
+        "Hosts and networks that a node may connect to while its own firewall isolates it, such as "
+        "`hsm.example.com:443`.",
+    ),
+    Variable(
         "dsm_isolate_argv",
         COMMAND,
         None,
         HIDDEN,
-        "Your command that isolates the DR node from clients and production. The controller, `dsm_control_host`, the "
-        "store and the spare nodes must still reach it.",
+        "Your command that isolates the DR node from clients and production. With `dsm_isolation`, it is not needed. "
+        "The controller, `dsm_control_host`, the store and the spare nodes must still reach the node.",
         _PORTS,
         runs_on="controller",
         scope=Scope.ONE_HOST,
@@ -527,7 +543,8 @@ VARIABLES = (
         STEPS,
         None,
         HIDDEN,
-        "Your commands that redirect clients to the restored cluster.",
+        "What redirects clients to the restored cluster, such as `[{tasks: by_hand}]`. Each step is a "
+        "[ready task file, your own one, or a command](redirection.md).",
         "fortanix-data-security-manager-high-availability-concepts-on-prem-only",
         runs_on="controller",
         scope=Scope.ONE_HOST,
@@ -537,7 +554,7 @@ VARIABLES = (
         STEPS,
         SameAs("dsm_open_service_steps"),
         HIDDEN,
-        "Commands that redirect clients to the nodes at home.",
+        "Steps that redirect clients to the nodes at home.",
         runs_on="controller",
     ),
     Variable(
@@ -561,7 +578,11 @@ VARIABLES = (
         "store does not respond, the default is `dsm_api_host`.",
     ),
     Variable(
-        "dsm_open_service_host", "str", SameAs("dsm_control_host"), OPEN, "Host on which `dsm_open_service_steps` run."
+        "dsm_open_service_host",
+        "str",
+        SameAs("dsm_control_host"),
+        OPEN,
+        "Host on which the commands in `dsm_open_service_steps` run.",
     ),
     Variable("dsm_open_service", "bool", False, DECISION, "Whether `fail_over` or a move redirects clients."),
     Variable(
@@ -936,7 +957,7 @@ VARIABLES = (
 #: Variables that have no useful default, by what needs them first
 NEEDED = {
     "a DR node": ("dsm_apply_config_argv", "dsm_backup_now_argv", "dsm_api_key"),
-    "a rehearsal": ("dsm_restore_steps", "dsm_isolate_argv", "dsm_unisolate_argv", "dsm_rehearsal_allowed"),
+    "a rehearsal": ("dsm_restore_steps", "dsm_isolation", "dsm_rehearsal_allowed"),
     "a failover": ("dsm_open_service_steps", "dsm_recovery_sources"),
 }
 _HEAD = """<!--
@@ -992,6 +1013,8 @@ def _documented(default: t.Any) -> str:
 def wanted(name: str, articles: str = ARTICLES) -> str:
     """Return in a few words what a variable has to be set to, and where to read more."""
     variable = BY_NAME[name]
+    if name == "dsm_isolate_argv":
+        return "your command that isolates the DR node. Or set dsm_isolation to firewall instead"
     sentence = variable.meaning.partition(". ")[0].rstrip(".").replace("`", "")
     return sentence[0].lower() + sentence[1:] + (f", see {articles}{variable.article}" if variable.article else "")
 

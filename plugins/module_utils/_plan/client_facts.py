@@ -69,5 +69,5 @@ def why_in_use(cluster: Cluster, site: Site) -> str:
 def _sign_of_lifted_isolation(cluster: Cluster, site: Site) -> str:
     if cluster.was_opened:
         return "a run has begun to redirect them there"
-    connected = [host for host in site.hosts_with(cluster.name) if not site.nodes[host].isolated]
+    connected = [host for host in site.hosts_with(cluster.name) if not site.nodes[host].is_cut_off]
     return f"{connected[0]} is not isolated" if connected else ""

@@ -30,6 +30,7 @@ class Host(t.NamedTuple):
     command_problems: tuple[tuple[str, Reason], ...] = ()
     config_path: str = CONFIG_PATH
     service_address: str = ""
+    uses_firewall: bool = False
 
 
 class Identities:

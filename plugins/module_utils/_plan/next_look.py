@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .goal_facts import is_given_up
+from .node_lists import firewalls_to_renew
 from .plan_types import Observe, Plan, Step, StepKind
 from .reports import endpoints_in
 from .rules.setup_rules import without_runner
@@ -21,7 +22,7 @@ from .steps.service_steps import ENABLE_BACKUPS, REDIRECT
 from .steps.store_steps import BACK_UP, TAKE_LAST_BACKUP, VERIFY
 
 #: The tasks of each are in ``roles/carry_out/tasks/try_NAME.yml``.
-Try = t.Literal["join", "copies", "canary", "secrets", "service"]
+Try = t.Literal["firewall", "join", "copies", "canary", "secrets", "service"]
 
 
 class Ask(t.TypedDict):
@@ -83,6 +84,7 @@ def tries(run: Run, planned: Plan) -> list[Try]:
     """Return what has to be tried before the first step, because it could fail half-way, and was not tried yet."""
     can_ask_dsm = not any(without_runner([CANARY], run.site))
     is_due: dict[Try, bool] = {
+        "firewall": "firewall" not in run.given.tried and bool(firewalls_to_renew(run, planned)),
         "join": untried_join(run, planned) is not None,
         "copies": _copies_are_needed(run, planned),
         "canary": can_ask_dsm and _canary_will_be_written(run, planned),

@@ -112,9 +112,10 @@ class _Observer:
         service_name = ServiceName(self._sources.endpoints, self._canaries, self._known)
         of_store = self._reports["health_info"].get(self._store_host)
         from_store = of_store["endpoints"] if of_store else []
+        firewalled = {node.name for node in site.nodes.values() if node.firewall == "holds"}
         site = site._replace(
             reached_by_store=responding(from_store, self._known),
-            seen_isolated=silent_to(from_store, self._sources.endpoints, self._known),
+            seen_isolated=silent_to(from_store, self._sources.endpoints, self._known) | firewalled,
         )
         return service_name.added_to(site, self._redirected())
 
@@ -147,6 +148,8 @@ class _Observer:
             state_files=tuple(report.get("state_files") or ()),
             reports_release=bool(reported_release(report)),
             is_joining=bool(report.get("joining")),
+            uses_firewall=host.uses_firewall,
+            firewall=report.get("firewall"),
         )
 
     def _cluster(self, name: str) -> Cluster:

@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.reasons import Reason
+from .._base.site_tasks import follow_the_nodes
 from .._cluster.event_log import EventLog
 
 #: The commands that redirect clients to the DR site, and those that redirect them home
@@ -34,7 +35,7 @@ def against_away_steps(host: str, steps: t.Mapping[str, t.Any]) -> list[Reason]:
 
     :param steps: the value of ``dsm_open_service_steps`` for each host
     """
-    if not steps.get(host) or any(other != steps[host] for other in steps.values()):
+    if follow_the_nodes(steps.get(host)) or any(other != steps[host] for other in steps.values()):
         return []
     return [
         Reason(

@@ -33,6 +33,7 @@ class _Problems(t.TypedDict, total=False):
     unreadable: list[tuple[str, Result]]
     recovery_backup_problems: list[Result]
     recovery_backup_notes: list[str]
+    redirects_by_tasks: bool
     runners: dict[str, str]  # the variables that name hosts for commands and requests, as far as they are set
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.reasons import Reason
-from . import kept_report, move_wording, next_look, plan_options, plan_wording
+from . import kept_report, move_wording, next_look, node_lists, plan_options, plan_wording
 from .identities import Host
 from .next_round import After, Chores, Position, next_round, recovery_serves
 from .observed import observed
@@ -44,6 +44,7 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
     site = observed(hosts, seen["reports"], seen["store"], seen["unset"], times, params["production"], this_run)
     site = site._replace(
         second_store=seen["second_store"],
+        redirects_by_tasks=seen.get("redirects_by_tasks", False),
         silent_runners=silent_runners(seen.get("runners", {}), seen["reports"], seen["inventory"].get("stores", ())),
         unreadable=tuple((name, Reason.from_dict(reason)) for name, reason in seen.get("unreadable", ())),
         recovery_backup_problems=tuple(Reason.from_dict(reason) for reason in seen.get("recovery_backup_problems", ())),
@@ -93,6 +94,8 @@ def _as_seen(run: Run, planned: Plan) -> Data:
         "running": running_clusters(run.site),
         "clients_were_seen": not run.site.service_is_assumed,
         "service_was_silent": next_look.service_was_silent(run, planned),
+        "firewalls": node_lists.firewalls_to_renew(run, planned),
+        "redirection": node_lists.of_trial(run),
     }
 
 

@@ -93,6 +93,7 @@ class NodeReport(t.TypedDict, total=False):
     misfits: list[Result]
     joining: bool
     isolated: bool
+    firewall: t.Literal["holds", "broken"] | None
     requested: str | None
     staged: Result | None
     free: int | None

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from .._base.names import alike
 from .._cluster.event_log import EventLog
 from .._lifecycle.responses import address_of, is_healthy_member
 from .identities import Host
@@ -82,6 +83,12 @@ class Run:
         if step.subject in self.site.nodes:
             return step.subject
         return next((host for host, node in self.site.nodes.items() if node.name == step.subject), "")
+
+    def host_called(self, node: str) -> str:
+        """Return the host in the inventory that has the name of a node, also if it is silent, or ""."""
+        responding = (host for host, other in self.site.nodes.items() if other.name == node)
+        silent = (name for name, host in self._hosts.items() if alike(host.node or name, node))
+        return next(responding, "") or next(silent, "")
 
     def cluster_of(self, step: Step) -> str:
         """Return the cluster that a step names, else the one on its host, else ""."""

@@ -108,6 +108,15 @@ class Node(t.NamedTuple):
     state_files: tuple[str, ...] = ()  # some files that prove its cluster
     reports_release: bool = True  # otherwise ``release`` is that of its last join, and it may have been upgraded since
     is_joining: bool = False  # a run has begun its join, and none has seen the end
+    uses_firewall: bool = False  # the inventory says that its own firewall isolates it
+    firewall: t.Literal["holds", "broken"] | None = None  # what it has seen of those rules, None if it has none
+
+    @property
+    def is_cut_off(self) -> bool:
+        """Whether it has the note of an isolation, and its own firewall does not contradict that."""
+        if self.firewall or self.uses_firewall:
+            return self.isolated and self.firewall == "holds"
+        return self.isolated
 
     @property
     def seal_target(self) -> SealTarget:
@@ -289,7 +298,7 @@ class Site(t.NamedTuple):
     api_writes: frozenset[str] = NONE  # those of them whose API says that writes work
     reached_by_store: frozenset[str] = NONE  # those of them that the store reaches, which an isolation would prevent
     took_canary: frozenset[str] = NONE  # nodes on which production's app has written a value in this run
-    seen_isolated: frozenset[str] = NONE  # silent to the store alone, which other nodes answer on that port
+    seen_isolated: frozenset[str] = NONE  # their own firewall holds, or they are silent to the store alone
     unshipped: tuple[Backup, ...] | None = ()  # deliveries that the store lacks, None if their host is silent
     staged: tuple[Backup, ...] = ()  # copies on hosts that have yet to restore them
     silent: frozenset[str] = NONE  # names in the inventory that do not respond
@@ -308,6 +317,7 @@ class Site(t.NamedTuple):
     balancer_has_no_node: bool = False  # it responds there, and says that it is down
     served_elsewhere: bool = False  # clients read the canary of another cluster than that on which the run wrote it
     move: Move | None = None
+    redirects_by_tasks: bool = False  # task files lead clients to whichever nodes a run names
 
     # -- the store ----------------------------------------------------------------------------------------------------
     @property

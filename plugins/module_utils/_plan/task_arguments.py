@@ -9,17 +9,17 @@ from __future__ import annotations
 import typing as t
 
 from .._base.appliance import ASSUMED
-from . import losses, move_record
+from . import losses, move_record, node_lists
 from .goal_facts import is_said_not_to_open, sides
 from .plan_types import Step, StepKind
 from .reports import Marker, Member, first_address, journal_of, marker_of, view_of
 from .requests import contents
 from .run_facts import Run
 from .site import LAST_BACKUP, REHEARSAL, UNACCEPTED, Backup, Cluster, Move, Node, Purpose, Stage
-from .steps.host_steps import RESET
+from .steps.host_steps import ISOLATE, LIFT_ISOLATION, RESET
 from .steps.member_steps import REMOVE
 from .steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
-from .steps.service_steps import ACCEPT, ENABLE_BACKUPS, REDIRECT
+from .steps.service_steps import ACCEPT, ANNOUNCE, ENABLE_BACKUPS, REDIRECT
 from .steps.store_steps import CATCH_UP, RECORD_MEMBERS, RECORD_MOVE, TAKE_LAST_BACKUP
 
 Data = t.Dict[str, t.Any]
@@ -188,6 +188,27 @@ def _after_a_wipe(run: Run, host: str, cluster: Cluster) -> Data:
     return {"kind": "set_aside", "data": machine} if run.goal.kind == "prepare" else {}
 
 
+# -- isolation ---------------------------------------------------------------------------------------------------------
+
+
+def _of_isolation(run: Run, step: Step) -> Data:
+    uses_firewall = run.site.nodes[step.host].uses_firewall
+    return {
+        "for_tasks": node_lists.of_host(run, step.host),
+        "firewall": node_lists.firewall(run, step.host) if uses_firewall else {},
+    }
+
+
+def _of_lifting(run: Run, step: Step) -> Data:
+    reports_blocked = run.goal.kind in ("rehearse", "test_node")
+    return {
+        "for_tasks": node_lists.of_host(run, step.host),
+        "has_firewall": bool(run.site.nodes[step.host].firewall),
+        "reports_blocked": reports_blocked,
+        "probed": _endpoints_of_production(run) if reports_blocked else [],
+    }
+
+
 # -- recoveries --------------------------------------------------------------------------------------------------------
 
 
@@ -303,7 +324,11 @@ def _of_redirection(run: Run, step: Step) -> Data:
     """Return those events, and the one that says that clients have followed a move. No run sees that in a balancer."""
     move = run.site.move if run.goal.kind == "move" else None
     followed = _move_event(run, move._replace(redirected=True)) if move and not move.redirected else {}
-    return {**_of_opening(run, step), "moving": followed}
+    return {**_of_opening(run, step), "moving": followed, "for_tasks": node_lists.of_redirection(run, step)}
+
+
+def _of_announcement(run: Run, step: Step) -> Data:
+    return {"home_commands": run.given.home_commands, "for_tasks": node_lists.of_redirection(run, step)}
 
 
 def _acceptance(run: Run, step: Step, cluster: Cluster, by: str, is_declared: bool) -> Data:
@@ -370,12 +395,15 @@ _OF_KIND: dict[StepKind, t.Callable[[Run, Step], Data]] = {
     RECORD_MEMBERS: _of_recording,
     RECORD_MOVE: _of_move,
     RESET: _of_wipe,
+    ISOLATE: _of_isolation,
+    LIFT_ISOLATION: _of_lifting,
     CREATE: _of_recovery,
     RESTORE: _of_recovery,
     CHECK_KEYS: _of_recovery,
     CATCH_UP: _of_catching_up,
     ACCEPT: _of_opening,
     REDIRECT: _of_redirection,
+    ANNOUNCE: _of_announcement,
     ENABLE_BACKUPS: lambda run, _step: {"writes_canary": not run.site.canary_problems},
     TAKE_LAST_BACKUP: _of_last_backup,
 }

@@ -24,7 +24,7 @@ from .._report.formatting import between, count, duration, when
 from .._store.backup_time import Taken
 from .._store.freshness import age, is_in_the_future
 from .._store.suspects import END_THE_DOUBT
-from . import dr_nodes
+from . import dr_nodes, redirection
 from .duration import against_target, estimate
 from .protection import Protection, changed_at
 from .situation import AT_RISK, BAD, GOOD, OBSERVED, ORDER, PROVED, UNKNOWN, VERDICTS, Fact, Result, Situation
@@ -114,6 +114,7 @@ def _facts(
     facts += [
         *_recovery_facts(known, recovery, opening),
         *_drill_facts(known),
+        *redirection.facts(known.drills),
         *_site_facts(known),
         *_spare_facts(known, best),
         *kit,

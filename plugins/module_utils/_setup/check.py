@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from .._base import names, summary, unreadable
+from .._base import names, site_tasks, summary, unreadable
 from .._base.playbooks import command, prepare
 from .._base.reasons import Reason, Reasons
 from .._base.tables import grouped
@@ -323,6 +323,9 @@ def container_problems(given: Known) -> list[Reason]:
         "dsm_api_host": ("dsm_api_key",),
         "dsm_control_host": ("dsm_report_directory",),
     }
+    # Task files are meant to run there.
+    if not site_tasks.has_commands(given.get("dsm_open_service_steps")):
+        del used["dsm_open_service_host"]
     here = [
         name
         for name, needed in used.items()

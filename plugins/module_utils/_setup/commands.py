@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base import variables
+from .._base import site_tasks, variables
 from .._base.reasons import Reason
 from .._base.site_commands import PLACEHOLDER, argv_reasons, shown_program
 from .._base.tables import grouped
@@ -42,9 +42,19 @@ def unset(given: Given, names: t.Container[str], articles: str = variables.ARTIC
             hard=purpose == "a DR node" or name == "dsm_restore_steps",
         )
         for purpose, needed in variables.NEEDED.items()
-        for name in needed
+        for name in _as_chosen(needed, given)
         if name in names and not given.get(name)
     ]
+
+
+def _as_chosen(needed: t.Sequence[str], given: Given) -> t.Iterator[str]:
+    """Yield needed variables. People who have one of the commands that isolate a node need these instead."""
+    commands = (site_tasks.ISOLATE_ARGV, site_tasks.UNISOLATE_ARGV)
+    for name in needed:
+        if name == site_tasks.ISOLATION and any(map(given.get, commands)):
+            yield from (command for command in commands if not site_tasks.is_unnecessary(command, given))
+        else:
+            yield name
 
 
 def problems(
@@ -54,7 +64,7 @@ def problems(
 
     :param looked: for each search of a program the ``program``, the ``host`` (empty: the controller) and the ``rc``
     """
-    reasons = unset(given, [command.name for command in _COMMANDS], articles)
+    reasons = unset(given, [site_tasks.ISOLATION, *(command.name for command in _COMMANDS)], articles)
     missing = [(search["program"], search["host"]) for search in looked if search.get("rc") not in (0, None)]
     for command in _COMMANDS:
         argvs = _argvs(command, given.get(command.name))

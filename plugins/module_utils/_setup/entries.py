@@ -9,6 +9,7 @@ from __future__ import annotations
 import difflib
 import typing as t
 
+from .._base import site_tasks
 from .._base.reasons import Reason, Reasons
 from .backup_size import GUIDELINE
 
@@ -32,6 +33,7 @@ _TIMER = Shape(("job", "calendar"), choices={"job": ("ship", "replicate", "verif
 #: What a step must have is checked with its command.
 _STEP = Shape((), ("name", "argv"))
 _REDIRECTION = Shape((), ("name", "argv", "become"))
+_WITH_TASKS = Shape(("tasks",), ("name", "settings"))
 _CREDENTIALS = Shape((), ("access_key_id", "secret_access_key", "session_token", "sas_token"))
 _DICTIONARIES = {
     "dsm_backup_source": _SOURCE,
@@ -63,10 +65,29 @@ def problems(name: str, value: t.Any) -> list[Reason]:
         entries = [(f"{name}.{bucket}", credentials, _CREDENTIALS) for bucket, credentials in value.items()]
     elif name in _LISTS:
         listed = value if isinstance(value, (list, tuple)) else [value]
-        entries = [(f"entry {number} of {name}", entry, _LISTS[name]) for number, entry in enumerate(listed, 1)]
+        # Task files are checked on the controller, with what they need there.
+        with_tasks = site_tasks.with_tasks(value) if _LISTS[name] is _REDIRECTION else []
+        entries = [
+            (f"entry {number} of {name}", entry, _LISTS[name])
+            for number, entry in enumerate(listed, 1)
+            if entry not in with_tasks
+        ]
     else:
         return []
     return [reason for entry in entries for reason in _of_entry(*entry)]
+
+
+def of_task_steps(name: str, value: t.Any) -> list[Reason]:
+    """Return the unknown and the missing keys of the steps that name a task file, and of a ready file's settings."""
+    reasons = []
+    for step in site_tasks.with_tasks(value):
+        place = f"the step {step['tasks']} of {name}"
+        reasons += _of_entry(place, step, _WITH_TASKS)
+        if ready := site_tasks.READY.get(str(step["tasks"])):
+            reasons += _of_entry(
+                f"settings in {place}", step.get("settings") or {}, Shape(ready.required, ready.optional)
+            )
+    return reasons
 
 
 def unknown_keys(place: str, given: t.Iterable[t.Any], known: t.Sequence[str]) -> list[Reason]:

@@ -13,7 +13,7 @@ import typing as t
 from .._api import canary_rules, watch_rules
 from .._base import appliance, names, unquoted, variables
 from .._base.reasons import Reason, Reasons
-from .._lifecycle import backup_job_rules
+from .._lifecycle import backup_job_rules, firewall_policy
 from .._plan.requests import TIME_FORM, asks_for_older, wish_problems
 from .._readiness import scenarios
 from . import entries
@@ -139,6 +139,8 @@ def wrong(name: str, value: t.Any) -> list[Reason]:
         return [Reason("VARIABLE_TYPE", f"{name} {mistake.predicate}", mistake.remedy)]
     if name == appliance.VARIABLE:
         return appliance.problems(value)
+    if name == firewall_policy.VARIABLE:
+        return firewall_policy.problems(names.items(value))
     if name == "dsm_scenario":
         return scenarios.problems(value)
     if name in _CHOICES and value not in _CHOICES[name]:
@@ -158,7 +160,7 @@ def wrong(name: str, value: t.Any) -> list[Reason]:
 def _arguments(name: str, kind: str, value: t.Any) -> list[t.Sequence[t.Any]]:
     """Return the lists of arguments in a variable."""
     if kind == variables.STEPS:
-        found = [step["argv"] for step in value]
+        found = [step.get("argv") for step in value]
     else:
         found = [value] if kind == variables.COMMAND or name.endswith("_args") else []
     return [words for words in found if isinstance(words, (list, tuple))]
@@ -172,8 +174,10 @@ def _wrong_command(name: str, kind: str, value: t.Any) -> _Mistake | None:
             return _Mistake("is a string, but a command must be a list of arguments", remedy)
         if not isinstance(value, str) and not _words_only(value):
             return _Mistake("must be a list of arguments", f"write {name}: [/path/of/the/program, argument]")
-    if kind == variables.STEPS and not (isinstance(value, list) and all(map(_step, value))):
+    redirects = name.endswith("_service_steps")
+    if kind == variables.STEPS and not (isinstance(value, list) and all(_step(step, redirects) for step in value)):
         remedy = f"write {name}: [{{name: what it does, argv: [/path/of/the/program]}}]"
+        remedy += ", or [{tasks: FILE}]" if redirects else ""
         return _Mistake("must be a list of steps", remedy)
     return None
 
@@ -263,5 +267,5 @@ def _words_only(value: t.Any) -> bool:
     return isinstance(value, (list, tuple)) and all(isinstance(word, (str, int, float)) for word in value)
 
 
-def _step(value: t.Any) -> bool:
-    return isinstance(value, t.Mapping) and bool(value.get("argv"))
+def _step(value: t.Any, may_have_tasks: bool) -> bool:
+    return isinstance(value, t.Mapping) and bool(value.get("argv") or (may_have_tasks and value.get("tasks")))

@@ -1,33 +1,70 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Runs the site's command __carry_out_firewall. Any of its arguments may be a secret.
-# Saved first, because a delegated task sees the connection variables of its delegate.
-- name: Read the command
-  ansible.builtin.set_fact:
-    __carry_out_firewall_argv: "{{ __carry_out_firewall.variable | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
-  no_log: true
+# Isolates the host of __carry_out_firewall with its own firewall, or changes whom that lets through.
+- name: Read from which address each host checks the API
+  kmsops.fortanix_dsm.node_firewall:
+    state: source
+    address: "{{ __carry_out_firewall.address }}"
+  delegate_to: "{{ __carry_out_place }}"
+  loop: "{{ ['localhost', __carry_out_api_host] | unique }}"
+  loop_control:
+    loop_var: __carry_out_place
+  become: false
+  ignore_unreachable: true
+  failed_when: false
+  register: __carry_out_checkers
 
-- name: Change the firewall
-  block:
-    - name: "{{ __carry_out_firewall.task }}"
-      ansible.builtin.command:
-        argv: "{{ __carry_out_firewall_argv }}"
-        stdin: ''
-      delegate_to: "{{ __carry_out_isolate_host }}"
-      become: "{{ carry_out_isolate_become | bool }}"
-      changed_when: false
-      no_log: true
-      register: __carry_out_commands
-  rescue:
-    - name: Fail because the command did
-      ansible.builtin.fail:
-        msg: >-
-          COMMAND_FAILED: on {{ __carry_out_isolate_host }}, {{ ansible_failed_result | kmsops.fortanix_dsm._failed_commands([__carry_out_as_step]) }}
-          What to do: repair that, then run this again.
-      vars:
-        __carry_out_as_step: {name: "{{ __carry_out_firewall.variable }}", argv: "{{ __carry_out_firewall_argv }}"}
-  always:
-    - name: Add the time of the site's commands
-      ansible.builtin.set_fact:
-        __carry_out_command_seconds: "{{ __carry_out_command_seconds | float + __carry_out_commands | kmsops.fortanix_dsm._command_seconds }}"
+- name: Load the rules into the firewall of the host
+  kmsops.fortanix_dsm.node_firewall: &rules
+    state: present
+    address: "{{ __carry_out_firewall.address }}"
+    peers: "{{ __carry_out_firewall.peers }}"
+    checkers: "{{ __carry_out_sources_of_checks }}"
+    allowed: "{{ 'dsm_isolation_allow' | kmsops.fortanix_dsm._setting(__carry_out_firewall.host) | kmsops.fortanix_dsm.dsm_items }}"
+    provisional: "{{ __carry_out_firewall.is_empty }}"
+    appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_firewall.host) }}"
+  delegate_to: "{{ __carry_out_firewall.host }}"
+  register: __carry_out_loaded
+
+# SSH arrives from another address than the controller's. A jump host needs no more than SSH, but a gateway does.
+- name: Check whether a gateway translates the address of the controller
+  kmsops.fortanix_dsm.node_firewall:
+    state: source
+    address: "{{ __carry_out_firewall.address }}"
+    ports: "{{ __carry_out_loaded.ports }}"
+  delegate_to: localhost
+  become: false
+  when: __carry_out_loaded.other_client | length > 0 and __carry_out_api_host == 'localhost'
+  register: __carry_out_route
+
+- name: Let that gateway through to the API
+  kmsops.fortanix_dsm.node_firewall:
+    <<: *rules
+    checkers: "{{ __carry_out_sources_of_checks + [__carry_out_loaded.other_client] }}"
+  delegate_to: "{{ __carry_out_firewall.host }}"
+  when: __carry_out_route.is_translated | default(false)
+
+- name: Show what the rules leave out
+  kmsops.fortanix_dsm.show:
+    warning: "{{ __carry_out_loaded.note }}"
+  when: __carry_out_loaded.note | length > 0
+
+# A login may need more than the port of SSH, such as a directory service. Without this, the host removes the rules itself.
+- name: Log in again, and keep the rules
+  kmsops.fortanix_dsm.node_firewall:
+    state: confirmed
+  delegate_to: "{{ __carry_out_firewall.host }}"
+  vars:
+    ansible_control_path: none
+  when: __carry_out_firewall.is_empty
+  ignore_unreachable: true
+  register: __carry_out_confirmed
+
+- name: Fail if the rules prevent a login
+  ansible.builtin.fail:
+    msg: >-
+      HOST_UNREACHABLE: no new login to {{ __carry_out_firewall.host }} works while its firewall isolates it, so it removes the rules within
+      {{ __carry_out_loaded.seconds_to_confirm | kmsops.fortanix_dsm._duration }}. What to do: add the servers that a login needs, such as LDAP or
+      Kerberos, to dsm_isolation_allow, then run this again.
+  when: __carry_out_confirmed is unreachable

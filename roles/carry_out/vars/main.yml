@@ -12,7 +12,10 @@ __carry_out_client_host: >-
   {{ 'dsm_client_host' | kmsops.fortanix_dsm._setting
      | default(__carry_out_step.store_responds | ternary(__carry_out_store_host, __carry_out_api_host), true) }}
 __carry_out_steps_of_service: >-
-  {{ __carry_out_step.home_commands | ternary('dsm_home_service_steps', 'dsm_open_service_steps') | kmsops.fortanix_dsm._setting }}
+  {{ __carry_out_step.home_commands | default(false) | ternary('dsm_home_service_steps', 'dsm_open_service_steps') | kmsops.fortanix_dsm._setting }}
+__carry_out_automatic_steps: "{{ __carry_out_steps_of_service | kmsops.fortanix_dsm._automatic_steps }}"
+__carry_out_isolation_file: "{{ 'dsm_isolation' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | kmsops.fortanix_dsm._isolation_file(__carry_out_inventories) }}"
+__carry_out_inventories: "{{ ansible_inventory_sources | default([], true) }}"
 __carry_out_isolate_host: "{{ 'dsm_isolate_host' | kmsops.fortanix_dsm._setting }}"
 __carry_out_prefix: "{{ 'dsm_prefix' | kmsops.fortanix_dsm._setting | default(0, true) }}"
 __carry_out_recovery_backup: "{{ 'dsm_recovery_backup' | kmsops.fortanix_dsm._setting }}"
@@ -26,6 +29,19 @@ __carry_out_start_timeout: "{{ 'dsm_start_timeout' | kmsops.fortanix_dsm._settin
 __carry_out_config_path_of_node: "{{ 'dsm_config_path' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
 __carry_out_secrets_path_of_node: "{{ 'dsm_secrets_path' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
 __carry_out_version_argv_of_node: "{{ 'dsm_version_argv' | kmsops.fortanix_dsm._setting(__carry_out_node) }}"
+
+# -- of __carry_out_site_step, a step of the site that names a task file
+# What dsm_step has besides the nodes, which the plan names
+__carry_out_for_tasks:
+  service_name: "{{ __carry_out_service_name }}"
+  settings: "{{ __carry_out_site_step.settings | default({}, true) }}"
+  trial: false
+# Ansible names no task if it could not include a file.
+__carry_out_failed_task: >-
+  {{ ansible_failed_result | default({}) | kmsops.fortanix_dsm._failed_tasks(ansible_failed_task | default({}), __carry_out_steps_of_service) }}
+__carry_out_request: >-
+  {{ __carry_out_site_step | kmsops.fortanix_dsm._request_to_redirect(
+       __carry_out_service_name, __carry_out_step.for_tasks.nodes, __carry_out_step.for_tasks.leaving) }}
 
 # -- hosts
 __carry_out_store_group: "{{ 'dsm_store_group' | kmsops.fortanix_dsm._setting }}"
@@ -88,6 +104,7 @@ __carry_out_endpoint:
   address: "{{ __carry_out_step.address }}"
   host: "{{ __carry_out_service_name | default(__carry_out_step.address, true) }}"
   port: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._api_port }}"
+__carry_out_sources_of_checks: "{{ __carry_out_checkers.results | map(attribute='source', default='') | select | list }}"
 __carry_out_isolation:
   service_name: "{{ __carry_out_service_name }}"
   service_address: "{{ __carry_out_service_address }}"

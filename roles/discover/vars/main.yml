@@ -8,6 +8,7 @@ __discover_given:
   dsm_restore_steps: "{{ discover_restore_steps }}"
   dsm_apply_config_argv: "{{ discover_apply_config_argv }}"
   dsm_backup_now_argv: "{{ discover_backup_now_argv }}"
+  dsm_isolation: "{{ 'dsm_isolation' | kmsops.fortanix_dsm._setting }}"
   dsm_isolate_argv: "{{ discover_isolate_argv }}"
   dsm_unisolate_argv: "{{ discover_unisolate_argv }}"
   dsm_open_service_steps: "{{ discover_open_service_steps }}"

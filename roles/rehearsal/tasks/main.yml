@@ -77,3 +77,13 @@
   ansible.builtin.fail:
     msg: "The keys decrypt on {{ inventory_hostname }}, and it is empty again. {{ __carry_out_unrecorded.msg }}"
   when: __carry_out_unrecorded.msg is defined
+
+# After the record has ended, so that it neither counts for the recovery time nor keeps the node isolated.
+- name: Try the task files that redirect clients
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.carry_out
+    tasks_from: try_redirection.yml
+  vars:
+    carry_out_entry: rehearsal
+    carry_out_goal: {goal: rehearse}
+  when: carry_out_plan.around.redirection | length > 0 and not ansible_check_mode

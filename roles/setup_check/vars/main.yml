@@ -15,4 +15,4 @@ __setup_check_members: >-
      | selectattr('__setup_check_cluster.membership', 'equalto', 'member') | list | kmsops.fortanix_dsm._from_host }}
 __setup_check_report: >-
   {{ hostvars | kmsops.fortanix_dsm.dsm_setup_report(
-       groups, setup_check_groups, [setup_check_accept] | select | flatten(levels=1)) }}
+       groups, setup_check_groups, [setup_check_accept] | select | flatten(levels=1), ansible_inventory_sources | default([], true)) }}

@@ -31,9 +31,17 @@ def to_create(goal: Goal, purpose: Purpose, site: Site) -> Step:
     If clients could reach the cluster that was wiped there, the note of its isolation may be outdated.
     """
     is_in_doubt = goal.accepts("WAS_OPENED") and not goal.did(ISOLATE)
-    if is_in_doubt or not site.nodes[goal.host].isolated:
+    if is_in_doubt or lacks_isolation(goal.host, goal, site):
         return Step(ISOLATE, goal.host)
     return Step(CREATE, goal.host, purpose=purpose)
+
+
+def lacks_isolation(host: str, goal: Goal, site: Site) -> bool:
+    """Return whether an empty host has to be isolated. Rules that an earlier run has left let other hosts through."""
+    node = site.nodes[host]
+    if not node.uses_firewall:
+        return not node.isolated
+    return not node.is_cut_off or not goal.did(ISOLATE)
 
 
 def to_lift_isolation(cluster: Cluster, site: Site) -> Step | None:

@@ -16,8 +16,8 @@ from ..site_facts import current_recovery, is_starting_recovery, serves_clients
 from ..steps.host_steps import ISOLATE, LIFT_ISOLATION, RESET
 from ..steps.member_steps import AWAIT_QUORUM, JOIN, KEEP_MEMBER, LOWER_COPIES, RAISE_COPIES, REMOVE, REPAIR
 from ..steps.recovery_steps import AWAIT_START
-from ..steps.service_steps import REDIRECT
-from .goal_parts import to_lift_isolation, to_record_members
+from ..steps.service_steps import ANNOUNCE, REDIRECT
+from .goal_parts import lacks_isolation, to_lift_isolation, to_record_members
 
 
 def expand(goal: Goal, site: Site) -> Step | None:
@@ -33,7 +33,19 @@ def expand(goal: Goal, site: Site) -> Step | None:
     is_large_enough = not goal.peer and len(cluster.up) >= goal.wanted_size
     if is_large_enough and site.nodes[goal.host].name not in cluster.members:
         return None
-    return to_be_member(goal.host, cluster, site) or _to_be_reachable(goal.host, cluster, site)
+    return (
+        to_be_member(goal.host, goal, cluster, site)
+        or _to_be_reachable(goal.host, cluster, site)
+        or _to_be_announced(goal, cluster, site)
+    )
+
+
+def _to_be_announced(goal: Goal, cluster: Cluster, site: Site) -> Step | None:
+    """Return the step that adds a new member to those that clients use. Commands could lead them to it alone."""
+    has_just_joined = goal.did(JOIN, since=(ANNOUNCE,))
+    if has_just_joined and site.redirects_by_tasks and serves_clients(cluster, site):
+        return Step(ANNOUNCE, goal.host, nodes=cluster.up)
+    return None
 
 
 def _to_be_reachable(host: str, cluster: Cluster, site: Site) -> Step | None:
@@ -86,7 +98,7 @@ def _broken_member(goal: Goal, production: Cluster, site: Site) -> str:
 # -- parts: each returns the next step to the state that it names, or None if that holds -------------------------------
 
 
-def to_be_member(host: str, cluster: Cluster, site: Site) -> Step | None:
+def to_be_member(host: str, goal: Goal, cluster: Cluster, site: Site) -> Step | None:
     """Return the next step that makes a host a permanent member of a cluster."""
     node = site.nodes[host]
     if not cluster.has_quorum:
@@ -101,9 +113,12 @@ def to_be_member(host: str, cluster: Cluster, site: Site) -> Step | None:
     if node.cluster:
         return Step(RESET, host, cluster=node.cluster)
     # The command may be meant for the DR node alone. No client knows the others yet.
-    can_be_isolated = "dsm_isolate_argv" not in dict(node.command_problems)
+    can_be_isolated = not any(
+        name == "dsm_isolate_argv" and reason.code == "COMMAND_NAMES_OTHER_HOST"
+        for name, reason in node.command_problems
+    )
     is_kept_from_clients = cluster.stage in UNACCEPTED and not _has_let_clients_in(cluster, site)
-    if is_kept_from_clients and can_be_isolated and not node.isolated:
+    if is_kept_from_clients and can_be_isolated and lacks_isolation(host, goal, site):
         return Step(ISOLATE, host)
     if node.isolated and not is_kept_from_clients:
         return Step(LIFT_ISOLATION, host)
@@ -117,7 +132,7 @@ def to_grow(goal: Goal, hosts: t.Sequence[str], cluster: Cluster, site: Site) ->
     lowering = goal.last(LOWER_COPIES, since=(REMOVE, JOIN))
     copies = cluster.copies
     for host in hosts:
-        if step := to_be_member(host, cluster, site):
+        if step := to_be_member(host, goal, cluster, site):
             return step
         node = site.nodes[host].name
         if not is_under_way or not copies or not copies.lacks(node):

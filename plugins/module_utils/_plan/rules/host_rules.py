@@ -21,9 +21,9 @@ def is_the_right_host(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]
 
 
 def commands_are_for_the_host(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The commands of the step name no other host. They would act on that one, whichever is meant."""
-    problems = dict(site.nodes[step.host].command_problems)
-    yield from found_by_module(step.host, [problems[name] for name in step.kind.needs if name in problems])
+    """The commands of the step name no other host, and its task files can run. A command acts on the host it names."""
+    problems = site.nodes[step.host].command_problems
+    yield from found_by_module(step.host, [reason for name, reason in problems if name in step.kind.needs])
 
 
 def config_is_of_production(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:

@@ -66,6 +66,14 @@ def nobody_uses_the_cluster(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
         yield Refusal("WAS_OPENED", cluster.name, why, keep_restored_by_hand(step.host, cluster), DATA_LOSS)
 
 
+def firewall_holds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The rules that isolate the host are in its firewall. Without them, production's keys would be served."""
+    if site.nodes[step.host].firewall == "broken":
+        why = f"the rules that isolate {step.host} are not in its firewall"
+        remedy = in_words(f"load them again, on {step.host}: sudo systemctl restart kmsops-isolation")
+        yield Refusal("ISOLATION_UNPROVED", step.host, why, remedy, None if goal.kind == "rehearse" else OLDER_DATA)
+
+
 def replacement_is_silent(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """No cluster responds that has replaced production already. A backup lacks what clients wrote to it."""
     if goal.kind != "fail_over" or not goal.inventory_is_outdated:

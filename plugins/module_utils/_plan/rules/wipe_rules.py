@@ -146,7 +146,7 @@ def _against_wiping_a_recovery(goal: Goal, host: str, recovery: Cluster, site: S
         refusal = _another_backup_is_requested(goal, host, recovery, site)
         yield refusal
         # No client can have written to a host that is still isolated.
-        if refusal.is_hard or site.nodes[host].isolated:
+        if refusal.is_hard or site.nodes[host].is_cut_off:
             return
     why = f"clients may have written to the recovery on {host}, and you have not confirmed that it is unused"
     yield Refusal("NOT_ATTESTED", host, why, Remedy(Action.ATTEST, host), DATA_LOSS)

@@ -6,14 +6,22 @@
 
 from __future__ import annotations
 
-from ..plan_types import Observe, Step, StepKind
+from ..plan_types import Observe, Refusal, Step, StepKind
 from ..rules import host_rules, service_rules, wipe_rules
 from ..site import CONFIG, Site
 from .step_parts import CHECK_DISK, expecting, leaves_no_trace, with_node
 
 
 def _isolated(step: Step, site: Site) -> Site:
-    return with_node(site, site.nodes[step.host]._replace(isolated=True))
+    node = site.nodes[step.host]
+    return with_node(site, node._replace(isolated=True, firewall="holds" if node.uses_firewall else node.firewall))
+
+
+def _is_not_isolated(step: Step, site: Site) -> Refusal:
+    if site.nodes[step.host].firewall:
+        remedy = "see what removes them: journalctl -u kmsops-isolation on {subject}"
+        return expecting("the firewall of {subject} should have our rules", "it has not", remedy)(step, site)
+    return expecting("{subject} should have a note that it is isolated", "it has none", CHECK_DISK)(step, site)
 
 
 ISOLATE = StepKind(
@@ -28,12 +36,12 @@ ISOLATE = StepKind(
     observe_before=Observe.NOTHING,
     effect=_isolated,
     changes_backups=False,
-    no_progress=expecting("{subject} should have a note that it is isolated", but="it has none", remedy=CHECK_DISK),
+    no_progress=_is_not_isolated,
 )
 
 
 def _isolation_lifted(step: Step, site: Site) -> Site:
-    return with_node(site, site.nodes[step.host]._replace(isolated=False))
+    return with_node(site, site.nodes[step.host]._replace(isolated=False, firewall=None))
 
 
 LIFT_ISOLATION = StepKind(

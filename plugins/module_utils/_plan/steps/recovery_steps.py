@@ -91,6 +91,7 @@ RESTORE = StepKind(
         host_rules.can_be_spared_for_a_rehearsal,
         recovery_rules.restore_is_meant,
         recovery_rules.nobody_uses_the_cluster,
+        recovery_rules.firewall_holds,
         recovery_rules.replacement_is_silent,
         recovery_rules.backup_is_at_hand,
         store_rules.store_is_current,

@@ -77,6 +77,19 @@ REDIRECT = StepKind(
     no_progress=_leads_elsewhere,
 )
 
+ANNOUNCE = StepKind(
+    name="announce",
+    summary="add {host} to the nodes that clients use",
+    rules=(),
+    needs=(),
+    observe_before=Observe.NODES_AND_CLIENTS,
+    effect=leaves_no_trace,
+    changes_backups=False,
+    no_progress=expecting(
+        "{subject} should have been added", but="the run has no note of that", remedy="add it by hand"
+    ),
+)
+
 CHECK_SERVICE = StepKind(
     name="check_service",
     summary="write a canary value on {host}, and read it as clients do",

@@ -27,12 +27,26 @@
       ansible-playbook -i inventory kmsops.fortanix_dsm.cluster_status
   when: __carry_out_before_isolation.membership != 'none'
 
-- name: Isolate the host
-  ansible.builtin.import_tasks: ../firewall.yml
+# Each way that the inventory sets
+- name: Isolate the host with the command of the site
+  ansible.builtin.include_tasks: ../isolation_command.yml
   vars:
-    __carry_out_firewall: {variable: dsm_isolate_argv, task: Isolate the host from clients and from production}
+    __carry_out_isolating: {variable: dsm_isolate_argv, task: Isolate the host from clients and from production}
+  when: "'dsm_isolate_argv' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | length > 0"
 
-# Nobody can see the rules of a firewall from outside.
+- name: Isolate the host with the tasks of the site
+  ansible.builtin.include_tasks: ../isolation_tasks.yml
+  vars:
+    __carry_out_isolation_state: present
+  when: __carry_out_isolation_file | length > 0
+
+- name: Isolate the host with its own firewall
+  ansible.builtin.include_tasks: ../firewall.yml
+  vars:
+    __carry_out_firewall: "{{ __carry_out_step.firewall }}"
+  when: __carry_out_step.firewall | length > 0
+
+# No run can see the rules of the site's firewall. The node's own only counts with this note, so that no way is left out.
 - name: Note on the host that it is isolated
   ansible.builtin.file:
     path: "{{ __carry_out_note.path }}"

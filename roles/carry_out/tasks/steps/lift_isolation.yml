@@ -1,12 +1,33 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Lift the isolation
-  ansible.builtin.import_tasks: ../firewall.yml
+- name: Lift the isolation with the command of the site
+  ansible.builtin.include_tasks: ../isolation_command.yml
   vars:
-    __carry_out_firewall: {variable: dsm_unisolate_argv, task: Lift the isolation of the host}
-  # If it is not set, a person has done that.
+    __carry_out_isolating: {variable: dsm_unisolate_argv, task: Lift the isolation of the host}
+  # If no way is set, a person has done that.
   when: "'dsm_unisolate_argv' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | length > 0"
+
+- name: Lift the isolation with the tasks of the site
+  ansible.builtin.include_tasks: ../isolation_tasks.yml
+  vars:
+    __carry_out_isolation_state: absent
+  when: __carry_out_isolation_file | length > 0
+
+- name: Remove the rules from the firewall of the host
+  kmsops.fortanix_dsm.node_firewall:
+    state: absent
+    except_for: "{{ __carry_out_step.probed }}"
+  delegate_to: "{{ __carry_out_step.host }}"
+  when: __carry_out_step.has_firewall
+  register: __carry_out_lifted
+
+- name: Show what the firewall has blocked
+  kmsops.fortanix_dsm.show:
+    warning: >-
+      The isolation of {{ __carry_out_step.host }} has blocked its connections to {{ __carry_out_lifted.blocked | join(', ') }}.
+      If DSM needs one of them to start, add it to dsm_isolation_allow.
+  when: __carry_out_step.reports_blocked and __carry_out_lifted.blocked | default([]) | length > 0
 
 - name: Remove the notes of a requested backup and of the isolation
   ansible.builtin.file:

@@ -21,33 +21,15 @@
     group: root
     mode: "0600"
 
+# The loop has the kinds of the steps, because Ansible would show a step with its secrets.
 - name: Redirect clients
-  block:
-    - name: Run the commands that redirect clients
-      ansible.builtin.command:
-        argv: "{{ __carry_out_command.argv }}"
-        stdin: ''
-      delegate_to: "{{ 'dsm_open_service_host' | kmsops.fortanix_dsm._setting }}"
-      become: "{{ __carry_out_command.become | default(false) }}"
-      loop: "{{ __carry_out_steps_of_service }}"
-      loop_control:
-        loop_var: __carry_out_command
-        label: "{{ __carry_out_command.name }}"
-      changed_when: true
-      # Any argument may be a secret.
-      no_log: true
-      register: __carry_out_commands
-  rescue:
-    - name: Fail because a command did
-      ansible.builtin.fail:
-        msg: >-
-          REDIRECT_FAILED: a command that redirects clients to {{ __carry_out_step.node }} has failed:
-          {{ ansible_failed_result | kmsops.fortanix_dsm._failed_commands(__carry_out_steps_of_service) }}
-          The steps before it are done, and clients may reach either site. What to do: repair that, then run this again.
-  always:
-    - name: Add the time of the site's commands
-      ansible.builtin.set_fact:
-        __carry_out_command_seconds: "{{ __carry_out_command_seconds | float + __carry_out_commands | kmsops.fortanix_dsm._command_seconds }}"
+  ansible.builtin.include_tasks: "../redirect_by_{{ __carry_out_kind }}.yml"
+  loop: "{{ __carry_out_steps_of_service | map('kmsops.fortanix_dsm._kind_of_step') | list }}"
+  loop_control:
+    loop_var: __carry_out_kind
+    index_var: __carry_out_number
+  vars:
+    __carry_out_site_step: "{{ __carry_out_steps_of_service[__carry_out_number] }}"
 
 - name: Wait until the service name leads to no node that leaves
   kmsops.fortanix_dsm.health_info:
@@ -76,7 +58,7 @@
     - name: Fail because the service name has not followed
       ansible.builtin.fail:
         msg: >-
-          NO_PROGRESS: {{ __carry_out_step.node }} works, and the commands that redirect clients have succeeded, but the service name does not
+          NO_PROGRESS: {{ __carry_out_step.node }} works, and the steps that redirect clients have ended, but the service name does not
           lead there yet ({{ (ansible_failed_result.msg | default('no response')).rstrip('.') }}). What to do: check the DNS record or the load
           balancer, and wait until cached answers have expired.
 
@@ -129,6 +111,12 @@
     owner: root
     group: root
     mode: "0600"
+
+- name: Remove the note that people were asked to redirect clients
+  ansible.builtin.file:
+    path: /var/lib/kmsops/asked-to-redirect
+    state: absent
+  when: __carry_out_asked is defined
 
 - name: Record that clients have followed the move
   ansible.builtin.include_tasks: record_move.yml

@@ -1,0 +1,116 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The ways to isolate a node and to redirect clients that need no command: own task files, and ready ones. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from . import names
+
+ISOLATION = "dsm_isolation"
+ISOLATE_ARGV, UNISOLATE_ARGV = "dsm_isolate_argv", "dsm_unisolate_argv"
+#: The value of :data:`ISOLATION` that stands for the node's own firewall. Any other one names a task file.
+FIREWALL = "firewall"
+#: The ready step that asks people. It changes nothing, so it can neither be tried nor add a node.
+BY_HAND = "by_hand"
+
+Given = t.Mapping[str, t.Any]
+
+
+class Ready(t.NamedTuple):
+    """A step that comes with the collection. All but :data:`BY_HAND` are in ``roles/carry_out/tasks/redirect/``."""
+
+    #: keys of the ``settings`` of its step
+    required: tuple[str, ...]
+    optional: tuple[str, ...]
+    #: what it imports on the controller, and the Python package that has that
+    library: str = ""
+    package: str = ""
+
+
+READY = {
+    "nsupdate": Ready(
+        ("server", "key_name", "key_secret"),
+        ("key_algorithm", "port", "zone", "record", "ttl", "addresses"),
+        "dns",
+        "dnspython",
+    ),
+    "haproxy": Ready(("hosts", "backend"), ("socket",)),
+    "route53": Ready(
+        ("zone",),
+        ("private_zone", "record", "ttl", "addresses", "access_key", "secret_key", "session_token", "endpoint_url"),
+        "boto3",
+        "boto3",
+    ),
+    BY_HAND: Ready((), ("addresses", "note")),
+}
+
+
+def uses_firewall(given: Given) -> bool:
+    """Return whether the variables of a host ask for its own firewall."""
+    return str(given.get(ISOLATION) or "").strip() == FIREWALL
+
+
+def isolation_file(given: Given) -> str:
+    """Return the task file that isolates a host as people wrote it, or an empty text."""
+    return "" if uses_firewall(given) else str(given.get(ISOLATION) or "").strip()
+
+
+def is_unnecessary(command: str, given: Given) -> bool:
+    """Return whether :data:`ISOLATION` does the work of a variable. What a command isolates, a command must lift."""
+    if not given.get(ISOLATION):
+        return False
+    return command == ISOLATE_ARGV or (command == UNISOLATE_ARGV and not given.get(ISOLATE_ARGV))
+
+
+def kind_of(step: Given) -> t.Literal["command", "tasks", "hand"]:
+    """Return by what a step redirects clients."""
+    if not step.get("tasks"):
+        return "command"
+    return "hand" if step["tasks"] == BY_HAND else "tasks"
+
+
+def with_tasks(steps: t.Any) -> list[Given]:
+    """Return those steps of a variable that name a task file."""
+    return [step for step in _steps(steps) if step.get("tasks")]
+
+
+def has_commands(steps: t.Any) -> bool:
+    """Return whether any step of a variable is a command."""
+    return any(not step.get("tasks") for step in _steps(steps))
+
+
+def automatic(steps: t.Any) -> list[Given]:
+    """Return the steps whose task files change something themselves."""
+    return [step for step in with_tasks(steps) if step["tasks"] != BY_HAND]
+
+
+def follow_the_nodes(steps: t.Any) -> bool:
+    """Return whether steps lead clients to whichever nodes a run names, so that they work in both directions."""
+    has_fixed_addresses = any(settings_of(step).get("addresses") for step in with_tasks(steps))
+    return not has_commands(steps) and not has_fixed_addresses
+
+
+def request(step: Given, service_name: str, coming: t.Sequence[Given], leaving: t.Sequence[Given]) -> str:
+    """Return what people have to change who redirect clients by hand. Each node has a ``name`` and an ``address``."""
+    settings = settings_of(step)
+    target = ", ".join(names.items(settings.get("addresses"))) or _listed(coming)
+    away = f", and no longer to {_listed(leaving)}" if leaving else ""
+    note = f" {str(settings['note']).strip().rstrip('.')}." if settings.get("note") else ""
+    return f"lead {service_name or 'clients'} to {target}{away}.{note}"
+
+
+def _listed(nodes: t.Iterable[Given]) -> str:
+    return ", ".join(f"{node['address']} ({node['name']})" if node["address"] else node["name"] for node in nodes)
+
+
+def settings_of(step: Given) -> Given:
+    settings = step.get("settings")
+    return settings if isinstance(settings, t.Mapping) else {}
+
+
+def _steps(value: t.Any) -> list[Given]:
+    return [step for step in value if isinstance(step, t.Mapping)] if isinstance(value, (list, tuple)) else []

@@ -1,0 +1,217 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Keeps the rules that isolate this node in its firewall: after a reboot, and after any command has flushed them.
+
+While the node is isolated, a copy of this file runs as a service, so it can only import the standard library.
+Its argument is ``load``, ``watch``, or ``lift``, which removes the rules, the service and this copy.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import ipaddress
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import time
+import typing as t
+from pathlib import Path
+
+DIRECTORY = "/var/lib/kmsops/firewall"
+RECORD = f"{DIRECTORY}/rules.json"
+#: The destinations that the node has tried in vain, one in each line
+BLOCKED = f"{DIRECTORY}/blocked"
+UNIT = "kmsops-isolation.service"
+UNIT_FILE = f"/etc/systemd/system/{UNIT}"
+#: Our table in nftables
+TABLE = "kmsops"
+#: Our chains in the table ``mangle`` of iptables, by the chains that lead there
+CHAINS = {"PREROUTING": "KMSOPS-IN", "POSTROUTING": "KMSOPS-OUT"}
+#: Seconds between two looks at the rules
+INTERVAL = 0.5
+
+_RULE_OF_NFT = re.compile(r"(?m)^\s*(?!\s|table |set |chain ).* # handle \d+$")
+_NOTED_BY_NFT = re.compile(r"([0-9a-f.:]+) \. (\w+) \. (\d+)")
+_NOTED_BY_IPTABLES = re.compile(r"->([0-9a-f.:]+):(\d+) ")
+_PROTOCOLS = {"6": "tcp", "17": "udp"}
+
+
+class Failed(Exception):
+    """A command has failed. The message has its words."""
+
+
+#: Runs a command with a text as its input, and returns its output. Raises :class:`Failed`.
+Run = t.Callable[[t.Sequence[str], str], str]
+
+
+class Table(t.NamedTuple):
+    """The rules for one program: ``nft``, or one of the programs of iptables."""
+
+    program: str
+    rules: str
+    count_of_rules: int
+
+    def listing(self, run: Run) -> str:
+        """Return the rules that the kernel has. It is empty if the table does not exist."""
+        of_nft = ["-a", "-n", "list", "table", "inet", TABLE]
+        with contextlib.suppress(Failed):
+            return run([self.program, *(of_nft if self.program == "nft" else ["-w", "-t", "mangle", "-S"])], "")
+        return ""
+
+    def is_whole_in(self, listing: str) -> bool:
+        """Return whether no rule is missing or was added, and whether they come before all others."""
+        if self.program == "nft":
+            return len(_RULE_OF_NFT.findall(listing)) == self.count_of_rules
+        lines = listing.splitlines()
+        for hook, chain in CHAINS.items():
+            first = next((line for line in lines if line.startswith(f"-A {hook} ")), "")
+            if first != f"-A {hook} -j {chain}":
+                return False
+        return sum(line.startswith("-A KMSOPS-") for line in lines) == self.count_of_rules
+
+    def load(self, run: Run) -> None:
+        """Put the rules into the kernel. They replace earlier ones without a gap."""
+        if self.program == "nft":
+            run(["nft", "-f", "/dev/stdin"], f"{self.rules}\n")
+        else:
+            self._change_chains(run, [self.rules, *(f"-I {hook} -j {chain}" for hook, chain in CHAINS.items())])
+
+    def remove(self, run: Run) -> None:
+        """Take the rules out of the kernel, if they are there."""
+        if self.program == "nft":
+            run(["nft", "-f", "/dev/stdin"], f"table inet {TABLE}\ndelete table inet {TABLE}\n")
+        else:
+            self._change_chains(run, [f"-X {chain}" for chain in CHAINS.values()])
+
+    def _change_chains(self, run: Run, changes: t.Sequence[str]) -> None:
+        """Empty our chains, delete the rules that lead there, and make these changes, all at once."""
+        jumps = {f"-A {hook} -j {chain}" for hook, chain in CHAINS.items()}
+        deletions = [line.replace("-A", "-D", 1) for line in self.listing(run).splitlines() if line in jumps]
+        lines = ["*mangle", *(f":{chain} - [0:0]" for chain in CHAINS.values()), *deletions, *changes, "COMMIT", ""]
+        run([f"{self.program}-restore", "-w", "--noflush"], "\n".join(lines))
+
+
+class Record(t.NamedTuple):
+    """The isolation of this node."""
+
+    tables: list[Table]
+    #: When the rules are removed unless a new login has confirmed them, in seconds since 1970. 0 once it has.
+    confirm_by: float = 0
+
+
+def read_record() -> Record | None:
+    """Return the record, or None if the node is not isolated."""
+    try:
+        with open(RECORD, encoding="utf-8") as file:
+            found = json.load(file)
+    except FileNotFoundError:
+        return None
+    return Record([Table(**table) for table in found["tables"]], found["confirm_by"])
+
+
+@contextlib.contextmanager
+def locked() -> t.Iterator[None]:
+    """Keep the service and a module from changing the rules at the same time."""
+    descriptor = os.open(os.path.dirname(DIRECTORY), os.O_RDONLY)
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_EX)
+        yield
+    finally:
+        os.close(descriptor)
+
+
+def repair(record: Record, run: Run) -> None:
+    """Load the rules again unless they are whole, and note what they have blocked."""
+    for table in record.tables:
+        listing = table.listing(run)
+        if not table.is_whole_in(listing):
+            table.load(run)
+            print(f"The rules for {table.program} were not whole, and are loaded.", flush=True)
+        note_blocked(listing)
+
+
+def note_blocked(listing: str) -> list[str]:
+    """Add the destinations that the kernel has noted to :data:`BLOCKED`, where no flush loses them. Return all."""
+    noted = _NOTED_BY_NFT.findall(listing)
+    for family in ("ipt", "ip6t"):
+        for protocol in ("tcp", "udp"):
+            text = _text_of(f"/proc/net/{family}_hashlimit/{TABLE}_{protocol}")
+            noted += [(address, protocol, port) for address, port in _NOTED_BY_IPTABLES.findall(text)]
+    known = set(_text_of(BLOCKED).splitlines())
+    found = known.union(filter(None, (_destination(*entry) for entry in noted)))
+    if found != known:
+        # A full disk must not end the service.
+        with contextlib.suppress(OSError), open(BLOCKED, "w", encoding="utf-8") as file:
+            file.writelines(f"{line}\n" for line in sorted(found))
+    return sorted(found)
+
+
+def _destination(address: str, protocol: str, port: str) -> str:
+    """Return a destination as ``192.0.2.7:443/tcp``. It is empty for multicast, which every host sends."""
+    parsed = ipaddress.ip_address(address)
+    host = f"[{parsed}]" if parsed.version == 6 else parsed
+    return "" if parsed.is_multicast else f"{host}:{port}/{_PROTOCOLS.get(protocol, protocol)}"
+
+
+def _text_of(path: str) -> str:
+    try:
+        return Path(path).read_text("ascii", "replace")
+    except OSError:
+        return ""
+
+
+def lift(record: Record | None, run: Run) -> None:
+    """Remove the rules, the service and all files. The record goes last, and the service ends when it is gone."""
+    if os.path.exists(UNIT_FILE):
+        run(["systemctl", "disable", UNIT], "")
+        os.unlink(UNIT_FILE)
+        run(["systemctl", "daemon-reload"], "")
+    for table in record.tables if record else ():
+        table.remove(run)
+    if os.path.exists(DIRECTORY):
+        shutil.rmtree(DIRECTORY)
+
+
+def _run(argv: t.Sequence[str], text: str) -> str:
+    try:
+        done = subprocess.run(argv, input=text, capture_output=True, text=True, timeout=30, check=False)
+    except (OSError, subprocess.TimeoutExpired) as error:
+        raise Failed(f"{argv[0]}: {error}") from None
+    if done.returncode:
+        raise Failed(f"{argv[0]}: {done.stderr.strip()}")
+    return done.stdout
+
+
+def _look_once(wish: str) -> bool:
+    """Do what is due, and return whether the node is still isolated."""
+    with locked():
+        record = read_record()
+        is_unconfirmed = record is not None and 0 < record.confirm_by < time.time()
+        if wish == "lift" or is_unconfirmed:
+            lift(record, _run)
+            print("The isolation is lifted.", flush=True)
+            return False
+        if record:
+            repair(record, _run)
+        return record is not None
+
+
+def main() -> None:
+    wish = " ".join(sys.argv[1:])
+    if wish not in ("load", "watch", "lift"):
+        sys.exit(f"Usage: {sys.argv[0]} load|watch|lift")
+    try:
+        while _look_once(wish) and wish == "watch":
+            time.sleep(INTERVAL)
+    except (Failed, OSError) as error:
+        sys.exit(str(error))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,103 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Writes a policy in the languages of ``nft`` and ``iptables``. Pure.
+
+If ``records`` is set, the kernel also notes the destinations of connections that are dropped. Not every kernel can.
+"""
+
+from __future__ import annotations
+
+from .firewall_guard import CHAINS, TABLE, Table
+from .firewall_policy import Policy, Rule, incoming, outgoing
+
+#: After the tracking of connections, and before both kinds of address translation
+_PRIORITY = -160
+#: Destinations that the kernel notes at most, and for how long, in milliseconds
+_MOST_NOTED, _NOTED_FOR = 1024, 86_400_000
+_NFT_IP = {4: "ip", 6: "ip6"}
+_NFT_OPENING = "tcp flags & (syn | ack) == syn"
+
+
+def for_nft(policy: Policy, records: bool) -> Table:
+    """Return a table of its own, which replaces an earlier one at once."""
+    versions = _NFT_IP if records else {}
+    sets = [
+        f"set blocked{version} {{ type ipv{version}_addr . inet_proto . inet_service; "
+        f"size {_MOST_NOTED}; flags dynamic; }}"
+        for version in versions
+    ]
+    noting = [
+        f"{opening} add @blocked{version} {{ {ip} daddr . meta l4proto . {protocol} dport }}".lstrip()
+        for version, ip in versions.items()
+        for protocol, opening in (("tcp", _NFT_OPENING), ("udp", ""))
+    ]
+    chains = {
+        "prerouting": [*(_nft(rule, arrives=True) for rule in incoming(policy)), "drop"],
+        "postrouting": [*(_nft(rule, arrives=False) for rule in outgoing(policy)), *noting, "drop"],
+    }
+    lines = [f"table inet {TABLE}", f"delete table inet {TABLE}", f"table inet {TABLE} {{", *sets]
+    for hook, rules in chains.items():
+        lines += [f"chain {hook} {{", f"type filter hook {hook} priority {_PRIORITY};", *rules, "}"]
+    return Table("nft", "\n".join([*lines, "}"]), count_of_rules=sum(map(len, chains.values())))
+
+
+def _nft(rule: Rule, arrives: bool) -> str:
+    remote, local = ("s", "d") if arrives else ("d", "s")
+    words = []
+    if rule.interface:
+        words.append(f'{"iifname" if arrives else "oifname"} "{rule.interface}"')
+    if rule.remote:
+        words.append(f"{_NFT_IP[rule.version]} {remote}addr {rule.remote}")
+    if rule.local_port:
+        words.append(f"{rule.protocol} {local}port {rule.local_port}")
+    if rule.remote_port:
+        words.append(f"{rule.protocol} {remote}port {rule.remote_port}")
+    if rule.icmp:
+        words.append(f"{'icmp' if rule.version == 4 else 'icmpv6'} type {rule.icmp[1]}")
+    if rule.is_reply:
+        words.append("ct direction reply")
+    if rule.opens_nothing:
+        words.append(_NFT_OPENING.replace("==", "!="))
+    return " ".join([*words, "accept"])
+
+
+def for_iptables(policy: Policy, records: bool, program: str, version: int) -> Table:
+    """Return two chains of the table ``mangle``. What they let pass goes on to the rules of others."""
+    noting = [
+        f"{match} -m hashlimit --hashlimit-name {TABLE}_{protocol} --hashlimit-mode dstip,dstport "
+        f"--hashlimit-above 1/second --hashlimit-htable-max {_MOST_NOTED} --hashlimit-htable-expire {_NOTED_FOR}"
+        for protocol, match in (("tcp", "-p tcp --syn"), ("udp", "-p udp"))
+        if records
+    ]
+    arriving = [_iptables(rule, arrives=True) for rule in incoming(policy) if rule.version in (0, version)]
+    leaving = [_iptables(rule, arrives=False) for rule in outgoing(policy) if rule.version in (0, version)]
+    lines = [
+        *(f"-A {CHAINS['PREROUTING']} {rule}" for rule in (*arriving, "-j DROP")),
+        *(f"-A {CHAINS['POSTROUTING']} {rule}" for rule in (*leaving, *noting, "-j DROP")),
+    ]
+    return Table(program, "\n".join(lines), count_of_rules=len(lines))
+
+
+def _iptables(rule: Rule, arrives: bool) -> str:
+    remote, local = ("s", "d") if arrives else ("d", "s")
+    words = []
+    if rule.interface:
+        words.append(f"{'-i' if arrives else '-o'} {rule.interface.replace('*', '+')}")
+    if rule.remote:
+        words.append(f"-{remote} {rule.remote}")
+    if rule.protocol:
+        words.append(f"-p {rule.protocol}")
+    if rule.local_port:
+        words.append(f"--{local}port {rule.local_port}")
+    if rule.remote_port:
+        words.append(f"--{remote}port {rule.remote_port}")
+    if rule.icmp:
+        icmp = "icmp" if rule.version == 4 else "icmpv6"
+        words.append(f"-p {icmp} --{icmp}-type {rule.icmp[1]}")
+    if rule.opens_nothing:
+        words.append("! --syn")
+    if rule.is_reply:
+        words.append("-m conntrack --ctdir REPLY")
+    return " ".join([*words, "-j RETURN"])

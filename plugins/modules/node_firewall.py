@@ -1,0 +1,156 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: node_firewall
+short_description: (Private) Isolate a DR node with its own firewall
+version_added: 0.3.0
+description:
+  - Drops all packets between this node, with its pods, and other hosts. SSH, DNS, NTP and DHCP go on working.
+  - Uses C(nft) if the node has it, else C(iptables). The service C(kmsops-isolation) keeps the rules in the kernel.
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.appliance
+  - kmsops.fortanix_dsm.attributes
+  - kmsops.fortanix_dsm.attributes.node_group
+attributes:
+  diff_mode:
+    support: none
+options:
+  state:
+    description:
+      - V(present) loads the rules, and V(confirmed) keeps provisional ones. V(absent) removes rules and service.
+      - V(source) runs on a host that checks the API of the node, and only reads how it gets there.
+    type: str
+    choices: [present, confirmed, absent, source]
+    required: true
+  address:
+    description: Address of the node. Required with O(state=present) and O(state=source).
+    type: str
+  peers:
+    description: Addresses of the other nodes of the recovery, which are not blocked.
+    type: list
+    elements: str
+    default: []
+  checkers:
+    description: Addresses that may connect to the API.
+    type: list
+    elements: str
+    default: []
+  allowed:
+    description: Hosts and networks that the node may connect to, as in C(dsm_isolation_allow).
+    type: list
+    elements: str
+    default: []
+  provisional:
+    description: Whether the node removes the rules again unless O(state=confirmed) follows.
+    type: bool
+    default: false
+  except_for:
+    description: Endpoints to leave out of RV(blocked), each with C(address) and C(port).
+    type: list
+    elements: dict
+    default: []
+  ports:
+    description: RV(ports) of the isolated node, for RV(is_translated).
+    type: dict
+"""
+
+EXAMPLES = r"""
+- name: Isolate the node from all but one host
+  kmsops.fortanix_dsm.node_firewall:
+    state: present
+    address: 203.0.113.11
+    checkers: [203.0.113.50]
+"""
+
+RETURN = r"""
+note:
+  description: A sentence about names in O(allowed) that have no address, or an empty text.
+  returned: with O(state=present)
+  type: str
+other_client:
+  description: The address from which SSH arrives, unless it is one of O(checkers). It is a jump host or a gateway.
+  returned: with O(state=present)
+  type: str
+ports:
+  description: The ports C(ssh) and C(api) of the node.
+  returned: with O(state=present)
+  type: dict
+seconds_to_confirm:
+  description: How long provisional rules stay.
+  returned: with O(state=present)
+  type: int
+blocked:
+  description: The destinations that the node has tried in vain.
+  returned: with O(state=absent)
+  type: list
+  elements: str
+  sample: ["192.0.2.7:443/tcp"]
+source:
+  description: The address from which this host connects to the node. It is empty without a route.
+  returned: with O(state=source)
+  type: str
+is_translated:
+  description: Whether this host reaches SSH on the node directly but not its API, as behind address translation.
+  returned: with O(state=source)
+  type: bool
+"""
+
+import socket
+import typing as t
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.node import try_connection
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import firewall
+
+_SECONDS_TO_CONNECT = 3
+
+
+def source_towards(address: str) -> str:
+    """Return the address that the kernel chooses for packets to a host. None is sent."""
+    try:
+        family, kind, protocol, _name, there = socket.getaddrinfo(address, 9, type=socket.SOCK_DGRAM)[0]
+        with socket.socket(family, kind, protocol) as route:
+            route.connect(there)
+            return str(route.getsockname()[0])
+    except OSError:
+        return ""
+
+
+def source(shell: module.Shell) -> module.Outcome:
+    address, ports = shell.params["address"], shell.params["ports"]
+
+    def answers(service: str) -> bool:
+        return try_connection(address, int(ports[service]), _SECONDS_TO_CONNECT).outcome in ("open", "refused")
+
+    is_translated = bool(ports) and not answers("api") and answers("ssh")
+    return module.Outcome(False, source=source_towards(address), is_translated=is_translated)
+
+
+def body(shell: module.Shell) -> module.Outcome:
+    work = {"present": firewall.isolate, "confirmed": firewall.confirm, "absent": firewall.lift, "source": source}
+    return work[shell.params["state"]](shell)
+
+
+def main() -> None:
+    texts = {"type": "list", "elements": "str", "default": []}
+    spec: dict[str, t.Any] = {
+        **module.appliance_spec(),
+        "state": {"type": "str", "choices": ["present", "confirmed", "absent", "source"], "required": True},
+        "address": {"type": "str"},
+        "peers": texts,
+        "checkers": texts,
+        "allowed": texts,
+        "provisional": {"type": "bool", "default": False},
+        "except_for": {"type": "list", "elements": "dict", "default": []},
+        "ports": {"type": "dict"},
+    }
+    module.run_module(spec, body, required_if=[("state", state, ["address"]) for state in ("present", "source")])
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,181 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Finds and reads the task files that isolate nodes and redirect clients.
+
+Ansible ends the whole run if it includes a file with an unknown module, and no ``rescue`` can say why. So each file is
+read before the first step.
+"""
+
+from __future__ import annotations
+
+import functools
+import importlib.util
+import os
+import re
+import typing as t
+from pathlib import Path
+
+import yaml
+from ansible.playbook.task import Task
+from ansible.plugins.loader import action_loader, module_loader
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import site_tasks
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason, Reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.site_commands import redact
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import entries
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _controller_files
+
+Data = t.Mapping[str, t.Any]
+
+READY_FILES = Path(__file__).parents[2] / "roles" / "carry_out" / "tasks" / "redirect"
+_BLOCKS = ("block", "rescue", "always")
+_INCLUDE = re.compile(r"(ansible\.(builtin|legacy)\.)?(include|import)_tasks")
+_SECRET_NAME = re.compile(r"secret|token|pass|pwd|auth|(^|_)key$", re.IGNORECASE)
+
+
+class Unusable(Exception):
+    """A file is no list of tasks. The message quotes none of its text, which may have secrets."""
+
+
+class Contents(t.NamedTuple):
+    """What a task file needs."""
+
+    #: the file itself, and those that it includes by a fixed name
+    files: list[str]
+    #: as its tasks name them
+    modules: list[str]
+
+
+def path_of(name: t.Any, inventories: t.Iterable[str] = ()) -> str:
+    """Return the path of a ready file or of an own one."""
+    name = str(name).strip()
+    return str(READY_FILES / f"{name}.yml") if name in site_tasks.READY else _controller_files.path(name, inventories)
+
+
+def isolation_file(isolation: t.Any, inventories: t.Iterable[str] = ()) -> str:
+    """Return the path of the task file in ``dsm_isolation``, or an empty text if it names none."""
+    return _controller_files.path(site_tasks.isolation_file({site_tasks.ISOLATION: isolation}), inventories)
+
+
+def contents(path: str) -> Contents:
+    """Read a task file and the files that it includes. Raises :class:`Unusable`."""
+    files = [path]
+    modules: list[str] = []
+    for file in files:
+        for task in _tasks(_read(file)):
+            for module, arguments in _actions(task):
+                modules.append(module)
+                included = _included(file, arguments) if _INCLUDE.fullmatch(module) else ""
+                if included and included not in files:
+                    files.append(included)
+    return Contents(files, list(dict.fromkeys(modules)))
+
+
+def _read(path: str) -> list[t.Any]:
+    try:
+        # This loader takes tags such as !vault for text.
+        tasks = yaml.load(Path(path).read_bytes(), Loader=yaml.BaseLoader)
+    except FileNotFoundError:
+        raise Unusable(f"{path} does not exist") from None
+    except OSError as error:
+        raise Unusable(f"{path} cannot be read: {error.strerror}") from None
+    except yaml.YAMLError as error:
+        mark = getattr(error, "problem_mark", None)
+        raise Unusable(f"{path} is not valid YAML{f' in line {mark.line + 1}' if mark else ''}") from None
+    if isinstance(tasks, str) and tasks.startswith("$ANSIBLE_VAULT"):
+        raise Unusable(f"{path} is encrypted, but its secrets belong into variables of a vault")
+    if not tasks or not isinstance(tasks, list) or not all(isinstance(task, dict) for task in tasks):
+        raise Unusable(f"{path} is not a list of tasks")
+    if any("hosts" in task or "import_playbook" in task for task in tasks):
+        raise Unusable(f"{path} is a playbook, and not a list of tasks")
+    return tasks
+
+
+def _tasks(listed: t.Any) -> t.Iterator[Data]:
+    """Yield the tasks of a list, also those in blocks."""
+    for task in listed if isinstance(listed, list) else ():
+        if isinstance(task, dict) and "block" in task:
+            yield from (inner for part in _BLOCKS for inner in _tasks(task.get(part)))
+        elif isinstance(task, dict):
+            yield task
+
+
+def _actions(task: Data) -> t.Iterator[tuple[str, t.Any]]:
+    """Yield the keys of a task that are no keywords of Ansible, with their values."""
+    for key, value in task.items():
+        if key in ("action", "local_action"):
+            named = value.get("module", "") if isinstance(value, dict) else str(value)
+            yield from ((module, {}) for module in named.split()[:1] if "{{" not in module)
+        elif key not in (*Task.fattributes, "async", "<<") and not key.startswith("with_"):
+            yield key, value
+
+
+def _included(including: str, arguments: t.Any) -> str:
+    """Return the file that a task includes, or an empty text if only the run can tell."""
+    name = str(arguments.get("file", "") if isinstance(arguments, dict) else arguments)
+    return os.path.normpath(os.path.join(os.path.dirname(including), name)) if name and "{{" not in name else ""
+
+
+def problems(variable: str, value: t.Any, inventories: t.Sequence[str]) -> list[Reason]:
+    """Return why the task files in ``dsm_isolation``, or in a variable with steps, could not run on this controller."""
+    if variable == site_tasks.ISOLATION:
+        path = isolation_file(value, inventories)
+        return _of_file(variable, path, site_tasks.FIREWALL) if path else []
+    reasons = entries.of_task_steps(variable, value)
+    for step in site_tasks.automatic(value):
+        reasons += _of_file(variable, path_of(step["tasks"], inventories), ", ".join(site_tasks.READY))
+        reasons += _of_library(variable, str(step["tasks"]))
+    return list(dict.fromkeys(reasons))
+
+
+def _of_file(variable: str, path: str, instead: str) -> list[Reason]:
+    try:
+        modules = contents(path).modules
+    except Unusable as error:
+        return Reasons.of("STEPS_INVALID", f"{variable}: {error}", f"name a file with Ansible tasks, or {instead}")
+    missing = [module for module in modules if not _is_known(module)]
+    if not missing:
+        return []
+    collections = sorted({".".join(module.split(".")[:2]) for module in missing if module.count(".") > 1})
+    install = f"ansible-galaxy collection install {' '.join(collections)}"
+    return Reasons.of(
+        "STEPS_INVALID",
+        f"{variable}: {os.path.basename(path)} uses {', '.join(missing)}, which this controller does not have",
+        f"install that: {install}" if collections else "correct that, and write modules with their full names",
+    )
+
+
+@functools.lru_cache(maxsize=None)
+def _is_known(module: str) -> bool:
+    return any(loader.find_plugin_with_context(module).resolved for loader in (module_loader, action_loader))
+
+
+def _of_library(variable: str, name: str) -> list[Reason]:
+    ready = site_tasks.READY.get(name)
+    if not ready or not ready.library or importlib.util.find_spec(ready.library):
+        return []
+    message = f"{variable}: {name} needs {ready.package}, which the Python of Ansible does not have"
+    return Reasons.of("STEPS_INVALID", message, f"install it beside ansible-core: pip install {ready.package}")
+
+
+def of_steps(steps: t.Any, inventories: t.Sequence[str]) -> list[dict[str, t.Any]]:
+    """Return the :func:`problems` of ``dsm_open_service_steps`` for a task."""
+    return [reason.as_dict() for reason in problems("dsm_open_service_steps", steps, inventories)]
+
+
+def failure(result: Data, task: Data, steps: t.Any) -> str:
+    """Return a sentence about a task that has failed, without the secrets of the steps that it may belong to."""
+    if not task:
+        return "Ansible could not include a task file, and has said why above."
+    where = f"the task '{task.get('name') or task.get('action')}'"
+    ends = [end for end in result.get("results") or [result] if isinstance(end, t.Mapping) and end.get("failed")]
+    if task.get("no_log") or any(end.get("_ansible_no_log") for end in (result, *ends)):
+        return f"{where} has failed, and no_log hides why."
+    said = " ".join(dict.fromkeys(f"{end.get('msg') or ''} {end.get('stderr') or ''}" for end in ends or [result]))
+    settings = [setting for step in site_tasks.with_tasks(steps) for setting in site_tasks.settings_of(step).items()]
+    secrets = [str(value).strip() for key, value in settings if _SECRET_NAME.search(str(key))]
+    return f"{where} says: {' '.join(redact(said, secrets).split()).rstrip('.') or 'nothing'}."

@@ -1,0 +1,33 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Runs the site's command __carry_out_isolating. Any of its arguments may be a secret.
+# Saved first, because a delegated task sees the connection variables of its delegate.
+- name: Read the command
+  ansible.builtin.set_fact:
+    __carry_out_isolating_argv: "{{ __carry_out_isolating.variable | kmsops.fortanix_dsm._setting(__carry_out_step.host) }}"
+  no_log: true
+
+- name: Change the firewall
+  block:
+    - name: "{{ __carry_out_isolating.task }}"
+      ansible.builtin.command:
+        argv: "{{ __carry_out_isolating_argv }}"
+        stdin: ''
+      delegate_to: "{{ __carry_out_isolate_host }}"
+      become: "{{ carry_out_isolate_become | bool }}"
+      changed_when: false
+      no_log: true
+      register: __carry_out_commands
+  rescue:
+    - name: Fail because the command did
+      ansible.builtin.fail:
+        msg: >-
+          COMMAND_FAILED: on {{ __carry_out_isolate_host }}, {{ ansible_failed_result | kmsops.fortanix_dsm._failed_commands([__carry_out_as_step]) }}
+          What to do: repair that, then run this again.
+      vars:
+        __carry_out_as_step: {name: "{{ __carry_out_isolating.variable }}", argv: "{{ __carry_out_isolating_argv }}"}
+  always:
+    - name: Add the time of the site's commands
+      ansible.builtin.set_fact:
+        __carry_out_command_seconds: "{{ __carry_out_command_seconds | float + __carry_out_commands | kmsops.fortanix_dsm._command_seconds }}"

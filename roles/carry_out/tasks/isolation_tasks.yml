@@ -1,0 +1,17 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Runs the task file in dsm_isolation. __carry_out_isolation_state is present or absent.
+- name: Change the isolation with the tasks of the site
+  block:
+    - name: Run the task file
+      ansible.builtin.import_tasks: site_tasks.yml
+      vars:
+        __carry_out_site_step: {tasks: "{{ __carry_out_isolation_file }}"}
+        dsm_step: "{{ __carry_out_for_tasks | combine(__carry_out_step.for_tasks, {'state': __carry_out_isolation_state}) }}"  # noqa: var-naming
+  rescue:
+    - name: Fail because a task did
+      ansible.builtin.fail:
+        msg: >-
+          COMMAND_FAILED: in the file of dsm_isolation, {{ __carry_out_failed_task }}
+          What to do: repair that, then run this again.

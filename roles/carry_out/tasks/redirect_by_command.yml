@@ -1,0 +1,26 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Runs the command __carry_out_site_step. Any of its arguments may be a secret.
+- name: Redirect clients
+  block:
+    - name: Run a command that redirects clients
+      ansible.builtin.command:
+        argv: "{{ __carry_out_site_step.argv }}"
+        stdin: ''
+      delegate_to: "{{ 'dsm_open_service_host' | kmsops.fortanix_dsm._setting }}"
+      become: "{{ __carry_out_site_step.become | default(false) }}"
+      changed_when: true
+      no_log: true
+      register: __carry_out_commands
+  rescue:
+    - name: Fail because the command did
+      ansible.builtin.fail:
+        msg: >-
+          REDIRECT_FAILED: a command that redirects clients to {{ __carry_out_step.node }} has failed:
+          {{ ansible_failed_result | kmsops.fortanix_dsm._failed_commands([__carry_out_site_step]) }}
+          The steps before it are done, and clients may reach either site. What to do: repair that, then run this again.
+  always:
+    - name: Add the time of the site's commands
+      ansible.builtin.set_fact:
+        __carry_out_command_seconds: "{{ __carry_out_command_seconds | float + __carry_out_commands | kmsops.fortanix_dsm._command_seconds }}"

@@ -1,0 +1,26 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Asks people to redirect clients, and ends the run. If it is repeated, it goes on and checks their work.
+- name: Note on the host that people were asked
+  ansible.builtin.copy:
+    dest: /var/lib/kmsops/asked-to-redirect
+    content: "{{ __carry_out_step.cluster }} {{ __carry_out_request }}\n"
+    owner: root
+    group: root
+    mode: '0600'
+  register: __carry_out_asked
+
+- name: End the run until people have redirected clients
+  kmsops.fortanix_dsm.refuse:
+    reasons:
+      - code: REDIRECT_BY_HAND
+        message: the cluster on {{ __carry_out_step.node }} waits for its clients
+        remedy: "{{ __carry_out_request }} When that is done, run this again"
+        offers:
+          - text: When that is done, run this again
+  when: __carry_out_asked is changed
+
+- name: Show what people were asked for
+  kmsops.fortanix_dsm.show:
+    details: ["This run goes on if this was done: {{ __carry_out_request }}"]

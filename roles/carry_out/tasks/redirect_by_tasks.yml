@@ -1,0 +1,22 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Runs the task file of __carry_out_site_step.
+- name: Redirect clients
+  block:
+    - name: Run the task file
+      ansible.builtin.import_tasks: site_tasks.yml
+      vars:
+        dsm_step: "{{ __carry_out_for_tasks | combine(__carry_out_step.for_tasks) }}"  # noqa: var-naming
+  rescue:
+    - name: Fail because a task did
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: REDIRECT_FAILED
+            message: >-
+              a step that redirects clients to {{ __carry_out_step.node }} has failed:
+              {{ __carry_out_failed_task }}
+              The steps before it are done, and clients may reach either site
+            remedy: repair that, then run this again
+            offers:
+              - text: then run this again

@@ -1,0 +1,24 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Runs the task file of __carry_out_site_step, which reads dsm_step.
+- name: Note when the tasks of the site begin
+  ansible.builtin.set_fact:
+    __carry_out_tasks_began: "{{ now().timestamp() }}"
+
+- name: Run the tasks of the site
+  block:
+    # If the file imports another one, Ansible evaluates this path again, without the variables of any host.
+    - name: Include the task file
+      ansible.builtin.include_tasks:
+        file: "{{ __carry_out_task_file }}"
+        apply:
+          delegate_to: localhost
+          become: false
+      loop: ["{{ __carry_out_site_step.tasks | kmsops.fortanix_dsm._task_file(__carry_out_inventories) }}"]
+      loop_control:
+        loop_var: __carry_out_task_file
+  always:
+    - name: Add the time of the site's tasks
+      ansible.builtin.set_fact:
+        __carry_out_command_seconds: "{{ __carry_out_command_seconds | float + now().timestamp() - __carry_out_tasks_began | float }}"

@@ -1,0 +1,21 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Add the node with the task files that redirect clients
+  block:
+    - name: Run each task file
+      ansible.builtin.include_tasks: ../site_tasks.yml
+      loop: "{{ range(__carry_out_automatic_steps | length) | list }}"
+      loop_control:
+        loop_var: __carry_out_number
+      vars:
+        __carry_out_site_step: "{{ __carry_out_automatic_steps[__carry_out_number] }}"
+        dsm_step: "{{ __carry_out_for_tasks | combine(__carry_out_step.for_tasks) }}"  # noqa: var-naming
+  rescue:
+    # The other nodes serve, and the next one should still join.
+    - name: Show that clients do not use the node
+      kmsops.fortanix_dsm.show:
+        warning: >-
+          REDIRECT_FAILED: {{ __carry_out_step.node }} has joined, but clients may not use it:
+          {{ __carry_out_failed_task }}
+          What to do: add {{ __carry_out_step.address }} to the DNS record or the load balancer of {{ __carry_out_service_name }} by hand.

@@ -1,0 +1,10 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Another controller may have isolated these hosts, or a node may have been added to the inventory since.
+- name: Let this run and the other nodes through the isolation
+  ansible.builtin.include_tasks: firewall.yml
+  loop: "{{ carry_out_plan.around.firewalls }}"
+  loop_control:
+    loop_var: __carry_out_firewall
+    label: "{{ __carry_out_firewall.host }}"

@@ -1,0 +1,66 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Runs the task files that redirect clients in check mode, and adds the result to the record of a rehearsal that has ended.
+# No rescue follows a task whose host is unreachable, so the worst is recorded first.
+- name: Record that the redirection is tried
+  kmsops.fortanix_dsm.drill: &record
+    store: "{{ __carry_out_store_path }}"
+    cluster_id: "{{ carry_out_plan.log.cluster_id }}"
+    id: "{{ carry_out_reported.drill.id }}"
+    state: redirected
+    problem: "{{ __carry_out_trial_problem | default('the run has ended while it tried that, perhaps because a host was unreachable.') }}"
+  delegate_to: "{{ __carry_out_store_host }}"
+
+- name: Try the redirection without moving a client
+  block:
+    - name: Fail if a task file cannot run on this controller
+      ansible.builtin.fail:
+        msg: "{{ __carry_out_unusable | kmsops.fortanix_dsm.dsm_sentences | join(' ') }}"
+      when: __carry_out_unusable | length > 0
+      vars:
+        __carry_out_unusable: "{{ __carry_out_automatic_steps | kmsops.fortanix_dsm._task_file_problems(__carry_out_inventories) }}"
+
+    - name: Include each task file in check mode
+      ansible.builtin.include_tasks:
+        file: "{{ __carry_out_task_file }}"
+        apply:
+          delegate_to: localhost
+          become: false
+          check_mode: true
+      loop: "{{ __carry_out_automatic_steps | map(attribute='tasks') | map('kmsops.fortanix_dsm._task_file', __carry_out_inventories) | list }}"
+      loop_control:
+        loop_var: __carry_out_task_file
+        index_var: __carry_out_number
+      vars:
+        __carry_out_site_step: "{{ __carry_out_automatic_steps[__carry_out_number] }}"
+        dsm_step: "{{ __carry_out_for_tasks | combine(carry_out_plan.around.redirection, {'trial': true}) }}"  # noqa: var-naming
+
+    - name: Save that the redirection would work
+      ansible.builtin.set_fact:
+        __carry_out_trial_problem: ''
+  rescue:
+    - name: Save why the redirection would fail
+      ansible.builtin.set_fact:
+        __carry_out_trial_problem: "{{ __carry_out_failed_task }}"
+
+- name: Record whether the redirection would work
+  kmsops.fortanix_dsm.drill: *record
+  delegate_to: "{{ __carry_out_store_host }}"
+  register: carry_out_reported
+
+- name: Write the page again
+  ansible.builtin.import_tasks: page.yml
+  vars:
+    __carry_out_document: "{{ carry_out_reported.drill }}"
+
+- name: Fail if the redirection would
+  ansible.builtin.fail:
+    msg: >-
+      REDIRECT_FAILED: the keys decrypt on {{ inventory_hostname }}, but a failover could not redirect clients: {{ __carry_out_trial_problem }}
+      No client was moved. What to do: repair that, then rehearse again.
+  when: __carry_out_trial_problem | length > 0
+
+- name: Show that the redirection would work
+  kmsops.fortanix_dsm.show:
+    outcome: The redirection was tried without moving a client, and nothing failed.

@@ -1,0 +1,129 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Task files that isolate a node and redirect clients. ``tests/integration/redirection`` tries the ready ones."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+import pytest
+from playbook_site import SERVICE, Site
+
+OPEN = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Operator"}
+SECRET = "pl4nted-token-of-the-balancer"
+#: ``sh`` does nothing on the simulated site, which notes its arguments.
+REDIRECT = """
+- name: Tell the test what the file has got
+  ansible.builtin.command: {argv: [sh, "got {{ dsm_step | combine({'settings': dsm_step.settings.pool}) | to_json }}"]}
+- name: Log in at the balancer
+  ansible.builtin.fail: {msg: "{{ dsm_step.settings.token }} has expired"}
+  when: dsm_step.settings.expired | default(false)
+- ansible.builtin.import_tasks: nested.yml
+"""
+LEAD = """
+- name: Lead clients there
+  ansible.builtin.command: {argv: [lead, "{{ dsm_step.nodes[0].address }}"]}
+"""
+ISOLATE = """
+- name: Change the firewall
+  ansible.builtin.command:
+    argv: ["{{ {'present': 'isolate', 'absent': 'unisolate'}[dsm_step.state] }}", "{{ dsm_step.nodes[0].host }}"]
+"""
+
+
+def redirect_by_tasks(site: Site, **settings: Any) -> None:
+    (site.top / "redirect.yml").write_text(REDIRECT)
+    (site.top / "nested.yml").write_text("- ansible.builtin.include_tasks: lead.yml\n")
+    (site.top / "lead.yml").write_text(LEAD)
+    step = {"tasks": "redirect.yml", "settings": {"pool": "dsm", "token": SECRET, **settings}}
+    site.variables["dsm_open_service_steps"] = [step]
+
+
+def got(played: Any) -> list[dict[str, Any]]:
+    words = [call.args["argv"][-1] for call in played.calls if call.module == "sh"]
+    return [json.loads(word.removeprefix("got ")) for word in words if word.startswith("got ")]
+
+
+def summary_of(played: Any) -> str:
+    return " ".join(played.output.partition("\nSUMMARY ")[2].split())
+
+
+def names(nodes: list[dict[str, str]]) -> list[str]:
+    return [node["name"] for node in nodes]
+
+
+def test_a_file_gets_the_nodes_runs_on_the_controller_and_adds_later_members(recovered: Site) -> None:
+    redirect_by_tasks(recovered)
+    played = recovered.play("fail_over", dsm_open_service_host="dc1-n1", **OPEN)
+    assert played.code == 0, played.output
+    assert played.ran("lead") == [("lead", "localhost")]
+    (step,) = got(played)
+    hosts = recovered.world.hosts
+    assert (step["service_name"], step["settings"], step["trial"]) == (SERVICE, "dsm", False)
+    assert step["nodes"] == [{"name": "dr1", "host": "dr1", "address": hosts["dr1"].address}]
+    assert step["leaving"] == [
+        {"name": name, "host": name, "address": hosts[name].address} for name in ("dc1-n1", "dc2-n1", "dc3-n1")
+    ]
+
+    grown = recovered.play("expand_cluster")
+    assert grown.code == 0, grown.output
+    assert [names(step["nodes"]) for step in got(grown)] == [["dr1", "spare1"], ["dr1", "spare1", "spare2"]]
+    assert SECRET not in played.output + grown.output
+
+
+@pytest.mark.nightly
+def test_a_rehearsal_tries_the_file_and_readiness_says_when_it_worked(prepared: Site) -> None:
+    (prepared.top / "isolate.yml").write_text(ISOLATE)
+    prepared.variables["dsm_isolation"] = "isolate.yml"
+    redirect_by_tasks(prepared)
+    played = prepared.play("rehearse", dsm_rehearsal_host="dr1")
+    assert played.code == 0, played.output
+    assert played.ran("isolate", "unisolate", "node_firewall") == [("isolate", "localhost"), ("unisolate", "localhost")]
+    assert prepared.world.service == prepared.production
+    assert [call.check for call in played.calls if call.module == "lead"] == [True]
+    assert "The redirection was tried without moving a client" in summary_of(played)
+
+    redirect_by_tasks(prepared, expired=True)
+    failed = prepared.play("rehearse", dsm_rehearsal_host="dr1")
+    assert failed.code != 0 and not prepared.world.hosts["dr1"].isolated
+    summary = summary_of(failed)
+    assert "REDIRECT_FAILED" in summary and "the task 'Log in at the balancer' says: ******** has expired" in summary
+
+    readiness = " ".join(prepared.play("report_readiness").output.split())
+    assert "the redirection failed when it was tried on" in readiness and "It last worked on" in readiness
+    assert SECRET not in readiness
+
+
+def test_people_are_told_what_to_change_and_the_repeated_run_goes_on(recovered: Site) -> None:
+    recovered.variables["dsm_open_service_steps"] = [{"tasks": "by_hand", "settings": {"note": "Quote DR-1"}}]
+    asked = recovered.play("fail_over", **OPEN)
+    summary = summary_of(asked)
+    print(summary)
+    assert asked.code != 0 and "REDIRECT_BY_HAND" in summary and "Quote DR-1." in summary
+    assert f"lead {SERVICE} to {recovered.world.hosts['dr1'].address} (dr1), and no longer to" in summary
+    assert not recovered.world.hosts["dr1"].isolated
+
+    recovered.world.service = recovered.cluster_on("dr1")
+    repeated = recovered.play("fail_over", **OPEN)
+    print(summary_of(repeated))
+    assert repeated.code == 0, repeated.output
+    assert repeated.ran("backup_config")
+
+
+def test_a_missing_collection_refuses_the_run_before_the_isolation_is_lifted(recovered: Site) -> None:
+    (recovered.top / "redirect.yml").write_text("- block:\n  - example.balancer.pool: {name: dsm}\n")
+    played = recovered.play("fail_over", dsm_open_service_steps=[{"tasks": "redirect.yml"}], **OPEN)
+    assert "ansible-galaxy collection install example.balancer" in summary_of(played)
+    assert played.code != 0 and recovered.world.hosts["dr1"].isolated and not recovered.events("accepted")
+
+
+@pytest.mark.nightly
+def test_a_failing_task_ends_the_run_before_the_next_step(recovered: Site) -> None:
+    redirect_by_tasks(recovered, expired=True)
+    recovered.variables["dsm_open_service_steps"].append({"name": "switch DNS", "argv": ["lead", "dr1"]})
+    played = recovered.play("fail_over", **OPEN)
+    summary = summary_of(played)
+    print(summary)
+    assert "REDIRECT_FAILED" in summary and "Log in at the balancer" in summary and SECRET not in summary
+    assert not played.ran("lead")
