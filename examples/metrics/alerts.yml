@@ -2,6 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Prometheus rules for the files that a node exporter reads. Delete a group whose variable you have not set.
+# Each group has a rule for silence: a file that is old, one that has disappeared while other hosts may still report, and none at all.
+# A host is missed for 14 days. If you have retired or renamed it, silence its alert for that long.
 groups:
   # dsm_readiness_metrics. report_readiness is expected to run every hour.
   - name: dsm-readiness
@@ -32,13 +34,14 @@ groups:
       - alert: DsmReadinessUnknown
         expr: >-
           time() - kmsops_dsm_readiness_written_timestamp_seconds > 3 * 3600
-          or absent(kmsops_dsm_readiness_written_timestamp_seconds)
+          or (max_over_time(kmsops_dsm_readiness_written_timestamp_seconds[14d]) unless kmsops_dsm_readiness_written_timestamp_seconds)
+          or absent_over_time(kmsops_dsm_readiness_written_timestamp_seconds[14d])
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: It is not known whether DSM could be recovered
-          description: report_readiness has not run for three hours. Check its job.
+          summary: "It is not known whether DSM could be recovered{{ with $labels.instance }} ({{ . }}){{ end }}"
+          description: report_readiness has not run for three hours, or no exporter reads its file. Check its job and the exporter.
 
   # dsm_store_metrics. The limits are for a backup and a shipment every hour: use your schedule and a margin.
   - name: dsm-store
@@ -91,12 +94,13 @@ groups:
       - alert: DsmStoreUnknown
         expr: >-
           time() - kmsops_dsm_store_written_timestamp_seconds > 2 * 86400
-          or absent(kmsops_dsm_store_written_timestamp_seconds)
+          or (max_over_time(kmsops_dsm_store_written_timestamp_seconds[14d]) unless kmsops_dsm_store_written_timestamp_seconds)
+          or absent_over_time(kmsops_dsm_store_written_timestamp_seconds[14d])
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: The state of the DSM backup store is not known
+          summary: "The state of the DSM backup store{{ with $labels.instance }} {{ . }}{{ end }} is not known"
           description: Verification and retention have not run for two days, or no exporter reads their file.
 
   # dsm_watch_metrics. quorum_watch observes every minute, and reports a state after two observations that agree.
@@ -135,12 +139,13 @@ groups:
       - alert: DsmWatcherSilent
         expr: >-
           time() - kmsops_dsm_quorum_observed_timestamp_seconds > 10 * 60
-          or absent(kmsops_dsm_quorum_observed_timestamp_seconds)
+          or (max_over_time(kmsops_dsm_quorum_observed_timestamp_seconds[14d]) unless kmsops_dsm_quorum_observed_timestamp_seconds)
+          or absent_over_time(kmsops_dsm_quorum_observed_timestamp_seconds[14d])
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: Nothing watches the quorum of DSM
+          summary: "The watcher of the quorum of DSM{{ with $labels.instance }} on {{ . }}{{ end }} is silent"
           description: See journalctl -u kmsops-quorum-watch on the store, or run quorum_watch again.
       - alert: DsmReportsUndelivered
         expr: kmsops_dsm_quorum_undelivered_events > 0

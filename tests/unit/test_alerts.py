@@ -120,6 +120,26 @@ def test_each_alert_fires_for_its_cause_alone_and_none_on_a_healthy_site(tmp_pat
     promtool("test", "rules", tmp_path / "tests.yml")
 
 
+@pytest.mark.parametrize("case", [case for case in CASES if case.value is None], ids=lambda case: case.alert)
+@pytest.mark.parametrize("other", ["0+3600x200", "0+3600x2 stale"], ids=["the other goes on", "both are silent"])
+def test_each_host_that_goes_silent_has_its_alert(case: Case, other: str, tmp_path: Path) -> None:
+    reports = {"first": other, "second": "0+3600x2 stale"}
+    series = [
+        {"series": f'kmsops_dsm_{case.metric}{{cluster="same",instance="{host}"}}', "values": values}
+        for host, values in reports.items()
+    ]
+    silent = [{"labels": f'{{instance="{host}"}}', "value": 1} for host in reports if "stale" in reports[host]]
+    firing = f'count by (instance) (ALERTS{{alertname="{case.alert}",alertstate="firing"}})'
+    checks = [
+        {"expr": firing, "eval_time": time, "exp_samples": samples}
+        for time, samples in (("2h", []), ("4h", silent), ("7d", silent))
+    ]
+    test = {"interval": "1h", "input_series": series, "promql_expr_test": checks}
+    tests = {"rule_files": [str(RULES)], "evaluation_interval": "1h", "tests": [test]}
+    (tmp_path / "tests.yml").write_text(yaml.safe_dump(tests))
+    promtool("test", "rules", tmp_path / "tests.yml")
+
+
 def test_every_alert_has_a_case() -> None:
     assert set(re.findall(r"- alert: (\w+)", RULES.read_text("utf-8"))) == {case.alert for case in CASES}
 
