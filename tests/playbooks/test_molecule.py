@@ -21,6 +21,7 @@ pytest.importorskip("molecule", reason="tests/compat/run installs ansible-core a
 
 BIN = Path(sys.executable).parent
 SCENARIO = ROOT / "extensions" / "molecule" / "default"
+RUN = ("sh", "molecule/default/run.sh")
 SECRETS = (API_KEY, SCP_PASSWORD, RECOVERY_PASSWORD, VAULT_PASSWORD)
 UNFINISHED = {"test_the_rehearsal_passed": "failure"}
 
@@ -60,7 +61,7 @@ def molecule(site: Site, *arguments: str) -> Run:
     environment = {**site.environment(), "NO_COLOR": "1", "MOLECULE_EPHEMERAL_DIRECTORY": str(site.top / "ephemeral")}
     environment["PATH"] = f"{site.top}/bin:{BIN}:{environment['PATH']}"
     done = subprocess.run(
-        [BIN / "molecule", *arguments], cwd=site.top, env=environment, capture_output=True, text=True, check=False
+        [*RUN, *arguments], cwd=site.top, env=environment, capture_output=True, text=True, check=False
     )
     with opened(site.top) as world:
         site.world = world
@@ -180,6 +181,30 @@ def test_wrong_input_is_explained_and_no_earlier_success_is_left(rehearsed: Site
     assert run.code != 0 and message in " ".join(run.output.split()), run.output
     assert run.checks == UNFINISHED
     assert rehearsed.events("trial_created") == [("trial_created", "dr1")]
+
+
+@pytest.mark.parametrize(
+    ("program", "message"),
+    [
+        ("exit 127", "needs molecule 25.9 or newer, and molecule is not on the PATH, or does not start"),
+        ("echo molecule 25.7.0 using python 3.11", "needs molecule 25.9 or newer, and this is 25.7.0"),
+        ("echo molecule 6.0.3 using python 3.9", "needs molecule 25.9 or newer, and this is 6.0.3"),
+        ('echo molecule 25.9.0 using python 3.11; echo "cannot $1" >&2; exit 1', "cannot test"),
+        ('echo molecule 25.12.0 using python 3.11; echo "cannot $1" >&2; exit 1', "cannot test"),
+    ],
+)
+def test_a_molecule_that_cannot_start_leaves_no_earlier_success(program: str, message: str, tmp_path: Path) -> None:
+    shutil.copytree(SCENARIO, tmp_path / "molecule" / "default")
+    (tmp_path / "bin").mkdir()
+    (tmp_path / "bin" / "molecule").write_text(f"#!/bin/sh\n{program}\n")
+    (tmp_path / "bin" / "molecule").chmod(0o755)
+    junit = tmp_path / "rehearsal-junit.xml"
+    junit.write_text('<testsuite><testcase name="test_the_rehearsal_passed" /></testsuite>')
+    environment = {"PATH": f"{tmp_path}/bin:/usr/bin:/bin"}
+    done = subprocess.run(RUN, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
+    assert done.returncode == 1
+    assert message in done.stderr
+    assert [len(case.findall("failure")) for case in ElementTree.parse(junit).iter("testcase")] == [1]
 
 
 def test_the_side_effects_that_stories_name_exist() -> None:

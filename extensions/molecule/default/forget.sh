@@ -5,17 +5,17 @@
 # Forgets the last run. Molecule skips the checks after a rehearsal that has failed, so the JUnit file says "failed" until
 # they replace it. This is no task, because Ansible runs none if it cannot open a vault.
 set -eu
-ephemeral_directory=$1
-junit_file=$2
+junit_file=$1
+ephemeral_directory=${2:-}
 
-rm -f "$ephemeral_directory/rehearsal.json"
+[ -z "$ephemeral_directory" ] || rm -f "$ephemeral_directory/rehearsal.json"
 mkdir -p "$(dirname "$junit_file")"
 cat >"$junit_file" <<'END'
 <?xml version="1.0" encoding="utf-8"?>
 <testsuites>
   <testsuite name="rehearsal" tests="1" failures="1" errors="0" skipped="0">
     <testcase classname="rehearsal" name="test_the_rehearsal_passed">
-      <failure message="The rehearsal was refused, failed or was interrupted. The output of molecule says why." />
+      <failure message="The rehearsal did not start, was refused, failed or was interrupted. The output of molecule says why." />
     </testcase>
   </testsuite>
 </testsuites>

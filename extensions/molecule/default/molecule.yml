@@ -2,13 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Rehearses the recovery on your own DR node, and checks the result. Copy this directory to molecule/default beside your
-# inventory, and run `molecule test`. See docs/molecule.md of the collection.
+# inventory, and run `sh molecule/default/run.sh`. It needs molecule 25.9 or newer. See docs/molecule.md of the collection.
 prerun: false
 dependency:
   name: shell
   command: >-
-    sh '${MOLECULE_SCENARIO_DIRECTORY}/forget.sh' '${MOLECULE_EPHEMERAL_DIRECTORY}'
-    '${MOLECULE_PROJECT_DIRECTORY}/rehearsal-junit.xml'
+    sh '${MOLECULE_SCENARIO_DIRECTORY}/forget.sh' '${MOLECULE_PROJECT_DIRECTORY}/rehearsal-junit.xml'
+    '${MOLECULE_EPHEMERAL_DIRECTORY}'
 driver:
   # After a failed rehearsal molecule deletes its files, and `molecule verify` needs this one.
   safe_files: ['*/rehearsal.json']
