@@ -19,6 +19,7 @@
       ansible.builtin.uri:
         url: "{{ lookup('ansible.builtin.env', 'CONTROLLER_HOST') }}{{ __dsm_awx_api }}v2/workflow_jobs/{{ awx_workflow_job_id }}/workflow_nodes/?page_size=100"
         headers: {Authorization: "Bearer {{ lookup('ansible.builtin.env', 'CONTROLLER_OAUTH_TOKEN') }}"}
+        http_agent: kmsops.fortanix_dsm
         validate_certs: "{{ lookup('ansible.builtin.env', 'CONTROLLER_VERIFY_SSL') | default('true', true) | bool }}"
       when:
         - awx_workflow_job_id is defined

@@ -181,7 +181,12 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import canary_rules
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.canary import CanaryKeys
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import Api, Endpoint, login_spec
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import (
+    Api,
+    Endpoint,
+    Intercepted,
+    login_spec,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import refuse_unless_accepted
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason, Reasons
@@ -272,7 +277,10 @@ def _lacking(api: Api, api_key: str | None) -> list[str]:
     """Return the permissions that the app needs and does not have, as far as the API shows them."""
     name = app.app_id(api_key or "")
     path = f"/sys/v1/apps/{name}?group_permissions=true"
-    return app.lacking(api.call("GET", path, allow=(400, 401, 403, 404))) if name else []
+    try:
+        return app.lacking(api.call("GET", path, allow=(400, 401, 403, 404))) if name else []
+    except Intercepted:
+        return []
 
 
 def _state(keys: CanaryKeys) -> dict[str, t.Any]:

@@ -154,7 +154,7 @@ endpoints:
     reading:
       description:
         - Result of the read request. V(answered), V(refused) (the credentials are wrong), V(late) (no response in
-          time) or V(failed). V(null) if none was needed.
+          time), V(blocked) (a firewall or a proxy answered) or V(failed). V(null) if none was needed.
       type: str
 cluster_seen:
   description:

@@ -7,7 +7,9 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+import threading
 from collections.abc import Iterator
+from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 from typing import Any
 
@@ -111,6 +113,25 @@ def test_what_went_wrong_and_what_to_do(
     done = launch(awx, *words, **environment)
     assert done.returncode == 1 and jobs(awx) == []
     assert told in done.stderr and "What to do: " in done.stderr
+
+
+@pytest.mark.parametrize(("status", "body"), [(403, b"<html>Forbidden</html>"), (401, b""), (407, b"who are you?")])
+def test_the_refusal_of_a_firewall_is_not_blamed_on_the_token(awx: awx_api.Awx, status: int, body: bytes) -> None:
+    agents = []
+
+    class Firewall(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            agents.append(self.headers["User-Agent"])
+            self.send_response(status)
+            self.end_headers()
+            self.wfile.write(body)
+
+    with HTTPServer(("127.0.0.1", 0), Firewall) as firewall:
+        threading.Thread(target=firewall.handle_request, daemon=True).start()
+        done = launch(awx, "asks", CONTROLLER_HOST=f"http://127.0.0.1:{firewall.server_port}")
+    assert agents == ["kmsops.fortanix_dsm"]
+    assert "a firewall or a proxy" in done.stderr
+    assert "token" not in done.stderr
 
 
 def test_a_second_launch_waits_for_the_first(awx: awx_api.Awx) -> None:

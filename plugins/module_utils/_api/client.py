@@ -53,6 +53,9 @@ def login_spec() -> dict[str, Any]:
 #: Minimum timeout of the second probe. A login reads the database, which detects a lost quorum after some seconds.
 READ_SECONDS = 8
 _LARGEST_BODY = 4 * 1024 * 1024
+#: Common rules of web application firewalls refuse a request without one.
+USER_AGENT = "kmsops.fortanix_dsm"
+_HEADERS = {"Accept": "application/json", "Cache-Control": "no-cache", "Connection": "close", "User-Agent": USER_AGENT}
 
 
 class ApiError(DsmError):
@@ -79,12 +82,29 @@ class ApiError(DsmError):
         self.connected = connected
 
 
+class Intercepted(ApiError):
+    """A firewall or a proxy has answered in place of DSM. That says nothing about the credential, or about a key."""
+
+    def __init__(self, asked: str, status: int, sign: str) -> None:
+        super().__init__(
+            f"{asked} was answered with status {status} by a firewall or a proxy, not by DSM: {sign}",
+            "status" if status >= 300 else "body",
+            status,
+            f"Look for the request in the log of what stands before DSM, and allow this host and the User-Agent "
+            f"{USER_AGENT} there. If nothing stands before it, check the address and the port.",
+        )
+
+
 class Response(NamedTuple):
-    """A complete response. ``between`` names the cache or proxy that sent it, if its headers show one."""
+    """A complete response. ``between`` names the cache or proxy that sent it, if its headers show one.
+
+    ``intercepted``: what shows that the request was turned away before it reached DSM, or "".
+    """
 
     status: int
     body: bytes
     between: str | None = None
+    intercepted: str = ""
 
     @property
     def succeeded(self) -> bool:
@@ -146,7 +166,7 @@ class Api:
         """Sends one request and returns the response with any status. Raises :class:`ApiError` if there is none."""
         connection = _Connection(self.endpoint, self._context, self._timeout)
         asked = f"{method} {path.partition('?')[0]}"
-        sent = {"Accept": "application/json", "Cache-Control": "no-cache", "Connection": "close", **(headers or {})}
+        sent = {**_HEADERS, **(headers or {})}
         if self._bearer and "Authorization" not in sent:
             sent["Authorization"] = "Bearer " + self._bearer
         data = None
@@ -159,7 +179,7 @@ class Api:
             text = answer.read(_LARGEST_BODY)
             if answer.length:
                 raise http.client.IncompleteRead(text, answer.length)
-            return Response(answer.status, text, _between(answer))
+            return Response(answer.status, text, _between(answer), _sign_of_interception(answer, text))
         except ssl.SSLCertVerificationError as error:
             raise ApiError(f"{asked} was not sent.", "tls", reasons=self._distrust(error)) from error
         except (OSError, http.client.HTTPException) as error:
@@ -191,9 +211,11 @@ class Api:
         Any other status raises :class:`ApiError`, without the text of the response, which may contain secrets.
         """
         response = self.request(method, path, body)
+        asked = f"{method} {path.partition('?')[0]} on {self.endpoint.label}"
+        if response.intercepted:
+            raise Intercepted(asked, response.status, response.intercepted)
         if response.status in allow:
             return None
-        asked = f"{method} {path.partition('?')[0]} on {self.endpoint.label}"
         if response.status == 403 and b"requires approval" in response.body:
             remedy = "A quorum policy applies to this operation. Use a group without one."
             raise ApiError(f"{asked} answered 403: this operation requires approval", "status", 403, remedy)
@@ -218,6 +240,8 @@ class Api:
             message = "The API key has a line break inside it, or another character that no key has"
             raise ApiError(message, "status", 401, "Copy the key from DSM again, as one line.")
         response = self.request("POST", "/sys/v1/session/auth", headers={"Authorization": "Basic " + basic})
+        if sign := response.intercepted or self._refuses_everybody(response.status):
+            raise Intercepted(f"The login on {self.endpoint.label}", response.status, sign)
         if not response.succeeded:
             raise ApiError(
                 f"Logging in on {self.endpoint.label} failed with status {response.status}",
@@ -242,6 +266,12 @@ class Api:
         except BaseException:
             self.log_out()
             raise
+
+    def _refuses_everybody(self, status: int) -> str:
+        """Return a sign of a firewall whose refusal of a login looks like one of DSM, or ""."""
+        if status in (401, 403) and self.ask_health("plain").status == status:
+            return "the health check, which needs no credential, is refused in the same way"
+        return ""
 
     def select_account(self, account_id: str) -> None:
         """Selects an account, and waits until it is in use. Until then, responses may be about another account."""
@@ -282,13 +312,15 @@ class Api:
         return health.classify(answers, reading == "answered"), answers, reading
 
     def _read(self, api_key: str | None) -> str:
-        """Logs in, or asks for the version. Returns ``answered``, ``late``, ``refused`` or ``failed``."""
+        """Logs in, or asks for the version. Returns ``answered``, ``late``, ``refused``, ``blocked``, ``failed``."""
         try:
             if api_key:
                 self.log_in(api_key)
                 self.log_out()
             else:
                 self.version()
+        except Intercepted:
+            return "blocked"
         except ApiError as error:
             if error.kind == "timeout":
                 return "late"
@@ -357,13 +389,15 @@ _PARTIAL_CHAIN = 0x80000
 _SECOND_FACTOR = ("challenge", "fido2_assertion_options", "allowed_mfa_methods")
 _STATUS_REMEDIES = {
     401: "The session is not valid: check the credential.",
-    403: "The app or user is not allowed to do this: check its permissions in the group.",
+    403: "The app or user is not allowed to do this: check its permissions in the group. If it has them, "
+    "look into the log of a firewall or proxy before DSM.",
     404: "This object does not exist: check the name and the group of the app.",
     409: "The name is taken, maybe in a group that this app does not see: use another name.",
 }
 _LOGIN_REMEDIES = {
     401: "The credential is wrong, or belongs to another cluster.",
-    403: "The credential is not allowed to log in: check that the app or user is enabled.",
+    403: "The credential is not allowed to log in: check that the app or user is enabled. If it is, look into the "
+    "log of a firewall or proxy before DSM.",
     423: "The app or user is locked: unlock it, or wait until it is unlocked.",
 }
 
@@ -376,6 +410,26 @@ def _between(answer: http.client.HTTPResponse) -> str | None:
     if hit is not None and "hit" in hit.lower():
         return f"a cache (X-Cache: {hit[:20]})"
     return f"{health.PROXY} (Via: {via[:40]})" if via is not None else None
+
+
+#: Headers that firewalls and proxies only put into responses of their own
+_OWN_RESPONSE = ("CF-Mitigated", "X-Amzn-Waf-Action", "X-Amzn-ErrorType", "X-Squid-Error")
+
+
+def _sign_of_interception(answer: http.client.HTTPResponse, body: bytes) -> str:
+    """Return what shows that a response is not one of the API, which answers with JSON or plain text; else "".
+
+    An error 5xx is none: it means that the service is down, whoever says so.
+    """
+    if answer.status >= 500:
+        return ""
+    if answer.status == 407:
+        return "a proxy asks for a login of its own"
+    if 300 <= answer.status <= 399:
+        return "it is a redirection"
+    if body.lstrip().startswith(b"<"):
+        return "it is a web page"
+    return next((f"it has the header {name}" for name in _OWN_RESPONSE if answer.getheader(name)), "")
 
 
 _NO_SERVICE = "Check that the DSM service is up and that no proxy or firewall is in between."

@@ -266,6 +266,8 @@ class Probe:
             response = self._access.send(self._who(row), row.request, facts)
         except ApiError as error:
             return Attempt(error.status, error.kind), {}
+        if response.intercepted and response.status >= 400:
+            return Attempt(None, "a firewall or a proxy refused it"), {}
         attempt, answer = probe_rules.read(row, facts, response.status, response.body)
         if attempt.proved and isinstance(row.proof, dict):
             self._access.facts.update({field: str(answer[field]) for field in row.proof if row.proof[field] is None})

@@ -118,7 +118,7 @@ class Access:
                 )
         if reasons:
             self.log_out()
-            remedy = "Correct the credential, or omit it. Its rows are then not probed."
+            remedy = "Correct what is named above, or omit that credential. Its rows are then not probed."
             raise DsmError("Nothing was probed.", reasons[0].code, remedy, reasons)
 
     def _log_in(self, who: str, probing: bool) -> None:

@@ -431,6 +431,8 @@ def _meaning(endpoint: Result) -> tuple[str, str]:
     if state == "read_only" or reading == "refused":
         known = "the API key was refused" if reading == "refused" else "no API key to prove that reads work"
         return LIKELY, f"no global quorum; {known}"
+    if reading == "blocked":
+        return LIKELY, "no global quorum; a firewall or a proxy refused the request that proves that reads work"
     if reading == "late":
         return UNKNOWN, "no global quorum, and no response to a login in time"
     if reading == "failed":

@@ -18,7 +18,7 @@ import pytest
 from dsm_api import HOST, make_certificates
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import Api, ApiError, Endpoint
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.health import classify, through_balancer
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.health import Answer, classify, through_balancer
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 
 SECRET = "c2VjcmV0LWFwaS1rZXk="
@@ -90,6 +90,70 @@ def test_the_address_is_asked_under_the_name_that_clients_use(server: Scripted) 
     sent = server.seen[0].decode()
     assert sent.startswith("GET /sys/v1/health?consistency=quorum HTTP/1.1\r\n")
     assert f"Host: {HOST}:{server.port}\r\n" in sent and "no-cache" in sent
+
+
+def test_every_request_names_its_client(server: Scripted) -> None:
+    server.answer = http(200, b'{"access_token": "bearer-1", "version": "5.4.2031"}')
+    api = server.api()
+    api.ask_health("plain")
+    api.log_in(api_key=SECRET)
+    api.version()
+    api.log_out()
+    assert [b"\r\nUser-Agent: kmsops.fortanix_dsm\r\n" in sent for sent in server.seen] == [True] * 4
+
+
+PAGE = b"\n<!DOCTYPE html><title>secret words</title>"
+OF_A_FIREWALL = {
+    "page": http(403, PAGE),
+    "page that asks for a login": http(401, PAGE),
+    "page that hides the path": http(404, PAGE),
+    "page with status 200": http(200, PAGE),
+    "portal": http(302, head=b"Location: /portal\r\n"),
+    "login of a proxy": http(407),
+    "header": http(403, b'{"message": "Forbidden"}', b"x-amzn-ErrorType: ForbiddenException\r\n"),
+}
+
+
+@pytest.mark.parametrize("refusal", OF_A_FIREWALL.values(), ids=list(OF_A_FIREWALL))
+def test_a_firewall_is_taken_neither_for_a_wrong_credential_nor_for_a_missing_key(
+    server: Scripted, refusal: bytes
+) -> None:
+    server.answer = refusal
+    api = server.api()
+    for request in (lambda: api.log_in(api_key=SECRET), lambda: api.call("GET", "/crypto/v1/keys/1", allow=(404,))):
+        with pytest.raises(ApiError, match="by a firewall or a proxy, not by DSM") as caught:
+            request()
+        assert not re.search("credential|permission|secret words", str(caught.value.as_result()))
+
+
+@pytest.mark.parametrize("status", [401, 403])
+def test_a_refusal_in_plain_text_is_about_the_credential_unless_everybody_gets_it(
+    server: Scripted, status: int
+) -> None:
+    refusal = http(status, b"access denied", b"Via: 1.1 balancer\r\n")
+    server.answers = [refusal, http(204), refusal, refusal]
+    with pytest.raises(ApiError, match="Logging in") as caught:
+        server.api().log_in(api_key=SECRET)
+    assert caught.value.remedy.startswith("The credential")
+    with pytest.raises(ApiError, match="by a firewall or a proxy, not by DSM: the health check"):
+        server.api().log_in(api_key=SECRET)
+
+
+def test_the_error_page_of_a_balancer_still_means_that_the_service_is_down(server: Scripted) -> None:
+    server.answer = http(503, PAGE)
+    with pytest.raises(ApiError) as caught:
+        server.api().log_in(api_key=SECRET)
+    assert caught.value.remedy.startswith("The service cannot process logins")
+
+
+def test_a_blocked_login_is_neither_a_refused_key_nor_a_failed_service(
+    server: Scripted, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    without_quorum = {"plain": Answer(204), "quorum": Answer(500), "all": Answer(500)}
+    monkeypatch.setattr(Api, "health_answers", lambda _api: without_quorum)
+    server.answer = http(403, PAGE)
+    verdict, _answers, reading = server.api().state(SECRET)
+    assert (verdict.state, reading) == ("unknown", "blocked")
 
 
 def test_another_name_in_the_certificate_is_not_trusted(server: Scripted) -> None:
