@@ -28,15 +28,19 @@ from .workloads import Workloads, without_secrets
 
 Answer = t.Dict[str, t.Any]
 
-#: Runs in a container. Of a file with logins, it prints the name of the first user, and never a password.
+#: Runs in a container. Of a file with logins, it prints the names of the first three users, and never a
+#: password. The first may be one who can only monitor.
 SEARCH = "; ".join(
     (
         'for file in "$CASSANDRA_HOME"/bin/nodetool /opt/*/bin/nodetool /opt/*/*/bin/nodetool /usr/*/*/bin/nodetool',
         'do [ -x "$file" ] && echo "program $file"; done',
         'for place in "$CASSANDRA_CONF" /etc/cassandra* /etc/cassandra*/* /opt/*/conf',
         "do file=$place/jmxremote.password",
+        "left=3",
         '[ -r "$file" ] && while read -r user password || [ -n "$password" ]',
-        'do case $user in ""|"#"*) password=;; *) [ -n "$password" ] && echo "login $file $user"; break;; esac',
+        'do case $user in ""|"#"*) ;; *) [ -n "$password" ] || break',
+        'echo "login $file $user"; left=$((left-1));; esac',
+        'password=; [ "$left" -gt 0 ] || break',
         'done <"$file"; done; true',
     )
 )

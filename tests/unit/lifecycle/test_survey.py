@@ -41,16 +41,20 @@ def test_a_service_name_that_leads_to_a_node_has_no_virtual_address() -> None:
 
 
 @pytest.mark.parametrize(
-    ("logins", "user"),
-    [("# a comment\n\nadmin hunter2\nother x\n", "admin"), ("admin hunter2", "admin"), ("hunter2\n", "")],
+    ("logins", "users"),
+    [
+        ("# a comment\n\nmonitor x\nadmin hunter2\nthird x\nfourth x\n", "monitor admin third"),
+        ("admin hunter2", "admin"),
+        ("hunter2\n", ""),
+    ],
 )
-def test_the_search_in_a_container_prints_no_password(tmp_path: Path, logins: str, user: str) -> None:
+def test_the_search_in_a_container_prints_no_password(tmp_path: Path, logins: str, users: str) -> None:
     (tmp_path / "jmxremote.password").write_text(logins)
     (tmp_path / "bin").mkdir()
     (tmp_path / "bin/nodetool").touch(0o700)
     variables = {"CASSANDRA_HOME": str(tmp_path), "CASSANDRA_CONF": str(tmp_path)}
     done = subprocess.run(["/bin/sh", "-c", survey.SEARCH], env=variables, capture_output=True, text=True, check=True)
-    login = [f"login {tmp_path}/jmxremote.password {user}"] if user else []
+    login = [f"login {tmp_path}/jmxremote.password {user}" for user in users.split()]
     assert [line for line in done.stdout.splitlines() if str(tmp_path) in line] == [
         f"program {tmp_path}/bin/nodetool",
         *login,
