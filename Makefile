@@ -29,7 +29,7 @@ MUTMUT := build/mutations-venv/.installed-$(shell { cat requirements/mutations.t
 LINK := build/collections/ansible_collections/kmsops/fortanix_dsm
 LAB := lab/lab
 # Debian packages
-FOR_UNITS := openssh-client openssl gnupg iproute2 chromium promtool
+FOR_UNITS := openssh-client openssl gnupg iproute2 chromium promtool zstd lz4
 FOR_SANITY := git shellcheck
 FOR_INTEGRATION := openssh-server iproute2 procps gcc libc6-dev rclone
 FOR_RULEBOOK := default-jre-headless

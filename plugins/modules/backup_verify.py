@@ -13,6 +13,8 @@ description:
   - Reads backups completely. Checks the manifest, the existence, size and SHA-256 of each file, and the structure of
     known formats (archives are read to their end mark, Cassandra tables are compared with their own digests and tables
     of contents).
+  - Known archives are tar, zip, gzip, bzip2, xz, zstd and lz4. The last two need the programs of these names. A backup
+    that cannot be read to its end is shown as not checked, and does not fail.
   - Fails closed. Backups that are unreadable, empty, foreign, invalid or written by a newer release count as failed.
     The module also fails if the store has no published backup.
   - Unless O(ids) is set, it fails with the soft reason V(SUSPECT) while the newest backup is suspect (see
@@ -137,10 +139,14 @@ verdicts:
     structure:
       description:
         - Structure that was checked, V(archive), V(snapshot), V(archive+snapshot) or V(unknown).
-        - For zip archives, the central directory and all readable members are checked, but not members that are
-          encrypted or compressed with a method other than deflate. Archives that need too much memory or a newer reader
-          are V(unknown).
+        - It is V(unknown) if a part of the backup could not be read to its end.
       type: str
+    not_checked:
+      description:
+        - Why it is not known whether the backup is complete, such as an unknown or encrypted format. Otherwise empty.
+        - Such a backup matches its checksums, has the verdict V(ok), and can be restored.
+      type: str
+      version_added: 0.2.0
     provenance:
       description: How it is known which cluster the backup belongs to, V(by_source), V(by_template) or
         V(proved_by_restore).

@@ -138,7 +138,7 @@ class Filler:
             "snapshot_source": "observed" if any(one.member for one in sealed) else "unknown",
             "sealed_for": sealed,
             "provenance": "by_source",
-            "structure": "unknown",
+            "structure": "archive",
             "source": {
                 "host": "landing", "path": name, "layout": "single", "key": f"key-{sequence}", "hash": "none",
                 "clock_skew": 0,

@@ -49,6 +49,7 @@ def judge(known: Situation) -> dict[str, t.Any]:
     recovery = _recovery_time(known, backup)
     facts, protection = _facts(known, candidates, best, lost, recovery)
     verdict = VERDICTS[facts[0].state]
+    not_checked = {stored["id"]: str(stored.get("not_checked") or "") for stored in known.backups}
     return {
         "format": 1,
         "kind": "readiness",
@@ -60,6 +61,7 @@ def judge(known: Situation) -> dict[str, t.Any]:
             "backup": backup.name if backup else None,
             "node": best.host.name if best else None,
             "taken_at": taken.text if taken else None,
+            "not_checked": not_checked.get(backup.name, "") if backup else "",
         },
         "data_loss": against_target(lost, known.data_loss_target),
         "recovery_time": recovery,
@@ -67,7 +69,7 @@ def judge(known: Situation) -> dict[str, t.Any]:
         "protection": [{"message": fact.message, "remedy": fact.remedy} for fact in protection],
         "next": _ahead(known, facts),
         "nodes": _nodes(known),
-        "backups": [_listed(stored, candidates) for stored in newest_first(site)[:LISTED][::-1]],
+        "backups": [_listed(stored, candidates, not_checked) for stored in newest_first(site)[:LISTED][::-1]],
         "drills": [_without(drill, "steps") for drill in known.drills],
         "log": {"events": int(known.log.get("events") or 0), "head": str(known.log.get("head") or "")},
     }
@@ -257,7 +259,9 @@ def _no_recovery(known: Situation) -> Fact:
     return Fact("NO_DR_NODE", known.cluster_id, BAD, OBSERVED, message, remedy)
 
 
-def _listed(backup: Backup, candidates: t.Sequence[dr_nodes.Candidate]) -> dict[str, t.Any]:
+def _listed(
+    backup: Backup, candidates: t.Sequence[dr_nodes.Candidate], not_checked: t.Mapping[str, str]
+) -> dict[str, t.Any]:
     """Return a backup as the report lists it: how sure it is that each DR node opens it, or why it does not."""
     obstacles = {dr_node.host.name: why_not_on(backup, dr_node.node) for dr_node in candidates}
     return {
@@ -265,6 +269,7 @@ def _listed(backup: Backup, candidates: t.Sequence[dr_nodes.Candidate]) -> dict[
         "taken_at": backup.taken_text or None,
         "bytes": backup.size,
         "verified": backup.verified,
+        "not_checked": not_checked.get(backup.name, ""),
         "pairs": {dr_node.host.name: certainty(backup, dr_node.node) for dr_node in candidates},
         "why": {name: obstacle.why if obstacle else "" for name, obstacle in obstacles.items()},
     }

@@ -16,7 +16,7 @@ from .._plan.backups import certainty
 from .._plan.identities import Identities
 from .._plan.observed_store import for_recovery
 from .._plan.site import Backup, Node, SealTarget
-from .._store.backup_status import Entry, equals
+from .._store.backup_status import Entry, equals, not_checked_sentence
 from .._store.ledger import Folded
 from .._store.retention import Item, Plan
 from .formatting import UNKNOWN, count, size
@@ -104,7 +104,7 @@ def listing(contents: Contents, dr_nodes: t.Mapping[str, str], rotated_at: str) 
             taken=taken[item.id].text[:16].replace("T", " ") if manifest else UNKNOWN,
             size=size(item.size.bytes),
             cluster=_cluster(entry, backup, contents.state),
-            verified=_verified(item) if is_whole else "DATA MISSING",
+            verified=_verified(item, entry) if is_whole else "DATA MISSING",
             opens_on=_opens_on(backup, nodes),
             kept_because=_kept_because(item, contents.plan) if contents.has_policy else UNKNOWN,
         )
@@ -153,8 +153,12 @@ def _headlines(contents: Contents) -> list[str]:
     """Return how many backups a cluster has, and a warning if its event log cannot be trusted."""
     items = contents.plan.items
     total = size(sum(item.size.bytes for item in items))
-    verified = sum(item.verdict == "ok" and item.id not in contents.truncated for item in items)
+    doubted = {*contents.truncated, *(entry.id for entry in contents.entries if entry.not_checked)}
+    verified = sum(item.verdict == "ok" and item.id not in doubted for item in items)
     found = [f"Cluster {contents.cluster_id}: {count(len(items), 'backup')} ({total}), {verified:,} verified."]
+    whole = [entry for entry in contents.entries if entry.id not in contents.truncated]
+    if not_checked := not_checked_sentence(entry.not_checked for entry in whole):
+        found.append(not_checked)
     if contents.log_remedy:
         found.append(
             f"LEDGER_BROKEN: the event log of {contents.cluster_id} is damaged, so no backup counts as verified. "
@@ -179,9 +183,9 @@ def _cluster(entry: Entry, backup: Backup | None, state: Folded) -> str:
     return f"{maker[:16]} ({'replaced' if was_production else 'not accepted'})"
 
 
-def _verified(item: Item) -> str:
+def _verified(item: Item, entry: Entry) -> str:
     """Return the result of the last verification, and whether the backup is suspect or lacks a required part."""
-    words = [_VERIFIED[item.verdict]]
+    words = ["not checked" if entry.not_checked and item.verdict == "ok" else _VERIFIED[item.verdict]]
     if item.suspect:
         words.append("SUSPECT")
     if not item.complete:

@@ -114,7 +114,9 @@ def _plan(recovery: Record) -> Html | None:
     node = text(recovery.get("node"))
     if not backup or not node:
         return None
-    return join("A recovery would restore the backup of ", moment(recovery.get("taken_at")), " on ", node, ".")
+    why = text(recovery.get("not_checked"))
+    doubt = f" That backup is not checked for completeness: {why}." if why else ""
+    return join("A recovery would restore the backup of ", moment(recovery.get("taken_at")), " on ", node, ".", doubt)
 
 
 def _data_loss_card(loss: Record) -> Html:

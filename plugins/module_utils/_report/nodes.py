@@ -41,7 +41,6 @@ def all_backups(document: Record) -> Html | None:
     backups = sorted(records(document.get("backups")), key=lambda backup: text(backup.get("taken_at")), reverse=True)
     if not backups:
         return None
-    verified = {True: "verified", False: "damaged"}
     rows = []
     for backup in backups[:MOST_BACKUPS]:
         pairs = record(backup.get("pairs"))
@@ -51,13 +50,12 @@ def all_backups(document: Record) -> Html | None:
             if kind != "impossible"
         ]
         opens_on = ", ".join(able) if len(able) < 4 else f"{len(able)} of {len(pairs)} nodes"
-        found = backup.get("verified")
         rows.append(
             (
                 tag("code", text(backup.get("id"), "unnamed")),
                 moment(backup.get("taken_at")),
                 size(backup.get("bytes")),
-                verified.get(found, "not verified") if isinstance(found, bool) else "not verified",
+                _integrity(backup),
                 tag("span", breakable(opens_on or "no node"), class_="name"),
             )
         )
@@ -66,6 +64,15 @@ def all_backups(document: Record) -> Html | None:
         table(("Backup", "Taken", "Size", "Integrity", "Opens on"), rows),
         rest(len(rows), len(backups), "backups"),
     )
+
+
+def _integrity(backup: Record) -> str:
+    found = backup.get("verified")
+    if not isinstance(found, bool):
+        return "not verified"
+    if not found:
+        return "damaged"
+    return "not checked" if backup.get("not_checked") else "verified"
 
 
 def places(document: Record) -> Html | None:

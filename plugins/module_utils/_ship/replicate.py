@@ -246,7 +246,8 @@ class Replication(Intake):
                     raise Unfit(
                         f"{name} was transferred, but cannot be read back: {problem.message}.", "DAMAGED", remedy
                     )
-                for problem in archive_check.check_published(str(place / "data"), list(sha256))[1]:
+                checked = archive_check.check_published(str(place / "data"), list(sha256))
+                for problem in checked.problems:
                     raise Unfit(f"{problem.message}.", "CORRUPT")
         except Refused as error:
             if error.code not in ("CORRUPT", "SOURCE_CHANGED"):
@@ -269,7 +270,7 @@ class Replication(Intake):
             # A repaired backup may have been shipped here. Then it shows that this event log has lost events.
             self.record(("shipped", name, {**events.shipped_data(manifest), **({} if repair else came)}))
         verdict = {"verdict": "ok", "digest": manifest.digest, "bytes": manifest.bytes, "codes": []}
-        self.record(("verified", name, {**verdict, **came}))
+        self.record(("verified", name, {**verdict, "not_checked": checked.not_checked, **came}))
 
     def _take_late_sidecars(self, entries: t.Iterable[Entry]) -> None:
         """Copy checksum files and signatures that the newest backups have got there since they were copied."""

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from .._base.documents import Problem
 from .._base.errors import DsmError
-from .._store import archive_check, backup_time, sstable, suspects
+from .._store import archives, backup_time, sstable, suspects
 from .._store.freshness import schedule_of
 from .._store.manifest import Manifest
 from .._store.store import ClusterStore
@@ -179,7 +179,7 @@ def _shape(name: str, size: int, paths: t.Sequence[str], heads: t.Sequence[bytes
     if any(path.endswith(f"-{sstable.CONTENTS}") for path in paths):
         return Shape(name, size, frozenset({"snapshot"}))
     is_single = len(paths) == 1 and bool(heads)
-    return Shape(name, size, frozenset(map(archive_check.format_of, heads)), heads[0][:8] if is_single else b"")
+    return Shape(name, size, frozenset(map(archives.format_of, heads)), heads[0][:8] if is_single else b"")
 
 
 def _heads(data: Path, manifest: Manifest) -> list[bytes]:

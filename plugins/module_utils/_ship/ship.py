@@ -363,7 +363,7 @@ class Shipment(Intake):
 
     def _check_structure(self, delivery: Delivery, data: Path, paths: list[str]) -> str:
         """Refuse an archive that is cut off, or that unpacks to too much. Returns what could be checked."""
-        structure, problems = archive_check.check(str(data), paths, remark=self.notes.append)
+        structure, problems, _not_checked = archive_check.check(str(data), paths, remark=self.notes.append)
         if broken := [problem for problem in problems if problem.code != archive_check.OVER_LIMIT]:
             remedy = "The backup job of the cluster was interrupted while it was writing. Start it again."
             raise Unfit(f"{delivery.name} is not complete.", reasons=as_reasons(broken, remedy))

@@ -60,6 +60,15 @@ class Entry:
         return self.verdict != "failed"
 
     @property
+    def not_checked(self) -> str:
+        """Why a backup that has passed its verification is not known to be complete; "" for all others."""
+        if self.verdict != "ok" or self.manifest is None:
+            return ""
+        # Not every verdict in an event log says so. The manifest has what was checked when the backup arrived.
+        at_arrival = "its format was not known when it arrived" if self.manifest.structure == "unknown" else ""
+        return str(self.record.get("not_checked", at_arrival))
+
+    @property
     def foreign(self) -> bool:
         return bool(self.having(*FOREIGN))
 
@@ -155,3 +164,16 @@ def suspect_since_last_good(entries: t.Iterable[Entry]) -> list[Entry]:
 def distinct(entries: t.Iterable[Entry]) -> list[Entry]:
     """Return the first copy of each of the :func:`published` backups."""
     return [group[0] for group in published(entries)]
+
+
+def not_checked_sentence(reasons: t.Iterable[str]) -> str:
+    """Return how many backups are not known to be complete, and why; "" if none.
+
+    :param reasons: :attr:`Entry.not_checked` of each backup
+    """
+    given = [reason for reason in reasons if reason]
+    if not given:
+        return ""
+    subject = "1 backup is" if len(given) == 1 else f"{len(given):,} backups are"
+    why = "; ".join(dict.fromkeys(given))
+    return f"{subject} not checked for completeness: {why}. A rehearsal shows whether a backup can be restored."

@@ -53,7 +53,8 @@ _SEAL_TARGET = {"platform_id": str, "version": str}
 _SEALED = {"node": str, **_SEAL_TARGET, "joined_at": _TIME, "member": bool}
 _MEMBERS = _named("name", {"name": str, **_PLACE})
 _SNAPSHOT = {"version": str, "snapshot_started": _TIME, "oldest_mtime": int, "sealed_for": _named("node", _SEALED)}
-_VERDICT = {"verdict": one_of("ok", "failed"), "codes": [str], "digest": str, "slice": COUNT, "slices": COUNT}
+_SLICE = {"slice": COUNT, "slices": COUNT}
+_VERDICT = {"verdict": one_of("ok", "failed"), "codes": [str], "digest": str, "not_checked": str, **_SLICE}
 #: Where production moves to. Without hosts, the move is over.
 _MOVE = {"hosts": [str], "target": str, "leaving": [str], "dead": [str], "machines": [_SEAL_TARGET], "redirected": bool}
 KINDS = {

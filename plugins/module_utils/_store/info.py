@@ -73,6 +73,7 @@ def _described(
         "complete": entry.usable and not lacks,
         "verdict": entry.verdict,
         "verified": entry.verdict == "ok",
+        "not_checked": entry.not_checked,
         "pin": notes["pin"],
         "suspect": [problem._asdict() for problem in entry.suspect],
         "reasons": [problem._asdict() for problem in entry.problems + lacks],
@@ -102,6 +103,7 @@ def _row(item: t.Mapping[str, t.Any]) -> tuple[str, ...]:
     pin = item["pin"]["who"] if item["pin"] else "-"
     worth = ", ".join(f"{pair['node']}: {pair['kind']}" for pair in item.get("pairs", ()))
     problems = [reason["message"] for reason in (*item["reasons"], *item["suspect"])]
-    remarks = "; ".join(filter(None, (worth, *problems)))
+    remarks = "; ".join(filter(None, (worth, *problems, item["not_checked"])))
     state = "suspect" if item["suspect"] else state
-    return item["id"], str(item.get("bytes", "-")), state, item["verdict"], started, pin, remarks
+    verdict = "not checked" if item["not_checked"] else item["verdict"]
+    return item["id"], str(item.get("bytes", "-")), state, verdict, started, pin, remarks

@@ -348,6 +348,8 @@ class Folded:
         blind = not good and (slices is None or not _STRUCTURAL.isdisjoint(data.get("codes") or [""]))
         self._slices[name] = None if blind else []
         self.backups.get(name, {}).update(verdict="ok" if good else "failed", verified_at=event.time)
+        if data.get("not_checked") is not None:
+            self.backups.get(name, {}).update(not_checked=data["not_checked"])
 
     def _on_pruned(self, event: Event) -> None:
         self.pruned[event.subject] = _stamped(event)

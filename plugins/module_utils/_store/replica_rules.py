@@ -147,7 +147,7 @@ def report(result: Mapping[str, Any]) -> list[str]:
         state = "verified and published" if backup["published"] else "not published"
         lines.append(f"{backup['action']} {backup['id']}, {backup['bytes']} bytes, {state}{reasons}")
     lines += [f"bundle {part}" for part in result["parts"]]
-    lines.append(f"{result['kept']} backups were already intact here")
+    lines.append(f"{result['kept']} backups were already here")
     for site in result["sites"]:
         missing = f", {site['missing']} missing" if site["missing"] else ""
         lines.append(

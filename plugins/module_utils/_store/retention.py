@@ -170,7 +170,7 @@ def _floor(newest_first: Sequence[Item], keep: int) -> dict[str, list[Problem]]:
         found[newest_first[0].id] = [Problem("SUSPECT", "the newest backup, although it is suspect")]
     for code, words, members in (
         ("FLOOR", "verified copies", [item for item in own if item.counts]),
-        ("FLOOR", "with intact data, although a part is missing", [item for item in own if item.verdict == "ok"]),
+        ("FLOOR", "with verified data, although a part is missing", [item for item in own if item.verdict == "ok"]),
         ("UNVERIFIED", "copies, and not verified yet", [item for item in own if item.verdict != "failed"]),
         ("NEWEST", "copies, although it failed", own),
     ):

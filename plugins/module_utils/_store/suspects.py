@@ -41,7 +41,7 @@ END_THE_DOUBT = (
     f"{command('ship_backups', dsm_backup_now='true')}."
 )
 
-_ARCHIVE_ENDINGS = (".gz", ".tar", ".tgz", ".xz", ".zip", ".zst")
+_ARCHIVE_ENDINGS = (".gz", ".tar", ".tbz", ".tgz", ".txz", ".tzst", ".xz", ".zip", ".zst", ".zstd")
 #: Names of backups of the audit log. The vendor does not publish them.
 _AUDIT = re.compile("audit(s|logs?|backups?)?(?![a-z])", re.IGNORECASE)
 #: Names that say whether a backup of the database includes the audit log.

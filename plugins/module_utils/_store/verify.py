@@ -23,7 +23,7 @@ from .._base.errors import DsmError, Refused, Unreadable
 from .._base.playbooks import command
 from .._base.reasons import Reason, Reasons, split
 from . import archive_check, bundles, events, freshness, suspects
-from .backup_status import Entry, distinct, suspect_since_last_good
+from .backup_status import Entry, distinct, not_checked_sentence, suspect_since_last_good
 from .manifest import Manifest
 from .sites import lag_problems, other_site, sites
 from .store import ClusterStore
@@ -77,6 +77,7 @@ class Verdict:
     files: int = 0
     seconds: float = 0.0
     structure: str = "unknown"
+    not_checked: str = ""
     provenance: str = "unknown"
     digest: str = ""
     published_at: str | None = None
@@ -92,8 +93,8 @@ class Verdict:
     def row(self) -> tables.Row:
         cells = (
             "whole" if self.files else "nothing",
-            self.verdict,
-            "; ".join(reason.message for reason in self.reasons),
+            "not checked" if self.not_checked and not self.reasons else self.verdict,
+            "; ".join(reason.message for reason in self.reasons) or self.not_checked,
         )
         return tables.Row(self.id, self.bytes, cells, alone=bool(self.reasons))
 
@@ -323,8 +324,12 @@ class Verification:
         verdict.provenance = self._provenance(manifest)
         verdict.partial = not due and self.request.turns > 1
         verdict.reasons += _differences(data, manifest, verdict)
-        if not verdict.reasons and not verdict.partial:
-            verdict.structure, verdict.reasons = archive_check.check_published(
+        if verdict.reasons:
+            return
+        if verdict.partial:
+            verdict.not_checked = entry.not_checked
+        else:
+            verdict.structure, verdict.reasons, verdict.not_checked = archive_check.check_published(
                 data, [file.path for file in manifest.files], lambda text: self.notes.append(f"{entry.id}: {text}")
             )
 
@@ -346,6 +351,8 @@ class Verification:
                 return
         codes = sorted({reason.code for reason in verdict.reasons})
         data = {"verdict": verdict.verdict, "digest": verdict.digest, "bytes": verdict.bytes, "codes": codes}
+        if not codes:
+            data["not_checked"] = verdict.not_checked
         if request.turns > 1:
             # Each read of a rotation is recorded, because that moves the backup to the end of the queue.
             yield "verified", name, dict(data, slice=self.turn, turns=request.turns)
@@ -357,7 +364,7 @@ class Verification:
         (standing, accepted) = split(self.reasons, accept)
         entries = self.store.entries()
         verdicts = [verdict.as_dict() for verdict in self.verdicts]
-        summary = self._summary(standing, entries)
+        summary = " ".join(filter(None, (self._summary(standing, entries), self._not_checked())))
         remedy = "Transfer it again while the delivery host still has it."
         damage = [
             Reason(code, f"{verdict.id}: {why}", remedy) for verdict in self.verdicts for code, why in verdict.reasons
@@ -390,6 +397,9 @@ class Verification:
         newest = "the newest"
         if read < stored:
             intact = f"Read {read} of {stored} backups and found no damage"
+        elif self._not_checked():
+            intact = "The backup matches its checksums" if read == 1 else f"All {read} backups match their checksums"
+            newest = "it" if read == 1 else newest
         elif read == 1:
             intact = "The backup is intact"
             newest = "it"
@@ -400,6 +410,10 @@ class Verification:
             return f"{intact}, but {newest} is too old." if old else f"{intact}, but other checks failed."
         ages = [entry.taken.age(time.time()) for entry in distinct(entries)[-1:]]
         return f"{intact}, {newest} is {freshness.spoken(ages[0])} old." if ages else f"{intact}."
+
+    def _not_checked(self) -> str:
+        """Return a sentence about the backups that are not known to be complete; "" if there is none."""
+        return not_checked_sentence([verdict.not_checked for verdict in self.verdicts if not verdict.reasons])
 
 
 def _some(names: t.Sequence[str]) -> str:

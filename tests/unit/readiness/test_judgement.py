@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import Problem, utc_seconds, utc_text
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import judgement, readiness_wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.situation import Situation, StandBy
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import page
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import heading, nodes, page
 
 NOW = "2026-12-22T02:05:00Z"
 JOINED, DRILLED, ROTATED = "2026-11-03T09:12:40Z", "2026-11-24T10:31:09Z", "2026-12-01T00:00:00Z"
@@ -299,12 +299,22 @@ def test_after_a_failover_it_names_the_next_dr_node_and_the_way_home() -> None:
 
 def test_the_report_says_what_is_lost_how_long_it_takes_and_what_comes_next() -> None:
     found = judgement.judge(READY)
-    assert found["recovery"] == {"backup": "b2", "node": "dr1", "taken_at": "2026-12-22T01:13:00Z"}
+    assert found["recovery"] == {"backup": "b2", "node": "dr1", "taken_at": "2026-12-22T01:13:00Z", "not_checked": ""}
     assert found["data_loss"] == {"seconds": 52 * 60, "target": 7200, "met": True}
     assert (found["recovery_time"]["low"], found["recovery_time"]["high"]) == (1200, 1500)
     assert found["sentence"] == "Ready: dr1 can take over in 20 min to 25 min, losing 52 min of data."
     assert [one["at"] for one in found["next"]] == ["2026-12-22T03:13:00Z", "2027-02-22T10:31:09Z"]
     assert found["backups"][-1]["pairs"] == {"dr1": "presumed"}
+
+
+def test_a_backup_that_is_not_checked_is_called_so_and_changes_no_verdict() -> None:
+    backups = [{**backup, "not_checked": "the format is unknown"} for backup in READY.backups]
+    found = judgement.judge(replace(READY, backups=backups))
+    sentence = "That backup is not checked for completeness: the format is unknown."
+    assert found["verdict"] == "ready"
+    assert sentence in readiness_wording.lines([found])
+    assert sentence in str(heading.targets(found))
+    assert str(nodes.all_backups(found)).count("not checked") == len(backups)
 
 
 def test_a_refusal_of_all_nodes_is_told_once_and_leaves_none_to_recover_on() -> None:

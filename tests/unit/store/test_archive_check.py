@@ -21,7 +21,8 @@ from typing import Callable
 import pytest
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Unreadable
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import archive_check
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import archive_check, archives
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.streams import Budget
 
 CONTENT = random.Random(1).randbytes(40_000)
 
@@ -44,7 +45,28 @@ def zipped(method: int = zipfile.ZIP_DEFLATED) -> bytes:
     return data.getvalue()
 
 
+def by_program(*argv: str) -> Callable[[bytes], bytes]:
+    return lambda data: subprocess.run([*argv, "-c"], input=data, capture_output=True, check=True).stdout
+
+
+def skippable(data: bytes = b"of another program") -> bytes:
+    return b"\x5a\x2a\x4d\x18" + len(data).to_bytes(4, "little") + data
+
+
+zstd, lz4 = by_program("zstd"), by_program("lz4")
+PACKERS = {"gzip": gzip.compress, "bzip2": bz2.compress, "xz": lzma.compress, "zstd": zstd, "lz4": lz4}
+each_packer = pytest.mark.parametrize("pack", PACKERS.values(), ids=list(PACKERS))
 FORMATS = {
+    "tar.zst": zstd(tar()),
+    "zst": zstd(CONTENT),
+    "without-checksum.zst": by_program("zstd", "--no-check", f"--stream-size={len(CONTENT)}")(CONTENT),
+    "skippable.zst": skippable() + zstd(CONTENT),
+    "tar.lz4": lz4(tar()),
+    "lz4": lz4(CONTENT),
+    "small-blocks.lz4": by_program("lz4", "-B4", "-BX", "-BD", "--no-frame-crc")(CONTENT * 4),
+    "skippable.lz4": skippable(bytes(600)) + lz4(CONTENT),
+    "tar.zst.gz": gzip.compress(zstd(tar())),
+    "tar.lz4.zst": zstd(lz4(tar())),
     "tar.gz": gzip.compress(tar()),
     "gz": gzip.compress(CONTENT),
     "two-streams.gz": gzip.compress(CONTENT) + gzip.compress(CONTENT),
@@ -60,23 +82,33 @@ FORMATS = {
 
 def verdict(path: Path, data: bytes) -> tuple[str, str]:
     path.write_bytes(data)
-    return archive_check.check_file(str(path), print)
+    with open(path, "rb") as file:
+        return archives.read(file, Budget(1 << 30))[:2]
+
+
+def outcome(directory: Path, files: bytes | dict[str, bytes]) -> str:
+    """Return "complete", the codes of the problems, or why a backup with these files is not checked."""
+    named = files if isinstance(files, dict) else {"backup": files}
+    for name, data in named.items():
+        (directory / name).write_bytes(data)
+    checked = archive_check.check(str(directory), named)
+    return " ".join(problem.code for problem in checked.problems) or checked.not_checked or "complete"
 
 
 @pytest.mark.parametrize("name", FORMATS)
 def test_only_a_whole_archive_is_complete(name: str, tmp_path: Path) -> None:
     data = FORMATS[name]
     (tmp_path / name).write_bytes(data)
-    assert archive_check.check(str(tmp_path), [name]) == ("archive", [])
+    assert archive_check.check(str(tmp_path), [name]) == ("archive", [], "")
     for end in [len(data) * part // 16 for part in range(1, 16)] + [len(data) - 1][: not name.endswith("tar")]:
         (tmp_path / name).write_bytes(data[:end])
-        kind, problems = archive_check.check(str(tmp_path), [name])
+        kind, problems, _not_checked = archive_check.check(str(tmp_path), [name])
         # The first half of this file is a complete gzip stream, so the missing second one cannot be noticed.
         whole = name == "two-streams.gz" and end == len(data) // 2
         assert kind == "archive" and [problem.code for problem in problems] == ([] if whole else ["TRUNCATED"]), end
 
 
-@pytest.mark.parametrize("pack", [bytes, gzip.compress, bz2.compress, lzma.compress])
+@pytest.mark.parametrize("pack", [bytes, *PACKERS.values()])
 @pytest.mark.parametrize("form", [tarfile.GNU_FORMAT, tarfile.PAX_FORMAT])
 def test_a_tar_that_was_cut_is_found_although_what_packed_it_ended_well(
     form: int, pack: Callable[[bytes], bytes], tmp_path: Path
@@ -91,7 +123,7 @@ def test_a_tar_that_was_cut_is_found_although_what_packed_it_ended_well(
         assert kind and problem, end
 
 
-@pytest.mark.parametrize("name", ["gz", "tar.bz2", "tar.xz", "zip", "bzip2.zip", "lzma.zip"])
+@pytest.mark.parametrize("name", ["gz", "tar.bz2", "tar.xz", "tar.zst", "lz4", "zip", "bzip2.zip", "lzma.zip"])
 def test_a_flipped_bit_is_found(name: str, tmp_path: Path) -> None:
     for part in range(1, 8):
         data = bytearray(FORMATS[name])
@@ -132,18 +164,166 @@ def test_an_encrypted_member_is_no_damage_and_hides_none(tmp_path: Path) -> None
     data = bytearray(FORMATS["zip"])
     for at in (data.rindex(b"PK\3\4") + 6, data.rindex(b"PK\1\2") + 8):
         data[at] |= 1
-    assert verdict(tmp_path / "a.zip", bytes(data)) == ("zip", "")
+    assert outcome(tmp_path, bytes(data)) == "a member of a zip is encrypted"
     data[data.index(CONTENT[:0]) + 100] ^= 1
     assert "first" in verdict(tmp_path / "a.zip", bytes(data))[1]
 
 
-@pytest.mark.parametrize("pack", [gzip.compress, lzma.compress, bz2.compress])
+@each_packer
 @pytest.mark.parametrize("content", [tar(), CONTENT, b""], ids=["tar", "much", "nothing"])
 def test_a_block_that_was_filled_up_with_zeros_is_no_damage(
     content: bytes, pack: Callable[[bytes], bytes], tmp_path: Path
 ) -> None:
-    kind, problem = verdict(tmp_path / "a", pack(content) + bytes(10_240))
-    assert kind and not problem
+    assert outcome(tmp_path, pack(content) + bytes(10_240)) == "complete"
+
+
+@each_packer
+@pytest.mark.parametrize("between", [b"", bytes(8)], ids=["next to each other", "padded"])
+def test_all_streams_of_a_file_are_read(pack: Callable[[bytes], bytes], between: bytes, tmp_path: Path) -> None:
+    first, second = pack(tar()[:51_200]) + between, pack(tar()[51_200:])
+    assert outcome(tmp_path, first + second) == "complete"
+    assert outcome(tmp_path, first) == "TRUNCATED"
+    for end in (1, 2, 3, 5, 100, len(second) - 1):
+        assert outcome(tmp_path, pack(CONTENT) + between + second[:end]) == "TRUNCATED", end
+
+
+@each_packer
+def test_no_beginning_of_a_stream_is_complete(pack: Callable[[bytes], bytes], tmp_path: Path) -> None:
+    whole = pack(b"a table " * 20)
+    found = {outcome(tmp_path, whole[:end]) for end in range(len(whole))}
+    assert found == {archives.UNKNOWN_FORMAT, "TRUNCATED"}
+
+
+@each_packer
+def test_a_file_whose_end_was_never_written_is_cut(pack: Callable[[bytes], bytes], tmp_path: Path) -> None:
+    whole = pack(random.Random(2).randbytes(400_000))
+    assert outcome(tmp_path, whole[:100_000] + bytes(3_000_000)) == "TRUNCATED"
+
+
+@pytest.mark.parametrize("pack", [zstd, lz4], ids=["zstd", "lz4"])
+def test_skippable_frames_are_passed_and_can_be_cut(pack: Callable[[bytes], bytes], tmp_path: Path) -> None:
+    whole = skippable() + pack(tar()[:999]) + skippable(b"") + pack(tar()[999:]) + skippable()
+    assert outcome(tmp_path, whole) == "complete"
+    assert outcome(tmp_path, whole[:-1]) == "TRUNCATED"
+    assert outcome(tmp_path, skippable()) == "TRUNCATED"
+
+
+@pytest.mark.parametrize("pack", [bytes, *PACKERS.values()], ids=["tar", *PACKERS])
+def test_other_bytes_after_an_archive_are_not_checked_and_hide_no_cut(
+    pack: Callable[[bytes], bytes], tmp_path: Path
+) -> None:
+    assert outcome(tmp_path, pack(tar()) + b"a signature") == archives.OTHER_BYTES
+    assert outcome(tmp_path, pack(tar()[:50_000]) + b"a signature") == "TRUNCATED"
+
+
+def test_a_tar_that_was_appended_to_another_is_read(tmp_path: Path) -> None:
+    assert outcome(tmp_path, tar() + tar()) == "complete"
+    assert outcome(tmp_path, tar() + tar()[:50_000]) == "TRUNCATED"
+
+
+def test_a_tar_of_the_oldest_kind_is_known_by_its_checksum(tmp_path: Path) -> None:
+    (tmp_path / "table").write_bytes(CONTENT)
+    whole = subprocess.check_output(["tar", "-cf", "-", "--format=v7", "-C", tmp_path, "table"])
+    assert outcome(tmp_path, whole) == "complete"
+    assert outcome(tmp_path, whole[:20_000]) == "TRUNCATED"
+
+
+def test_a_zip_that_is_cut_after_a_zip_in_it_is_not_complete(tmp_path: Path) -> None:
+    data = io.BytesIO()
+    with zipfile.ZipFile(data, "w") as archive:
+        archive.writestr("first.zip", zipped())
+        archive.writestr("second", CONTENT)
+    assert outcome(tmp_path, data.getvalue()[:-20_000]) == "the directory of a zip lacks its first member"
+
+
+def test_what_is_packed_too_deep_is_not_checked(tmp_path: Path) -> None:
+    assert outcome(tmp_path, gzip.compress(zipped())) == "a zip file is packed into another one"
+    assert outcome(tmp_path, zstd(lz4(zstd(gzip.compress(tar()))))) == "a gzip file is packed into another one"
+
+
+@pytest.mark.parametrize("program", ["zstd", "lz4"])
+@pytest.mark.parametrize(
+    ("script", "why"),
+    [("", "install the package"), ("exit 127", "install the package"), ("kill -KILL $$", "signal 9")],
+    ids=["missing", "broken", "killed"],
+)
+def test_without_its_program_a_file_is_not_checked_and_a_cut_is_still_found(
+    program: str, script: str, why: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    whole = PACKERS[program](random.Random(3).randbytes(400_000))
+    if script:
+        (tmp_path / program).write_text(f"#!/bin/sh\n{script}\n")
+        (tmp_path / program).chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    assert why in outcome(tmp_path, whole)
+    assert outcome(tmp_path, whole[:-1]) == "TRUNCATED"
+
+
+def test_a_frame_that_needs_much_memory_or_a_dictionary_is_not_checked(tmp_path: Path) -> None:
+    long = by_program("zstd", "--long=28")(CONTENT)
+    assert "more than 128 MiB of memory" in outcome(tmp_path, long)
+    assert outcome(tmp_path, long[:-1]) == "TRUNCATED"
+    assert outcome(tmp_path, by_program("zstd", "--long=27")(CONTENT)) == "complete"
+    plain = zstd(CONTENT)
+    with_dictionary = plain[:4] + bytes([plain[4] | 1, plain[5], 7]) + plain[6:]
+    assert outcome(tmp_path, with_dictionary) == "it was compressed with a dictionary"
+
+
+@each_packer
+def test_a_small_file_is_not_unpacked_beyond_the_limit(
+    pack: Callable[[bytes], bytes], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(archive_check, "UNPACKED_BASE", 1 << 20)
+    zeros = pack(bytes(4 << 20)) * 200
+    assert outcome(tmp_path, zeros) == archive_check.OVER_LIMIT
+    assert outcome(tmp_path, zstd(zeros)) == archive_check.OVER_LIMIT
+    assert outcome(tmp_path, pack(b"") * 20_000) == archive_check.OVER_LIMIT
+    assert archive_check.check_published(str(tmp_path), ["backup"]) == (
+        "unknown",
+        [],
+        "it unpacks to more than the limit",
+    )
+
+
+@pytest.mark.parametrize("name", ["tar", "tar.gz", "tar.zst", "zip"])
+@pytest.mark.parametrize(
+    "endings",
+    [[".aa", ".ab", ".ac"], [".001", ".002", ".003"], [f".part{number}" for number in range(1, 12)]],
+    ids=["split", "7-Zip", "eleven"],
+)
+def test_the_parts_of_a_split_archive_are_read_as_one(name: str, endings: list[str], tmp_path: Path) -> None:
+    whole = FORMATS[name]
+    size = len(whole) // len(endings) + 1
+    parts = {name + ending: whole[number * size :][:size] for number, ending in enumerate(endings)}
+    assert outcome(tmp_path, {**parts, f"{name}.ok": b""}) == "complete"
+    first, *later = parts
+    for lost in (later[0], later[-1]):
+        assert outcome(tmp_path, {part: data for part, data in parts.items() if part != lost}) == "TRUNCATED"
+    assert outcome(tmp_path, {part: data for part, data in parts.items() if part != first}) == archives.UNKNOWN_FORMAT
+
+
+def test_a_numbered_archive_does_not_complete_the_one_before_it(tmp_path: Path) -> None:
+    without_marker = tar().rstrip(b"\0")
+    without_marker += bytes(-len(without_marker) % 512)
+    assert outcome(tmp_path, {"db1": without_marker, "db2": tar()}) == "TRUNCATED"
+
+
+@pytest.mark.parametrize(
+    ("beside", "expected"),
+    [
+        ({"b.lz4": FORMATS["tar.lz4"], "info.json": b"{}", "a.sig": CONTENT[:500], "a.done": b""}, "complete"),
+        ({"b.lz4": FORMATS["tar.lz4"][:-9]}, "TRUNCATED"),
+        ({"b.enc": CONTENT}, archives.UNKNOWN_FORMAT),
+        ({"b.zst": b""}, archives.UNKNOWN_FORMAT),
+        ({"b.pem": b"-----BEGIN CMS-----\n"}, archives.UNKNOWN_FORMAT),
+        ({"b.sql": b"INSERT\n" * 10_000}, archives.UNKNOWN_FORMAT),
+    ],
+    ids=["notes", "cut", "encrypted", "empty", "encrypted as text", "long text"],
+)
+def test_a_directory_is_complete_if_all_files_with_data_are(
+    beside: dict[str, bytes], expected: str, tmp_path: Path
+) -> None:
+    assert outcome(tmp_path, {"a.zst": FORMATS["tar.zst"], **beside}) == expected
 
 
 def test_a_disk_that_fails_is_not_told_as_a_file_that_was_cut(tmp_path: Path) -> None:
@@ -159,10 +339,10 @@ def test_a_file_that_went_away_is_unreadable(table: Path) -> None:
             archive_check.check(str(table), [path])
 
 
-@pytest.mark.parametrize("content", [b"x", b"", b"PK", CONTENT, b"\x28\xb5\x2f\xfd rest"])
+@pytest.mark.parametrize("content", [b"x", b"", b"PK", CONTENT, b"Salted__" + CONTENT])
 def test_nothing_is_assumed_of_other_formats(content: bytes, tmp_path: Path) -> None:
     (tmp_path / "file").write_bytes(content)
-    assert archive_check.check(str(tmp_path), ["file"]) == ("unknown", [])
+    assert archive_check.check(str(tmp_path), ["file"]) == ("unknown", [], archives.UNKNOWN_FORMAT)
 
 
 @pytest.fixture
@@ -177,8 +357,15 @@ def table(tmp_path: Path) -> Path:
 
 
 def check(root: Path) -> tuple[str, list[str]]:
-    kind, problems = archive_check.check(str(root), [str(path.relative_to(root)) for path in root.rglob("*.*")])
-    return kind, sorted(problem.code for problem in problems)
+    checked = archive_check.check(str(root), [str(path.relative_to(root)) for path in root.rglob("*.*")])
+    return checked.structure, sorted(problem.code for problem in checked.problems)
+
+
+def test_a_table_is_checked_by_its_digest_although_it_begins_like_zstd(tmp_path: Path) -> None:
+    chunks = (zstd(CONTENT) + b"crc!") * 2
+    files = {"nb-1-big-Data.db": chunks, "nb-1-big-TOC.txt": b"Data.db\n"}
+    assert outcome(tmp_path, files) == "a table of Cassandra has no Digest.crc32"
+    assert outcome(tmp_path, {**files, "nb-1-big-Digest.crc32": b"%d" % zlib.crc32(chunks)}) == "complete"
 
 
 @pytest.mark.parametrize("component", ["Data.db", "Index.db", "Statistics.db", "Digest.crc32"])

@@ -198,7 +198,7 @@ def test_a_report_tells_what_was_done_then_how_new_each_site_is() -> None:
         "bring 1, 7 bytes, verified and published",
         "repair 2, 0 bytes, not published; a; b",
         "bundle config",
-        "4 backups were already intact here",
+        "4 backups were already here",
         "oor (here): 2 of 3 copies verified, the newest of them none",
         "dc1: 3 of 3 copies verified, the newest of them 2026-11-22, 1 missing",
         "look there",

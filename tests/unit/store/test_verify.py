@@ -63,20 +63,50 @@ def test_what_is_right_is_ok_and_recorded_once_a_run(filler: Filler) -> None:
         (verdict,) = verify(filler, run_id="one").verdicts
     assert (verdict.verdict, verdict.structure, verdict.files, verdict.partial) == ("ok", "archive", 1, False)
     (listed,) = module("backup_info", filler).backups
-    assert recorded(filler) == [(name, {"verdict": "ok", "digest": listed.digest, "bytes": listed.bytes, "codes": []})]
+    facts = {"verdict": "ok", "digest": listed.digest, "bytes": listed.bytes, "codes": [], "not_checked": ""}
+    assert recorded(filler) == [(name, facts)]
     assert listed.verified and listed.last_full_read and metrics(filler)["least_recent_read_timestamp_seconds"]
 
 
 def test_the_answer_is_one_sentence(filler: Filler, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(time, "time", lambda: filler.start + 14 * 3600 + 52 * 60)
-    fill(filler, "ok")
+    filler.publish(files=(("backup", archive()),))
+    filler.close()
     assert verify(filler, fails=True, require=["config"]).msg.startswith(
         "The backup is intact, but other checks failed."
     )
-    fill(filler, *["ok"] * 13)
+    for size in range(13):
+        fill(filler, "ok", files=(("backup", archive(30_000 + size)),))
     assert verify(filler).summary == "All 14 backups are intact, the newest is 52 minutes old."
     assert verify(filler, slice="auto/7").summary.startswith("Read 2 of 14 backups and found no damage, the newest is")
     assert verify(filler, max_age=60).summary == "All 14 backups are intact, but the newest is too old."
+
+
+def test_a_backup_that_cannot_be_read_to_its_end_is_not_checked_and_still_counts(filler: Filler) -> None:
+    fill(filler, "", files=(("backup", archive()),))
+    fill(filler, "", files=(("backup", b"Salted__" + bytes(30_000)),))
+    sentence = "1 backup is not checked for completeness: the format is unknown, or encrypted."
+    result = verify(filler)
+    assert result.summary.startswith("All 2 backups match their checksums, the newest is")
+    assert sentence in result.summary
+    assert [(verdict.verdict, bool(verdict.not_checked)) for verdict in result.verdicts] == [("ok", 0), ("ok", 1)]
+    catalogue = module("backup_info", filler)
+    assert [(item.verified, bool(item.not_checked)) for item in catalogue.backups] == [(True, False), (True, True)]
+    for table in (result.table, catalogue.table):
+        assert ["not checked" in row for row in table[1:]] == [False, True]
+    count, warning, _heading, newest, oldest = module("backup_table", filler, keep=2, dr_nodes={"dr1": ""}).table
+    assert count.endswith("1 verified.")
+    assert warning.startswith(sentence)
+    assert (" not checked " in newest, " yes " in oldest) == (True, True)
+    assert metrics(filler)["verified_copies"] == 2
+    assert all(sentence in verify(filler, slice=f"{turn}/2").summary for turn in (1, 2))
+
+
+def test_a_verdict_that_does_not_say_what_was_checked_goes_by_the_manifest(filler: Filler) -> None:
+    fill(filler, "ok", files=(("backup", archive()),), structure="unknown")
+    assert module("backup_info", filler).backups[0].not_checked == "its format was not known when it arrived"
+    verify(filler)
+    assert module("backup_info", filler).backups[0].not_checked == ""
 
 
 def recorded(filler: Filler) -> list[tuple[str, dict[str, Any]]]:

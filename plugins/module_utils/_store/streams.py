@@ -1,0 +1,154 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""What the readers of archives share: bytes that are read once from first to last, and a limit for their work."""
+
+from __future__ import annotations
+
+import bisect
+import io
+import itertools
+import os
+import typing as t
+
+#: The most bytes that are held at a time
+PIECE = 1 << 20
+#: Bytes that are read from a file at a time
+SIP = 64 << 10
+
+
+class Damaged(Exception):
+    """A file is cut off, or contradicts itself."""
+
+
+class NotChecked(Exception):
+    """A file may be complete, but cannot be read to its end here. The text says why, and names no file."""
+
+
+class OverLimit(Exception):
+    """A backup unpacks to more than its limit."""
+
+
+class Budget:
+    """The bytes that the files of one backup may still unpack to."""
+
+    #: A header counts as this many bytes, because reading it takes as long.
+    HEADER = 4096
+
+    def __init__(self, limit: int) -> None:
+        self.limit = limit
+        self._left = limit
+
+    def spend(self, count: int) -> None:
+        self._left -= count
+        if self._left < 0:
+            raise OverLimit
+
+    def counted(self, pieces: t.Iterable[bytes]) -> t.Iterator[bytes]:
+        """Yield pieces as long as the budget lasts."""
+        for piece in pieces:
+            self.spend(len(piece))
+            yield piece
+
+
+class Stream:
+    """Pieces of bytes as a file that only goes forward."""
+
+    def __init__(self, pieces: t.Iterator[bytes]) -> None:
+        self._pieces = pieces
+        self._held = b""
+        self._used = 0  # bytes of ``_held`` that were read
+        self._position = 0
+
+    def peek(self, count: int) -> bytes:
+        """Return the next bytes, and leave them to be read. There are fewer only at the end."""
+        while len(self._held) - self._used < count:
+            piece = next(self._pieces, None)
+            if piece is None:
+                break
+            self._held = self._held[self._used :] + piece
+            self._used = 0
+        return self._held[self._used : self._used + count]
+
+    def advance(self, count: int) -> None:
+        """Pass over bytes that :meth:`peek` has returned."""
+        self._used += count
+        self._position += count
+
+    def read(self, count: int) -> bytes:
+        # The header of a tar may claim any length for a name.
+        data = self.peek(max(0, min(count, PIECE)))
+        self.advance(len(data))
+        return data
+
+    def tell(self) -> int:
+        return self._position
+
+    def seek(self, position: int) -> None:
+        if position < self._position:
+            raise Damaged("a member begins before the end of the one before it")
+        while self._position < position and self.peek(1):
+            self.advance(min(position - self._position, len(self._held) - self._used))
+
+    def skip_zeros(self) -> int:
+        """Pass over padding. Returns its length."""
+        began = self._position
+        while self.peek(1) == b"\0":
+            piece = self.peek(SIP)
+            self.advance(len(piece) - len(piece.lstrip(b"\0")))
+        return self._position - began
+
+    def drain(self) -> None:
+        """Read to the end, so that whatever makes the pieces checks all of them."""
+        for _piece in self._pieces:
+            pass
+
+
+class FileStream(Stream):
+    """A file from its beginning. What is passed over is not read."""
+
+    def __init__(self, file: t.BinaryIO) -> None:
+        super().__init__(iter(lambda: file.read(SIP), b""))
+        self.file = file
+
+    def seek(self, position: int) -> None:
+        if position <= self.file.tell():
+            super().seek(position)
+            return
+        self._position = self.file.seek(position)
+        self._held = b""
+        self._used = 0
+
+
+class Joined(io.RawIOBase):
+    """The parts of a file that was split, as one file."""
+
+    def __init__(self, paths: t.Sequence[str]) -> None:
+        super().__init__()
+        self._paths = paths
+        self._starts = [0, *itertools.accumulate(map(os.path.getsize, paths))]
+        self._position = 0
+
+    def readable(self) -> bool:
+        return True
+
+    def seekable(self) -> bool:
+        return True
+
+    def seek(self, offset: int, whence: int = os.SEEK_SET) -> int:
+        origins = {os.SEEK_SET: 0, os.SEEK_CUR: self._position, os.SEEK_END: self._starts[-1]}
+        if origins[whence] + offset < 0:
+            raise Damaged("it refers to a place before its beginning")
+        self._position = origins[whence] + offset
+        return self._position
+
+    def readinto(self, buffer: t.Any) -> int:
+        number = bisect.bisect_right(self._starts, self._position) - 1
+        if number == len(self._paths):
+            return 0
+        with open(self._paths[number], "rb") as part:
+            part.seek(self._position - self._starts[number])
+            count = part.readinto(buffer)
+        self._position += count
+        return count
