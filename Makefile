@@ -26,6 +26,8 @@ DEMO := build/demo-venv/.installed-$(shell { cat requirements/demo.txt; pwd; } |
 DOCS := build/docs-venv/.installed-$(shell { cat requirements/docs.txt; pwd; } | $(DIGEST))
 # make mutations has mutmut.
 MUTMUT := build/mutations-venv/.installed-$(shell { cat requirements/mutations.txt; pwd; } | $(DIGEST))
+# The collections that the ready task files call
+COLLECTIONS := build/redirection/.unpacked-$(shell cat requirements/collections.txt | $(DIGEST))
 LINK := build/collections/ansible_collections/kmsops/fortanix_dsm
 LAB := lab/lab
 # Debian packages
@@ -57,6 +59,7 @@ export PYTHONDONTWRITEBYTECODE := 1
 export LC_ALL := C.UTF-8
 
 .PHONY: help demo docs venv machine rehearsal test nightly check lint types units contract reuse sanity integration compat compat-ends
+.PHONY: redirection-parts
 .PHONY: search explore conform mutations outputs payload variables codes guesses bench-test short-stories stories lab lab-build lab-down lab-selftest truth bench bench-playbooks bench-store release awx-test lock clean
 
 ##@ Start here
@@ -231,6 +234,8 @@ release: lint $(IMPORTER) ## Write the tarball of the last commit, its notes, de
 
 venv: $(STAMP) $(LINK) ## Create the locked virtual environment (.venv)
 
+redirection-parts: $(COLLECTIONS)
+
 clean: ## Remove build results and the virtual environment (the lab's cache stays)
 	rm -rf build .venv .mypy_cache .ruff_cache .pytest_cache
 
@@ -260,6 +265,10 @@ $(DOCS):
 
 $(MUTMUT):
 	@requirements/make-venv "$(PYTHON)" build/mutations-venv requirements/mutations.txt
+	@touch $@
+
+$(COLLECTIONS): | $(STAMP)
+	@requirements/unpack-collections $(BIN)/python build/redirection community/general amazon/aws
 	@touch $@
 
 $(LINK):

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Provides the collection ``awx.awx`` from the wheel of ``ansible`` that ``requirements/awx.txt`` pins."""
+"""Provides the collection ``awx.awx`` from the wheel of ``ansible`` that ``requirements/collections.txt`` pins."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ import tempfile
 import zipfile
 from pathlib import Path
 
-LOCK = Path(__file__).resolve().parents[2] / "requirements" / "awx.txt"
+LOCK = Path(__file__).resolve().parents[2] / "requirements" / "collections.txt"
 
 
 def provide() -> Path:
