@@ -29,6 +29,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster impor
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import (
     backup_job_rules,
+    haproxy,
     responses,
     wording,
 )
@@ -226,6 +227,8 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_failed_tasks": _task_files.failure,
     "_former_cluster": ship_plan.former_cluster,
     "_from_host": _host_text.as_text,
+    "_haproxy_switch": haproxy.switch,
+    "_haproxy_unswitched": haproxy.unswitched,
     "_host_keys_discovered": _host_keys.discovered,
     "_host_keys_of_inventory": _host_keys.of_inventory,
     "_host_keys_of_job": _host_keys.of_job,

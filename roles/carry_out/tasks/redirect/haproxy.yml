@@ -1,0 +1,89 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# The step "haproxy": leaves the nodes of dsm_step as the only enabled servers of a backend.
+# No rescue follows a task whose host is unreachable, so these tasks go on, and a later one fails.
+- name: Read the servers of each HAProxy
+  ansible.builtin.command:
+    argv:
+      - python3
+      - -c
+      - |
+        import socket, sys
+        haproxy = socket.socket(socket.AF_UNIX)
+        haproxy.settimeout(10)
+        haproxy.connect(sys.argv[1])
+        haproxy.sendall(b"show cli level; show servers state\n")
+        print(haproxy.makefile().read())
+      - &socket "{{ dsm_step.settings.socket | default('/run/haproxy/admin.sock', true) }}"
+  loop: "{{ dsm_step.settings.hosts | kmsops.fortanix_dsm.dsm_items }}"
+  loop_control:
+    loop_var: __carry_out_balancer
+  delegate_to: "{{ __carry_out_balancer }}"
+  become: true
+  check_mode: false
+  changed_when: false
+  failed_when: false
+  ignore_unreachable: true
+  register: __carry_out_balancers
+
+- name: Switch the backend
+  vars:
+    __carry_out_switch: "{{ __carry_out_balancers.results | kmsops.fortanix_dsm._haproxy_switch(dsm_step) }}"
+  block:
+    - name: Check that HAProxy can be switched
+      ansible.builtin.fail:
+        msg: "{{ __carry_out_switch.problem }}"
+      when: __carry_out_switch.problem | length > 0
+
+    # On all balancers first, so that no two clusters get clients at the same time
+    - name: Disable the other servers, and end their sessions
+      community.general.haproxy:
+        socket: *socket
+        backend: "{{ __carry_out_server.backend }}"
+        host: "{{ __carry_out_server.name }}"
+        state: disabled
+        shutdown_sessions: true
+        fail_on_not_found: true
+      loop: "{{ __carry_out_switch.disable }}"
+      loop_control: &each_server
+        loop_var: __carry_out_server
+        label: "{{ __carry_out_server.name }}"
+      delegate_to: "{{ __carry_out_server.balancer }}"
+      become: true
+      ignore_unreachable: true
+      register: __carry_out_disabled
+
+    # The module reports success when HAProxy refuses a command.
+    - name: Check that the other servers are disabled
+      ansible.builtin.fail:
+        msg: "{{ __carry_out_unswitched }}"
+      when: __carry_out_unswitched | length > 0
+      vars:
+        __carry_out_unswitched: "{{ __carry_out_disabled | kmsops.fortanix_dsm._haproxy_unswitched('disabled') }}"
+
+    - name: Enable the servers of the nodes
+      community.general.haproxy:
+        socket: *socket
+        backend: "{{ __carry_out_server.backend }}"
+        host: "{{ __carry_out_server.name }}"
+        state: enabled
+        fail_on_not_found: true
+      loop: "{{ __carry_out_switch.enable }}"
+      loop_control: *each_server
+      delegate_to: "{{ __carry_out_server.balancer }}"
+      become: true
+      ignore_unreachable: true
+      register: __carry_out_enabled
+
+    - name: Check that the servers of the nodes are enabled
+      ansible.builtin.fail:
+        msg: "{{ __carry_out_unswitched }}"
+      when: __carry_out_unswitched | length > 0
+      vars:
+        __carry_out_unswitched: "{{ __carry_out_enabled | kmsops.fortanix_dsm._haproxy_unswitched('enabled') }}"
+
+    - name: Warn of balancers that were not switched
+      kmsops.fortanix_dsm.show:
+        warning: "{{ __carry_out_switch.warning }}"
+      when: __carry_out_switch.warning | length > 0

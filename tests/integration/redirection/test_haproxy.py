@@ -1,0 +1,158 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The step ``haproxy`` against real balancers. Each node is a socket on its own loopback address."""
+
+from __future__ import annotations
+
+import socket
+import sys
+import tempfile
+from collections.abc import Iterator
+from contextlib import ExitStack
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ready_files import Controller, Played, closed_port, free_port, node, running
+
+OLD1, OLD2 = node("old1", "127.0.0.11"), node("old2", "127.0.0.12")
+DR1, SPARE = node("dr1", "127.0.0.21"), node("spare1", "192.0.2.22")
+#: That of dr1 has another name than its node, and that of spare1 another address.
+SERVERS = {"old1": "127.0.0.11", "old2": "127.0.0.12", "standby": "127.0.0.21", "spare1": "127.0.0.22"}
+PRODUCTION = ["dsm/old1", "dsm/old2", "web/old1"]
+CONFIGURATION = """
+global
+    maxconn 32
+    nbthread 1
+    stats socket {directory}/admin level admin
+    stats socket {directory}/operator level operator
+defaults
+    mode tcp
+    timeout connect 5s
+    timeout client 1h
+    timeout server 1h
+frontend service
+    bind 127.0.0.1:{port}
+    default_backend dsm
+backend dsm
+    server old1 {old1}
+    server old2 {old2}
+    server standby {standby} disabled
+    server spare1 {spare1} disabled
+backend web
+    server old1 {old1}
+"""
+
+
+@dataclass
+class Balancer:
+    directory: Path
+    port: int
+
+    def enabled(self) -> list[str]:
+        with socket.socket(socket.AF_UNIX) as client:
+            client.connect(str(self.directory / "admin"))
+            client.sendall(b"show stat -1 4 -1\n")
+            rows = [line.split(",") for line in client.makefile().read().splitlines()[1:] if line]
+        return [f"{row[0]}/{row[1]}" for row in rows if row[17] != "MAINT"]
+
+    def connect(self) -> socket.socket:
+        return socket.create_connection(("127.0.0.1", self.port), timeout=30)
+
+
+@dataclass
+class Site:
+    controller: Controller
+    balancers: dict[str, Balancer]
+    listeners: dict[str, socket.socket]
+    closed_port: int
+
+    def play(self, nodes: list[Any], leaving: list[Any], trial: bool = False, **settings: Any) -> Played:
+        """The balancers share this machine, so each runs its tasks in the directory with its sockets."""
+        hosts: dict[str, Any] = {"lost": {"ansible_host": "127.0.0.1", "ansible_port": self.closed_port}}
+        for name, balancer in self.balancers.items():
+            python = str(balancer.directory / "python")
+            hosts[name] = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": python}
+        step = {"tasks": "haproxy", "settings": {"hosts": ["lb1"], "backend": "dsm", "socket": "admin", **settings}}
+        return self.controller.play(step, nodes, leaving, trial=trial, hosts=hosts)
+
+    def enabled(self) -> list[list[str]]:
+        return [balancer.enabled() for balancer in self.balancers.values()]
+
+
+@pytest.fixture
+def site(controller: Controller) -> Iterator[Site]:
+    with ExitStack() as stack:
+        listeners = {name: stack.enter_context(socket.create_server((at, 0))) for name, at in SERVERS.items()}
+        servers = {name: "{}:{}".format(*listener.getsockname()) for name, listener in listeners.items()}
+        balancers = {name: start(stack, servers) for name in ("lb1", "lb2")}
+        yield Site(controller, balancers, listeners, stack.enter_context(closed_port()))
+
+
+def start(stack: ExitStack, servers: dict[str, str]) -> Balancer:
+    # The path of a socket must be short.
+    directory, port = Path(stack.enter_context(tempfile.TemporaryDirectory())), free_port()
+    (directory / "haproxy.cfg").write_text(CONFIGURATION.format(directory=directory, port=port, **servers))
+    (directory / "python").write_text(f'#!/bin/sh\ncd {directory} && exec {sys.executable} "$@"\n')
+    (directory / "python").chmod(0o755)
+    argv = ["haproxy", "-db", "-f", str(directory / "haproxy.cfg")]
+    stack.enter_context(running(argv, directory / "log", (directory / "operator").exists))
+    return Balancer(directory, port)
+
+
+def test_clients_move_on_each_balancer_and_a_lost_one_gets_a_warning(site: Site) -> None:
+    with site.balancers["lb1"].connect() as earlier, site.listeners["old1"].accept()[0] as served:
+        served.sendall(b"old")
+        assert earlier.recv(3) == b"old"
+        played = site.play([DR1], [OLD1, OLD2], hosts="lost, lb1, lb2")
+        assert played.problem == ""
+        assert earlier.recv(1) == b""
+    assert site.enabled() == [["dsm/standby", "web/old1"]] * 2
+    assert "HAProxy on lost is unreachable and was not switched" in played.output
+    site.listeners["standby"].settimeout(30)
+    with site.balancers["lb2"].connect() as later, site.listeners["standby"].accept()[0] as served:
+        served.sendall(b"new")
+        assert later.recv(3) == b"new"
+
+
+def test_a_trial_changes_nothing(site: Site) -> None:
+    played = site.play([DR1], [OLD1, OLD2], trial=True)
+    assert (played.problem, played.changed) == ("", False)
+    assert site.enabled() == [PRODUCTION] * 2
+
+
+def test_a_trial_names_all_that_is_wrong(site: Site) -> None:
+    problem = site.play([DR1], [OLD1, OLD2], trial=True, hosts=["lost", "lb1"], socket="operator").problem
+    assert "lost is unreachable" in problem
+    assert "HAProxy on lb1 has the level operator on this socket" in problem
+
+
+@pytest.mark.nightly
+def test_it_can_be_repeated_adds_members_and_leads_home(site: Site) -> None:
+    assert site.play([DR1], [OLD1, OLD2]).changed
+    repeated = site.play([DR1], [OLD1, OLD2])
+    assert (repeated.problem, repeated.changed) == ("", False)
+    assert site.play([DR1, SPARE], []).problem == ""
+    assert site.balancers["lb1"].enabled() == ["dsm/standby", "dsm/spare1", "web/old1"]
+    assert site.play([OLD1, OLD2], [DR1, SPARE]).problem == ""
+    assert site.balancers["lb1"].enabled() == PRODUCTION
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("trial", [True, False])
+@pytest.mark.parametrize(
+    ("nodes", "settings", "said"),
+    [
+        ([DR1, node("dr9", "192.0.2.9")], {}, "has no server for dr9 (192.0.2.9) in the backend dsm"),
+        ([DR1], {"backend": "kms"}, "has no backend kms with servers (it has: dsm, web)"),
+        ([DR1], {"socket": "missing"}, "No such file or directory): check that it runs, and the setting socket"),
+        ([DR1], {"socket": "operator"}, "add 'level admin'"),
+        ([DR1], {"hosts": ["lost"]}, "lost is unreachable"),
+    ],
+)
+def test_no_server_is_disabled_if_the_switch_cannot_work(
+    site: Site, nodes: list[Any], settings: dict[str, Any], said: str, trial: bool
+) -> None:
+    assert said in site.play(nodes, [OLD1, OLD2], trial, **settings).problem
+    assert site.enabled() == [PRODUCTION] * 2
