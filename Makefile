@@ -33,7 +33,7 @@ LAB := lab/lab
 # Debian packages
 FOR_UNITS := openssh-client openssl gnupg iproute2 chromium promtool zstd lz4
 FOR_SANITY := git shellcheck
-FOR_INTEGRATION := openssh-server iproute2 procps gcc libc6-dev rclone
+FOR_INTEGRATION := openssh-server iproute2 iptables nftables procps gcc libc6-dev rclone
 FOR_RULEBOOK := default-jre-headless
 # Two at a time, the longest first
 CHECKS := 'sanity lab-build compat-ends lint types reuse search contract'
@@ -123,6 +123,7 @@ integration: venv ## Transfers against a real sshd and a real S3 server on this 
 	@requirements/bucket-server s3
 	@$(if $(TESTS),true,requirements/bucket-server azure)
 	$(BIN)/python -m pytest -q -n 4 --dist worksteal $(TESTS) tests/integration/transfer
+	$(BIN)/python -m pytest -q -n 4 $(TESTS) tests/integration/firewall
 	$(BIN)/python -m pytest -q $(TESTS) tests/integration/buckets
 
 compat: venv ## The tests without the lab, under each other supported ansible-core whose Python is installed

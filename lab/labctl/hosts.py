@@ -27,8 +27,8 @@ STANDIN_CODE = paths.LAB / "standin" / "standin"
 #: Lets systemd confine units with mount namespaces. It could also mount the control groups of the whole machine then,
 #: so it does not get to know them.
 _CONFINING = ("--cap-add=SYS_ADMIN", "--security-opt=mask=/proc/cgroups")
-#: Lets a host add a bridge and a virtual address in its own network namespace.
-_OWN_ADDRESSES = ("--cap-add=NET_ADMIN",)
+#: Lets a host change the addresses and the firewall of its own network namespace.
+_OWN_NETWORK = ("--cap-add=NET_ADMIN",)
 
 
 @dataclass(frozen=True)
@@ -217,7 +217,7 @@ def start(host: Host, caches: Caches, image: str = "") -> None:
     podman(
         "run", "--detach", "--pull=never", "--name", host.container, "--hostname", host.name, "--label", LABEL,
         "--network", f"ns:{paths.namespace(host.namespace)}", "--no-hosts", "--systemd=always", "--restart=always",
-        *(_CONFINING if host.role == "store" else ()), *(_OWN_ADDRESSES if host.contrary else ()), *volumes,
+        *(_CONFINING if host.role == "store" else ()), *(_OWN_NETWORK if host.is_dsm else ()), *volumes,
         image or caches.image, "/sbin/init", "systemd.legacy_systemd_cgroup_controller",
         timeout=120,
     )  # fmt: skip
@@ -238,6 +238,7 @@ def await_ssh(hosts: tuple[Host, ...], *, timeout: float = 60.0) -> None:
 
 def remove(host: Host) -> None:
     podman("rm", "--force", "--time", "0", "--volumes", host.container)
+    _forget_firewall(host)
 
 
 def remove_all() -> None:
@@ -260,6 +261,13 @@ def power(host: Host, action: str) -> None:
         podman("stop", "--time", "30", host.container, timeout=60)
     elif action == "cut" and runs:
         podman("stop", "--time", "0", host.container)
+    if action != "on":
+        _forget_firewall(host)
+
+
+def _forget_firewall(host: Host) -> None:
+    """Empty the firewall of a host, as a kernel does that starts again. Its network namespace outlives it."""
+    run(namespaces.command(host.namespace, "nft", "flush", "ruleset"))
 
 
 def password_hash(password: str) -> str:

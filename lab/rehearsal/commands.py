@@ -204,7 +204,7 @@ def ansible_environment(state: pathlib.Path) -> dict[str, str]:
     SSH knows the hosts from the configuration file in ``state``, the directory of the running lab.
     """
     return {
-        "ANSIBLE_COLLECTIONS_PATH": str(CHECKOUT / "build" / "collections"),
+        "ANSIBLE_COLLECTIONS_PATH": f"{CHECKOUT}/build/collections:{CHECKOUT}/build/redirection",
         "ANSIBLE_HOME": str(CHECKOUT / "build" / "ansible"),
         "ANSIBLE_PIPELINING": "1",
         # Keep connections open, because the members are queried again minutes later.

@@ -17,8 +17,6 @@ import typing as t
 
 import yaml
 
-from rehearsal.commands import LAB
-
 #: The names of the page in the order that ``discover`` gets them, and the hosts of the lab
 HOSTS = {"fra-dsm1": "dc1-n1", "oor-dsm1": "dr1", "fra-landing": "landing", "oor-store": "store"}
 #: The variables of the vault, and the secrets of the lab that they have
@@ -52,8 +50,7 @@ class Inventory:
             dsm_backup_now_argv=lab["dsm_backup_now_argv"],
             dsm_api_key="{{ vault_dsm_api_key }}",
             dsm_restore_steps=lab["dsm_restore_steps"],
-            dsm_isolate_argv=[str(LAB), "isolate-host", "{{ inventory_hostname }}"],
-            dsm_unisolate_argv=[str(LAB), "unisolate-host", "{{ inventory_hostname }}"],
+            dsm_isolation="firewall",
             dsm_rehearsal_allowed=True,
         )
         if "dsm_api_ca" not in found:
@@ -74,7 +71,7 @@ class Inventory:
         lab, found = self.of_the_lab(), self.variables()
         backup = found["dsm_recovery_backup"]
         backup["scp"]["password"] = "{{ vault_dsm_recovery_scp_password }}"
-        self.set(dsm_open_service_steps=lab["dsm_open_service_steps"], dsm_recovery_backup=backup)
+        self.set(dsm_open_service_steps=self._by_haproxy() or lab["dsm_open_service_steps"], dsm_recovery_backup=backup)
         layout = lab["dsm_recovery_sources"][0]["layout"]
         if layout != "single":
             (source,) = found["dsm_recovery_sources"]
@@ -82,6 +79,12 @@ class Inventory:
         for name, host in self.hosts("dsm_spare_nodes").items():
             given = {"ansible_host": host["lab_address"], "dsm_datacenter": host["dsm_datacenter"]}
             self._set_host("dsm_spare_nodes", name, **given)
+
+    def _by_haproxy(self) -> list[dict[str, t.Any]]:
+        """Return the ready step for the load balancer, if the lab has one. Its socket is a file of this machine."""
+        socket = self.state / "balancer" / "haproxy.sock"
+        settings = {"hosts": ["localhost"], "backend": "dsm", "socket": str(socket)}
+        return [{"tasks": "haproxy", "settings": settings}] if socket.exists() else []
 
     def schedule_backups(self, cron_schedule: str) -> None:
         """Change the schedule in ``dsm_backup``. Playbook ``configure_backup`` applies it."""

@@ -11,7 +11,7 @@ import time
 import typing as t
 from dataclasses import dataclass
 
-from rehearsal import guide, secrets, wheelhouse
+from rehearsal import guide, isolation, secrets, wheelhouse
 from rehearsal.commands import CHECKOUT, CommandFailed, Commands, results
 
 PROVE = CHECKOUT / "lab" / "rehearsal" / "prove.yml"
@@ -79,6 +79,7 @@ class Plan:
             Step("disaster", "Cut the power of all production hosts", self.kill_production),
             Step("no_service", "Check that the load balancer answers 503", self.no_service),
             Step("fail_over", "Create a new cluster on the DR node and restore the scheduled backup", self.fail_over),
+            Step("isolation", "Try its isolation, also after a flush of its firewall and a reboot", self.try_isolation),
             Step("expand_cluster", "Join two spare nodes to the restored cluster", self.expand),
             Step("open_service", "Switch the load balancer to the restored cluster", self.open_service),
             Step("prove", "Decrypt the ciphertexts of production through every node", self.prove),
@@ -208,6 +209,19 @@ class Plan:
             )
         return {"restored": restored, "canary": _canary(DR_NODE, canary)}
 
+    def try_isolation(self) -> t.Any:
+        """Check who reaches the restored node, and whom it reaches. No recovery has this step, so it is not timed."""
+        began = time.monotonic()
+        node, production, store = (self._first_of(group) for group in ("dsm_dr_nodes", "dsm_nodes", "dsm_store"))
+        trial = isolation.Trial(self.commands, node, production, store)
+        events = {"the restore": lambda: None, "a flush": trial.flush, "a reboot": trial.reboot}
+        for name, event in events.items():
+            event()
+            if mistakes := trial.mistakes():
+                raise NotProven(f"after {name}, the isolation is wrong for {'; '.join(mistakes)}")
+        self.disaster_clock += time.monotonic() - began
+        return {"holds_after": list(events)}
+
     def expand(self) -> t.Any:
         """Join two spare nodes. A cluster of three nodes survives the loss of one."""
         evidence = self._play("expand_cluster")
@@ -308,6 +322,10 @@ class Plan:
     def _run(self, playbook: str, log: str, **variables: t.Any) -> list[dict[str, t.Any]]:
         options = [f"--inventory={self.inventory.directory}", f"--vault-password-file={self.inventory.password_file}"]
         return self.commands.playbook(playbook, options, {**self.variables, **variables}, log=log)
+
+    def _first_of(self, group: str) -> isolation.Place:
+        name = self._hosts(group)[0]
+        return isolation.Place(name, self.inventory.hosts(group)[name]["lab_address"])
 
     def _hosts(self, group: str) -> list[str]:
         return sorted(self.inventory.hosts(group))

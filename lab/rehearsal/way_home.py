@@ -9,12 +9,12 @@ import time
 import typing as t
 
 from rehearsal.commands import results
+from rehearsal.isolation import UNTIL_HEALTHY
 from rehearsal.plan import DR_NODE, NEW_CIPHERTEXTS, NotProven, Plan, Step, last
 
 PERSON = "the rehearsal"
 #: The variables that the first day does not ask for
 FOR_THE_WAY_HOME = ("dsm_home_service_steps", "dsm_replication_steps")
-UNTIL_HEALTHY = "curl -fk --retry 90 --retry-delay 3 --retry-all-errors https://localhost/sys/v1/health?consistency=all"
 
 
 class WayHomePlan(Plan):

@@ -112,6 +112,7 @@ def create(cfg: node.NodeConfig, self_address: str, config_path: str) -> int:
     born = (faults.active("birth-label") or {}).get("datacenter")
     datacenter = str(born or cassandra.DEFAULT_DATACENTER)
 
+    flush_firewall()
     command.at("certificates")
     command.say("certificates")
     kube.make_certificates(cfg)
@@ -200,6 +201,13 @@ def take_virtual_address(config_text: str) -> None:
 def change_address(verb: str, address: str) -> None:
     """Add or delete an address on the loopback interface, where the lab keeps service addresses, too."""
     subprocess.run(["ip", "addr", verb, f"{address}/32", "dev", "lo"], stdin=subprocess.DEVNULL, check=False)
+
+
+def flush_firewall() -> None:
+    """Remove all rules and chains, as installers of Kubernetes do to be rid of those of an earlier cluster."""
+    for table in ("filter", "nat", "mangle"):
+        for action in ("-F", "-X"):
+            subprocess.run(["/usr/sbin/iptables", "-t", table, action], stdin=subprocess.DEVNULL, check=False)
 
 
 def await_apiserver(cfg: node.NodeConfig) -> None:
@@ -524,6 +532,7 @@ def reset(cfg: node.NodeConfig) -> int:
         node.write_file(node.KUBERNETES_DIR / "tmp/kubeadm-backup-manifests/etcd.yaml", b"left behind\n")
     if address := node.read_state().get("virtual_address"):
         change_address("del", address)
+    flush_firewall()
     command.at("wiped")
     wipe(node.STATE_DIR)
     command.at("done")

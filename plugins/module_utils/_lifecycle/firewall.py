@@ -136,7 +136,7 @@ def _start(shell: Shell, choices: list[list[guard.Table]], before: guard.Record 
     try:
         _install_service(run, before or guard.Record([], confirm_by))
         with guard.locked():
-            _load_first(run, choices, confirm_by, is_new=before is None)
+            _load_first(run, choices, before, confirm_by)
     except guard.Failed as error:
         if before is None:
             with guard.locked(), contextlib.suppress(guard.Failed):
@@ -154,7 +154,9 @@ def _install_service(run: guard.Run, record: guard.Record) -> None:
     run(["systemctl", "restart", guard.UNIT], "")
 
 
-def _load_first(run: guard.Run, choices: list[list[guard.Table]], confirm_by: float, is_new: bool) -> None:
+def _load_first(
+    run: guard.Run, choices: list[list[guard.Table]], before: guard.Record | None, confirm_by: float
+) -> None:
     failure = guard.Failed("it has neither nft nor iptables")
     for tables in choices:
         _write(guard.Record(tables, confirm_by))
@@ -165,9 +167,10 @@ def _load_first(run: guard.Run, choices: list[list[guard.Table]], confirm_by: fl
             failure = error
         else:
             return
-        for table in tables if is_new else ():
+        for table in () if before else tables:
             with contextlib.suppress(guard.Failed):
                 table.remove(run)
+    _write(before or guard.Record([], confirm_by))
     raise failure
 
 

@@ -169,9 +169,12 @@ def _text_of(path: str) -> str:
 def lift(record: Record | None, run: Run) -> None:
     """Remove the rules, the service and all files. The record goes last, and the service ends when it is gone."""
     if os.path.exists(UNIT_FILE):
-        run(["systemctl", "disable", UNIT], "")
+        # Without its file, the service cannot start, whatever systemd says.
+        with contextlib.suppress(Failed):
+            run(["systemctl", "disable", UNIT], "")
         os.unlink(UNIT_FILE)
-        run(["systemctl", "daemon-reload"], "")
+        with contextlib.suppress(Failed):
+            run(["systemctl", "daemon-reload"], "")
     for table in record.tables if record else ():
         table.remove(run)
     if os.path.exists(DIRECTORY):

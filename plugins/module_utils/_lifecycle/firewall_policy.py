@@ -65,7 +65,7 @@ class Rule(t.NamedTuple):
     local_port: int = 0
     remote_port: int = 0
     icmp: tuple[int, int] | None = None  # version of IP, and type
-    is_reply: bool = False  # in a connection that the node has opened
+    is_reply: bool = False  # it goes to the host that has opened its connection
     opens_nothing: bool = False  # it is not the first packet of a TCP connection
 
     @property
@@ -80,7 +80,8 @@ def incoming(policy: Policy) -> list[Rule]:
     """Return the rules for packets that arrive."""
     errors = [Rule(icmp=(version, kind)) for version, kinds in _ERRORS.items() for kind in kinds]
     replies = [rule._replace(is_reply=True) for rule in _connections(policy)]
-    return [*_both_ways(policy), *_services(policy), *replies, *errors]
+    checks = [Rule(remote=checker, protocol="tcp", local_port=policy.api_port) for checker in policy.checkers]
+    return [*_both_ways(policy), *_ssh(policy), *checks, *replies, *errors]
 
 
 def outgoing(policy: Policy) -> list[Rule]:
@@ -88,8 +89,10 @@ def outgoing(policy: Policy) -> list[Rule]:
 
     Answers of SSH need no tracked connection, because the session that loads these rules is older than the tracking.
     """
-    answers = [rule._replace(opens_nothing=True) for rule in _services(policy)]
-    return [*_both_ways(policy), *answers, *_connections(policy)]
+    of_ssh = [rule._replace(opens_nothing=True) for rule in _ssh(policy)]
+    # Here, an answer of the API still has the port of its pod.
+    of_api = [Rule(remote=checker, is_reply=True) for checker in policy.checkers]
+    return [*_both_ways(policy), *of_ssh, *of_api, *_connections(policy)]
 
 
 def _both_ways(policy: Policy) -> list[Rule]:
@@ -102,12 +105,9 @@ def _both_ways(policy: Policy) -> list[Rule]:
     ]
 
 
-def _services(policy: Policy) -> list[Rule]:
-    """Return what others may connect to. SSH is open to all, because no run can know each jump host."""
-    return [
-        *(Rule(protocol="tcp", local_port=port) for port in policy.ssh_ports),
-        *(Rule(remote=checker, protocol="tcp", local_port=policy.api_port) for checker in policy.checkers),
-    ]
+def _ssh(policy: Policy) -> list[Rule]:
+    """Return the rules for SSH. It is open to all, because no run can know each jump host."""
+    return [Rule(protocol="tcp", local_port=port) for port in policy.ssh_ports]
 
 
 def _connections(policy: Policy) -> list[Rule]:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Writes a policy in the languages of ``nft`` and ``iptables``. Pure.
+"""Writes a policy in the languages of ``nft`` and ``iptables``.
 
 If ``records`` is set, the kernel also notes the destinations of connections that are dropped. Not every kernel can.
 """
