@@ -160,6 +160,8 @@ def test_the_site_fills_in_what_the_guide_asks_for_and_nothing_else(site: GuideS
     asked_for = examples(page)
     # DSM already makes backups, so discover has written the section, and it needs no password.
     del asked_for["dsm_backup"]["scp"]["password"]
+    # The guide asks people to redirect clients, and this site has none. test_task_files.py plays that.
+    asked_for["dsm_open_service_steps"] = FILLED_IN["dsm_open_service_steps"]
     assert {name: site.setting(name) for name in asked_for} == asked_for
     assert FILLED_IN.keys() <= asked_for.keys()
     assert set(re.findall(r"(?m)^\| `(vault_\w+)`", page)) == {*SECRETS, "vault_dsm_scp_password"}

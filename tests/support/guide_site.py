@@ -283,7 +283,7 @@ class GuideSite(UndiscoveredSite):
 
 def examples(page: str) -> dict[str, Any]:
     """Return the examples in the tables of the guide by variable, with the programs of the simulated site."""
-    simulated = page.replace("/opt/site/redirect", "lead").replace("/opt/site/", "")
+    simulated = page.replace("/opt/site/", "")
     return {name: yaml.safe_load(text) for name, text in re.findall(r"(?m)^\| `(dsm_\w+)` \| `(.*?)` \|", simulated)}
 
 

@@ -91,7 +91,7 @@ def automatic(steps: t.Any) -> list[Given]:
 def follow_the_nodes(steps: t.Any) -> bool:
     """Return whether steps lead clients to whichever nodes a run names, so that they work in both directions."""
     has_fixed_addresses = any(settings_of(step).get("addresses") for step in with_tasks(steps))
-    return not has_commands(steps) and not has_fixed_addresses
+    return bool(with_tasks(steps)) and not has_commands(steps) and not has_fixed_addresses
 
 
 def request(step: Given, service_name: str, coming: t.Sequence[Given], leaving: t.Sequence[Given]) -> str:

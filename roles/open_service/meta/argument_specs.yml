@@ -15,20 +15,27 @@ argument_specs:
     options:
       open_service_steps:
         description:
-          - Commands that redirect clients to the restored cluster, in order.
+          - Steps that redirect clients to the restored cluster, in order. Each has C(argv) or C(tasks).
           - Taken from C(dsm_open_service_steps).
         type: list
         elements: dict
         options:
           name:
-            description: Name of the step.
+            description: Name of the step. A command needs one.
             type: str
-            required: true
+          tasks:
+            description: A file with Ansible tasks, or V(nsupdate), V(haproxy), V(route53) or V(by_hand).
+            type: str
+            version_added: 0.3.0
+          settings:
+            description: What that file gets as C(dsm_step.settings).
+            type: dict
+            no_log: true
+            version_added: 0.3.0
           argv:
             description: Command as a list of arguments.
             type: list
             elements: str
-            required: true
           become:
             description: Whether to run the command with C(become).
             type: bool

@@ -40,7 +40,9 @@ def test_a_task_on_a_node_passes_the_settings_of_that_node(module: str) -> None:
         needed |= {"api_address", "api_host", "ca_path"}
     assert tasks_of(module)
     for task in tasks_of(module):
-        assert needed <= set(task[f"{COLLECTION}.{module}"]), task["name"]
+        options = task[f"{COLLECTION}.{module}"]
+        writes_no_rules = module == "node_firewall" and options["state"] != "present"
+        assert writes_no_rules or needed <= set(options), task["name"]
 
 
 def test_a_report_that_may_be_missing_is_skipped_and_no_other() -> None:

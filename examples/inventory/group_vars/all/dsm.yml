@@ -60,13 +60,10 @@ dsm_api_key: "{{ vault_dsm_api_key }}"         # the app that owns the canary ke
 # dsm_restore_steps:                           # the vendor's restore procedure; {archive} is the copied backup
 #   - name: restore
 #     argv: [/path/of/the/vendor's/script, "{archive}"]
-dsm_isolate_host: localhost                    # host that runs the next two
-# dsm_isolate_argv: [/usr/local/sbin/isolate, "{{ inventory_hostname }}"]   # isolates this DR node from clients and production
-# dsm_unisolate_argv: [/usr/local/sbin/unisolate, "{{ inventory_hostname }}"]  # lifts the isolation, also before clients are redirected
+# dsm_isolation: firewall                      # isolates the DR node with its own firewall; see docs/isolation.md
 # dsm_client_host: app1                        # reaches DSM as clients do, and checks that they reach the recovery
 # dsm_open_service_steps:                      # redirects clients to the restored cluster
-#   - name: point the load balancer to Madrid
-#     argv: [/usr/local/sbin/lb-switch, "{{ dsm_address }}"]
+#   - tasks: by_hand                           # or nsupdate, haproxy, route53, or your own file; see docs/redirection.md
 
 # -- after a recovery: production's delivery host may be gone with it --------------------------------------------------
 dsm_recovery_backup:                           # complete, because a restored cluster inherits nothing from dsm_backup

@@ -1,0 +1,77 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the planner does with a node that its own firewall isolates."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from plan_sites import backup, empty_recovery, production, recovery, site, with_host
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import node_lists
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.client_facts import why_reachable
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.run_facts import Given, Run
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
+
+FAIL_OVER = Goal("fail_over", "d1")
+
+
+def firewalled(seen: Site, rules: str | None, host: str = "d1") -> Site:
+    return with_host(seen, host, isolated=True, uses_firewall=True, firewall=rules)
+
+
+def steps(goal: Goal, seen: Site) -> list[str]:
+    return [step.kind.name for step in plan(goal, seen).steps]
+
+
+def run(goal: Goal, seen: Site, **given: Any) -> Run:
+    hosts = [Host(name, address=f"{name}.test") for name in (*seen.nodes, *seen.silent)]
+    return Run(goal, seen, hosts, {"ledger": {}, "cluster_info": {}}, Given(**given))
+
+
+@pytest.mark.parametrize("rules", ["holds", "broken", None])
+def test_each_run_isolates_an_empty_node_itself_and_once(rules: str | None) -> None:
+    seen = firewalled(site(backups=[backup()], empty="d1"), rules)
+    assert steps(FAIL_OVER, seen) == ["isolate", "create", "restore", "check_keys"]
+
+
+@pytest.mark.parametrize("rules", ["broken", None])
+def test_a_note_without_rules_is_no_isolation(rules: str | None) -> None:
+    seen = firewalled(site(recovery()), rules)
+    assert why_reachable(seen.clusters["rec"], seen) == "d1 is not isolated"
+
+
+def test_no_backup_is_restored_while_the_rules_are_missing() -> None:
+    seen = site(empty_recovery(is_own=True), backups=[backup()])
+    assert [refusal.code for refusal in plan(FAIL_OVER, firewalled(seen, "broken")).refusals] == ["ISOLATION_UNPROVED"]
+    assert not plan(FAIL_OVER, firewalled(seen, "holds")).refusals
+
+
+def test_a_recovery_lets_through_what_could_join_it_but_no_node_of_production() -> None:
+    seen = site(production(), recovery("d1 s1"), empty="p3 s2", silent="s1 s3")
+    assert node_lists.firewall(run(FAIL_OVER, seen), "d1")["peers"] == ["s1.test", "s2.test"]
+    assert node_lists.firewall(run(Goal("expand", "s2", "d1"), seen), "s2")["peers"] == ["d1.test", "s1.test"]
+    assert node_lists.firewall(run(Goal("rehearse", "s2"), seen), "s2")["peers"] == []
+
+
+@pytest.mark.parametrize(
+    ("rules", "check_mode", "renewed"), [("holds", False, ["d1"]), ("broken", False, []), ("holds", True, [])]
+)
+def test_only_rules_that_hold_are_renewed(rules: str, check_mode: bool, renewed: list[str]) -> None:
+    seen = firewalled(site(recovery(), backups=[backup()]), rules)
+    found = node_lists.firewalls_to_renew(run(FAIL_OVER, seen, check_mode=check_mode), plan(FAIL_OVER, seen))
+    assert [firewall["host"] for firewall in found] == renewed
+
+
+@pytest.mark.parametrize(
+    ("by_tasks", "service", "last"), [(True, "d1", "announce"), (False, "d1", "join"), (True, "", "join")]
+)
+def test_only_task_files_add_a_member_and_only_for_clients_that_are_there(
+    by_tasks: bool, service: str, last: str
+) -> None:
+    seen = site(recovery(keys_proved=True), empty="s1", service=service, redirects_by_tasks=by_tasks)
+    assert steps(Goal("expand", "s1", "d1"), seen)[-1] == last

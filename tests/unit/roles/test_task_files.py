@@ -1,0 +1,79 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What is found in a task file before it runs, and what is said when one of its tasks has failed."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import site_tasks
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.places import against_away_steps
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _task_files
+
+STEPS = "dsm_open_service_steps"
+
+
+def said(tmp_path: Path, variable: str, value: Any) -> str:
+    return " ".join(f"{one.message} {one.remedy}" for one in _task_files.problems(variable, value, [str(tmp_path)]))
+
+
+def test_modules_are_found_in_blocks_and_included_files_as_windows_saves_them(tmp_path: Path) -> None:
+    text = "- block:\n  - import_tasks: more.yml\n"
+    text += "  rescue:\n  - debug: {msg: !vault x}\n    with_items: [1]\n    async: 1\n"
+    (tmp_path / "own.yml").write_text(text.replace("\n", "\r\n"), "utf-8-sig")
+    (tmp_path / "more.yml").write_text("- local_action: command true\n- include_tasks: {file: own.yml}\n")
+    found = _task_files.contents(str(tmp_path / "own.yml"))
+    assert [Path(file).name for file in found.files] == ["own.yml", "more.yml"]
+    assert found.modules == ["import_tasks", "debug", "command", "include_tasks"]
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("", "is not a list of tasks"),
+        ("- hosts: all\n  tasks: []\n", "is a playbook"),
+        ("- debug: {}\n token: 'pl4nted\n", "is not valid YAML in line 2"),
+        ("$ANSIBLE_VAULT;1.1;AES256\n6162\n", "is encrypted"),
+        ("- include_tasks: gone.yml\n", "gone.yml does not exist"),
+    ],
+)
+def test_a_file_that_cannot_run_is_named_with_the_cause(tmp_path: Path, text: str, expected: str) -> None:
+    (tmp_path / "own.yml").write_text(text)
+    for found in (said(tmp_path, STEPS, [{"tasks": "own.yml"}]), said(tmp_path, "dsm_isolation", "own.yml")):
+        assert expected in found and "pl4nted" not in found
+
+
+def test_mistyped_names_get_the_right_ones(tmp_path: Path) -> None:
+    assert said(tmp_path, "dsm_isolation", "iptables").endswith("or firewall")
+    assert "haproxy, route53, by_hand" in said(tmp_path, STEPS, [{"tasks": "dns"}])
+    assert "Did you mean note?" in said(tmp_path, STEPS, [{"tasks": "by_hand", "settings": {"notes": "x"}}])
+    assert "lacks key_secret" in said(tmp_path, STEPS, [{"tasks": "nsupdate", "settings": {"server": "192.0.2.1"}}])
+    assert said(tmp_path, "dsm_isolation", "firewall") == said(tmp_path, STEPS, [{"tasks": "by_hand"}]) == ""
+
+
+def test_a_failure_shows_no_secret() -> None:
+    steps = [{"tasks": "own.yml", "settings": {"api_token": "pl4nted\n", "pool": "dsm"}}]
+    looped = {"msg": "One or more items failed", "results": [{"failed": True, "msg": "dsm refuses pl4nted."}, {}]}
+    assert _task_files.failure(looped, {"name": "Log in"}, steps) == "the task 'Log in' says: dsm refuses ********."
+    assert "other" not in _task_files.failure({"msg": "other"}, {"name": "Log in", "no_log": True}, steps)
+
+
+@pytest.mark.parametrize(
+    ("steps", "leads_home"),
+    [
+        ([{"tasks": "haproxy"}, {"tasks": "by_hand"}], True),
+        ([{"tasks": "nsupdate", "settings": {"addresses": ["203.0.113.10"]}}], False),
+        ([{"tasks": "haproxy"}, {"argv": ["to-madrid"]}], False),
+    ],
+)
+def test_only_steps_that_follow_the_nodes_also_lead_home(steps: list[dict[str, Any]], leads_home: bool) -> None:
+    assert (against_away_steps("dsm1", {"dsm1": steps, "dr1": steps}) == []) is leads_home
+
+
+def test_what_a_command_isolates_a_command_must_lift() -> None:
+    both = {"dsm_isolation": "firewall", "dsm_isolate_argv": ["isolate"]}
+    assert not site_tasks.is_unnecessary("dsm_unisolate_argv", both)
+    assert site_tasks.is_unnecessary("dsm_unisolate_argv", {"dsm_isolation": "firewall"})
