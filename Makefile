@@ -67,7 +67,7 @@ export LC_ALL := C.UTF-8
 demo: $(DEMO) ## A whole disaster with the real playbooks on a simulated site: no root, no containers
 	@build/demo-venv/bin/python tests/demo
 
-rehearsal: machine venv lab-build ## The same in containers, with a stand-in for DSM: root, Debian (SCENARIO=read-only or way-home; V=1 for details)
+rehearsal: machine venv lab-build redirection-parts ## The same in containers, with a stand-in for DSM: root, Debian (SCENARIO=read-only or way-home; V=1 for details)
 	@$(BIN)/python lab/rehearse
 
 rehearsal-%: machine venv lab-build
