@@ -81,7 +81,7 @@ Checks on a node before it is changed:
   ARGUMENT_MISSING: According to its help text, `sdkms-cluster` needs an argument that the command lacks.
   CAUSE_UNKNOWN: The reason that was given for a reset is not valid.
   CHANGE_IN_PROGRESS: A node is joining, leaving or moving in the database ring.
-  CONFIG_HAS_SERVICE_ADDRESS: The `config.yaml` for the new cluster has the address under which clients reach production.
+  CONFIG_HAS_SERVICE_ADDRESS: The `config.yaml` for the new cluster has the address under which clients reach production, or `recovery_address` of `dsm_appliance` cannot replace it.
   CONFIRM_MISMATCH: Option `confirm` is not the name of this host.
   CONFIRM_MISSING: The run changes a host irreversibly, and `dsm_confirm` does not name it.
   CONFIRM_OTHER_HOST: The confirmation does not name the host that would be changed.
@@ -221,7 +221,7 @@ Backup settings and backup jobs:
   CONFIG_DIFFERS: The nodes have different versions of `config.yaml`, so outdated settings might be applied.
   CONFIG_EMPTIED: A `config.yaml` has none of the settings of the cluster, and applying it could erase them.
   CONFIG_INVALID: A line of `config.yaml` is not understood.
-  CONFIG_MISSING: The node has no `config.yaml` at `dsm_config_path`, or at `recovery_config_path` of `dsm_appliance`.
+  CONFIG_MISSING: The node has no `config.yaml` at `dsm_config_path`, or none [for a recovery](appliance.md#the-virtual-address).
   CONFIG_UNREADABLE: The `config.yaml` cannot be read as text.
   CONFIG_UNSAFE: The `config.yaml` cannot be edited without changing other parts of it.
   CONFIG_WORLD_READABLE: All users can read `config.yaml`, which may contain a password.

@@ -12,7 +12,7 @@ from typing import Any
 API_PORT = 8443
 CONFIG_PATH = "/home/administrator/config.yaml"
 #: For the inventory of the lab. Story first_day writes a file of its own.
-RECOVERY_CONFIG_PATH = "/etc/dsm/recovery-of-the-lab.yaml"
+RECOVERY_ADDRESS = "10.66.9.100"
 #: A new cluster shows a self-signed certificate until this is run, or a backup is restored.
 INSTALL_CERTIFICATE = ["rm", "/var/lib/standin/self-signed"]
 _KUBECONFIG, _LOGINS = "/etc/kubernetes/admin.conf", "/etc/cassandra/jmxremote.password"
@@ -35,7 +35,7 @@ SETTINGS: dict[str, Any] = {
     "environment": {"KUBECONFIG": _KUBECONFIG},
     "umask": "0022",
     "directory": "/opt/fortanix/sdkms/bin",
-    "recovery_config_path": RECOVERY_CONFIG_PATH,
+    "recovery_address": RECOVERY_ADDRESS,
 }
 #: What a host is installed with, by path
 FILES = {

@@ -135,7 +135,6 @@ def _contradict(topology: Topology, host: Host, standin: Path) -> None:
     texts = {
         **contrary.FILES,
         contrary.CONFIG_PATH: config_yaml(host) + sections,
-        contrary.RECOVERY_CONFIG_PATH: config_yaml(host),
     }
     for path, text in texts.items():
         write(standin / "seed/files" / path.lstrip("/"), text, 0o644 if "/profile.d/" in path else 0o600)

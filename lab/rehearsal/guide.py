@@ -55,6 +55,8 @@ class Inventory:
         )
         if "dsm_api_ca" not in found:
             self.set(dsm_api_ca=lab["dsm_api_ca"])
+        if address := lab.get("dsm_appliance", {}).get("recovery_address"):
+            self.set(dsm_appliance={**found["dsm_appliance"], "recovery_address": address})
         audit = found.get("dsm_audit_backup")
         if audit and audit["scp"]["path"] == scp["path"]:
             self.set(dsm_audit_backup={**audit, "scp": {**audit["scp"], "path": f"{audit['scp']['path']}-audit"}})

@@ -21,6 +21,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import (
     variables,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import (
+    config_addresses,
     layout_report,
     node,
     rejoining,
@@ -252,6 +253,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_watched": _watcher.watched,
     "_watcher_config": _watcher.following,
     "_watchers": _watcher.installed,
+    "_with_address": config_addresses.replaced,
     "dsm_abort_reasons": released.abort_reasons,
     "dsm_awx_complete": awx.complete,
     "dsm_awx_notification": awx.notification_fields,

@@ -38,6 +38,7 @@ options:
       - Path of the escrowed C(config.yaml) on this host.
       - If O(appliance) has C(recovery_config_path), that file is used instead. For a V(recovery), it also replaces this
         one, which is kept with the ending C(.previous).
+      - Otherwise, with C(recovery_address), the same holds for the file that C(prepare_dr_node) has derived.
     type: path
     required: true
   drop_directory:

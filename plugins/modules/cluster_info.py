@@ -192,7 +192,7 @@ state_files:
 create_config:
   description:
     - The file from which a cluster would be created on this host, with its C(path), whether it C(is_own) for a recovery
-      and C(readable), and the C(addresses) in it that the cluster might take.
+      and C(readable), and the C(addresses) in it that the cluster might take. Its other keys are private.
   returned: with O(config_path)
   type: dict
   version_added: 0.2.0
@@ -264,6 +264,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors i
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.runner import Runner
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import (
+    config_addresses,
     kept_copies,
     misfits,
     node,
@@ -273,8 +274,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster impor
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config_file import ConfigFile
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Party
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.own_membership import MEMBER, NONE
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import firewall_state, left_behind
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.virtual_address import addresses_in
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import config_outline, firewall_state, left_behind
 
 
 def body(shell: module.Shell) -> module.Outcome:
@@ -344,18 +344,33 @@ def _is_joining(shell: module.Shell, membership: str) -> bool:
 def _of_config(shell: module.Shell, config: str, membership: str) -> dict[str, t.Any]:
     """Return the results that come from ``config.yaml``. A host without a cluster may have one for a recovery."""
     state_dir = os.path.dirname(node.CREATION_MARKER)
-    for_recovery = shell.appliance.recovery_config_path
+    for_recovery = shell.appliance.config_of_recovery
     found = schedule.configured(config, state_dir)
     if found is None and for_recovery and membership == NONE:
         found = schedule.configured(for_recovery, state_dir)
     path = for_recovery or config
-    try:
-        text = ConfigFile(path, state_dir).read()
-    except DsmError:
-        text = None
-    addresses = addresses_in(text or "") if shell.appliance.virtual_address else []
-    create_config = {"path": path, "is_own": bool(for_recovery), "readable": text is not None, "addresses": addresses}
+    text = _text_of(path)
+    create_config = {
+        "path": path,
+        "is_own": bool(for_recovery),
+        "readable": text is not None,
+        "addresses": config_addresses.addresses_in(text or "") if shell.appliance.virtual_address else [],
+        "recovery_address": shell.appliance.recovery_address if shell.appliance.derives_config else "",
+        "of_recovery": _outline(text) if for_recovery else [],
+        "of_node": _outline(_text_of(config)),
+    }
     return {"schedule": found, "create_config": create_config}
+
+
+def _text_of(path: str) -> str | None:
+    try:
+        return ConfigFile(path, "").read()
+    except DsmError:
+        return None
+
+
+def _outline(text: str | None) -> list[dict[str, t.Any]]:
+    return config_outline.as_result(config_outline.outline(text or ""))
 
 
 def _printed_release(runner: Runner, argv: list[str] | None) -> str | None:

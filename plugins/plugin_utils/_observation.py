@@ -23,6 +23,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import firewall_policy
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.targets import command_reasons
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import observed_appliance
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.places import (
     AWAY_STEPS,
     HOME_STEPS,
@@ -118,6 +119,9 @@ def seen(task_vars: Variables, settings: Settings, params: Variables, window: Wi
     described = [
         _host(host, known[host], reports["cluster_info"].get(host) or {}, command_problems[host]) for host in hosts
     ]
+    for host in described:
+        report = reports["cluster_info"].get(host["name"]) or {}
+        host["recovery_address_owner"] = _recovery_address_owner(report, task_vars, settings)
     unset = [name for name in _NEEDED if not _is_set(name, command_sources)]
     recovery = _recovery_backups.of_plan(task_vars, settings, params["host"] or "", store, reports["cluster_info"])
     restore_needs_secrets = any("{secrets}" in str(given.get("dsm_restore_steps")) for given in known.values())
@@ -202,6 +206,16 @@ def _host(name: str, given: Variables, report: Variables, command_problems: list
         "identity_problems": _identity_problems(report, given),
         "command_problems": command_problems,
     }
+
+
+def _recovery_address_owner(report: Variables, task_vars: Variables, settings: Settings) -> str:
+    """Return the store or delivery host that has the address for a recovery on a node. Plans only know the nodes."""
+    if not observed_appliance.recovery_address(report):
+        return ""
+    groups = ("dsm_store_group", "dsm_second_store_group", "dsm_backup_sources_group")
+    hosts = [host for group in groups for host in _hosts_of(group, task_vars, settings)]
+    addresses = {host: derived.address(host, settings.of_host(host, _variables.SOURCES)) for host in hosts}
+    return observed_appliance.owner_among(addresses, report)
 
 
 def _is_at_home(params: Variables, home_nodes: list[str], log: EventLog) -> bool:

@@ -19,6 +19,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.variable
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import versions
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import targets, wording
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import observed_appliance
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed import remembered
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Node
@@ -104,9 +105,16 @@ class _Setup:
 
     def described(self, host: str) -> Host:
         """Return a node as plans know it from the inventory."""
-        address = derived.address(host, _variables.evaluated(self.hostvars[host], ("ansible_host", "dsm_address")))
         service_address = str(self.variables[host].get("dsm_service_address") or "").strip()
-        return Host(host, self.node_name(host), address, service_address=service_address)
+        others = self.hosts_of("dsm_store", "dsm_backup_sources")
+        addresses = {other: self.address(other) for other in others}
+        owner = observed_appliance.owner_among(addresses, self.results[host]["cluster"])
+        described = Host(host, self.node_name(host), self.address(host), service_address=service_address)
+        return described._replace(recovery_address_owner=owner)
+
+    def address(self, host: str) -> str:
+        """Return the address that the inventory gives a host."""
+        return derived.address(host, _variables.evaluated(self.hostvars[host], ("ansible_host", "dsm_address")))
 
     def is_prepared(self, host: str) -> bool:
         """Whether a host is a DR node that has joined production once."""

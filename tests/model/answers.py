@@ -18,8 +18,10 @@ from model.world import (
     NO_BALANCER,
     PLACE,
     PRODUCTION,
+    RECOVERY_ADDRESS,
     REDIRECTING,
     SELF_SIGNED,
+    VIRTUAL_ADDRESS,
     WALLED,
     Backup,
     Host,
@@ -76,6 +78,8 @@ def observation(world: World, store: str, tried: Tried) -> Observation:
     hosts = tuple(
         identities.Host(name, "", ADDRESS[world.inventory[name]], PLACE[world.inventory[name]]) for name in listed
     )
+    if world.derives_config:
+        hosts = tuple(host._replace(service_address=VIRTUAL_ADDRESS) for host in hosts)
     responding = [name for name in listed if reaches(world, "controller", world.inventory[name])]
     there = world.stores[store]
     askers = {"localhost": "controller", **({store: "store"} if there.up else {})}
@@ -115,6 +119,8 @@ def cluster_info(world: World, name: str) -> Result:
     # A new cluster has the config.yaml of production until it is accepted.
     configured = not here or here.delivers or bool(here.purpose and not here.generation)
     lacks_config = f"config.yaml on {name}" in world.unset
+    has_one_for_a_recovery = bool(host.recovery_config) and membership == "none"
+    schedule = {"configured": configured, "applied": True, "inherited": host.inherited}
     return {
         "host": {"name": name, "serial": host.machine, "addresses": [ADDRESS[name]]},
         "membership": membership,
@@ -126,11 +132,30 @@ def cluster_info(world: World, name: str) -> Result:
         "staged": host.staged,
         # The settings of the model fit its appliances.
         "misfits": [],
-        "create_config": {"path": "config.yaml", "is_own": False, "readable": not lacks_config, "addresses": []},
+        "create_config": _create_config(world, host, lacks_config),
         "release": host.release if world.tells or (cluster and cluster["version"]) else None,
         "generation": cluster and cluster["generation"],
-        "schedule": None if lacks_config else {"configured": configured, "applied": True, "inherited": host.inherited},
+        "schedule": None if lacks_config and not has_one_for_a_recovery else schedule,
     }
+
+
+def _create_config(world: World, host: Host, lacks_config: bool) -> Result:
+    if not world.derives_config:
+        return {"path": "config.yaml", "is_own": False, "readable": not lacks_config, "addresses": []}
+    edition, address = host.recovery_config or (0, "")
+    return {
+        "path": "recovery-config.yaml",
+        "is_own": True,
+        "readable": bool(address),
+        "addresses": [address] if address else [],
+        "recovery_address": RECOVERY_ADDRESS,
+        "of_recovery": _outline(edition, address) if address else [],
+        "of_node": [] if lacks_config else _outline(world.config_edition if host.cluster else 1, VIRTUAL_ADDRESS),
+    }
+
+
+def _outline(edition: int, address: str) -> list[Result]:
+    return [{"key": "global", "digest": str(edition), "addresses": [address]}]
 
 
 def _marker(host: Host) -> Result | None:

@@ -405,6 +405,8 @@ EVENTS: dict[str, Event] = {
     "no command to redirect clients": _lost("dsm_open_service_steps"),
     "no source for the backups of a recovery": _lost("dsm_recovery_sources"),
     "d1 has no config.yaml": lambda world: None if world.hosts["d1"].cluster else _lost("config.yaml on d1")(world),
+    "recovery_address is set": lambda world: world._replace(derives_config=True),
+    "config.yaml changes": lambda world: world._replace(config_edition=2) if world.derives_config else None,
     "empty hosts tell no release": lambda world: world._replace(tells=False),
     "the job template keeps what is accepted": lambda world: world._replace(habit=world.habit or NONE),
 }

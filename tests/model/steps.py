@@ -15,11 +15,13 @@ from model.world import (
     FAILS,
     OPENED,
     PLACE,
+    RECOVERY_ADDRESS,
     REDIRECT_FAILS,
     REDIRECTING,
     RESTORE_FAILS,
     SLOW,
     START_OUTLASTS,
+    VIRTUAL_ADDRESS,
     WORDLESS,
     Backup,
     Cluster,
@@ -96,7 +98,8 @@ class Tasks:
     def carry_out(self, goal: Goal, step: Step, run: Run) -> None:
         """Carry out a step. Raises :class:`Impossible` or :class:`Stopped`."""
         self._goal, self._step, self._run, self._arguments = goal, step, run, _Values(task_arguments(run, step))
-        need(not lacking(step, self.world.unset), "a command or a file is missing")
+        has_config = {f"config.yaml on {host.name}" for host in self.world.hosts.values() if host.recovery_config}
+        need(not lacking(step, self.world.unset - has_config), "a command or a file is missing")
         if step.kind.name in CHANGING:
             results = self.tried.canaries.items()
             kept = Table({address: one for address, one in results if not (one["wrote"] and one.get("failed"))})
@@ -106,6 +109,13 @@ class Tasks:
     # -- one host -----------------------------------------------------------------------------------------------------
     def _do_copy_config(self) -> None:
         self.world = self.world._replace(unset=self.world.unset - {f"config.yaml on {self._host().name}"})
+
+    def _do_derive_config(self) -> None:
+        source = self.world.hosts[self.world.inventory[self._step.source]]
+        need(source.up and f"config.yaml on {source.name}" not in self.world.unset, "the source gives no config.yaml")
+        is_replaced = self._arguments["old_address"] == VIRTUAL_ADDRESS
+        address = self._arguments["new_address"] if is_replaced else VIRTUAL_ADDRESS
+        self._change_host(recovery_config=(self.world.config_edition if source.cluster else 1, address))
 
     def _do_isolate(self) -> None:
         need(not self._host().cluster, "the host has a cluster")
@@ -135,6 +145,12 @@ class Tasks:
         host, purpose, new = self._host(), self._step.purpose, f"c{len(self.world.clusters) + 1}"
         need(not host.cluster, "the host has a cluster")
         self._check_isolation()
+        if self.world.derives_config:
+            _edition, address = host.recovery_config or (0, "")
+            need(address == RECOVERY_ADDRESS, "the host has no config.yaml with the address of the DR site")
+            # A recovery makes that file the config.yaml of its host.
+            if purpose != REHEARSAL:
+                self._do_copy_config()
         made = Cluster(frozenset({host.name}), release=host.release, purpose=purpose, api_key=0)
         self.world = self.world.with_cluster(new, made.naming(PLACE[host.name], 1))
         store = self.world.stores[self._store]

@@ -23,6 +23,7 @@ PLACE = dict.fromkeys(PRODUCTION, "A") | dict.fromkeys(STANDBY, "B")
 ADDRESS = {name: f"192.0.2.{number}" for number, name in enumerate(PLACE, 1)}
 #: What the commands of DSM do about the number of copies that a keyspace names
 ADAPTS, LEAVES, FAILS = "adapts", "leaves", "fails"
+VIRTUAL_ADDRESS, RECOVERY_ADDRESS = "198.51.100.60", "203.0.113.60"
 OLD, NEXT = "5.4", "5.5"
 #: Traits of a customer's site. Unlike a failure, a trait is nothing that people repair.
 BALANCER = "a load balancer has the service name"
@@ -79,6 +80,7 @@ class Host(NamedTuple):
     destination: str = "A"  # the site of the delivery host in its config.yaml
     inherited: bool = False  # it has joined a cluster since that file was applied
     kept: Writes = frozenset()  # in the copies that were put aside before its wipes
+    recovery_config: tuple[int, str] | None = None  # the edition and the virtual address of its file for a recovery
 
     @property
     def machine(self) -> str:
@@ -201,6 +203,8 @@ class World(NamedTuple):
     tells: bool = True  # whether an empty host can tell its DSM release
     habit: frozenset[str] | None = None  # what was accepted once and stays in a job template, None if nothing does
     replication: str = ADAPTS
+    derives_config: bool = False  # config.yaml has a virtual address, and people have set recovery_address
+    config_edition: int = 1  # of the config.yaml that the members have
 
     @property
     def time(self) -> str:

@@ -18,6 +18,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import g
 
 #: Modules that change a cluster. With a host of production, or as the join, they change production.
 CHANGING = ("cluster_remove", "cluster_reset", "cluster_create", "backup_run")
+#: What reading shows. People choose the address of the DR site.
+FOUND = {key: value for key, value in SETTINGS.items() if key != "recovery_config_path"}
 
 
 def contrary(site: Site, *left_out: str) -> Site:
@@ -52,7 +54,8 @@ def test_reading_prints_every_setting_and_changes_nothing(undiscovered: Site) ->
     site.inventory, before = "dc1-n1,dr1,store1,", files_of(site)
     played = site.play("check_appliance", **SIMULATION)
     assert played.code == 0, played.output
-    assert pasted(played) == {"dsm_config_path": CONFIG_PATH, "dsm_appliance": SETTINGS}
+    assert pasted(played) == {"dsm_config_path": CONFIG_PATH, "dsm_appliance": FOUND}
+    assert "# recovery_address: UNKNOWN" in played.summary
     assert [one.name for one in guesses.GUESSES if one.name not in played.summary] == []
     assert files_of(site) == before
     written = (site.top / "appliance-answers.json").read_text()
@@ -88,7 +91,8 @@ def test_discover_writes_the_settings_the_path_and_the_audit_backups(undiscovere
     assert played.code == 0, played.output
     text = (site.top / "inventory/group_vars/all/dsm.yml").read_text()
     written = yaml.safe_load(text)
-    assert written["dsm_appliance"] == SETTINGS
+    assert written["dsm_appliance"] == FOUND
+    assert "Set recovery_address in dsm_appliance" in played.summary
     assert written["dsm_config_path"] == CONFIG_PATH
     assert written["dsm_audit_backup"] == written["dsm_backup"]
     assert "dsm_backup_exclude" in text

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import difflib
+import ipaddress
 import re
 import typing as t
 
@@ -14,6 +15,8 @@ from . import guesses, unquoted
 from .reasons import Reason
 
 VARIABLE = "dsm_appliance"
+#: The file on a DR node that is derived from the ``config.yaml`` of production
+DERIVED_CONFIG = "/var/lib/kmsops/recovery-config.yaml"
 #: Placeholders in the arguments of ``sdkms-cluster``, for the host on which it runs
 PLACEHOLDERS = ("address", "prefix", "node")
 PLACEHOLDER = re.compile(r"\{([a-z][a-z0-9_]*)\}")
@@ -27,6 +30,7 @@ _LOGIN_IN_URL = re.compile(r"://[^/@]*:[^/@]*@")
 _NAME = re.compile(r"([a-z0-9]([-a-z0-9]*[a-z0-9])?)?")
 _LABEL = re.compile(r"[\w./-]+=[\w.-]+", re.ASCII)
 _INTERFACES = re.compile(r"([\w.-]{1,14}( +|$))+", re.ASCII)
+_ADDRESS_WITH_PREFIX = re.compile(r"[0-9A-Fa-f.:]+(/[0-9]{1,3})?")
 _ENVIRONMENT_NAME = re.compile(r"[A-Za-z_]\w*", re.ASCII)
 
 
@@ -57,6 +61,7 @@ class Appliance(t.NamedTuple):
     recovery_config_path: str
     virtual_address: bool
     backend_starts_empty: bool
+    recovery_address: str
 
     @property
     def cluster_paths(self) -> list[str]:
@@ -67,6 +72,16 @@ class Appliance(t.NamedTuple):
     def port_of_service(self) -> int:
         """The port of the API under the service name."""
         return self.service_port or self.api_port
+
+    @property
+    def derives_config(self) -> bool:
+        """Whether runs make the ``config.yaml`` of a recovery. They leave one alone that people have made."""
+        return bool(self.recovery_address) and not self.recovery_config_path
+
+    @property
+    def config_of_recovery(self) -> str:
+        """The file from which a DR node creates a cluster. Empty if that is its ``config.yaml``."""
+        return DERIVED_CONFIG if self.derives_config else self.recovery_config_path
 
     def changes(self) -> dict[str, t.Any]:
         """Return the keys that differ from their defaults, as plain values."""
@@ -139,7 +154,26 @@ def _mistake(key: str, value: t.Any) -> str:
         return "must be a text: put it in quotes"
     if guess.kind == guesses.PATH:
         return "" if _is_path(value) or value == guess.default else "must be an absolute path"
+    if guess.kind == guesses.ADDRESS:
+        return "" if value == guess.default else _mistake_in_address(value)
     return _mistake_in_text(key, value)
+
+
+def _mistake_in_address(value: str) -> str:
+    no_address = "must be an IP address, such as 203.0.113.60 or 203.0.113.60/24"
+    if not _ADDRESS_WITH_PREFIX.fullmatch(value):
+        return no_address
+    try:
+        interface = ipaddress.ip_interface(value)
+    except ValueError:
+        return no_address
+    address = interface.ip
+    network = interface.network
+    is_local = address.is_loopback or address.is_link_local or address.is_unspecified
+    names_the_network = network.num_addresses > 2 and address in (network.network_address, network.broadcast_address)
+    if is_local or address.is_multicast or address.is_reserved or names_the_network:
+        return "must be an address that a host can have, and that clients can reach"
+    return ""
 
 
 def _mistake_in_environment(value: t.Any) -> str:

@@ -19,6 +19,7 @@ WORDS = "words"
 PORT = "port"
 FLAG = "flag"
 MAPPING = "mapping"
+ADDRESS = "address"
 #: What checks a guess first
 READING = "`check_appliance`"
 TESTING = "`test_dr_node`"
@@ -239,11 +240,20 @@ GUESSES = (
         "/",
     ),
     Guess(
+        "recovery_address",
+        "The virtual address is all that has to change in `config.yaml` for the DR site.",
+        _INFERRED,
+        f"{READING} looks for a virtual address in the file, {TESTING} creates a cluster with the new one",
+        "Free IP address at the DR site. It [takes the place of production's](appliance.md#the-virtual-address).",
+        ADDRESS,
+        "",
+    ),
+    Guess(
         "recovery_config_path",
         "Production's `config.yaml` fits the DR node.",
         _INFERRED,
         f"{READING} and each plan with `create` look for the service address in it",
-        "File on the DR node from which a cluster is created there. Empty means `dsm_config_path`.",
+        "File of your own on the DR node from which a cluster is created there, instead of `recovery_address`.",
         PATH,
         "",
     ),

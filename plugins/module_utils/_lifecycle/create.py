@@ -18,8 +18,9 @@ from .._base.documents import utc_text
 from .._base.errors import Refused, TimedOut, Unreadable, reasons_of, refuse_unless_accepted
 from .._base.files import write_atomic
 from .._base.module import Outcome, Shell, prefix_of
+from .._base.playbooks import prepare
 from .._base.reasons import Reason, Reasons
-from .._cluster import misfits, topology
+from .._cluster import config_addresses, misfits, topology
 from .._cluster.cluster_reader import reader_of, wait_until
 from .._cluster.config_file import ConfigFile
 from .._cluster.config_yaml import ConfigTextError, settings_besides
@@ -53,7 +54,7 @@ class Creating:
         self._me = Party(self._host.name, tuple(self._host.addresses))
         self._reader = reader_of(shell, timeout=20.0)
         self._observations = required(shell.params)
-        self._source = shell.appliance.recovery_config_path or self._params["config"]
+        self._source = shell.appliance.config_of_recovery or self._params["config"]
         self._derived: derived_config.Derived | None = None
         self._accepted: list[Reason] = []
         #: the settings that may explain why the cluster was not complete when it was last seen
@@ -139,7 +140,9 @@ class Creating:
             text = "\n".join(texts.lines(ConfigFile(path, "").read()))
             self._derived = derived_config.derive(text, params["drop_directory"])
         except (Refused, Unreadable) as error:
-            if error.code == "CONFIG_MISSING" and path != params["config"]:
+            if error.code == "CONFIG_MISSING" and self._shell.appliance.derives_config:
+                error.remedy = f"Let a preparation make it: {prepare(self._host.name)}"
+            elif error.code == "CONFIG_MISSING" and path != params["config"]:
                 error.remedy = f"Put the config.yaml of the recovery there, or correct {named('recovery_config_path')}."
             return reasons_of(error)
         except ConfigTextError as error:
@@ -153,7 +156,7 @@ class Creating:
         return reasons + self._address_reasons(self._derived.text)
 
     def _address_reasons(self, text: str) -> list[Reason]:
-        in_config = virtual_address.addresses_in(text)
+        in_config = config_addresses.addresses_in(text)
         isolation = self._params["isolation"]
         if not in_config or not self._shell.appliance.virtual_address:
             return []

@@ -106,7 +106,7 @@ def _service_reasons(isolation: t.Mapping[str, t.Any], mine: frozenset[str]) -> 
             "SERVICE_LEADS_HERE",
             f"the service {name or 'address'} points to this host ({', '.join(here)}).",
             "Clients would reach a test cluster. Point the name to another address first. If the new cluster has taken "
-            f"the address from its config.yaml, give it another file with {named('recovery_config_path')}.",
+            f"the address from its config.yaml, give it another one with {named('recovery_address')}.",
         )
     if address and not declared:
         reasons.add(

@@ -123,7 +123,7 @@ def none_chosen(host: restore_rules.Host, passed_over: Sequence[Mapping[str, Any
 
 def follow_appliance(params: dict[str, Any], settings: appliance.Appliance) -> None:
     """Let the options ``config`` and ``data_path`` follow ``dsm_appliance``."""
-    params["config"] = settings.recovery_config_path or params["config"]
+    params["config"] = settings.config_of_recovery or params["config"]
     if params["data_path"] == "/var" and settings.database_path != appliance.ASSUMED.database_path:
         params["data_path"] = settings.database_path
 

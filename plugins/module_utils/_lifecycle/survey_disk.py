@@ -18,8 +18,8 @@ import typing as t
 
 from .._base import small_files, texts
 from .._base.errors import DsmError
-from .._cluster import config_file, config_yaml
-from . import backup_job_rules, config_trust, virtual_address
+from .._cluster import config_addresses, config_file, config_yaml
+from . import backup_job_rules, config_trust
 
 #: Where ``config.yaml`` and the data of a cluster are searched
 CONFIG_ROOTS = ("/etc", "/home", "/root", "/opt/fortanix", "/srv", "/data")
@@ -104,7 +104,7 @@ def _config(path: str, is_named: bool) -> dict[str, t.Any]:
 
 
 def _facts(text: str) -> dict[str, t.Any]:
-    addresses = virtual_address.addresses_in(text)
+    addresses = config_addresses.addresses_in(text)
     try:
         sections = config_yaml.read_all(text)
     except config_yaml.ConfigTextError as error:

@@ -4,32 +4,27 @@
 
 """Notices a ``config.yaml`` that would bring the service address to a DR node. Pure.
 
-With the built-in load balancer, the nodes of a cluster hold that address themselves. Which key of the file has it is
-not public, so the whole text is searched.
+With the built-in load balancer, the nodes of a cluster hold that address themselves.
 """
 
 from __future__ import annotations
 
-import re
 import typing as t
 
 from .._base import names
-from .._base.appliance import named
+from .._base.appliance import DERIVED_CONFIG, named
 from .._base.reasons import Reason
 
 CODE = "CONFIG_HAS_SERVICE_ADDRESS"
+_IF_NOT_TAKEN = f"If no node takes the address from this file, set {named('virtual_address')} to false"
 REMEDY = (
-    f"put a config.yaml with an address of the DR site on the DR node, and name it in {named('recovery_config_path')} "
-    f"(docs/appliance.md). If no node takes the address from this file, set {named('virtual_address')} to false"
+    f"set {named('recovery_address')} to a free address at the DR site, or replace the address in the file that "
+    f"{named('recovery_config_path')} names (docs/appliance.md). {_IF_NOT_TAKEN}"
 )
-_ADDRESS = re.compile(r"(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?![\w.])|(?<![\w:])[0-9A-Fa-f]*(?::[0-9A-Fa-f]*){2,7}")
-_COMMENT = re.compile(r"(?:^|\s)#.*")
-
-
-def addresses_in(text: str) -> list[str]:
-    """Return the IP addresses in the text of a ``config.yaml``, except in comments."""
-    words = (word for line in text.splitlines() for word in _ADDRESS.findall(_COMMENT.sub("", line)))
-    return sorted({address for address in map(names.address, words) if address})
+_REMEDY_FOR_DERIVED = (
+    f"check that {named('recovery_address')} is a free address at the DR site, and delete that file: the next run "
+    f"makes it again (docs/appliance.md). {_IF_NOT_TAKEN}"
+)
 
 
 def reasons(path: str, in_config: t.Iterable[str], service: t.Iterable[str], nodes: t.Iterable[str]) -> list[Reason]:
@@ -40,4 +35,5 @@ def reasons(path: str, in_config: t.Iterable[str], service: t.Iterable[str], nod
     """
     taken = sorted(names.spellings(in_config) & names.spellings(service) - names.spellings(nodes))
     message = f"{path} has the service address {', '.join(taken)}, which a cluster that is created from it would take"
-    return [Reason(CODE, message, REMEDY, hard=False)] if taken else []
+    remedy = _REMEDY_FOR_DERIVED if path == DERIVED_CONFIG else REMEDY
+    return [Reason(CODE, message, remedy, hard=False)] if taken else []

@@ -31,6 +31,7 @@ class Host(t.NamedTuple):
     config_path: str = CONFIG_PATH
     service_address: str = ""
     uses_firewall: bool = False
+    recovery_address_owner: str = ""  # a store or a delivery host that has the address for a recovery on this host
 
 
 class Identities:

@@ -150,6 +150,7 @@ class _Observer:
             is_joining=bool(report.get("joining")),
             uses_firewall=host.uses_firewall,
             firewall=report.get("firewall"),
+            configs=observed_appliance.configs(host, self._sources.reports, self._sources.endpoints, self._known),
         )
 
     def _cluster(self, name: str) -> Cluster:

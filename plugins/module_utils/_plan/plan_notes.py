@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from .._base.playbooks import command
-from . import losses
+from . import losses, recovery_config
 from .goal_facts import holds_last_writes, sides, why_it_needs_a_token
 from .plan_types import Goal, Plan, Step
 from .remedies import Action, Remedy
@@ -16,7 +16,7 @@ from .site import NO_MAJORITY, Site, Stage
 from .site_facts import current_recovery, lacks_last_backup, store_takes_backups
 from .steps.host_steps import RESET
 from .steps.member_steps import JOIN, JOIN_AS_GUEST
-from .steps.recovery_steps import CHECK_KEYS, RESTORE
+from .steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
 from .steps.service_steps import ACCEPT, ENABLE_BACKUPS
 from .steps.store_steps import TAKE_LAST_BACKUP
 
@@ -46,6 +46,8 @@ def about_a_step(goal: Goal, step: Step, site: Site) -> list[str]:
     """Return the notes about a step, on the site as it is before that step."""
     if step.kind is RESTORE:
         return list(losses.of_a_restore(site, site.nodes[step.host], step.backup, goal.choice))
+    if step.kind is CREATE:
+        return recovery_config.notes(step.host, site)
     if step.kind is RESET and holds_last_writes(step.host, goal, site) and not goal.accepts("WRITES_MISSING"):
         return [f"The former production has no last backup yet. Keep its other nodes until it has: {_SAVE_FORMER}"]
     if step.kind in (JOIN, JOIN_AS_GUEST):

@@ -18,6 +18,7 @@ from .._base.variables import default_of
 from .._cluster import versions
 from .._store.backup_time import Taken
 from .copies import Copies
+from .node_configs import NodeConfigs
 
 NONE: frozenset[str] = frozenset()
 
@@ -110,6 +111,7 @@ class Node(t.NamedTuple):
     is_joining: bool = False  # a run has begun its join, and none has seen the end
     uses_firewall: bool = False  # the inventory says that its own firewall isolates it
     firewall: t.Literal["holds", "broken"] | None = None  # what it has seen of those rules, None if it has none
+    configs: NodeConfigs = NodeConfigs()
 
     @property
     def is_cut_off(self) -> bool:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.playbooks import YOUR_NAME, command
-from . import plan_wording
+from . import plan_wording, recovery_config
 from .backups import best
 from .goals.standby_goals import why_unprepared
 from .identities import reported_release
@@ -91,7 +91,16 @@ def _of_its_disk(goal: Goal, site: Site, reports: Reports) -> Data:
         "proved": bool(cluster and cluster.keys_proved),
         "unprepared": "" if cluster else why_unprepared(goal, site),
         "did_not_open": [backup.name for backup in site.backups if node.seal_target.is_in(backup.failed_on)],
+        **_of_its_config(goal.host, site),
     }
+
+
+def _of_its_config(host: str, site: Site) -> Data:
+    """Return what is wrong with the file from which a recovery would be created there. This key is private."""
+    reason = recovery_config.shortcoming(host, site)
+    if not reason:
+        return {}
+    return {"recovery_config": {**reason.as_dict(), "by_hand": not site.nodes[host].configs.address}}
 
 
 def _silence(host: str, reports: Reports) -> str:

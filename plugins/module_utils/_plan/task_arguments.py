@@ -16,7 +16,7 @@ from .reports import Marker, Member, first_address, journal_of, marker_of, view_
 from .requests import contents
 from .run_facts import Run
 from .site import LAST_BACKUP, REHEARSAL, UNACCEPTED, Backup, Cluster, Move, Node, Purpose, Stage
-from .steps.host_steps import ISOLATE, LIFT_ISOLATION, RESET
+from .steps.host_steps import DERIVE_CONFIG, ISOLATE, LIFT_ISOLATION, RESET
 from .steps.member_steps import REMOVE
 from .steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
 from .steps.service_steps import ACCEPT, ANNOUNCE, ENABLE_BACKUPS, REDIRECT
@@ -159,6 +159,13 @@ def _move_event(run: Run, move: Move | None) -> Data:
     observed = _of_recording(run, Step(RECORD_MEMBERS, cluster=production))["observed"]
     data = {**observed, "move": move_record.written(move)}
     return {"kind": "observed_members", "subject": production[:16], "data": data}
+
+
+def _of_derivation(run: Run, step: Step) -> Data:
+    """Return where the config.yaml of a recovery is written, and which address takes the place of which."""
+    configs = run.site.nodes[step.host].configs
+    old = configs.to_replace(run.site.nodes[step.source].configs.of_node)
+    return {"path": configs.recovery_path, "old_address": old, "new_address": configs.address}
 
 
 def _of_wipe(run: Run, step: Step) -> Data:
@@ -397,6 +404,7 @@ _OF_KIND: dict[StepKind, t.Callable[[Run, Step], Data]] = {
     RESET: _of_wipe,
     ISOLATE: _of_isolation,
     LIFT_ISOLATION: _of_lifting,
+    DERIVE_CONFIG: _of_derivation,
     CREATE: _of_recovery,
     RESTORE: _of_recovery,
     CHECK_KEYS: _of_recovery,

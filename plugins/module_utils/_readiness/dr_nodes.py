@@ -145,7 +145,20 @@ def facts(known: Situation, dr_node: Candidate, worst: str) -> list[Fact]:
     elif state["kind"] in _OCCUPIED:
         remedy = state.get("wipe") or command(_OCCUPIED[state["kind"]], dsm_confirm=name)
         found.append(Fact("NODE_OCCUPIED", name, AT_RISK, OBSERVED, f"{name} is not empty: {state['why']}", remedy))
+    found += _config_facts(known, dr_node)
     return found + _secrets_facts(known, dr_node) + _opening_facts(known, dr_node, worst)
+
+
+def _config_facts(known: Situation, dr_node: Candidate) -> list[Fact]:
+    """Return a fact if the config.yaml of a recovery is outdated. People can say that their own is meant to differ."""
+    name = dr_node.host.name
+    reason = dr_node.host.state.get("recovery_config")
+    if not reason:
+        return []
+    code = str(reason["code"])
+    meant = f"the config.yaml for a recovery on {name} is meant to differ from production's"
+    attested = _confirmed(known, code, name, meant, ()) if reason["by_hand"] else None
+    return [attested or Fact(code, name, AT_RISK, OBSERVED, str(reason["message"]), str(reason["remedy"]))]
 
 
 def _secrets_facts(known: Situation, dr_node: Candidate) -> list[Fact]:

@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import posixpath
 import re
 import typing as t
 
@@ -214,7 +213,8 @@ def _directory(answers: Answers) -> Finding:
 def _virtual_address(answers: Answers) -> t.Iterator[Finding]:
     if not answers.config or not answers.members:
         seen = "production's config.yaml was not read"
-        yield from (Finding(key, UNKNOWN, seen) for key in ("virtual_address", "recovery_config_path"))
+        keys = ("virtual_address", "recovery_address", "recovery_config_path")
+        yield from (Finding(key, UNKNOWN, seen) for key in keys)
         return
     in_config = names.spellings(answers.config["addresses"])
     of_nodes = names.spellings(address for node in answers.listed for address in node.addresses)
@@ -236,7 +236,33 @@ def _virtual_address(answers: Answers) -> t.Iterator[Finding]:
         virtual = virtual if answers.settings.virtual_address else frozenset()
     else:
         yield Finding("virtual_address", EXPECTED, "config.yaml has no virtual address that could be seen")
+    yield _recovery_address(answers, virtual)
     yield _recovery_config(answers, virtual)
+
+
+def _recovery_address(answers: Answers, virtual: frozenset[str]) -> Finding:
+    """Return whether the DR site has an address that can take the place of production's, if it needs one."""
+    key = "recovery_address"
+    settings = answers.settings
+    path = answers.config["path"]
+    addresses = " and ".join(sorted(virtual))
+    if settings.recovery_config_path and settings.recovery_address:
+        return Finding(key, DIFFERS, "it has no effect beside recovery_config_path: remove one of them")
+    if settings.recovery_config_path:
+        return Finding(key, EXPECTED, f"{settings.recovery_config_path} is used instead")
+    if len(virtual) > 1:
+        return Finding(key, DIFFERS, f"{path} has {addresses}, which takes a file of your own (docs/appliance.md)")
+    if virtual and not settings.recovery_address:
+        seen = f"{path} would bring {addresses} to the DR node: set this to a free address at the DR site"
+        return Finding(key, DIFFERS, f"{seen} (docs/appliance.md)")
+    if not settings.recovery_address:
+        return Finding(key, EXPECTED, f"{path} has no virtual address to replace")
+    if not virtual:
+        return Finding(key, UNKNOWN, f"no virtual address was seen in {path}: name all members, or remove this key")
+    new = names.spelling(settings.recovery_address)
+    if any(new in names.spellings(node["addresses"]) for node in answers.nodes) or new in virtual:
+        return Finding(key, DIFFERS, f"{new} is in use: set this to a free address at the DR site")
+    return Finding(key, EXPECTED, f"{new} takes the place of {addresses}")
 
 
 def _files_on_empty_nodes(answers: Answers, path: str) -> dict[str, t.Any]:
@@ -250,27 +276,25 @@ def _files_on_empty_nodes(answers: Answers, path: str) -> dict[str, t.Any]:
 
 
 def _recovery_config(answers: Answers, virtual: frozenset[str]) -> Finding:
-    """Return whether each DR node has a file to create a cluster from, without a virtual address of production."""
+    """Return whether each DR node has the file that people make, without a virtual address of production."""
     key = "recovery_config_path"
-    own = answers.settings.recovery_config_path
-    path = own or answers.config["path"]
+    path = answers.settings.recovery_config_path
+    if not path:
+        return Finding(key, EXPECTED, "no file is made by hand")
     files = _files_on_empty_nodes(answers, path)
-    if own and not files:
+    if not files:
         verdict = DIFFERS if answers.empty else UNKNOWN
-        return Finding(key, verdict, f"no node without a cluster has {own}: put it on the DR node")
+        return Finding(key, verdict, f"no node without a cluster has {path}: put it on the DR node")
 
-    # Without a file there, the DR node gets a copy of production's.
-    used = files or {"the DR node": answers.config}
-    taken = {host: virtual & names.spellings(config["addresses"]) for host, config in used.items()}
+    taken = {host: virtual & names.spellings(config["addresses"]) for host, config in files.items()}
     would_take_an_address = [host for host, addresses in taken.items() if addresses]
     if would_take_an_address:
         hosts = ", ".join(would_take_an_address)
         addresses = ", ".join(sorted(frozenset().union(*taken.values())))
         seen = f"{path} would bring {addresses} to {hosts}: write a file without it there (docs/appliance.md)"
-        return Finding(key, DIFFERS, seen, own or posixpath.join(posixpath.dirname(path), "config-recovery.yaml"))
+        return Finding(key, DIFFERS, seen, path)
 
     empty_dr_nodes = [node["host"] for node in answers.empty if node["host"] in answers.content.get("dr_nodes", ())]
-    lacking = [host for host in empty_dr_nodes if host not in files]
-    if own and lacking:
-        return Finding(key, DIFFERS, f"{own} is missing on {', '.join(lacking)}: put it on each DR node")
-    return Finding(key, EXPECTED, f"{path} brings no virtual address to {', '.join(used)}")
+    if lacking := [host for host in empty_dr_nodes if host not in files]:
+        return Finding(key, DIFFERS, f"{path} is missing on {', '.join(lacking)}: put it on each DR node")
+    return Finding(key, EXPECTED, f"{path} brings no virtual address to {', '.join(files)}")

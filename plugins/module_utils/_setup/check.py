@@ -163,12 +163,23 @@ def create_problems(
     """
     answers = t.cast(t.Mapping[str, NodeReport], {host: one for host, one in reports.items() if "membership" in one})
     known = Identities(nodes, answers, EventLog(None))
-    return [
-        replace(reason, message=f"{node.name}: {reason.message}")
-        for node in nodes
-        if node.name in dr_nodes and node.name in answers
-        for reason in observed_appliance.config_problems(node, answers, (), known)
-    ]
+    answering = [node for node in nodes if node.name in answers]
+    configs = {node.name: observed_appliance.configs(node, answers, (), known) for node in answering}
+    members = [host for host in configs if host not in dr_nodes and answers[host]["membership"] == "member"]
+    source = next((host for host in members if configs[host].of_node), "")
+    found: list[Reason] = []
+    for node in answering:
+        if node.name not in dr_nodes:
+            continue
+        own = configs[node.name]
+        if own.address and source:
+            # The next preparation or rehearsal replaces whatever the host has now.
+            objection = own.objection(configs[source].of_node, f"the config.yaml of {source}")
+            reasons = [objection] if objection else []
+        else:
+            reasons = list(observed_appliance.config_problems(node, answers, (), known))
+        found += [replace(reason, message=f"{node.name}: {reason.message}") for reason in reasons]
+    return found
 
 
 def release_problems(host: str, version: str, production: str) -> list[Reason]:

@@ -54,9 +54,9 @@ _CHECKSUM = re.compile(r" \(as written: ([0-9a-f]{12})\)$")
 EXAMPLE = "# UNKNOWN, for example:  hosts: "
 #: Matches the output of :func:`_cluster_lines`.
 _CLUSTER_LINES = re.compile(r"^# \d+ nodes?, fingerprint of the Kubernetes CA: .*(\n# [A-Z_]+: .*)*", re.MULTILINE)
-#: Lines of ``dsm_appliance`` with arguments for the vendor's commands, and with a file that people have to write
+#: Lines of ``dsm_appliance`` with arguments for the vendor's commands, and for the address that people have to choose
 _ARGUMENTS = re.compile(r" +\w+_args: ")
-_RECOVERY_CONFIG = re.compile(r" +recovery_config_path: (.+)")
+_RECOVERY_ADDRESS = re.compile(r" +# recovery_address: UNKNOWN")
 _BACKUP_ARTICLE = "fortanix-dsm-backup-for-audit-log"
 #: Keys of a backup section that say nothing about its destination
 _SCHEDULE = ("cron_schedule", "backup_mode", "exclude_auditlog")
@@ -372,8 +372,6 @@ def _with_advice(line: str) -> str:
     """Return a line of ``dsm_appliance`` with a comment if a person has to look at it."""
     if _ARGUMENTS.match(line):
         return f"{line}  # CHECK: from the vendor's help; may accept a licence or skip a question"
-    if _RECOVERY_CONFIG.match(line):
-        return f"{line}  # TO DO: write this file on each DR node"
     return line
 
 
@@ -385,8 +383,8 @@ def appliance_steps(appliance: t.Sequence[str]) -> list[str]:
             "Check these arguments in dsm_appliance. They are from the vendor's help, and may accept a licence or skip "
             f"a question: {'; '.join(arguments)}"
         )
-    for path in (found[1] for found in map(_RECOVERY_CONFIG.match, appliance) if found):
-        steps.append(f"Write {path} on each DR node: a config.yaml with an address of the DR site (docs/appliance.md)")
+    if any(map(_RECOVERY_ADDRESS.match, appliance)):
+        steps.append("Set recovery_address in dsm_appliance to a free address at the DR site (docs/appliance.md)")
     return steps
 
 

@@ -43,14 +43,15 @@ def _addresses(answers: Answers, after: Data) -> Finding:
     of_nodes = names.spellings(address for node in answers.listed for address in node.addresses)
     added = held - names.spellings(after["addresses"])
     # Without a file of its own, the cluster was created from that of production.
-    is_of_production = bool(answers.config) and not answers.settings.recovery_config_path
+    is_of_production = bool(answers.config) and not answers.settings.config_of_recovery
+    key = "recovery_config_path" if answers.settings.recovery_config_path else "recovery_address"
     of_production = added & names.spellings(answers.config["addresses"]) if is_of_production else frozenset()
     taken = sorted(((held & answers.service_addresses) | of_production) - of_nodes)
     if taken:
-        seen = f"the new cluster has taken {', '.join(taken)}: give it a file without that address (docs/appliance.md)"
-        return Finding("recovery_config_path", DIFFERS, seen)
+        seen = f"the new cluster has taken {', '.join(taken)}: give it an address of the DR site (docs/appliance.md)"
+        return Finding(key, DIFFERS, seen)
     seen = f"the cluster has added {', '.join(sorted(added)) or 'no address'}"
-    return Finding("recovery_config_path", EXPECTED, seen)
+    return Finding(key, EXPECTED, seen)
 
 
 def _backend(answers: Answers) -> Finding:

@@ -43,6 +43,14 @@ def test_the_defaults_are_valid_and_no_change() -> None:
         ("environment", {"HSM_PASSWORD": "hunter2"}),
         ("environment", {"https_proxy": "http://ada:hunter2@proxy"}),
         ("virtual_address", "no"),
+        ("recovery_address", "dr.example.com"),
+        ("recovery_address", "203.0.113.60:443"),
+        ("recovery_address", "203.0.113.600"),
+        ("recovery_address", "203.0.113.0/24"),
+        ("recovery_address", "203.0.113.60/33"),
+        ("recovery_address", "127.0.0.1"),
+        ("recovery_address", "fe80::60"),
+        ("recovery_address", ["203.0.113.60"]),
     ],
 )
 def test_a_wrong_value_is_named_by_its_key_and_never_used(key: str, value: Any) -> None:

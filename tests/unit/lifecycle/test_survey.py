@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import config_addresses
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import survey, vendor_help, virtual_address
 
 
@@ -31,7 +32,7 @@ def test_only_what_a_usage_requires_is_lacking(text: str, given: list[str], lack
 
 def test_addresses_are_found_in_any_key_and_in_no_comment() -> None:
     text = 'a: 192.0.2.60/24  # was 192.0.2.61\nb: ["2001:DB8::60"]\nrelease: 5.4.20.31.1\nat: "10:30:00"\n'
-    assert virtual_address.addresses_in(text) == ["192.0.2.60", "2001:db8::60"]
+    assert config_addresses.addresses_in(text) == ["192.0.2.60", "2001:db8::60"]
 
 
 def test_a_service_name_that_leads_to_a_node_has_no_virtual_address() -> None:

@@ -20,6 +20,7 @@ KEPT = {
     "lift_isolation": "commands_are_for_the_host service_name_is_free_while_isolated nobody_else_serves "
     "has_present_data no_backup_is_newer no_recovery_is_newer",
     "copy_config": "config_is_of_production",
+    "derive_config": "address_can_be_replaced members_agree_on_the_config",
     "join": "is_the_right_host cluster_is_understood cluster_has_quorum all_members_up one_change_at_a_time "
     "host_can_join same_release has_label peer_stays move_has_recent_backup",
     "join_as_guest": "is_the_right_host guest_could_be_removed cluster_has_quorum all_members_up "

@@ -98,10 +98,25 @@ def test_an_address_that_no_member_holds_is_not_virtual(content: dict[str, Any])
     member = content["hosts"]["dc1-n1"]
     member["addresses"].remove("192.0.2.60")
     content["service_address"] = "192.0.2.60"
-    assert finding(content, "recovery_config_path").verdict == DIFFERS
+    assert finding(content, "recovery_address").verdict == DIFFERS
     content["hosts"].update({name: {**member, "host": name} for name in ("dc2-n1", "dc3-n1")})
     assert finding(content, "virtual_address").value is False
-    assert finding(content, "recovery_config_path").verdict == EXPECTED
+    assert finding(content, "recovery_address").verdict == EXPECTED
+
+
+@pytest.mark.parametrize(
+    ("settings", "verdict", "seen"),
+    [
+        ({}, DIFFERS, "would bring 192.0.2.60"),
+        ({"recovery_address": "203.0.113.60/24"}, EXPECTED, "203.0.113.60 takes the place of 192.0.2.60"),
+        ({"recovery_address": "192.0.2.60"}, DIFFERS, "is in use"),
+        ({"recovery_address": "203.0.113.60", "recovery_config_path": "/own.yaml"}, DIFFERS, "no effect"),
+        ({"recovery_config_path": "/own.yaml"}, EXPECTED, "/own.yaml is used instead"),
+    ],
+)
+def test_a_virtual_address_needs_a_free_one_at_the_dr_site(content, settings, verdict, seen) -> None:
+    found = finding({**content, "appliance": settings}, "recovery_address")
+    assert found.verdict == verdict and seen in found.seen
 
 
 def test_a_dr_node_without_the_file_of_the_recovery_is_named(content: dict[str, Any]) -> None:

@@ -142,12 +142,12 @@ def test_what_is_not_known_about_the_recovery_is_marked() -> None:
     assert "dsm_recovery_backup" not in yaml.safe_load(written(MEMBER, set_already=("dsm_recovery_sources",)))
 
 
-def test_arguments_from_the_help_and_a_file_to_write_are_pointed_out() -> None:
-    appliance = ["dsm_appliance:", "  create_args: [--accept-eula]", "  recovery_config_path: /etc/dsm/dr.yaml"]
+def test_arguments_from_the_help_and_an_address_to_choose_are_pointed_out() -> None:
+    appliance = ["dsm_appliance:", "  create_args: [--accept-eula]", "  # recovery_address: UNKNOWN, see docs"]
     text = discovery.variables_text(discovery.inventory([MEMBER], GROUPS), (), {}, "/c", appliance)
     assert "[--accept-eula]  # CHECK" in text and yaml.safe_load(text)["dsm_appliance"]["create_args"]
-    arguments, file = discovery.appliance_steps(appliance)
-    assert "--accept-eula" in arguments and file.startswith("Write /etc/dsm/dr.yaml on each DR node")
+    arguments, address = discovery.appliance_steps(appliance)
+    assert "--accept-eula" in arguments and address.startswith("Set recovery_address")
 
 
 def test_a_destination_that_was_added_below_the_proposal_becomes_that_of_production() -> None:

@@ -6,10 +6,11 @@
 
 from __future__ import annotations
 
+from .. import recovery_config
 from ..plan_types import Goal, Step
 from ..site import Cluster, Purpose, Site
 from ..site_facts import store_knows_members
-from ..steps.host_steps import COPY_CONFIG, ISOLATE, LIFT_ISOLATION
+from ..steps.host_steps import COPY_CONFIG, DERIVE_CONFIG, ISOLATE, LIFT_ISOLATION
 from ..steps.recovery_steps import CREATE
 from ..steps.store_steps import RECORD_MEMBERS
 
@@ -23,6 +24,27 @@ def to_have_config(host: str, site: Site, from_any_host: bool = False) -> Step |
         candidates += site.nodes
     source = next((candidate for candidate in candidates if not site.lacks_config(candidate)), "")
     return Step(COPY_CONFIG, host, source=source) if source else None
+
+
+def to_have_a_recovery_config(host: str, site: Site) -> Step | None:
+    """Return the derivation of a missing file for a recovery from the host's own config.yaml, without production."""
+    configs = site.nodes[host].configs
+    is_missing = bool(configs.address) and not configs.of_recovery
+    return Step(DERIVE_CONFIG, host, source=host) if is_missing and configs.of_node else None
+
+
+def to_have_a_current_recovery_config(goal: Goal, site: Site, anew: bool) -> Step | None:
+    """Return the derivation of the file for a recovery from production's present config.yaml.
+
+    :param anew: derive it once although it seems current, because no comparison shows a password that has changed
+    """
+    if not site.nodes[goal.host].configs.address:
+        return None
+    source = next(iter(recovery_config.sources(site)), "")
+    if not source:
+        return to_have_a_recovery_config(goal.host, site)
+    is_due = (anew and not goal.did(DERIVE_CONFIG)) or recovery_config.is_outdated(goal.host, source, site)
+    return Step(DERIVE_CONFIG, goal.host, source=source) if is_due else None
 
 
 def to_create(goal: Goal, purpose: Purpose, site: Site) -> Step:

@@ -24,7 +24,7 @@ from ..steps.host_steps import LIFT_ISOLATION, RESET
 from ..steps.member_steps import AWAIT_QUORUM
 from ..steps.service_steps import ACCEPT, ENABLE_BACKUPS, REDIRECT
 from ..steps.store_steps import RECORD_MEMBERS, VERIFY
-from .goal_parts import to_create, to_have_config, to_lift_isolation, to_record_members
+from .goal_parts import to_create, to_have_a_recovery_config, to_have_config, to_lift_isolation, to_record_members
 from .restoring import backup_for, to_have_a_backup, to_have_started, to_restore
 
 
@@ -39,6 +39,7 @@ def fail_over(goal: Goal, site: Site) -> Step | None:
         return (
             to_have_a_backup(goal, RECOVERY, site)
             or to_have_config(goal.host, site, from_any_host=True)
+            or to_have_a_recovery_config(goal.host, site)
             or to_create(goal, RECOVERY, site)
         )
 

@@ -15,7 +15,7 @@ from ..steps.host_steps import INSPECT, LIFT_ISOLATION, RESET
 from ..steps.member_steps import JOIN_AS_GUEST, REMOVE
 from ..steps.recovery_steps import CREATE
 from ..steps.store_steps import BACK_UP, RECORD_MEMBERS, VERIFY
-from .goal_parts import to_create, to_have_config
+from .goal_parts import to_create, to_have_a_current_recovery_config, to_have_config
 from .restoring import to_have_a_backup, to_restore
 from .store_goals import ship
 
@@ -37,6 +37,9 @@ def prepare(goal: Goal, site: Site) -> Step | None:
         return step
     if production and production.lists_wiped(node):
         return Step(REMOVE, node=node.name, cluster=production.name)
+    # Before the join, so that no guest stays in production if this is refused.
+    if step := to_have_a_current_recovery_config(goal, site, anew=not backup):
+        return to_have_config(goal.host, site) or step
 
     if backup and backup.verified:
         return to_have_config(goal.host, site)
@@ -100,7 +103,11 @@ def rehearse(goal: Goal, site: Site) -> Step | None:
         return None if goal.keep_cluster else _to_clean_up(goal, site)
     cluster = site.cluster_on(goal.host)
     if not cluster:
-        return to_have_a_backup(goal, REHEARSAL, site) or to_create(goal, REHEARSAL, site)
+        return (
+            to_have_a_backup(goal, REHEARSAL, site)
+            or to_have_a_current_recovery_config(goal, site, anew=True)
+            or to_create(goal, REHEARSAL, site)
+        )
     is_of_this_run = cluster.stage is Stage.REHEARSAL and cluster.is_own and goal.did(CREATE)
     if is_of_this_run and not cluster.keys_proved:
         return to_restore(goal, cluster, site)
@@ -119,7 +126,11 @@ def try_node(goal: Goal, site: Site) -> Step | None:
         was_just_wiped = not node.cluster and goal.did(INSPECT) and goal.did(RESET, since=(INSPECT,))
         return Step(INSPECT, goal.host) if was_just_wiped else _to_clean_up(goal, site)
     if not node.cluster:
-        return to_have_config(goal.host, site) or to_create(goal, REHEARSAL, site)
+        return (
+            to_have_config(goal.host, site)
+            or to_have_a_current_recovery_config(goal, site, anew=True)
+            or to_create(goal, REHEARSAL, site)
+        )
     if goal.did(CREATE) and site.clusters[node.cluster].is_own:
         return Step(INSPECT, goal.host, cluster=node.cluster)
     return Step(RESET, goal.host, cluster=node.cluster)

@@ -15,6 +15,8 @@ import typing as t
 from ..._base import unreadable
 from ..._base.documents import utc_text
 from ..._base.offers import adding
+from ..._base.reasons import Reason
+from .. import recovery_config
 from ..plan_types import DELAY, OLDER_DATA, Goal, Refusal, Risk, Step
 from ..remedies import Action, Remedy, in_words
 from ..site import CANARY, CONFIG, NEVER, RECOVERY, Cluster, Site
@@ -88,6 +90,22 @@ def _how_to_set(name: str, host: str, site: Site) -> Remedy:
 def config_fits(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The config.yaml of the host can be used. A cluster that takes the service address may get clients too early."""
     yield from found_by_module(step.host, site.nodes[step.host].config_problems)
+
+
+def address_can_be_replaced(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """The source has one virtual address, and the new one is free. In a disaster, people may take the file as it is."""
+    reason = recovery_config.objection(step.host, step.source, site)
+    if reason and goal.is_failover:
+        message = f"{reason.message}. If this is accepted, the cluster is created from the unchanged file"
+        reason = Reason(reason.code, message, reason.remedy, hard=False)
+    yield from found_by_module(step.host, [reason] if reason else [])
+
+
+def members_agree_on_the_config(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
+    """All members that have a config.yaml have the same. Otherwise an outdated one might replace the current one."""
+    if step.source != step.host and (reason := recovery_config.disagreement(site)):
+        why = f"{reason.message}. The run can take that of {step.source}"
+        yield Refusal(reason.code, step.host, why, in_words(reason.remedy), DELAY)
 
 
 # -- the backups of a restored cluster ---------------------------------------------------------------------------------
@@ -204,6 +222,8 @@ SETUP_RULES = frozenset(
     {
         is_set_up,
         config_fits,
+        address_can_be_replaced,
+        members_agree_on_the_config,
         backups_can_be_enabled,
         canary_can_be_written,
         backup_has_canary,

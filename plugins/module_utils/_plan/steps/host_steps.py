@@ -6,8 +6,9 @@
 
 from __future__ import annotations
 
+from ..._lifecycle import config_outline
 from ..plan_types import Observe, Refusal, Step, StepKind
-from ..rules import host_rules, service_rules, wipe_rules
+from ..rules import host_rules, service_rules, setup_rules, wipe_rules
 from ..site import CONFIG, Site
 from .step_parts import CHECK_DISK, expecting, leaves_no_trace, with_node
 
@@ -63,6 +64,9 @@ LIFT_ISOLATION = StepKind(
 
 
 def _config_copied(step: Step, site: Site) -> Site:
+    node = site.nodes[step.host]
+    configs = node.configs._replace(of_node=site.nodes[step.source].configs.of_node)
+    site = with_node(site, node._replace(configs=configs))
     return site._replace(unset=site.unset - {f"{CONFIG} on {step.host}"})
 
 
@@ -76,6 +80,30 @@ COPY_CONFIG = StepKind(
     changes_backups=False,
     no_progress=expecting(
         "{subject} should have a config.yaml", but="it has none", remedy="check dsm_config_path for {subject}"
+    ),
+)
+
+
+def _config_derived(step: Step, site: Site) -> Site:
+    node = site.nodes[step.host]
+    source = site.nodes[step.source].configs.of_node
+    derived = config_outline.with_address(source, node.configs.to_replace(source), node.configs.address)
+    site = with_node(site, node._replace(configs=node.configs._replace(of_recovery=derived), config_problems=()))
+    return site._replace(unset=site.unset - {f"{CONFIG} on {step.host}"})
+
+
+DERIVE_CONFIG = StepKind(
+    name="derive_config",
+    summary="make the config.yaml for a recovery on {host} from that of {source}",
+    rules=(setup_rules.address_can_be_replaced, setup_rules.members_agree_on_the_config),
+    needs=(),
+    observe_before=Observe.NOTHING,
+    effect=_config_derived,
+    changes_backups=False,
+    no_progress=expecting(
+        "{subject} should have production's config.yaml with dsm_appliance.recovery_address",
+        but="it has another file, or none",
+        remedy="check that nobody is editing production's file, and that the disk of {subject} has room",
     ),
 )
 

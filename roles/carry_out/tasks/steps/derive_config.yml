@@ -1,0 +1,32 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Read config.yaml
+  ansible.builtin.slurp:
+    src: "{{ __carry_out_config_path_of_node }}"
+  delegate_to: "{{ __carry_out_step.source }}"
+  vars:
+    __carry_out_node: "{{ __carry_out_step.source }}"
+  no_log: true
+  register: __carry_out_config
+
+- name: Create the directory for the config.yaml of a recovery
+  ansible.builtin.file:
+    path: "{{ __carry_out_step.path | dirname }}"
+    state: directory
+    mode: '0700'
+  delegate_to: "{{ __carry_out_step.host }}"
+
+- name: Write the config.yaml of a recovery, with the address of the DR site
+  ansible.builtin.copy:
+    # Without the last filter, Ansible before 2.19 would parse a text that looks like JSON.
+    content: >-
+      {{ __carry_out_config.content | b64decode
+         | kmsops.fortanix_dsm._with_address(__carry_out_step.old_address, __carry_out_step.new_address) | string }}
+    dest: "{{ __carry_out_step.path }}"
+    owner: root
+    group: root
+    mode: '0600'
+  delegate_to: "{{ __carry_out_step.host }}"
+  diff: false
+  no_log: true
