@@ -212,9 +212,12 @@ def _recovery_address_owner(report: Variables, task_vars: Variables, settings: S
     """Return the store or delivery host that has the address for a recovery on a node. Plans only know the nodes."""
     if not observed_appliance.recovery_address(report):
         return ""
-    groups = ("dsm_store_group", "dsm_second_store_group", "dsm_backup_sources_group")
-    hosts = [host for group in groups for host in _hosts_of(group, task_vars, settings)]
-    addresses = {host: derived.address(host, settings.of_host(host, _variables.SOURCES)) for host in hosts}
+
+    def variables_in(group: str) -> dict[str, Variables]:
+        return {host: settings.of_host(host, _variables.SOURCES) for host in _hosts_of(group, task_vars, settings)}
+
+    stores = {**variables_in("dsm_store_group"), **variables_in("dsm_second_store_group")}
+    addresses = derived.addresses_of_others(stores, variables_in("dsm_backup_sources_group"))
     return observed_appliance.owner_among(addresses, report)
 
 

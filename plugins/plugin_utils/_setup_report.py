@@ -105,16 +105,24 @@ class _Setup:
 
     def described(self, host: str) -> Host:
         """Return a node as plans know it from the inventory."""
+        address = derived.address(host, _variables.evaluated(self.hostvars[host], ("ansible_host", "dsm_address")))
         service_address = str(self.variables[host].get("dsm_service_address") or "").strip()
-        others = self.hosts_of("dsm_store", "dsm_backup_sources")
-        addresses = {other: self.address(other) for other in others}
-        owner = observed_appliance.owner_among(addresses, self.results[host]["cluster"])
-        described = Host(host, self.node_name(host), self.address(host), service_address=service_address)
-        return described._replace(recovery_address_owner=owner)
+        owner = self._recovery_address_owner(host)
+        return Host(host, self.node_name(host), address, service_address=service_address, recovery_address_owner=owner)
 
-    def address(self, host: str) -> str:
-        """Return the address that the inventory gives a host."""
-        return derived.address(host, _variables.evaluated(self.hostvars[host], ("ansible_host", "dsm_address")))
+    def _recovery_address_owner(self, node: str) -> str:
+        """Return the store or delivery host that has the address for a recovery on a node."""
+        report = self.results[node]["cluster"]
+        if not observed_appliance.recovery_address(report):
+            return ""
+
+        def variables_in(group: str) -> dict[str, Known]:
+            return {host: _variables.evaluated(self.hostvars[host], _variables.SOURCES) for host in self.members[group]}
+
+        addresses = derived.addresses_of_others(variables_in("dsm_store"), variables_in("dsm_backup_sources"))
+        reported = (self.store["cluster"].get("host") or {}).get("addresses") or ()
+        addresses += [(self.store_host, address) for address in reported]
+        return observed_appliance.owner_among(addresses, report)
 
     def is_prepared(self, host: str) -> bool:
         """Whether a host is a DR node that has joined production once."""

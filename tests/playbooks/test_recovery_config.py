@@ -52,6 +52,17 @@ def test_a_preparation_makes_the_file_and_readiness_notices_when_it_is_outdated(
     assert site.file("dr1", CONFIG).read_bytes() == wanted
 
 
+@pytest.mark.nightly
+def test_a_rehearsal_makes_the_file_with_the_address_of_its_host(prepared: Site) -> None:
+    site = prepared
+    wanted = with_virtual_address(site, *NODES)
+    site.variables["dsm_appliance"] = {"recovery_address": "{{ address_for_dsm | default('') }}"}
+    site.hostvars.setdefault("dr1", {})["address_for_dsm"] = ADDRESS
+    played = site.play("rehearse", dsm_rehearsal_host="dr1")
+    assert played.code == 0, played.output
+    assert site.file("dr1", DERIVED_CONFIG).read_bytes() == wanted
+
+
 def test_a_failover_makes_a_missing_file_without_production(prepared: Site) -> None:
     site = prepared
     wanted = with_virtual_address(site, *NODES, "dr1")
@@ -62,10 +73,9 @@ def test_a_failover_makes_a_missing_file_without_production(prepared: Site) -> N
 
 
 @pytest.mark.nightly
-def test_the_address_of_the_store_is_refused_before_anything_changes(site: Site) -> None:
+def test_the_address_of_the_delivery_host_is_refused_before_anything_changes(site: Site) -> None:
     with_virtual_address(site, *NODES)
-    assert "CONFIG_HAS_SERVICE_ADDRESS" not in site.play("check_setup").codes
-    site.variables["dsm_appliance"] = {"recovery_address": site.world.hosts["store1"].address}
+    site.variables["dsm_appliance"] = {"recovery_address": site.world.hosts["landing"].address}
     for played in (site.play("check_setup"), site.play("prepare_dr_node", dsm_confirm="dr1")):
-        assert played.code != 0 and "which is an address of store1" in played.summary, played.output
+        assert played.code != 0 and "which is an address of landing" in played.summary, played.output
     assert not site.world.hosts["dr1"].operations

@@ -61,7 +61,7 @@ def masked(text: str) -> str:
     """Return the text without its comments, and with one word for all addresses."""
     content = without_comments(text)
     for found in reversed(_mentions(text)):
-        content = content[: found.start("address")] + "ADDRESS" + content[found.end() :]
+        content = content[: found.start("address")] + "(address)" + content[found.end() :]
     return content
 
 

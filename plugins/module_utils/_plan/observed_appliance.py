@@ -82,10 +82,10 @@ def recovery_address(report: Result) -> str:
     return str((report.get("create_config") or {}).get("recovery_address") or "")
 
 
-def owner_among(addresses: t.Mapping[str, str], report: Result) -> str:
-    """Return the host whose address in the inventory is the one for a recovery on the host of a report."""
+def owner_among(addresses: t.Iterable[tuple[str, str]], report: Result) -> str:
+    """Return which of these hosts, each with an address, has the address for a recovery on the host of a report."""
     wanted = names.address(recovery_address(report))
-    return next((host for host, address in addresses.items() if wanted and names.address(address) == wanted), "")
+    return next((host for host, address in addresses if wanted and names.address(address) == wanted), "")
 
 
 def _virtual(host: Host, endpoints: t.Iterable[Endpoint], held: frozenset[str], known: Identities) -> frozenset[str]:

@@ -20,6 +20,12 @@ def address(host: str, known: Known) -> str:
     return str(known.get("dsm_address") or names.address(reached) or "")
 
 
+def addresses_of_others(stores: t.Mapping[str, Known], delivery_hosts: t.Mapping[str, Known]) -> list[tuple[str, str]]:
+    """Return these hosts, each with every address that its variables tell. Names are not resolved."""
+    found = [(host, address(host, known)) for host, known in {**stores, **delivery_hosts}.items()]
+    return found + [(host, str(source(host, known).get("address") or "")) for host, known in delivery_hosts.items()]
+
+
 def source(host: str, known: Known) -> dict[str, t.Any]:
     """Return ``dsm_backup_source``. The default is the destination in ``dsm_backup.scp``, if that has path and user.
 
