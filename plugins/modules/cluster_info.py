@@ -274,7 +274,11 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster impor
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.config_file import ConfigFile
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Party
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.own_membership import MEMBER, NONE
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import config_outline, firewall_state, left_behind
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import (
+    config_outline,
+    firewall_state,
+    left_behind,
+)
 
 
 def body(shell: module.Shell) -> module.Outcome:
