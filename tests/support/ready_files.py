@@ -12,7 +12,7 @@ import sys
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -47,6 +47,7 @@ class Controller:
     """Its inventory sets ``become`` and a Python for all hosts, and neither works on the controller."""
 
     directory: Path
+    environment: dict[str, str] = field(default_factory=dict)
 
     def play(
         self,
@@ -83,7 +84,8 @@ class Controller:
             text=True,
             check=False,
         )
-        assert done.returncode == 0, done.stdout
+        print(done.stdout)  # pytest shows it if the test fails
+        assert done.returncode == 0
         problems = [line.removeprefix("PROBLEM ") for line in done.stdout.splitlines() if line.startswith("PROBLEM ")]
         return Played(done.stdout, "".join(problems))
 
@@ -97,6 +99,7 @@ class Controller:
             "ANSIBLE_REMOTE_TMP": str(self.directory / "tmp"),
             "ANSIBLE_PIPELINING": "true",
             "AWS_EC2_METADATA_DISABLED": "true",
+            **self.environment,
         }
 
 

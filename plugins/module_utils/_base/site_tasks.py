@@ -107,6 +107,13 @@ def _listed(nodes: t.Iterable[Given]) -> str:
     return ", ".join(f"{node['address']} ({node['name']})" if node["address"] else node["name"] for node in nodes)
 
 
+def why_failed(result: Given) -> str:
+    """Return the last line of what a task has said. After a traceback, that is the error."""
+    said = (str(result.get(key) or "").strip() for key in ("stderr", "module_stderr", "msg"))
+    line = next(filter(None, said), "no reason is known").splitlines()[-1]
+    return line.replace("Task failed: ", "").replace("Module failed: ", "").rstrip(".:")
+
+
 def settings_of(step: Given) -> Given:
     settings = step.get("settings")
     return settings if isinstance(settings, t.Mapping) else {}

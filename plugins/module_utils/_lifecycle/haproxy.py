@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base import names
+from .._base.site_tasks import why_failed
 
 Data = t.Mapping[str, t.Any]
 #: A line of ``show servers state``, by the names of its columns
@@ -47,7 +48,7 @@ def switch(results: t.Sequence[Data], step: Data) -> Switch:
     for balancer, result in answers.items():
         if balancer in lost:
             if step["trial"] or len(lost) == len(answers):
-                problems.append(f"{balancer} is unreachable: {_last_line(result)}.")
+                problems.append(f"{balancer} is unreachable: {why_failed(result)}.")
             continue
         try:
             rows = _rows(result, backend)
@@ -66,7 +67,7 @@ def switch(results: t.Sequence[Data], step: Data) -> Switch:
 def _rows(result: Data, backend: str) -> list[Row]:
     """Return the servers of a backend."""
     if result.get("rc") != 0:
-        raise _Unusable(f"cannot be asked ({_last_line(result)}): check that it runs, and the setting socket")
+        raise _Unusable(f"cannot be asked ({why_failed(result)}): check that it runs, and the setting socket")
     lines = [line.split() for line in result["stdout"].splitlines() if line.strip()]
     if lines[:1] in ([["user"]], [["operator"]]):
         raise _Unusable(f"has the level {lines[0][0]} on this socket: add 'level admin' to its 'stats socket'")
@@ -128,7 +129,7 @@ def unswitched(registered: Data, state: t.Literal["disabled", "enabled"]) -> str
     for result in registered.get("results") or ():
         server = result["__carry_out_server"]
         if result.get("unreachable"):
-            problems.append(f"{server['balancer']} has become unreachable: {_last_line(result)}.")
+            problems.append(f"{server['balancer']} has become unreachable: {why_failed(result)}.")
             continue
         status = result["state_after"][0]["status"]
         if status.startswith("MAINT") != (state == "disabled"):
@@ -137,8 +138,3 @@ def unswitched(registered: Data, state: t.Literal["disabled", "enabled"]) -> str
                 f"whose status is {status}."
             )
     return " ".join(dict.fromkeys(problems))
-
-
-def _last_line(result: Data) -> str:
-    said = str(result.get("stderr") or result.get("msg") or "").strip() or "no reason is known"
-    return said.splitlines()[-1].rstrip(".")

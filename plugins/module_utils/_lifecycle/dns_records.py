@@ -1,0 +1,140 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Decides which records ``nsupdate.yml`` and ``route53.yml`` in ``roles/carry_out/tasks/redirect/`` write. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._base import names
+from .._base.site_tasks import why_failed
+
+Data = t.Mapping[str, t.Any]
+
+_TTL = 60
+#: What to do about the answers of a DNS server, and about the errors of the module ``nsupdate``
+_REMEDIES = {
+    "REFUSED": "allow this key to update the A and AAAA records of that name",
+    "NOTAUTH": "set server to the primary server of the zone, and check the setting zone",
+    "Zone lookup": "set server to the primary server of the zone",
+    "PeerBadKey": "check key_name and key_algorithm, and that the server still has this key",
+    "PeerBadSignature": "check key_secret",
+    "TSIG key error": "set key_secret to the Base64 text of the key",
+    "the time we sent": "set the clocks of the controller and the server right",
+    "DNS server error": "check the settings server and port, and that the controller reaches the server over TCP",
+}
+
+
+class Records(t.TypedDict):
+    """What a name should have. With a problem, the rest means nothing."""
+
+    problem: str
+    name: str  # with the dot at its end
+    ttl: int
+    #: the addresses of each type that has some
+    present: dict[str, list[str]]
+    #: the other type, whose old record would still lead clients to the nodes that leave
+    absent: list[str]
+
+
+def records(step: Data) -> Records:
+    """Return the records that ``dsm_step`` asks for."""
+    settings = step["settings"]
+    name = _name(step)
+    ttl = str(_TTL if settings.get("ttl") in (None, "") else settings["ttl"]).strip()
+    given = names.several(settings.get("addresses"))
+    targets = {text: text for text in given} or {f"the node {node['name']}": node["address"] for node in step["nodes"]}
+    problems = [
+        _of_name(name, names.spelling(str(settings.get("zone") or ""))),
+        _of_targets(targets, are_given=bool(given)),
+        "" if ttl.isdecimal() else f"The setting ttl is {ttl}: write a number of seconds.",
+    ]
+    if any(problems):
+        return Records(problem=" ".join(filter(None, problems)), name="", ttl=_TTL, present={}, absent=[])
+    addresses = sorted(names.spellings(targets.values()))
+    by_type = {"A": [one for one in addresses if ":" not in one], "AAAA": [one for one in addresses if ":" in one]}
+    return Records(
+        problem="",
+        name=f"{name}.",
+        ttl=int(ttl),
+        present={kind: values for kind, values in by_type.items() if values},
+        absent=[kind for kind, values in by_type.items() if not values],
+    )
+
+
+def _name(step: Data) -> str:
+    return names.spelling(str(step["settings"].get("record") or step["service_name"] or ""))
+
+
+def _of_name(name: str, zone: str) -> str:
+    if not name:
+        return "No record is named: set dsm_service_name, or record in the settings of the step."
+    if names.address(name):
+        return f"{name} is an address, which DNS cannot redirect: set dsm_service_name to the name that clients use."
+    if zone and not f".{name}".endswith(f".{zone}"):
+        return f"{name} is not in the zone {zone}: correct the setting zone, or set record to a whole name in it."
+    return ""
+
+
+def _of_targets(targets: t.Mapping[str, str], are_given: bool) -> str:
+    wrong = ", ".join(called for called, address in targets.items() if not names.address(address))
+    if targets and not wrong:
+        return ""
+    if are_given:
+        return f"The setting addresses has {wrong}: write IP addresses only."
+    return f"No IP address is known of {wrong or 'the cluster'}: set its dsm_address, or addresses in the settings."
+
+
+def nsupdate_problem(results: t.Sequence[Data], step: Data) -> str:
+    """Return why the name cannot be redirected, from the module ``nsupdate`` asked to remove each type in check mode.
+
+    The module has no response code for a record that exists, and does not fail if the server refuses.
+    """
+    if any(_code(result) not in ("NOERROR", "NXRRSET") for result in results):
+        return nsupdate_failure(results, step)
+    return _of_types([result["__carry_out_type"] for result in results if _code(result) == "NOERROR"], step)
+
+
+def nsupdate_failure(results: t.Sequence[Data], step: Data) -> str:
+    """Return what has gone wrong in a loop over the module ``nsupdate``, and what to do."""
+    refusal = next((code for code in map(_code, results) if code not in ("NOERROR", "NXRRSET")), "")
+    failed: Data = next((result for result in results if result.get("failed")), {})
+    said = f"it answers {refusal}" if refusal else why_failed(failed)
+    remedy = next((f" What to do: {remedy}." for sign, remedy in _REMEDIES.items() if sign in said), "")
+    return f"{_name(step)} cannot be updated on the DNS server {step['settings']['server']}: {said}.{remedy}"
+
+
+def _code(result: Data) -> str:
+    return str(result.get("dns_rc_str", "NOERROR"))
+
+
+def route53_problem(results: t.Sequence[Data], step: Data) -> str:
+    """Return why the name cannot be redirected, from the module ``route53`` asked to get each type."""
+    for result in results:
+        if result["set"] and (result["set"].get("alias") or result["set"].get("identifier")):
+            kind = "is an alias" if result["set"].get("alias") else "has a routing policy, such as weights"
+            return (
+                f"{_name(step)} {kind}, and this step only changes simple records. "
+                "What to do: redirect it with your own task file, or by hand."
+            )
+    return _of_types([result["__carry_out_type"] for result in results if result["set"]], step)
+
+
+def route53_failure(results: t.Sequence[Data], step: Data) -> str:
+    """Return what has gone wrong in a loop over the module ``route53``, which does not catch a refused key."""
+    failed: Data = next((result for result in results if result.get("failed")), {})
+    return (
+        f"{_name(step)} cannot be updated in Route 53: {why_failed(failed)}. "
+        "What to do: check the key, its rights, and the settings zone and private_zone."
+    )
+
+
+def _of_types(existing: t.Collection[str], step: Data) -> str:
+    """A missing record is probably a wrong name, which a trial reports. A failover creates it, and checks the name."""
+    if "CNAME" in existing:
+        return f"{_name(step)} is a CNAME. What to do: set record to the name that it points to."
+    if step["trial"] and not existing:
+        return f"{_name(step)} has no A or AAAA record. What to do: check that clients use this name, in this zone."
+    return ""

@@ -1,0 +1,74 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# The step "nsupdate": leaves the nodes of dsm_step as the only addresses of a name, by dynamic DNS with a TSIG key.
+- name: Redirect clients by dynamic DNS
+  vars:
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
+    __carry_out_records: "{{ dsm_step | kmsops.fortanix_dsm._dns_records }}"
+    # Older releases of the module take no name.
+    __carry_out_dns_server: "{{ dsm_step.settings.server | trim | kmsops.fortanix_dsm.dsm_resolved }}"
+  block:
+    - name: Check the settings of dynamic DNS
+      ansible.builtin.fail:
+        msg: "{{ __carry_out_records.problem }}"
+      when: __carry_out_records.problem | length > 0
+
+    - name: Check that the DNS server has an address
+      ansible.builtin.fail:
+        msg: The controller cannot resolve {{ dsm_step.settings.server }}. Set server to its IP address.
+      when: __carry_out_dns_server | length == 0
+
+    - name: Read the records
+      block:
+        # This removes nothing. It is the one way in which the module tells a missing record from a refused key.
+        - name: Ask the DNS server which records the name has
+          community.general.nsupdate:
+            <<: &record
+              server: "{{ __carry_out_dns_server }}"
+              port: "{{ dsm_step.settings.port | default(53, true) }}"
+              key_name: "{{ dsm_step.settings.key_name | trim }}"
+              key_secret: "{{ dsm_step.settings.key_secret | string | split | join }}"
+              key_algorithm: "{{ dsm_step.settings.key_algorithm | default('hmac-sha256', true) | trim | lower }}"
+              zone: "{{ dsm_step.settings.zone | default('', true) | trim | default(omit, true) }}"
+              record: "{{ __carry_out_records.name }}"
+              type: "{{ __carry_out_type }}"
+            state: absent
+          check_mode: true
+          loop: [A, AAAA, CNAME]
+          loop_control: &each_type
+            loop_var: __carry_out_type
+          changed_when: false
+          register: __carry_out_found
+      rescue: &explain
+        - name: Say why dynamic DNS has failed
+          ansible.builtin.fail:
+            msg: "{{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._nsupdate_failure(dsm_step) }}"
+
+    - name: Check that dynamic DNS can redirect the name
+      ansible.builtin.fail:
+        msg: "{{ __carry_out_dns_problem }}"
+      when: __carry_out_dns_problem | length > 0
+      vars:
+        __carry_out_dns_problem: "{{ __carry_out_found.results | kmsops.fortanix_dsm._nsupdate_problem(dsm_step) }}"
+
+    # In this order, the name always has an address.
+    - name: Change the records
+      when: not dsm_step.trial
+      block:
+        - name: Set the addresses of the name
+          community.general.nsupdate:
+            <<: *record
+            value: "{{ __carry_out_records.present[__carry_out_type] }}"
+            ttl: "{{ __carry_out_records.ttl }}"
+          loop: "{{ __carry_out_records.present | list }}"
+          loop_control: *each_type
+
+        - name: Remove the addresses of the other IP version
+          community.general.nsupdate:
+            <<: *record
+            state: absent
+          loop: "{{ __carry_out_records.absent }}"
+          loop_control: *each_type
+      rescue: *explain

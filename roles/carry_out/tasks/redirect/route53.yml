@@ -1,0 +1,68 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# The step "route53": leaves the nodes of dsm_step as the only addresses of a name in Amazon Route 53.
+- name: Redirect clients by Route 53
+  vars:
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
+    __carry_out_records: "{{ dsm_step | kmsops.fortanix_dsm._dns_records }}"
+  block:
+    - name: Check the settings of Route 53
+      ansible.builtin.fail:
+        msg: "{{ __carry_out_records.problem }}"
+      when: __carry_out_records.problem | length > 0
+
+    - name: Read the records
+      block:
+        - name: Ask Route 53 which records the name has
+          amazon.aws.route53:
+            <<: &record
+              access_key: "{{ dsm_step.settings.access_key | default('', true) | trim | default(omit, true) }}"
+              secret_key: "{{ dsm_step.settings.secret_key | default('', true) | trim | default(omit, true) }}"
+              session_token: "{{ dsm_step.settings.session_token | default('', true) | trim | default(omit, true) }}"
+              endpoint_url: "{{ dsm_step.settings.endpoint_url | default('', true) | trim | default(omit, true) }}"
+              zone: "{{ dsm_step.settings.zone | trim }}"
+              private_zone: "{{ dsm_step.settings.private_zone | default(false, true) }}"
+              record: "{{ __carry_out_records.name }}"
+              type: "{{ __carry_out_type }}"
+              # If Route 53 is busy, the module would wait for up to 500 seconds.
+              retry_interval: 2
+            state: get
+          loop: [A, AAAA, CNAME]
+          loop_control: &each_type
+            loop_var: __carry_out_type
+          register: __carry_out_found
+      rescue: &explain
+        - name: Say why Route 53 has failed
+          ansible.builtin.fail:
+            msg: "{{ ansible_failed_result.results | default([ansible_failed_result]) | kmsops.fortanix_dsm._route53_failure(dsm_step) }}"
+
+    - name: Check that Route 53 can redirect the name
+      ansible.builtin.fail:
+        msg: "{{ __carry_out_dns_problem }}"
+      when: __carry_out_dns_problem | length > 0
+      vars:
+        __carry_out_dns_problem: "{{ __carry_out_found.results | kmsops.fortanix_dsm._route53_problem(dsm_step) }}"
+
+    # In this order, the name always has an address.
+    - name: Change the records
+      when: not dsm_step.trial
+      block:
+        - name: Set the addresses of the name in Route 53
+          amazon.aws.route53:
+            <<: *record
+            state: present
+            overwrite: true
+            value: "{{ __carry_out_records.present[__carry_out_type] }}"
+            ttl: "{{ __carry_out_records.ttl }}"
+          loop: "{{ __carry_out_records.present | list }}"
+          loop_control: *each_type
+
+        - name: Remove the addresses of the other IP version from Route 53
+          amazon.aws.route53:
+            <<: *record
+            state: absent
+          loop: "{{ __carry_out_records.absent }}"
+          loop_control: *each_type
+      rescue: *explain

@@ -1,0 +1,126 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the ready task files decide. ``tests/integration/redirection`` runs them against real servers."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from ready_files import node
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.site_tasks import why_failed
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import dns_records, haproxy
+
+OLD, DR1 = node("dsm1.paris.example.com", "192.0.2.11"), node("dsm1.lyon.example.com", "198.51.100.21")
+#: The first columns of ``show servers state``, and the last one that is read
+COLUMNS = "# be_id be_name srv_id srv_name srv_addr srv_op_state srv_admin_state srv_uweight srv_fqdn"
+
+
+def step(nodes: Any = (DR1,), service_name: str = "DSM.example.com", trial: bool = False, **settings: Any) -> Any:
+    return {"service_name": service_name, "nodes": nodes, "leaving": [OLD], "trial": trial, "settings": settings}
+
+
+def server(name: str, address: str, fqdn: str = "-", weight: int = 1) -> str:
+    return f"3 dsm 1 {name} {address} 2 0 {weight} {fqdn}"
+
+
+def balancer(*servers: str, name: str = "lb1") -> dict[str, Any]:
+    return {"__carry_out_balancer": name, "rc": 0, "stdout": "\n".join(["admin", "", "1", COLUMNS, *servers])}
+
+
+@pytest.mark.parametrize(
+    ("servers", "enabled"),
+    [
+        ([server("a", DR1["address"]), server("b", DR1["address"]), server(DR1["name"], "203.0.113.1")], ["a", "b"]),
+        ([server(DR1["name"].upper(), "203.0.113.1")], [DR1["name"].upper()]),
+        ([server("a", "-", fqdn=DR1["name"])], ["a"]),
+        ([server("dsm1", "203.0.113.1")], []),
+        ([server(DR1["name"], OLD["address"])], []),
+    ],
+    ids=["address first", "name", "name that it resolves", "name without its domain", "name of a server that leaves"],
+)
+def test_which_servers_lead_to_a_node(servers: list[str], enabled: list[str]) -> None:
+    switch = haproxy.switch([balancer(*servers)], step(backend="dsm"))
+    assert [found["name"] for found in switch["enable"]] == enabled
+    assert ("has no server for dsm1.lyon.example.com" in switch["problem"]) == (not enabled)
+
+
+@pytest.mark.parametrize(
+    ("answer", "said"),
+    [
+        (balancer(server("old", OLD["address"])), "has no server for"),
+        (balancer(server("dr1", DR1["address"], weight=0)), "would send no client to dr1"),
+        (balancer(server("dr1", DR1["address"])[:-4]), "has no backend dsm"),
+        ({"rc": 0, "stdout": "Unknown command."}, "does not list its servers"),
+        ({"rc": 0, "stdout": ""}, "does not list its servers"),
+        ({"rc": 1, "stderr": "Traceback\nTimeoutError: timed out"}, "cannot be asked (TimeoutError: timed out)"),
+    ],
+)
+def test_one_unusable_balancer_keeps_all_from_being_switched(answer: dict[str, Any], said: str) -> None:
+    usable = balancer(server("old", OLD["address"]), server("dr1", DR1["address"]))
+    switch = haproxy.switch([usable, {**answer, "__carry_out_balancer": "lb2"}], step(backend="dsm"))
+    assert f"HAProxy on lb2 {said}" in switch["problem"]
+    assert switch["disable"] == switch["enable"] == []
+
+
+@pytest.mark.parametrize(
+    ("state", "result", "said"),
+    [
+        ("disabled", {"state_after": [{"status": "MAINT"}]}, ""),
+        ("enabled", {"state_after": [{"status": "DOWN"}]}, ""),
+        ("disabled", {"state_after": [{"status": "UP"}]}, "HAProxy on lb1 has not disabled dsm/a, whose status is UP."),
+        (
+            "enabled",
+            {"state_after": [{"status": "MAINT (resolution)"}]},
+            "HAProxy on lb1 has not enabled dsm/a, whose status is MAINT (resolution).",
+        ),
+        ("disabled", {"unreachable": True, "msg": "No route"}, "lb1 has become unreachable: No route."),
+    ],
+)
+def test_a_server_that_was_not_switched_is_named(state: Any, result: dict[str, Any], said: str) -> None:
+    looped = {"__carry_out_server": {"balancer": "lb1", "backend": "dsm", "name": "a"}, **result}
+    assert haproxy.unswitched({"results": [looped]}, state) == said
+
+
+@pytest.mark.parametrize(
+    ("settings", "ttl", "present", "absent"),
+    [
+        ({}, 60, {"A": ["198.51.100.21"]}, ["AAAA"]),
+        ({"ttl": 0, "addresses": "2001:DB8:0::1,\n2001:db8::1"}, 0, {"AAAA": ["2001:db8::1"]}, ["A"]),
+        ({"ttl": "5", "addresses": ["192.0.2.9/26", "::1"]}, 5, {"A": ["192.0.2.9"], "AAAA": ["::1"]}, []),
+    ],
+)
+def test_the_records_of_a_name(settings: dict[str, Any], ttl: int, present: Any, absent: list[str]) -> None:
+    expected = {"problem": "", "name": "dsm.example.com.", "ttl": ttl, "present": present, "absent": absent}
+    assert dns_records.records(step(zone="Example.com.", **settings)) == expected
+
+
+@pytest.mark.parametrize(
+    ("given", "said"),
+    [
+        ({"service_name": ""}, "No record is named"),
+        ({"service_name": "192.0.2.1"}, "192.0.2.1 is an address"),
+        ({"zone": "ample.com"}, "dsm.example.com is not in the zone ample.com"),
+        ({"ttl": "1m"}, "The setting ttl is 1m"),
+        ({"addresses": "192.0.2.1, lb.example.com"}, "The setting addresses has lb.example.com:"),
+        ({"nodes": [DR1, node("spare1", "")]}, "No IP address is known of the node spare1"),
+        ({"nodes": []}, "No IP address is known of the cluster"),
+    ],
+)
+def test_wrong_settings_of_dns_give_no_records(given: dict[str, Any], said: str) -> None:
+    records = dns_records.records(step(**given))
+    assert said in records["problem"]
+    assert (records["present"], records["absent"]) == ({}, [])
+
+
+@pytest.mark.parametrize(
+    "result",
+    [
+        {"msg": "Task failed: Module failed: The key has expired."},
+        {"msg": "MODULE FAILURE\nSee stdout/stderr", "module_stderr": "Traceback\nThe key has expired\n"},
+    ],
+    ids=["since ansible-core 2.19", "before"],
+)
+def test_the_error_of_a_module_that_has_crashed_is_found(result: dict[str, Any]) -> None:
+    assert why_failed(result) == "The key has expired"
