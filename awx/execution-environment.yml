@@ -24,6 +24,10 @@ dependencies:
     collections:
       - name: /build/collections/kmsops-fortanix_dsm-0.2.0.tar.gz
         type: file
+      # For a step in dsm_open_service_steps, remove the # from the lines that name it.
+      # - {name: community.general, version: 11.4.2}  # nsupdate, haproxy
+      # - {name: amazon.aws, version: 10.1.2}  # route53; ansible-builder adds boto3
+  # python: [dnspython]  # nsupdate
   # Only the store needs it, which has its own.
   exclude:
     python:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 import subprocess
 import sys
@@ -36,3 +37,10 @@ def test_it_has_the_releases_that_the_tests_run_with() -> None:
     locked = (ROOT / "requirements" / "dev.txt").read_text("utf-8").split()
     for package in ("ansible_core", "ansible_runner"):
         assert wanted[package]["package_pip"] in locked
+
+
+def test_its_comments_add_what_the_ready_task_files_need() -> None:
+    text = (ROOT / "awx" / "execution-environment.yml").read_text("utf-8")
+    wanted = yaml.safe_load(re.sub(r"# (.+  # (nsupdate|haproxy|route53))", r"\1", text))["dependencies"]
+    assert [one["name"] for one in wanted["galaxy"]["collections"][1:]] == ["community.general", "amazon.aws"]
+    assert wanted["python"] == ["dnspython"]
