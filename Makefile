@@ -28,12 +28,15 @@ DOCS := build/docs-venv/.installed-$(shell { cat requirements/docs.txt; pwd; } |
 MUTMUT := build/mutations-venv/.installed-$(shell { cat requirements/mutations.txt; pwd; } | $(DIGEST))
 # The collections that the ready task files call
 COLLECTIONS := build/redirection/.unpacked-$(shell cat requirements/collections.txt | $(DIGEST))
+# A controller with their libraries, and moto
+REDIRECTION := build/redirection/venv/.installed-$(shell { cat requirements/redirection.txt; pwd; } | $(DIGEST))
 LINK := build/collections/ansible_collections/kmsops/fortanix_dsm
 LAB := lab/lab
 # Debian packages
 FOR_UNITS := openssh-client openssl gnupg iproute2 chromium promtool zstd lz4
 FOR_SANITY := git shellcheck
 FOR_INTEGRATION := openssh-server iproute2 iptables nftables procps gcc libc6-dev rclone
+FOR_REDIRECTION := bind9 haproxy openssh-client
 FOR_RULEBOOK := default-jre-headless
 # Two at a time, the longest first
 CHECKS := 'sanity lab-build compat-ends lint types reuse search contract'
@@ -59,7 +62,7 @@ export PYTHONDONTWRITEBYTECODE := 1
 export LC_ALL := C.UTF-8
 
 .PHONY: help demo docs venv machine rehearsal test nightly check lint types units contract reuse sanity integration compat compat-ends
-.PHONY: redirection-parts
+.PHONY: redirection redirection-parts
 .PHONY: search explore conform mutations outputs payload variables codes guesses bench-test short-stories stories lab lab-build lab-down lab-selftest truth bench bench-playbooks bench-store release awx-test lock clean
 
 ##@ Start here
@@ -84,11 +87,11 @@ help: ## Show this list
 check: lint types units contract reuse ## Linters, types and unit tests: no root, no lab
 
 test: machine venv ## Everything that CI runs
-	@requirements/system $(sort $(FOR_UNITS) $(FOR_SANITY) $(FOR_INTEGRATION))
+	@requirements/system $(sort $(FOR_UNITS) $(FOR_SANITY) $(FOR_INTEGRATION) $(FOR_REDIRECTION))
 	@SEED=$(TEST_SEED) tests/all $(CHECKS) short-stories units integration
 
 nightly: machine venv $(RULEBOOK) ## All tests, stories and searches, with a table; run again, it repeats only what has not passed on this commit (PARTS="lint truth": only these)
-	@requirements/system $(sort $(FOR_UNITS) $(FOR_SANITY) $(FOR_INTEGRATION) $(FOR_RULEBOOK))
+	@requirements/system $(sort $(FOR_UNITS) $(FOR_SANITY) $(FOR_INTEGRATION) $(FOR_REDIRECTION) $(FOR_RULEBOOK))
 	@molecule/run --forget
 	@trap 'molecule/run --forget' EXIT; KEEP_SITES=1 NEW_EXAMPLES=1 TESTS= SEARCH_MINUTES=60 tests/nightly $(PARTS)
 
@@ -125,6 +128,11 @@ integration: venv ## Transfers against a real sshd and a real S3 server on this 
 	$(BIN)/python -m pytest -q -n 4 --dist worksteal $(TESTS) tests/integration/transfer
 	$(BIN)/python -m pytest -q -n 4 $(TESTS) tests/integration/firewall
 	$(BIN)/python -m pytest -q $(TESTS) tests/integration/buckets
+	@$(MAKE) redirection
+
+redirection: venv $(COLLECTIONS) $(REDIRECTION) ## Part of integration: the ready task files against BIND, HAProxy and moto on this machine
+	@requirements/system $(FOR_REDIRECTION)
+	build/redirection/venv/bin/python -m pytest -q -n 2 --dist worksteal $(TESTS) tests/integration/redirection
 
 compat: venv ## The tests without the lab, under each other supported ansible-core whose Python is installed
 	@tests/compat/run $(RELEASE)
@@ -223,7 +231,7 @@ outputs: venv ## Write what playbooks print to tests/playbooks/outputs, to look 
 
 lock: venv ## Regenerate the locks requirements/*.txt from requirements/*.in
 	$(BIN)/python -m pip install --quiet 'pip==24.2' pip-tools
-	for name in dev demo docs vendor-client ansible-rulebook importer mutations; do \
+	for name in dev demo docs vendor-client ansible-rulebook importer mutations redirection; do \
 	  $(BIN)/pip-compile --quiet --upgrade --generate-hashes --allow-unsafe --strip-extras --no-emit-index-url \
 	    --no-emit-trusted-host --no-emit-find-links --output-file requirements/$$name.txt requirements/$$name.in; \
 	done
@@ -266,6 +274,10 @@ $(DOCS):
 
 $(MUTMUT):
 	@requirements/make-venv "$(PYTHON)" build/mutations-venv requirements/mutations.txt
+	@touch $@
+
+$(REDIRECTION):
+	@requirements/make-venv "$(PYTHON)" build/redirection/venv requirements/redirection.txt
 	@touch $@
 
 $(COLLECTIONS): | $(STAMP)

@@ -95,6 +95,7 @@ class Controller:
             "PATH": os.environ["PATH"],
             "HOME": str(self.directory),
             "LC_ALL": "C.UTF-8",
+            "PYTHONDONTWRITEBYTECODE": "1",
             "ANSIBLE_COLLECTIONS_PATH": os.pathsep.join(map(str, COLLECTIONS)),
             "ANSIBLE_REMOTE_TMP": str(self.directory / "tmp"),
             "ANSIBLE_PIPELINING": "true",
