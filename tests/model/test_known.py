@@ -197,8 +197,8 @@ def everything_is_proved(goal: Goal, site: Site) -> Step | None:
     )
 
 
-def never_adopted(host: str, cluster: site.Cluster, site: Site) -> Step | None:
-    step = member(host, cluster, site)
+def never_adopted(host: str, goal: Goal, cluster: site.Cluster, site: Site) -> Step | None:
+    step = member(host, goal, cluster, site)
     return None if step and step.kind.name == "keep_member" else step
 
 

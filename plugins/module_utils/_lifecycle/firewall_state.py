@@ -38,7 +38,7 @@ def state(runner: Runner) -> t.Literal["holds", "broken"] | None:
         return None
     if record is None:
         return None
-    was_completed = not record.confirm_by and node.present_state([node.ISOLATED_MARKER])
+    was_completed = record.tables and not record.confirm_by and node.present_state([node.ISOLATED_MARKER])
     run = running_with(runner)
     for _turn in range(_PATIENCE if was_completed else 0):
         if all(table.is_whole_in(table.listing(run)) for table in record.tables):
