@@ -253,7 +253,7 @@ Connections to delivery hosts and buckets:
   KEY_PERMISSIONS: Other users may read a private key or a file of credentials.
   KEY_UNREADABLE: A private SSH key cannot be read.
   NO_PARAMIKO: The store lacks paramiko 3.5 or newer.
-  NO_RCLONE: The store lacks rclone, which reads buckets.
+  NO_RCLONE: The store lacks what reads buckets, the Python packages boto3 and azure-storage-blob.
   PASSPHRASE: The passphrase of a private key is missing, wrong or not needed.
   SESSION_ENDED: The SSH server accepts the login, and refuses or ends the session.
   SFTP_MISSING: The SSH server has no working SFTP subsystem.

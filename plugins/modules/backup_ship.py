@@ -51,8 +51,9 @@ options:
     description:
       - V(published) pulls into the store.
       - V(staged) copies the backup O(id) from the store to the host O(push).
-      - V(listed) only checks that O(sources) can be listed and read, and returns RV(at_sources). The store does not
-        have to exist.
+      - V(listed) only checks that O(sources) can be listed and read, and that a shipment would not refuse what is
+        there. It returns RV(at_sources), and defects that can be accepted in RV(notes). The store does not have
+        to exist.
     type: str
     choices: [published, staged, listed]
     default: published
@@ -120,6 +121,10 @@ options:
           ca_file:
             description: File on the store with the CA of the endpoint. Defaults to the CAs of the system.
             type: path
+          proxy:
+            description: URL of an HTTP proxy, with a user if it needs one, and without a password. Defaults to
+              E(HTTPS_PROXY), E(HTTP_PROXY) and E(NO_PROXY) on the store.
+            type: str
           credentials_file:
             description: JSON file on the store (mode C(0600)) in the format of O(bucket_credentials).
             type: path
@@ -201,7 +206,8 @@ options:
   bucket_credentials:
     description:
       - Credentials by the name of the bucket, C(access_key_id), C(secret_access_key) and optionally C(session_token)
-        for S3, C(sas_token) for Azure. They take precedence over O(sources[].bucket.credentials_file).
+        for S3, C(sas_token) for Azure, and C(proxy_password) for the user in O(sources[].bucket.proxy). They take
+        precedence over O(sources[].bucket.credentials_file).
     type: dict
     version_added: 0.2.0
   brief:
@@ -398,7 +404,8 @@ options:
 requirements:
   - Python 3.9 or newer on the store
   - paramiko 3.5 or newer on the store, if a source or a target is another host
-  - rclone 1.60 or newer on the store, if a source is a bucket
+  - boto3 1.42 or newer on the store, if a source is an S3 bucket
+  - azure-storage-blob 12.30 or newer on the store, if a source is a container of Azure
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.accept
   - kmsops.fortanix_dsm.attributes

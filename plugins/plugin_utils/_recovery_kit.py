@@ -140,6 +140,7 @@ def site(hostvars: Hostvars, used_as: t.Mapping[str, t.Any], inventories: t.Sequ
         "for_all": _common_helpers(hosts),
         "programs": _programs([command for of_host in commands.values() for command in of_host]),
         "gaps": _gaps(commands, purposes),
+        "uses_buckets": any(_has_a_bucket(hostvars[host]) for host in purposes),
         **_login(hosts),
     }
     return base64.b64encode(json.dumps(description, default=str).encode()).decode()
@@ -153,6 +154,13 @@ def vault_passwords(hostvars: t.Any) -> list[str]:
     vault = getattr(getattr(hostvars, "_loader", None), "_vault", None)
     secrets = getattr(vault, "secrets", None) or ()
     return [base64.b64encode(secret.bytes).decode() for _label, secret in secrets if secret.bytes]
+
+
+def _has_a_bucket(known: t.Mapping[str, t.Any]) -> bool:
+    """Return whether a source in the variables of a host is a bucket, for which the store needs more wheels."""
+    given = _variables.evaluated(known, ("dsm_backup_source", "dsm_recovery_sources", "dsm_former_sources")).values()
+    sources = [source for value in given for source in (value if isinstance(value, list) else [value])]
+    return any(isinstance(source, t.Mapping) and source.get("bucket") for source in sources)
 
 
 def _helpers(hostvars: Hostvars, hosts: t.Sequence[str]) -> dict[str, list[str]]:

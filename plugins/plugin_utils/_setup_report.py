@@ -201,6 +201,7 @@ def _source_problems(setup: _Setup) -> list[Reason]:
         *_recovery_problems(setup),
         *check.audit_problems(sources, setup.given, sections),
         *check.bucket_problems(sources, setup.given.get("dsm_bucket_credentials"), listings),
+        *check.empty_buckets(production, listings),
     ]
 
 

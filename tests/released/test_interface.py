@@ -22,6 +22,8 @@ RELEASES = sorted(HERE.glob("interface-*.json"))
 DONE_INSTEAD = {"NODE_HOLDS_DRILL", "WORKERS_DIED"}
 #: No codes of a module: one of the former command for a copy by hand, and a name of sysconf.
 DONE_INSTEAD |= {"ANOTHER_BACKUP", "SC_PAGE_SIZE"}
+#: Nor are these variables of the environment.
+DONE_INSTEAD |= {"AWS_EC2_METADATA_DISABLED", "HTTPS_PROXY", "HTTP_PROXY", "NO_PROXY"}
 
 
 def gone(released: Mapping[str, Any], now: Mapping[str, Any], where: str) -> Iterator[str]:

@@ -733,6 +733,22 @@ def waiting(world: World) -> Iterator[Any]:
     yield mock.patch.object(time, "sleep", sleep)
 
 
+def real_buckets(network: Network, args: Mapping[str, Any]) -> Iterator[Any]:
+    """Yield patches that let a module reach its buckets, if a test runs them on loopback."""
+    sources = [*(args.get("sources") or ()), *(args.get("skipped_sources") or ())]
+    endpoints = [str(source["bucket"].get("endpoint")) for source in sources if isinstance(source.get("bucket"), dict)]
+    ports = re.findall(r"http://127\.0\.0\.1:(\d+)", " ".join(endpoints))
+
+    def resolve(name: str, port: Any = 0, *_unused: Any, **_more: Any) -> list[Any]:
+        if name == "127.0.0.1" and str(port) in ports:
+            return [(socket.AF_INET, socket.SOCK_STREAM, 6, "", (name, port))]
+        return network.resolve(name)
+
+    if ports:
+        yield mock.patch.dict(os.environ, SITE_BUCKET_PORTS=" ".join(ports))
+        yield mock.patch.object(socket, "getaddrinfo", resolve)
+
+
 def run(world: World, here: Host, name: str, args: dict[str, Any], check: bool) -> dict[str, Any]:
     """Run a module on a host, and return its result."""
     network, began = Network(world, here), site_clock.machine_time()
@@ -742,6 +758,8 @@ def run(world: World, here: Host, name: str, args: dict[str, Any], check: bool) 
         for patch in chain(files_of(world, here.name), network.patches(), waiting(world)):
             patches.enter_context(patch)
         patches.enter_context(mock.patch.object(MODULES["backup_ship"], "stage", push(network)))
+        for patch in real_buckets(network, args) if name == "backup_ship" else ():
+            patches.enter_context(patch)
         patches.enter_context(mock.patch.object(MODULES["node_firewall"], "source_towards", lambda _to: here.address))
         patches.enter_context(mock.patch.object(firewall, "_session", firewall.Session))
         if name in OURS:

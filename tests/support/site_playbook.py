@@ -25,9 +25,14 @@ CHANGES = {
 WRITING = os.O_WRONLY | os.O_RDWR | os.O_CREAT
 
 
+def is_bucket(address: tuple[Any, ...]) -> bool:
+    """Whether the module that runs now was given a bucket there. :mod:`site_modules` sets the variable."""
+    return address[0] == "127.0.0.1" and str(address[1]) in os.environ.get("SITE_BUCKET_PORTS", "").split()
+
+
 def watch(event: str, arguments: tuple[Any, ...]) -> None:
-    """Refuse to change files outside of the current directory, and to open network connections."""
-    leaves = event == "socket.connect" and arguments[0].family != socket.AF_UNIX
+    """Refuse to change files outside of the current directory, and to connect to anything but a bucket of the test."""
+    leaves = event == "socket.connect" and arguments[0].family != socket.AF_UNIX and not is_bucket(arguments[1])
     if event in CHANGES and (event != "open" or arguments[2] & WRITING):
         path = arguments[CHANGES[event]]
         path = os.fsdecode(path) if isinstance(path, (str, bytes)) else ""

@@ -22,6 +22,7 @@ from .._plan.reports import NodeReport
 from .._plan.site import Node, Site
 from .._report.formatting import count
 from .._ship import bucket_settings, one_backup
+from .._ship.plan import place_of
 from . import app, derived, values
 
 Known = t.Mapping[str, t.Any]
@@ -316,11 +317,27 @@ def bucket_problems(sources: t.Iterable[Known], credentials: t.Any, listings: t.
 def _listing_problems(listing: Known) -> t.Iterator[Reason]:
     """Yield why a bucket could not be listed, or why the first shipment would refuse what is in it."""
     if code := listing.get("error_code"):
-        # The first shipment installs rclone.
+        # The first shipment installs the packages.
         yield Reason(code, _said(listing), str(listing.get("remedy")).rstrip("."), hard=code != "NO_RCLONE")
+    elif listing.get("rc"):
+        what = f"the Python of the store has not listed a bucket: {_said(listing)}"
+        yield Reason("NO_RCLONE", what, f"this installs it: {command('ship_backups')}", hard=False)
     for note in listing.get("notes") or ():
         code, _colon, text = str(note).partition(": ")
-        yield Reason(code, text, one_backup.REMEDY, hard=False)
+        usual = f"correct it in the bucket, exclude its name with dsm_backup_exclude, or let shipments accept {code}"
+        yield Reason(code, text, one_backup.REMEDY if code == "STRAY_FILE" else usual, hard=False)
+
+
+def empty_buckets(production: t.Iterable[Known], listings: t.Iterable[Known]) -> list[Reason]:
+    """Find sources of production in a bucket whose path matches nothing. Those of a recovery are empty until then."""
+    places = {place_of(source) for source in production}
+    listed = [at_source for listing in listings for at_source in listing.get("at_sources") or ()]
+    remedy = "check the path against the keys in the bucket, and whether the backup job of DSM has run"
+    return [
+        Reason("SOURCE_EMPTY", f"no backup was found at {one['place']}{one['path']}", remedy, hard=False)
+        for one in listed
+        if (one["place"], one["path"]) in places and not one["backups"]
+    ]
 
 
 def container_problems(given: Known) -> list[Reason]:

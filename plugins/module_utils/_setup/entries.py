@@ -34,7 +34,7 @@ _TIMER = Shape(("job", "calendar"), choices={"job": ("ship", "replicate", "verif
 _STEP = Shape((), ("name", "argv"))
 _REDIRECTION = Shape((), ("name", "argv", "become"))
 _WITH_TASKS = Shape(("tasks",), ("name", "settings"))
-_CREDENTIALS = Shape((), ("access_key_id", "secret_access_key", "session_token", "sas_token"))
+_CREDENTIALS = Shape((), ("access_key_id", "secret_access_key", "session_token", "sas_token", "proxy_password"))
 _DICTIONARIES = {
     "dsm_backup_source": _SOURCE,
     "dsm_other_store": _SOURCE,

@@ -59,6 +59,12 @@ class Endpoint(t.Protocol):
     host: str
     place: str
     label: str
+    #: bytes that take as long as asking for another file; 0 if a session asks for many at once
+    cost_of_a_file: int
+
+    @property
+    def clock_skew(self) -> int | None:
+        """Seconds that its clock is ahead, if its answers have shown that."""
 
     def connect(self) -> Session:
         """Open a session."""
@@ -121,6 +127,8 @@ class LocalEndpoint:
     host = ""
     place = ""
     label = "this host"
+    cost_of_a_file = 0
+    clock_skew = None
 
     def connect(self) -> LocalSession:
         return LocalSession()
@@ -128,6 +136,9 @@ class LocalEndpoint:
 
 class SftpEndpoint:
     """Another host."""
+
+    cost_of_a_file = 0
+    clock_skew = None
 
     def __init__(self, target: ssh.SshTarget) -> None:
         self.target = target

@@ -41,6 +41,7 @@ class Attributes(t.NamedTuple):
     ``changed_ns``: ctime in ns; 0 over SFTP, which does not have it. It cannot be set, so it reveals a replaced file of
     the same size and mtime. The inode would not do: on some mounts the inode of a file may change at any time.
     ``archived``: a bucket has it in a storage class that cannot be read at once.
+    ``key``, ``etag``: its exact name in a bucket, and what tells this version from others there.
     """
 
     size: int
@@ -48,15 +49,18 @@ class Attributes(t.NamedTuple):
     mtime: int
     changed_ns: int = 0
     archived: bool = False
+    key: str = ""
+    etag: str = ""
 
 
 class Piece(t.NamedTuple):
-    """Bytes ``start`` to ``end`` of a file. ``copy`` is its path in the stored backup."""
+    """Bytes ``start`` to ``end`` of a file. ``copy``: its path in the stored backup; ``listed``: as it was seen."""
 
     path: str
     start: int
     end: int
     copy: str = ""
+    listed: Attributes | None = None
 
 
 class ConnectionLost(DsmError):

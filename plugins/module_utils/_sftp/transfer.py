@@ -40,6 +40,7 @@ class _Copy:
         self.size = size
         self.at = self.noted = 0
         self.sha256 = hashlib.sha256()
+        self._is_flushed = False
         #: start and end of the pieces behind the first gap
         self._beyond: dict[int, int] = {}
         path.parent.mkdir(0o700, parents=True, exist_ok=True)
@@ -69,6 +70,10 @@ class _Copy:
         with self._open() as file:
             while written < len(data):
                 written += os.pwrite(file, data[written:], start + written)
+            # Many small files are flushed faster by all threads at once than by the one that hashes.
+            if written == self.size:
+                os.fsync(file)
+                self._is_flushed = True
         self._beyond[start] = start + written
 
     def advance(self) -> None:
@@ -91,7 +96,7 @@ class _Copy:
                 with contextlib.suppress(OSError):
                     os.posix_fadvise(file, self.at, len(data), os.POSIX_FADV_DONTNEED)
                 self.at += len(data)
-            if self.at == self.size:
+            if self.at == self.size and not self._is_flushed:
                 os.fsync(file)
 
 
@@ -122,7 +127,7 @@ class Transfer:
         for item, copy in zip(items, self.copies.values()):
             meter.resent += copy.noted - copy.at
             if copy.at < copy.size:
-                self.todo.append(Piece(item.source, copy.at, copy.size, item.path))
+                self.todo.append(Piece(item.source, copy.at, copy.size, item.path, item.attributes))
             else:
                 copy.hash_to(copy.size)
         self.missing = sum(piece.end - piece.start for piece in self.todo)
@@ -145,7 +150,8 @@ class Transfer:
         # time (M_MMAP_THRESHOLD in mallopt(3)). That saves a third of the processor time.
         bytes(16 << 20)
         with self.meter.timing(name, self.missing):
-            for _more in range(min(most - 1, self.missing // WORTH) if link.endpoint.host else 0):
+            work = self.missing + len(self.todo) * link.endpoint.cost_of_a_file
+            for _more in range(min(most - 1, work // WORTH) if link.endpoint.host else 0):
                 threading.Thread(target=self._help, args=(Link(link.endpoint, responded=True),), daemon=True).start()
             try:
                 while self.missing:

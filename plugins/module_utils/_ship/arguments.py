@@ -96,6 +96,13 @@ def path_mistake(path: str) -> str | None:
     return path_problem(path.strip("/")) if path.startswith("/") else "is not absolute"
 
 
+def refuse_bad_path(path: str) -> None:
+    """Refuse the path of a source that cannot be used (code BAD_SOURCE)."""
+    if why := path_mistake(path):
+        remedy = "Use an absolute path such as /home/dsmbackup/backup/*; wildcards are * ? and [...]."
+        raise Refused(f"The source path {path!r} cannot be used: it {why}.", "BAD_SOURCE", remedy)
+
+
 def endpoint(login: Options, options: Options) -> Endpoint:
     """Return the bucket or the host of a login, or this host if it names neither."""
     if login.get("bucket"):
@@ -117,7 +124,7 @@ def sources(options: Options) -> list[Source]:
         hashes = source["hashes"] or {}
         skew = 0 if is_local else source["clock_skew"]
         if source["bucket"]:
-            path = f"/{path.lstrip('/')}"
+            path = bucket_settings.pattern(path)
         if is_local and not path_mistake(path):
             # Links above the first wildcard are the operator's. Delivered ones are refused later, one by one.
             top, below = split(path)

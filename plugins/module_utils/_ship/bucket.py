@@ -5,7 +5,7 @@
 """A bucket of S3 or a container of Azure Blob Storage as a source. It is only listed and read.
 
 Its keys are paths, and their common beginnings directories. Unfinished uploads are not listed. The time of an object
-is the one that the server gave it. ETags are not used, because they are no checksums.
+is the one that the server gave it. An ETag only tells versions apart, because it is no checksum.
 """
 
 from __future__ import annotations
@@ -15,42 +15,49 @@ import errno
 import json
 import os
 import posixpath
-import re
 import shlex
-import stat
 import typing as t
-from datetime import datetime
 
 from .._base.errors import Refused
-from .._sftp.sftp import Attributes, ConnectionLost, EndOfFile, Piece
-from . import bucket_settings
+from .._sftp.sftp import Attributes, Piece
+from . import bucket_keys, bucket_settings
+from .bucket_access import Access, require_package
+from .bucket_keys import DIRECTORY, Entries
+from .bucket_requests import Requests
 from .bucket_settings import Bucket, Credentials
-from .rclone import Rclone
 
-#: Bytes that one run of rclone fetches, and bytes that are written at a time
-STRETCH, PART = 64 << 20, 1 << 20
-#: Limit for the objects below the path of a source: endless listings must not fill the memory.
-MOST_OBJECTS = 1_000_000
-_ARCHIVES = ("glacier", "deep_archive", "archive")
-_DIRECTORY = Attributes(0, stat.S_IFDIR, 0)
-_LIST = ("lsjson", "--no-mimetype")
+#: Bytes that one connection takes at a time
+STRETCH = 64 << 20
+#: Slashes that are looked for where the path of a source has one
+MOST_SLASHES = 3
 
 
 class BucketEndpoint:
     """A bucket, and the options of the module that reads it."""
 
+    #: Each object costs a request and its round trip, in which a connection could have fetched so many bytes.
+    cost_of_a_file = 256 << 10
+
     def __init__(self, bucket: Bucket, options: t.Mapping[str, t.Any]) -> None:
         self.host = self.place = self.label = bucket_settings.place(bucket)
         self._bucket = bucket
         self._options = options
+        self._requests: Requests | None = None
+
+    @property
+    def clock_skew(self) -> int | None:
+        return self._requests.clock_skew if self._requests else None
 
     def connect(self) -> BucketSession:
-        timeouts = self._options["connect_timeout"], self._options["stall_timeout"]
-        return BucketSession(Rclone(self._bucket, self._credentials(), *timeouts))
+        if self._requests is None:
+            require_package(self._bucket)
+            timeouts = self._options["connect_timeout"], self._options["stall_timeout"]
+            self._requests = Requests(Access(self._bucket, self._credentials(), *timeouts))
+        return BucketSession(self._requests)
 
     def _credentials(self) -> Credentials:
         """Return the credentials from the options of the module, else from the file on the store."""
-        if bucket_settings.uses_instance_role(self._bucket):
+        if bucket_settings.uses_instance_role(self._bucket) and not bucket_settings.has_proxy_user(self._bucket):
             return {}
         name = self._bucket["name"]
         found = (self._options["bucket_credentials"] or {}).get(name) or self._from_file().get(name)
@@ -78,11 +85,16 @@ class BucketEndpoint:
 
 
 class BucketSession:
-    """Reads a bucket like a file system. Everything below a directory is listed at once, until :meth:`forget`."""
+    """Reads a bucket like a file system. Everything below a directory is listed at once, until :meth:`forget`.
 
-    def __init__(self, rclone: Rclone) -> None:
-        self._rclone = rclone
-        self._directories: dict[str, dict[str, Attributes]] = {}
+    It only needs the right to list the prefix of a directory with its slash, and to read the objects there.
+    """
+
+    def __init__(self, requests: Requests) -> None:
+        self._requests = requests
+        self._directories: dict[str, Entries] = {}
+        #: prefixes with extra slashes that the server does not list. It is not asked again.
+        self._refused: set[str] = set()
 
     def forget(self) -> None:
         self._directories = {}
@@ -93,73 +105,97 @@ class BucketSession:
     def realpath(self, path: str) -> str:
         return path
 
-    def listdir(self, path: str) -> list[tuple[str, Attributes]]:
+    def listdir(self, path: str) -> Entries:
         if path not in self._directories:
-            self._list_below(path)
-        return sorted(self._directories[path].items())
+            self._list_below(path, self._prefixes(path))
+        return self._directories[path]
 
     def lstat(self, path: str) -> Attributes:
         above, name = posixpath.split(path)
         if above in self._directories:
-            found = self._directories[above].get(name)
+            found = next((attributes for other, attributes in self._directories[above] if other == name), None)
         else:
-            with self._rclone.output([*_LIST, "--stat"], path) as output:
-                text = output.read()
-            found = _entry(text)[1]
-            if found == _DIRECTORY and not self.listdir(path):
-                found = None
+            found = self._look_up(path)
         if found is None:
             raise FileNotFoundError(errno.ENOENT, "there is no such object", path)
         return found
 
-    def _list_below(self, top: str) -> None:
-        lines = []
-        with self._rclone.output([*_LIST, "--recursive", "--files-only"], top) as output:
-            # Each object has a line of its own.
-            for line in output:
-                if line.startswith(b"{"):
-                    lines.append(line.rstrip(b",\n"))
-                if len(lines) > MOST_OBJECTS:
-                    raise OSError(errno.EFBIG, f"it has more than {MOST_OBJECTS} objects", top)
-        directories: dict[str, dict[str, Attributes]] = {top: {}}
-        for key, attributes in map(_entry, lines):
-            directory = top
-            (*parents, name) = key.split("/")
-            for parent in parents:
-                directories[directory][parent] = _DIRECTORY
-                directory = posixpath.join(directory, parent)
-                directories.setdefault(directory, {})
-            directories[directory].setdefault(name, attributes)
-        self._directories.update(directories)
+    def _look_up(self, path: str) -> Attributes | None:
+        """Return what is at a path, without listing what is beside it."""
+        keys = self._keys(path)
+        if path not in self._directories:
+            self._list_below(path, [f"{key}/" for key in keys])
+        if self._directories[path]:
+            return DIRECTORY
+        for key in keys:
+            # Without its slash, the prefix of an empty directory may be outside the rights of the store.
+            with contextlib.suppress(Refused):
+                found = self._requests.first(key)
+                if found and found.key == key:
+                    return found
+        return None
+
+    def _prefixes(self, directory: str) -> list[str]:
+        """Return how the keys in a directory may begin, the usual way first."""
+        return [""] if directory == "/" else [f"{key}/" for key in self._keys(directory)]
+
+    def _keys(self, path: str) -> list[str]:
+        """Return the keys that a path may have, the usual one first."""
+        above, name = posixpath.split(path)
+        return [longer + name for prefix in self._prefixes(above) for longer in self._with_more_slashes(prefix)]
+
+    def _with_more_slashes(self, prefix: str) -> list[str]:
+        """Return a prefix, and the same with more slashes at its end as far as keys begin like that."""
+        found = [prefix]
+        while len(found) < MOST_SLASHES and self._is_in_use(f"{found[-1]}/"):
+            found.append(f"{found[-1]}/")
+        return found
+
+    def _is_in_use(self, prefix: str) -> bool:
+        if prefix not in self._refused:
+            try:
+                return self._requests.first(prefix) is not None
+            except (Refused, FileNotFoundError):
+                self._refused.add(prefix)
+        # Credentials may be limited to a prefix that begins with a slash.
+        return prefix == "/"
+
+    def _list_below(self, top: str, prefixes: t.Sequence[str]) -> None:
+        """List a directory by all its prefixes. A refusal of the usual one counts unless another has objects."""
+        usual, *unusual = prefixes
+        objects = []
+        for prefix in unusual:
+            objects += self._unless_refused(prefix)
+        try:
+            objects = self._requests.objects(usual) + objects
+        except Refused:
+            if not objects:
+                raise
+        self._directories.update(bucket_keys.directories(top, objects))
+
+    def _unless_refused(self, prefix: str) -> list[Attributes]:
+        if not any(prefix.startswith(refused) for refused in self._refused - {"/"}):
+            try:
+                return self._requests.objects(prefix)
+            except (Refused, FileNotFoundError):
+                self._refused.add(prefix)
+        return []
 
     def read(self, path: str, limit: int) -> bytes:
-        with self._rclone.output(["cat", "--no-traverse", f"--count={limit + 1}"], path) as output:
-            data = output.read(limit + 1)
-        if len(data) > limit:
+        listed = self.lstat(path)
+        if listed.size > limit:
             raise OSError(errno.EFBIG, f"has more than {limit} bytes", path)
-        return data
+        try:
+            return b"".join(self._requests.read(path, listed, 0, listed.size))
+        except Refused as error:
+            # An archived checksum file or table of contents must not hold up what can be read.
+            if error.code == "ARCHIVED":
+                raise OSError(errno.EACCES, "is archived", path) from None
+            raise
 
     def fetch(self, following: t.Callable[[int], Piece | None]) -> t.Iterator[tuple[Piece, bytes]]:
         while (piece := following(STRETCH)) is not None:
             at = piece.start
-            command = ["cat", "--no-traverse", "--buffer-size=0", f"--offset={at}", f"--count={piece.end - at}"]
-            with self._rclone.output(command, piece.path) as output:
-                while data := output.read(min(PART, piece.end - at)):
-                    yield piece._replace(start=at, end=at + len(data)), data
-                    at += len(data)
-            if at < piece.end:
-                raise EndOfFile(errno.ENODATA, "it ended early", piece.path)
-
-
-def _entry(text: bytes) -> tuple[str, Attributes]:
-    """Return the relative path and the attributes of an object, as ``rclone lsjson`` prints it."""
-    try:
-        entry = json.loads(text)
-        if entry["IsDir"]:
-            return entry["Path"], _DIRECTORY
-        moment = datetime.fromisoformat(re.sub(r"\.\d+", "", entry["ModTime"]).replace("Z", "+00:00"))
-        archived = str(entry.get("Tier")).lower() in _ARCHIVES
-        return entry["Path"], Attributes(int(entry["Size"]), stat.S_IFREG, int(moment.timestamp()), archived=archived)
-    except (ValueError, KeyError, TypeError):
-        remedy = "Check that the store has rclone 1.60 or newer ('rclone version')."
-        raise ConnectionLost("The listing that rclone has printed is not understood.", "", remedy) from None
+            for data in self._requests.read(piece.path, piece.listed or self.lstat(piece.path), at, piece.end):
+                yield piece._replace(start=at, end=at + len(data)), data
+                at += len(data)

@@ -2,14 +2,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Where a bucket is, what is wrong with its settings, and how rclone is told about it. Pure."""
+"""Where a bucket is, and what is wrong with its settings. Pure."""
 
 from __future__ import annotations
 
 import difflib
 import re
 import typing as t
-from urllib.parse import urlsplit
+from urllib.parse import quote, urlsplit
 
 Bucket = t.Mapping[str, t.Any]
 Credentials = t.Mapping[str, str]
@@ -17,12 +17,14 @@ Credentials = t.Mapping[str, str]
 #: The name of the file with the credentials of all buckets, beside the known hosts of the store
 CREDENTIALS_FILE = "bucket-credentials.json"
 #: The credentials that each type of bucket needs. An account key of Azure could also write, so it is not taken.
-NEEDED = {"s3": ("access_key_id", "secret_access_key"), "azure": ("sas_token",)}
+NEEDED: dict[str, tuple[str, ...]] = {"s3": ("access_key_id", "secret_access_key"), "azure": ("sas_token",)}
 
-_KEYS = ("type", "name", "endpoint", "region", "ca_file", "credentials_file", "use_instance_role")
+_KEYS = ("type", "name", "endpoint", "region", "ca_file", "proxy", "credentials_file", "use_instance_role")
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 _ENDPOINT = re.compile(r"https?://[A-Za-z0-9.:\[\]-]+(/[A-Za-z0-9._/-]*)?")
-_ON_THIS_HOST = re.compile(r"http://(localhost|127\.[0-9.]+|\[::1\])([:/]|$)")
+_PROXY = re.compile(r"https?://(?P<user>[A-Za-z0-9._%~-]+@)?([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?/?")
+_REGION = re.compile(r"[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?")
+_ON_THIS_HOST = re.compile(r"https?://(localhost|127\.[0-9.]+|\[::1\])([:/]|$)")
 _AZURE = re.compile(r"https://([a-z0-9]+)\.blob\.core\.windows\.net/?")
 
 
@@ -31,6 +33,39 @@ def place(bucket: Bucket) -> str:
     endpoint = str(bucket.get("endpoint") or "")
     server = urlsplit(endpoint).netloc if _ENDPOINT.fullmatch(endpoint) else ""
     return f"{bucket.get('type')}://{'/'.join(filter(None, (server, str(bucket.get('name') or ''))))}"
+
+
+def pattern(path: str) -> str:
+    """Return the path of a source in a bucket as the store sees keys: with one slash before each name."""
+    return re.sub(r"/(\.?/)*", "/", f"/{path}")
+
+
+def region(bucket: Bucket) -> str:
+    return str(bucket.get("region") or "us-east-1")
+
+
+def server(bucket: Bucket) -> str:
+    """Return the URL that decides which proxy of the environment counts."""
+    return str(bucket.get("endpoint") or f"https://{bucket['name']}.s3.{region(bucket)}.amazonaws.com")
+
+
+def is_on_this_host(url: str) -> bool:
+    return bool(_ON_THIS_HOST.match(url))
+
+
+def without_bucket(endpoint: str, name: str) -> str:
+    """Return an endpoint without the name of the bucket, if the name of its host begins with that."""
+    return endpoint.replace(f"://{name}.", "://", 1)
+
+
+def has_proxy_user(bucket: Bucket) -> bool:
+    proxy = _PROXY.fullmatch(str(bucket.get("proxy") or ""))
+    return bool(proxy and proxy["user"])
+
+
+def proxy_with_password(proxy: str, password: str) -> str:
+    """Return the URL of a proxy with a password behind its user, if it has one."""
+    return proxy.replace("@", f":{quote(password, safe='')}@")
 
 
 def uses_instance_role(bucket: Bucket) -> bool:
@@ -52,6 +87,13 @@ def mistakes(bucket: Bucket) -> t.Iterator[str]:
         yield "name is not the name of a bucket or container; directories in it belong in path"
     if endpoint and not _ENDPOINT.fullmatch(endpoint):
         yield "endpoint is not a URL such as https://s3.example.com, without user, password or token"
+    if kind == "s3" and not _REGION.fullmatch(region(bucket)):
+        yield "region is not a name such as eu-west-1"
+    if bucket.get("proxy") and not _PROXY.fullmatch(str(bucket["proxy"])):
+        yield (
+            "proxy is not a URL such as http://proxy.example.com:3128 or http://USER@proxy.example.com:3128; "
+            "a password belongs in dsm_bucket_credentials, as proxy_password"
+        )
     if kind == "azure" and not endpoint:
         yield "endpoint is missing, such as https://ACCOUNT.blob.core.windows.net"
     elif kind == "azure" and uses_instance_role(bucket) and not _AZURE.fullmatch(endpoint):
@@ -62,7 +104,7 @@ def warnings(sources: t.Iterable[t.Mapping[str, t.Any]]) -> t.Iterator[str]:
     """Yield a warning for each source whose bucket is read over the network without TLS."""
     for bucket in (source["bucket"] for source in sources if source.get("bucket")):
         endpoint = str(bucket.get("endpoint") or "")
-        if endpoint.startswith("http://") and not _ON_THIS_HOST.match(endpoint):
+        if endpoint.startswith("http://") and not is_on_this_host(endpoint):
             yield (
                 f"{place(bucket)} is read without TLS, so others on the network can read its backups and a SAS token. "
                 "Write its endpoint with https://."
@@ -73,38 +115,6 @@ def lacking(bucket: Bucket, credentials: object) -> list[str]:
     """Return the names of the credentials that a bucket needs and does not have."""
     given = credentials if isinstance(credentials, t.Mapping) else {}
     needed = () if uses_instance_role(bucket) else NEEDED.get(str(bucket.get("type")), ())
+    if has_proxy_user(bucket):
+        needed += ("proxy_password",)
     return [name for name in needed if not str(given.get(name) or "").strip()]
-
-
-def environment(bucket: Bucket, credentials: Credentials) -> dict[str, str]:
-    """Return the environment variables that define the remote ``source:`` for rclone."""
-    remote = _s3(bucket, credentials) if bucket["type"] == "s3" else _azure(bucket, credentials)
-    found = {f"RCLONE_CONFIG_SOURCE_{name.upper()}": value for name, value in remote.items() if value}
-    # Only the settings count, and not what the user of this process has configured for other purposes.
-    found.update(AWS_CONFIG_FILE="/dev/null", AWS_SHARED_CREDENTIALS_FILE="/dev/null")
-    if not uses_instance_role(bucket):
-        found["AWS_EC2_METADATA_DISABLED"] = "true"
-    return found
-
-
-def _s3(bucket: Bucket, credentials: Credentials) -> dict[str, str]:
-    endpoint = bucket.get("endpoint") or ""
-    by_role = uses_instance_role(bucket)
-    keys = () if by_role else (*NEEDED["s3"], "session_token")
-    return {
-        "type": "s3",
-        "provider": "AWS" if not endpoint else "Other",
-        "endpoint": endpoint,
-        "region": bucket.get("region") or "",
-        "env_auth": "true" if by_role else "false",
-        "no_check_bucket": "true",
-        **{name: credentials.get(name, "") for name in keys},
-    }
-
-
-def _azure(bucket: Bucket, credentials: Credentials) -> dict[str, str]:
-    account = _AZURE.fullmatch(bucket["endpoint"])
-    if account and uses_instance_role(bucket):
-        return {"type": "azureblob", "account": account[1], "use_msi": "true"}
-    token = credentials["sas_token"].lstrip("?")
-    return {"type": "azureblob", "sas_url": f"{bucket['endpoint'].rstrip('/')}/{bucket['name']}?{token}"}

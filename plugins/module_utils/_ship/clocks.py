@@ -31,7 +31,7 @@ def skews(answers: t.Sequence[Result]) -> dict[str, int]:
     found = {}
     for answer, time in zip(answers[1:-1], times[1:-1]):
         if time is not None:
-            found[answer["__backup_ship_host"]["address"]] = _difference(time, times[0], times[-1])
+            found[answer["__backup_ship_host"]["address"]] = difference(time, times[0], times[-1])
     return found
 
 
@@ -40,7 +40,7 @@ def _time_in(answer: Result) -> int | None:
     return int(printed) if printed.isdecimal() else None
 
 
-def _difference(time: int, before: int, after: int) -> int:
+def difference(time: int, before: int, after: int) -> int:
     """Return how far a clock is ahead at least, which was read between two times of the store."""
     if time > after:
         return time - after

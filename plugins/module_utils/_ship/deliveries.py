@@ -11,7 +11,7 @@ import posixpath
 import time
 
 from .._base.documents import utc_seconds
-from .._base.errors import DsmError, Refused
+from .._base.errors import DsmError
 from .._base.reasons import split
 from .._cluster.event_log import EventLog
 from .._sftp.ssh import TRANSIENT
@@ -20,7 +20,7 @@ from .._store.backup_time import MAX_SKEW, Taken, of_files
 from .._store.events import ORIGIN
 from .._store.space import with_headroom
 from . import clocks, owners
-from .arguments import path_mistake
+from .arguments import refuse_bad_path
 from .history import History
 from .intake import Intake
 from .sources import UNSEEN, Delivery, Source
@@ -63,6 +63,8 @@ class Arrivals:
         self.deadline = time.monotonic() + self.options["patience"]
         #: all deliveries of each source that could be listed
         self.listed: dict[Source, list[Delivery]] = {}
+        #: the keys of new deliveries whose source has a newer one
+        self.superseded: set[str] = set()
         #: the delivery of the backup that was started for this run
         self.requested: Delivery | None = None
         log = run.store.ledger.chain().events
@@ -140,9 +142,7 @@ class Arrivals:
 
     def _list(self, source: Source, *only: str) -> list[Delivery]:
         """Return the deliveries at a source, each with all reasons against it."""
-        if why := path_mistake(source.path):
-            remedy = "Use an absolute path such as /home/dsmbackup/backup/*; wildcards are * ? and [...]."
-            raise Refused(f"The source path {source.path!r} cannot be used: it {why}.", "BAD_SOURCE", remedy)
+        refuse_bad_path(source.path)
         found = source.deliveries(*only)
         self.history.look_up({delivery.name for delivery in found})
         members = len(self.options["cluster"]["members"])
@@ -188,11 +188,9 @@ class Arrivals:
     def _without_archived(self, found: list[Delivery]) -> list[Delivery]:
         """Return the deliveries without archived ones that are older than another. Nothing depends on them."""
         newest = max((delivery.newest for delivery in found if not delivery.is_archived), default=0)
-        left = {
-            delivery
-            for delivery in found
-            if delivery.is_archived and delivery.newest < newest and delivery.key not in self.history.stored
-        }
+        older = [delivery for delivery in found if delivery.newest < newest and delivery.key not in self.history.stored]
+        self.superseded.update(delivery.key for delivery in older)
+        left = {delivery for delivery in older if delivery.is_archived or delivery.proves_archived()}
         if left:
             last = max(left, key=lambda delivery: delivery.newest)
             self.run.notes.append(f"ARCHIVED: {len(left)} older deliveries stay archived, the last is {last.name}.")

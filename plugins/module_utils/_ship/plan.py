@@ -221,7 +221,7 @@ def _no_source_left(foreign_places: t.Sequence[str]) -> Reason:
 def place_of(source: Result) -> tuple[str, str]:
     """Return the host or bucket of a source as manifests name it, and its path."""
     if isinstance(source.get("bucket"), t.Mapping):
-        return bucket_settings.place(source["bucket"]), f"/{str(source.get('path')).lstrip('/')}"
+        return bucket_settings.place(source["bucket"]), bucket_settings.pattern(str(source.get("path")))
     return str(source.get("address") or ""), str(source.get("path"))
 
 

@@ -17,6 +17,7 @@ from __future__ import annotations
 import contextlib
 import functools
 import os
+import posixpath
 import tempfile
 import time
 import typing as t
@@ -25,6 +26,7 @@ from pathlib import Path
 
 from .._base.disk import landed_bytes, remove_tree
 from .._base.documents import Problem, utc_seconds, utc_text
+from .._base.errors import Refused
 from .._base.playbooks import command
 from .._base.reasons import Reason, codes
 from .._cluster import versions
@@ -90,17 +92,35 @@ def ship(options: arguments.Options, write: bool, identify: Identify) -> tuple[b
 
 
 def list_sources(options: arguments.Options) -> dict[str, t.Any]:
-    """List the deliveries at the sources, and read the beginning of the newest. This needs no store."""
+    """List the deliveries at the sources, and read the beginning of the newest. This needs no store.
+
+    What a shipment would refuse for good is raised, and what it could be told to accept is in the notes.
+    """
     listed = []
-    mixed: list[Reason] = []
+    defects: list[Reason] = []
     for source in arguments.sources(options):
+        arguments.refuse_bad_path(source.path)
         with contextlib.closing(source.link):
             found = source.deliveries()
             for newest in [delivery for delivery in found if delivery.size][-1:]:
-                newest.head()
+                source.link.retry(newest.head)
         listed.append({"place": source.endpoint.place, "path": source.path, "backups": _keys(found)})
-        mixed += [reason for delivery in found for reason in delivery.mixture()]
-    return {"at_sources": listed, "notes": [f"{reason.code}: {reason.message}" for reason in mixed]}
+        defects += _defects(found)
+    returns = {"at_sources": listed, "notes": [f"{one.code}: {one.message}" for one in defects if not one.hard]}
+    if hard := [reason for reason in defects if reason.hard]:
+        raise Refused(hard[0].message, hard[0].code, hard[0].remedy, hard, **returns)
+    return returns
+
+
+def _defects(found: t.Sequence[Delivery]) -> list[Reason]:
+    """Return what is wrong with the deliveries of a source: for each code, the reason of the newest that has it."""
+    largest: dict[str, int] = {}
+    for delivery in sorted(found, key=lambda delivery: -delivery.size):
+        beside = largest.setdefault(posixpath.dirname(delivery.name), delivery.size)
+        if not any(reason.hard for reason in delivery.reasons):
+            delivery.refuse_small({delivery.name: delivery.size}, beside)
+    readable = [delivery for delivery in found if not delivery.is_archived]
+    return list({reason.code: reason for delivery in readable for reason in delivery.reasons}.values())
 
 
 def _keys(found: t.Iterable[Delivery]) -> dict[str, str]:
@@ -135,7 +155,7 @@ class Shipment(Intake):
         for delivery in found:
             with self.attempt(f"{delivery.source.label}: "):
                 if delivery in ids:
-                    with self._remembering_unfit(delivery):
+                    with self._remembering_unfit(delivery), self._leaving_archived(delivery, ids[delivery]):
                         self.bring(delivery, ids[delivery])
                 elif delivery.key in self.history.stored:
                     self._report(delivery, self.history.stored[delivery.key], already=True)
@@ -214,6 +234,19 @@ class Shipment(Intake):
             self.history.unfit[delivery.key] = error.code
             raise
         self.history.unfit.pop(delivery.key, None)
+
+    @contextlib.contextmanager
+    def _leaving_archived(self, delivery: Delivery, backup_id: str) -> t.Iterator[None]:
+        """Leave an older delivery in its bucket if the transfer finds that one of its files is archived."""
+        had_changed = self.changed
+        try:
+            yield
+        except Refused as error:
+            if error.code != "ARCHIVED" or delivery.key not in self.arrivals.superseded:
+                raise
+            remove_tree(str(Path(self.store.incoming_path, backup_id)))
+            self.changed = had_changed
+            self.notes.append(f"ARCHIVED: the older delivery {delivery.name} stays archived.")
 
     def _worth_the_room(self, new: list[Delivery]) -> list[Delivery]:
         """Return the deliveries to transfer: all if they fit, else those that are not suspect.

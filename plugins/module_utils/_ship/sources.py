@@ -18,7 +18,7 @@ import typing as t
 from dataclasses import dataclass, field
 
 from .._base.documents import digest
-from .._base.errors import Refused
+from .._base.errors import DsmError, Refused
 from .._base.playbooks import defused, reads_like_a_command
 from .._base.reasons import Reason
 from .._sftp.endpoint import Endpoint, Item, Link, Session, at_source
@@ -49,7 +49,8 @@ UNSEEN = {
 _HARD = {
     **UNSEEN,
     "GROWING": "Run this again when the delivery is complete.",
-    "LISTED_TWICE": "Check the directory at the source, and the SFTP server there: no file system lists a name twice.",
+    "LISTED_TWICE": "In a bucket, rename one of the keys that differ only in slashes, or an object with the name of a "
+    "folder. On a host, check the directory and the SFTP server: no file system lists a name twice.",
     "SOURCE_CHANGED": "Make sure that the cluster does not delete backups before they are transferred.",
     "SOURCE_HASH": "Compute the hash at the source again, and correct sources.",
     "TOO_LARGE": "Check that file: it may be sparse, or not a backup. Otherwise enlarge the file system of the store.",
@@ -106,7 +107,10 @@ class Source:
             self.link.session.forget()
             return discover(self.link.session, self, only, within)
 
-        return self.link.retry(afresh)
+        found = self.link.retry(afresh)
+        if self.clock_skew is None:
+            self.clock_skew = self.endpoint.clock_skew
+        return found
 
 
 def discover(session: Session, source: Source, only: t.Collection[str] = (), within: str = "") -> list[Delivery]:
@@ -175,6 +179,7 @@ class Delivery:
         self.name = name
         self._session = session
         self._visited = 0
+        self._directories: set[str] = set()
         self.listed = time.monotonic()
         self.items: list[Item] = []
         self.reasons: list[Reason] = []
@@ -190,7 +195,7 @@ class Delivery:
         self.newest = max(times)
         self.key = self.identity(self.core)
         #: changes with any sign that a file was written
-        self.state = digest([self.key, [item.attributes.changed_ns for item in self.core]])
+        self.state = digest([self.key, [item.attributes.etag or item.attributes.changed_ns for item in self.core]])
         #: SHA-256 of the files that were hashed at the source, by their path there
         self.hashes = {item.source: source.hashes[item.source] for item in self.items if item.source in source.hashes}
         self.parts = self._count_nodes(matches) if source.layout == "per_node" else 1
@@ -213,13 +218,23 @@ class Delivery:
 
     @property
     def is_archived(self) -> bool:
-        """Whether a bucket has moved a part of it to a storage class that cannot be read at once."""
+        """Whether a bucket lists a part of it in a storage class that cannot be read at once."""
         return any(item.attributes.archived for item in self.items)
+
+    def proves_archived(self) -> bool:
+        """Return whether a bucket refuses to read it because it is archived. Not every such tier shows in a listing."""
+        if not any(item.attributes.key for item in self.items):
+            return False
+        try:
+            self.head()
+        except DsmError as error:
+            return error.code == "ARCHIVED"
+        return False
 
     def head(self) -> bytes:
         """Read the beginning of its largest file."""
         largest = max(self.items, key=lambda item: item.attributes.size)
-        pieces = iter([Piece(largest.source, 0, min(HEAD, largest.attributes.size))])
+        pieces = iter([Piece(largest.source, 0, min(HEAD, largest.attributes.size), listed=largest.attributes)])
         try:
             return b"".join(data for _piece, data in self.source.link.session.fetch(lambda _most: next(pieces, None)))
         except OSError as error:
@@ -275,6 +290,7 @@ class Delivery:
             self._visit_directory(path)
 
     def _visit_directory(self, path: str) -> None:
+        self._directories.add(path)
         system = tuple(pattern for pattern in self.source.exclude if pattern in sidecar_files.SYSTEM)
         unfinished = tuple(pattern for pattern in self.source.exclude if pattern in sidecar_files.UNFINISHED)
         try:
@@ -313,6 +329,9 @@ class Delivery:
         for path, count in collections.Counter(item.path for item in self.items).most_common(1):
             if count > 1:
                 self.refuse("LISTED_TWICE", f"{self.name} has {path} more than once")
+        for item in self.items:
+            if item.source in self._directories:
+                self.refuse("LISTED_TWICE", f"{item.source} is both a file and a directory")
         if not self.core and not any(reason.hard for reason in self.reasons):
             self.reasons.clear()
             self.refuse("EMPTY_DIRECTORY", f"{self.name} contains no files{' but checksums' if self.items else ''}")

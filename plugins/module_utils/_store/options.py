@@ -60,6 +60,7 @@ def bucket_spec() -> dict[str, t.Any]:
         "endpoint": {"type": "str"},
         "region": {"type": "str"},
         "ca_file": {"type": "path"},
+        "proxy": {"type": "str"},
         "credentials_file": {"type": "path"},
         "use_instance_role": {"type": "bool", "default": False},
     }

@@ -83,7 +83,6 @@ def plan(wish: Result, seen: Result) -> dict[str, t.Any]:
     needed = {
         "directories": any(map(_is_badly_kept, seen["directories"])),
         "python": _failed(seen["python"]),
-        "rclone": _uses_buckets(wish) and not seen.get("rclone"),
         "key": _failed(seen["key"]),
         "introduce": _is_stranger(wish, seen, known_hosts),
         "drop_box": _wants_box(wish) and not _has_box(wish, seen),
@@ -135,12 +134,6 @@ def _stat(result: Result) -> Result:
 def _is_badly_kept(directory: Result) -> bool:
     stat = _stat(directory)
     return not stat.get("exists") or stat["mode"] != "0700" or stat["uid"] != 0
-
-
-def _uses_buckets(wish: Result) -> bool:
-    """Return whether production delivers to a bucket, or a recovery will: a disaster is no time to install anything."""
-    sources = [*wish["sources"], *wish.get("recovery_sources", ())]
-    return any(isinstance(source, t.Mapping) and source.get("bucket") for source in sources)
 
 
 def _file_system_reasons(seen: Result) -> list[Reason]:
@@ -397,7 +390,11 @@ def _job_reasons(wish: Result, leftovers: t.Container[str]) -> list[Reason]:
 def _wheel_reasons(wish: Result, seen: Result) -> list[Reason]:
     wheels = [posixpath.basename(path) for path in seen["wheels"]]
     directory = wish["wheelhouse"]
-    needed = ["paramiko", *(["ansible_core"] if wish["timers"] else [])]
+    needed = ["paramiko"]
+    if wish["timers"]:
+        needed += ["ansible_core"]
+    if wish.get("buckets"):
+        needed += ["boto3", "azure_storage_blob"]
     lacking = [name for name in needed if not any(wheel.startswith(f"{name}-") for wheel in wheels)]
     if not (directory and lacking and _failed(seen["python"])):
         return []

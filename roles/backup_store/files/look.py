@@ -115,7 +115,6 @@ found = {
     "key": run("ssh-keygen", "-y", "-f", key_file),
     "known_hosts": read(known_hosts),
     "file_system": tried(directories[0]) if tries else {},
-    "rclone": shutil.which("rclone") is not None,
     "units": [
         {"path": path}
         for kind in ("service", "timer")

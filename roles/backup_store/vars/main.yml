@@ -6,11 +6,23 @@ __backup_store_python: "{{ backup_store_venv }}/bin/python3"
 __backup_store_pip_args: >-
   --require-hashes --only-binary=:all: {{ (backup_store_wheelhouse | length > 0)
   | ternary('--no-index --find-links=' ~ backup_store_venv ~ '.wheels', '') }}
+# The sources of a recovery count, too: a disaster is no time to install anything.
+__backup_store_later_sources: >-
+  {{ [] if backup_store_second | bool
+     else ['dsm_recovery_sources' | kmsops.fortanix_dsm._setting, 'dsm_former_sources' | kmsops.fortanix_dsm._setting] }}
+__backup_store_reads_buckets: >-
+  {{ [backup_store_sources, __backup_store_later_sources] | flatten | select('mapping')
+     | selectattr('bucket', 'defined') | selectattr('bucket') | list | length > 0 }}
 __backup_store_lists: >-
-  {{ [backup_store_requirements] + ([backup_store_timer_requirements] if backup_store_timers | length > 0 else []) }}
+  {{ [backup_store_requirements] + ([backup_store_timer_requirements] if backup_store_timers | length > 0 else [])
+     + (['buckets.txt'] if __backup_store_reads_buckets | bool else []) }}
+# The oldest releases that the modules accept. The SDKs are not imported, which would take a second in each run.
+__backup_store_oldest: >-
+  {{ {'paramiko': [3, 5]} | combine({'boto3': [1, 42], 'azure-storage-blob': [12, 30]} if __backup_store_reads_buckets | bool else {}) }}
 __backup_store_probe: >-
   import sys, paramiko{{ (backup_store_timers | length > 0) | ternary(', ansible.cli.playbook', '') }};
-  sys.exit(tuple(map(int, paramiko.__version__.split(".")[:2])) < (3, 5))
+  from importlib.metadata import version;
+  sys.exit(any(list(map(int, version(name).split(".")[:2])) < oldest for name, oldest in {{ __backup_store_oldest | to_json }}.items()))
 # The key that pulls backups can only read files by SFTP: no shell, no writing, no forwarding.
 __backup_store_restriction: restrict,command="internal-sftp -R"
 __backup_store_public_key: "{{ (__backup_store_here.key | default({})).stdout | default('') }}"
@@ -25,7 +37,7 @@ __backup_store_decided: "{{ __backup_store_looked | kmsops.fortanix_dsm.dsm_stor
 __backup_store_wish:
   path: "{{ backup_store_path }}"
   sources: "{{ backup_store_sources }}"
-  recovery_sources: "{{ [] if backup_store_second | bool else 'dsm_recovery_sources' | kmsops.fortanix_dsm._setting }}"
+  buckets: "{{ __backup_store_reads_buckets | bool }}"
   authorize: "{{ backup_store_authorize | bool }}"
   accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
   second: "{{ backup_store_second | bool }}"
@@ -47,7 +59,6 @@ __backup_store_looked:
   wheels: "{{ query('ansible.builtin.fileglob', backup_store_wheelhouse ~ '/*.whl') }}"
   key: "{{ __backup_store_here.key | default({}) }}"
   file_system: "{{ __backup_store_here.file_system | default({}) }}"
-  rclone: "{{ __backup_store_here.rclone | default(false) }}"
   key_line: "{{ __backup_store_line }}"
   host_keys: "{{ __backup_store_host_keys.results if __backup_store_remote else [] }}"
   known_hosts: "{{ __backup_store_here.known_hosts | default({}) }}"

@@ -54,7 +54,8 @@ def build(wish: Mapping[str, Any]) -> dict[str, Any]:
     pythons = python_versions(wish["pythons"])
     machines = wish["machines"] or [platform.machine()]
     password = password_of(wish["password_file"])
-    wanted = kit_wheels.requirements(wish["requirements"])
+    for_buckets = [wish["bucket_requirements"]] if site.get("uses_buckets") else []
+    wanted = kit_wheels.requirements([*wish["requirements"], *for_buckets])
 
     kit, sources = of_site(wish, site, password, kit_wheels.pinned_hashes(wanted))
     kit.files["known_hosts"], without_host_key = kit_host_keys.known_hosts(site["hosts"], wish["known_hosts"])

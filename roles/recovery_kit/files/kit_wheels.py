@@ -18,6 +18,7 @@ from typing import Sequence
 from kit_files import Refusal
 
 PLATFORMS = ("manylinux_2_34", "manylinux_2_28", "manylinux_2_17", "manylinux2014")
+_FOR_OLDER_PYTHON = re.compile(r'python_version (< "3\.1[01]"|== "3\.10")')
 
 
 def requirements(lists: Sequence[str]) -> str:
@@ -27,7 +28,7 @@ def requirements(lists: Sequence[str]) -> str:
         text = re.sub(r"(?m)^\s*#.*\n", "", Path(path).read_text("utf-8")).replace("\\\n", " ")
         for line in filter(str.strip, text.split("\n")):
             name, _equals, _rest = line.partition("==")
-            if 'python_version < "3.11"' not in line:
+            if not _FOR_OLDER_PYTHON.search(line):
                 found[name] = re.sub(r";[^-]*", "", line)
     return "\n".join(found.values()) + "\n"
 

@@ -123,6 +123,9 @@
         sources: ["{{ __setup_check_bucket }}"]
         bucket_credentials: "{{ __setup_check_known.dsm_bucket_credentials | default(omit, true) }}"
         connect_timeout: 10
+        extend_exclude: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_backup_exclude') | kmsops.fortanix_dsm.dsm_items }}"
+      vars:
+        ansible_python_interpreter: "{{ 'dsm_store_python' | kmsops.fortanix_dsm._setting }}"
       loop: "{{ __setup_check_buckets if 'dsm_store' in __setup_check_known.kinds else [] }}"
       loop_control:
         loop_var: __setup_check_bucket

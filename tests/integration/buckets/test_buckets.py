@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
+import base64
+import gzip
 import hashlib
 import json
 import os
 import random
 import re
-import subprocess
 import syslog
 from collections.abc import Iterator
 from pathlib import Path
@@ -17,6 +18,7 @@ from typing import Any
 
 import module_run
 import pytest
+from bucket_mock import Tunnel
 from bucket_servers import READER, S3, Azure, azure_server, free_ports, request, s3_server
 from playbook_site import DROP, STORE, Site
 
@@ -119,21 +121,69 @@ def test_wrong_credentials_are_named_and_not_shown(place: Place) -> None:
     assert "canary" not in json.dumps(result)
 
 
-def test_credentials_are_in_no_argument_and_no_instance_is_asked(place: Place, monkeypatch: pytest.MonkeyPatch) -> None:
-    started, popen = [], subprocess.Popen
+def test_no_program_is_needed(place: Place, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    data = place.deliver("backup_1")
+    monkeypatch.setenv("PATH", str(tmp_path))
+    place.ship()
+    assert place.stored() == {"backup_1": data}
 
-    def noted(argv: list[str], **options: Any) -> Any:
-        started.append((" ".join(argv), options["env"]))
-        return popen(argv, **options)
 
+@pytest.mark.parametrize("size", [100_000, 9 * MEBI])
+def test_an_object_with_a_content_encoding_arrives_as_it_is_stored(place: Place, size: int) -> None:
+    packed = gzip.compress(os.urandom(size), 1)
+    header = "x_ms_blob_content_encoding" if isinstance(place.server, Azure) else "Content_Encoding"
+    place.server.put(f"{place.prefix}/backup_1.gz", packed, **{header: "gzip"})
+    result = place.ship()
+    assert not result.get("failed"), result["msg"]
+    assert place.stored() == {"backup_1.gz": packed}
+
+
+def test_an_object_that_is_replaced_after_the_listing_is_not_read(
+    place: Place, monkeypatch: pytest.MonkeyPatch
+) -> None:
     place.deliver("backup_1")
-    monkeypatch.setattr(subprocess, "Popen", noted)
-    assert place.ship()["changed"]
-    assert len(started) >= 3
-    for command, environment in started:
-        assert not any(secret in command for secret in place.server.credentials.values())
-        assert environment["AWS_EC2_METADATA_DISABLED"] == "true"
-        assert "RCLONE_CONFIG_SOURCE_USE_MSI" not in environment
+    run = transfer.Transfer.run
+
+    def replace_first(self: transfer.Transfer, *arguments: Any) -> dict[str, str]:
+        place.server.put(f"{place.prefix}/backup_1", os.urandom(100_000))
+        return run(self, *arguments)
+
+    monkeypatch.setattr(transfer.Transfer, "run", replace_first)
+    result = place.ship()
+    assert result["error_code"] == "SOURCE_CHANGED"
+    assert result["details"]["bytes"] == 0
+
+
+def test_many_small_objects_are_fetched_over_several_connections(place: Place) -> None:
+    delivered = {f"part_{number}": place.deliver(f"backup_1/part_{number}", 1000) for number in range(100)}
+    assert place.ship()["workers"] > 1
+    assert place.stored() == delivered
+
+
+def test_tls_goes_through_a_proxy_with_a_password(s3: S3, tmp_path: Path) -> None:
+    place = Place(s3, tmp_path)
+    data = place.deliver("backup_1")
+    authorization = "Basic " + base64.b64encode(b"store:canary-proxy").decode()
+    with Tunnel(int(s3.tls_endpoint.rpartition(":")[2]), authorization).running() as proxy:
+        settings = {"endpoint": s3.tls_endpoint, "ca_file": str(s3.authority)}
+        settings["proxy"] = proxy.url.replace("://", "://store@")
+        refused = place.ship({**READER, "proxy_password": "canary-wrong"}, settings=settings)
+        place.ship({**READER, "proxy_password": "canary-proxy"}, settings=settings)
+    assert "407" in refused["msg"]
+    assert "canary" not in json.dumps(refused)
+    assert proxy.targets
+    assert place.stored() == {"backup_1": data}
+
+
+def test_the_sdk_of_azure_checks_certificates_with_the_ca_of_the_bucket(s3: S3, tmp_path: Path) -> None:
+    """Azurite runs without TLS. A refusal by the S3 server shows that the handshake has worked."""
+    place, token = Place(s3, tmp_path), {"sas_token": "sv=1&sig=canary"}
+    settings = {"type": "azure", "endpoint": s3.tls_endpoint}
+    assert place.ship(token, settings=settings)["error_code"] == "BUCKET_CERTIFICATE"
+    settings["ca_file"] = str(s3.authority)
+    assert place.ship(token, settings=settings)["error_code"] == "BUCKET_DENIED"
+    settings["endpoint"] = s3.tls_endpoint.replace("127.0.0.1", "localhost")
+    assert place.ship(token, settings=settings)["error_code"] == "BUCKET_CERTIFICATE"
 
 
 def test_a_listing_of_several_pages_is_complete(s3: S3, tmp_path: Path) -> None:

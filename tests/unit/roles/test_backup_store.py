@@ -99,6 +99,35 @@ def test_the_role_hands_its_plan_what_it_looked_at(decide_all):
     assert [[reason["code"] for reason in one["reasons"]] for one in found] == [[], ["WHEELHOUSE_EMPTY"]]
 
 
+BUCKET = {"bucket": {"type": "s3", "name": "backups"}, "path": "/production/*"}
+
+
+def test_the_sdks_are_installed_only_where_a_bucket_is_or_will_be_read(decide_all):
+    stores = [
+        {},
+        {"backup_store_sources": [BUCKET]},
+        {"dsm_recovery_sources": [BUCKET]},
+        {"dsm_former_sources": [BUCKET]},
+        {"dsm_recovery_sources": [BUCKET], "backup_store_second": True},
+    ]
+    found = decide_all("backup_store", [{**STORE, **more} for more in stores], "__backup_store_lists")
+    assert ["buckets.txt" in one["__backup_store_lists"] for one in found] == [False, True, True, True, False]
+
+
+def test_a_store_without_the_sdks_gets_them_once_it_reads_a_bucket(decide_all, tmp_path):
+    stores = [STORE, {**STORE, "backup_store_sources": [BUCKET]}]
+    probes = [one["__backup_store_probe"] for one in decide_all("backup_store", stores, "__backup_store_probe")]
+
+    def passes(probe):
+        done = subprocess.run([sys.executable, "-c", probe], env={"PYTHONPATH": str(tmp_path)}, check=False)
+        return done.returncode == 0
+
+    assert [passes(probe) for probe in probes] == [True, True]
+    (tmp_path / "boto3-1.26.0.dist-info").mkdir()
+    (tmp_path / "boto3-1.26.0.dist-info" / "METADATA").write_text("Name: boto3\nVersion: 1.26.0\n")
+    assert [passes(probe) for probe in probes] == [True, False]
+
+
 SSHD = shutil.which("sshd", path="/usr/sbin:/usr/bin:/sbin:/bin")
 
 

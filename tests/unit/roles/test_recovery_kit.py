@@ -174,6 +174,8 @@ def test_the_pinned_packages_are_listed_once() -> None:
     wanted = kit_wheels.requirements([str(path) for path in lists]).splitlines()
     names = [line.partition("==")[0] for line in wanted]
     assert len(set(names)) == len(names) and {"pip", "ansible-core", "paramiko", "cffi"} <= set(names)
+    assert {"boto3", "azure-storage-blob"} <= set(names)
+    assert not any(line.startswith("urllib3==1.") for line in wanted)
     assert all("--hash=sha256:" in line and ";" not in line and "\\" not in line for line in wanted)
 
 
@@ -325,6 +327,13 @@ def test_names_become_addresses_because_a_recovery_may_have_no_dns(monkeypatch: 
     assert (store["address"], store["variables"]) == (None, {})
     notes = found(hostvars, dr_node=["dr1"], store=["store"])["notes"]
     assert "no address is known of store" in notes[0] and "no SSH key for any host" in notes[1]
+
+
+def test_a_kit_has_the_wheels_for_buckets_only_if_a_source_is_one() -> None:
+    bucket = {"bucket": {"type": "s3", "name": "backups"}, "path": "/*"}
+    sites = [{"dsm_backup_source": {"path": "/*"}}, {"dsm_backup_source": bucket}, {"dsm_recovery_sources": [bucket]}]
+    described = [found({"store1": {"ansible_host": "192.0.2.1", **site}}, store=["store1"]) for site in sites]
+    assert [one["uses_buckets"] for one in described] == [False, True, True]
 
 
 def test_the_commands_name_a_dr_node_that_is_not_production_now() -> None:

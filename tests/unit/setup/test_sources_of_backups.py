@@ -40,6 +40,10 @@ def test_audit_logs_that_are_kept_apart_are_no_problem() -> None:
         ({**S3, "name": "other", "use_instance_role": True}, []),
         ({**S3, "secret_access_key": "canary"}, ["BUCKET_INVALID"]),
         ({**S3, "endpoint": "https://id:canary@s3.example.com"}, ["BUCKET_INVALID"]),
+        ({**S3, "proxy": "http://store:canary@proxy:3128"}, ["BUCKET_INVALID"]),
+        ({**S3, "proxy": "http://store@proxy:3128"}, ["BUCKET_CREDENTIALS"]),
+        ({**S3, "proxy": "http://proxy:3128"}, []),
+        ({**S3, "region": "EU (Ireland)"}, ["BUCKET_INVALID"]),
         ({"type": "azure", "name": "backups"}, ["BUCKET_INVALID"]),
         ("s3://backups", ["BUCKET_INVALID"]),
     ],
@@ -50,10 +54,28 @@ def test_the_settings_of_a_bucket(bucket: Any, codes: list[str]) -> None:
     assert "canary" not in str(found)
 
 
-def test_the_role_of_the_instance_is_only_used_on_request() -> None:
-    usual = bucket_settings.environment(S3, CREDENTIALS["backups"])
-    assert (usual["RCLONE_CONFIG_SOURCE_ENV_AUTH"], usual["AWS_EC2_METADATA_DISABLED"]) == ("false", "true")
-    assert bucket_settings.environment({**S3, "use_instance_role": True}, {})["RCLONE_CONFIG_SOURCE_ENV_AUTH"] == "true"
+@pytest.mark.parametrize(
+    ("listing", "expected"),
+    [
+        ({"at_sources": [], "notes": []}, []),
+        ({"error_code": "BUCKET_DENIED", "msg": "denied", "remedy": "allow it"}, [("BUCKET_DENIED", True)]),
+        ({"error_code": "NO_RCLONE", "msg": "no boto3", "remedy": "ship"}, [("NO_RCLONE", False)]),
+        ({"rc": 127, "msg": "The module interpreter was not found."}, [("NO_RCLONE", False)]),
+        ({"notes": ["TOO_SMALL: a has 5 bytes", "STRAY_FILE: b"]}, [("TOO_SMALL", False), ("STRAY_FILE", False)]),
+    ],
+)
+def test_what_the_listing_of_a_bucket_has_shown(listing: dict[str, Any], expected: list[tuple[str, bool]]) -> None:
+    found = check.bucket_problems([{"bucket": S3, "path": "/*"}], CREDENTIALS, [listing])
+    assert [(one.code, one.hard) for one in found] == expected
+
+
+def test_only_the_bucket_of_production_should_have_backups() -> None:
+    listed = {"/full/*": {"/full/a": "ab" * 32}, "/mistyped/*": {}, "/recovery/*": {}}
+    at_sources = [{"place": bucket_settings.place(S3), "path": path, "backups": has} for path, has in listed.items()]
+    production = [{"bucket": S3, "path": "/full/*"}, {"bucket": S3, "path": "mistyped//*"}]
+    (found,) = check.empty_buckets(production, [{"at_sources": at_sources}])
+    assert (found.code, found.hard) == ("SOURCE_EMPTY", False)
+    assert found.message.endswith("/mistyped/*")
 
 
 def test_discover_lets_the_store_read_a_bucket_and_keeps_the_audit_section() -> None:

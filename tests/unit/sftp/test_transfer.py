@@ -30,6 +30,7 @@ class Host:
     """A host with files. Each connection to it ends after one of ``cuts``, the others work."""
 
     host = "landing"
+    cost_of_a_file = 0
 
     def __init__(self, files: dict[str, bytes], cuts: list[int] = (), seed: int = 0) -> None:  # type: ignore[assignment]
         self.files, self.cuts, self.seed = files, list(cuts), seed

@@ -39,6 +39,7 @@ WISH = {
     "sources": [LANDING, {"path": "/local/*"}],
     "authorize": True,
     "second": False,
+    "buckets": False,
     "accept": [],
     "wheelhouse": "",
     "lists": ["requirements.txt"],
@@ -222,6 +223,11 @@ CASES = {
         [],
     ),
     "no wheel is there": ({"python": {"rc": 1}, "wheelhouse": "/wheels"}, ["python"], ["WHEELHOUSE_EMPTY"]),
+    "no wheels for buckets are there": (
+        {"buckets": True, "python": {"rc": 1}, "wheelhouse": "/wheels", "wheels": WHEELS},
+        ["python"],
+        ["WHEELHOUSE_EMPTY"],
+    ),
     "no wheels of timers are there": (
         {**timed(SHIP), "python": {"rc": 1}, "wheelhouse": "/wheels", "wheels": WHEELS},
         ["python"],

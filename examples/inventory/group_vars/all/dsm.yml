@@ -33,7 +33,7 @@ dsm_audit_backup:
     password: "{{ vault_dsm_scp_password }}"
     path: /home/dsmbackup/audit
 dsm_store_path: /srv/dsm-store
-# dsm_store_wheelhouse: /opt/kmsops/wheelhouse # wheels of paramiko, for a store without internet access
+# dsm_store_wheelhouse: /opt/kmsops/wheelhouse # Python wheels, for a store without internet access
 dsm_backup_schedule: "{{ dsm_backup.cron_schedule }}"  # the backup of the last scheduled time must be in the store
 dsm_backup_grace: 3600                         # after at most this many seconds
 dsm_keep: 7                                    # number of verified copies that are always kept
