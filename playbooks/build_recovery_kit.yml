@@ -9,10 +9,15 @@
     dsm_runs_on: "{{ [__dsm_store_group] }}"
 
 - name: Read how the hosts are reached
-  hosts: "{{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(__dsm_nodes_group, __dsm_groups.values() | list + [__dsm_second_store_group]) | join(':') }}"
+  hosts: "{{ (__dsm_groups_of_kit + __dsm_hosts_of_task_files) | join(':') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   vars_files: [vars/hosts.yml, vars/setup.yml]
+  vars:
+    __dsm_groups_of_kit: >-
+      {{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(__dsm_nodes_group, __dsm_groups.values() | list + [__dsm_second_store_group]) }}
+    __dsm_hosts_of_task_files: >-
+      {{ hostvars | default({}) | kmsops.fortanix_dsm._hosts_of_task_files(groups, __dsm_groups_of_kit, ansible_inventory_sources | default([], true)) }}
   tasks:
     - name: Read the SSH host keys
       ansible.builtin.include_role:

@@ -14,10 +14,16 @@ import os
 import re
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import names, site_commands, variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import (
+    names,
+    site_commands,
+    site_tasks,
+    variables,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import node
 
-from . import _controller_files, _variables
+from . import _controller_files, _kit_task_files, _variables
+from ._kit_values import OPTION, as_written, direct, is_file, named, texts
 
 Hostvars = t.Mapping[str, t.Mapping[str, t.Any]]
 
@@ -42,11 +48,6 @@ _ELSEWHERE = dict.fromkeys(("dsm_open_service_steps", "dsm_home_service_steps"),
 _HELPERS = ("dsm_control_host", "dsm_isolate_host", "dsm_open_service_host", "dsm_api_host", "dsm_client_host")
 #: The usual name of a program
 _PROGRAM = re.compile(r"[\w./~+-]+")
-#: System directories, whose files every host has
-_SYSTEM = re.compile(r"/(usr/(?!local/)|bin/|sbin/|lib|dev/|proc/|sys/)")
-_PATH = re.compile(r"(?<![\w./~-])~?/[\w.@+/-]+")
-_QUOTED = re.compile(r"""(?<=["'])~?/[^"']+(?=["'])""")
-_OPTION = re.compile(r"^--?[\w-]+=")
 _TEMPLATE = re.compile(r"\{\{.*?\}\}|\{%.*?%\}", re.DOTALL)
 _VARIABLE = re.compile(r"\{\{ *(?P<name>\w+) *\}\}")
 #: A path that begins with a variable, such as ``{{ inventory_dir }}/bin/isolate``
@@ -85,32 +86,46 @@ class _Command(t.NamedTuple):
     for_kit: t.Any
 
     @property
+    def _written(self) -> t.Any:
+        return _without_task_files(self.for_kit)
+
+    @property
+    def _evaluated(self) -> t.Any:
+        return _without_task_files(self.value)
+
+    @property
     def movable(self) -> dict[str, str]:
         """The files whose paths the kit replaces by those of its copies, by their paths as written."""
         if self.runs_on != "localhost":
             return {}
-        return _named([_TEMPLATE.sub(_stand_in, text) for text in _texts(self.for_kit)])
+        return named([_TEMPLATE.sub(_stand_in, text) for text in texts(self._written)])
 
     @property
     def immovable(self) -> list[str]:
         """The files that a recovery still looks for where the controller has them."""
         if self.runs_on != "localhost":
             return []
-        templates = [template for text in _texts(self.for_kit) for template in _TEMPLATE.findall(text)]
-        only_evaluated = set(_named(self.value).values()) - set(self.movable.values())
-        return sorted({*only_evaluated, *_named(templates).values()})
+        templates = [template for text in texts(self._written) for template in _TEMPLATE.findall(text)]
+        only_evaluated = set(named(self._evaluated).values()) - set(self.movable.values())
+        return sorted({*only_evaluated, *named(templates).values()})
 
     @property
     def programs(self) -> list[tuple[str, bool]]:
         """Each program, and whether it runs from the kit. Its name is "" if that is unknown, or may be a secret."""
         if not self.variable.startswith("dsm_"):
             return []
-        for_kit = _first_words(self.for_kit)
-        words = for_kit if self.value is None else _first_words(self.value)
-        if self.value is None and self.for_kit and not words:
+        for_kit = _first_words(self._written)
+        words = for_kit if self.value is None else _first_words(self._evaluated)
+        if self.value is None and self._written and not words:
             return [("", False)]
         from_kit = set(self.movable).intersection(for_kit)
         return [(word if _is_program(word) else "", word in from_kit) for word in words]
+
+
+def _without_task_files(value: t.Any) -> t.Any:
+    """Return a command as it is, and of steps only the commands."""
+    with_tasks = site_tasks.with_tasks(value)
+    return [step for step in value if step not in with_tasks] if with_tasks else value
 
 
 def site(hostvars: Hostvars, used_as: t.Mapping[str, t.Any], inventories: t.Sequence[str] = (), name: str = "") -> str:
@@ -122,13 +137,16 @@ def site(hostvars: Hostvars, used_as: t.Mapping[str, t.Any], inventories: t.Sequ
     for purpose, given in used_as.items():
         for host in dict.fromkeys(names.items(given)):
             purposes.setdefault(host, []).append(purpose)
+    task_files = _kit_task_files.needs(hostvars, list(purposes), inventories)
     runs_on = _helpers(hostvars, list(purposes))
     for helper in runs_on:
         if helper in hostvars:
             purposes.setdefault(helper, ["control_host"])
     files = _Files()
     commands = {host: _commands(hostvars, host) for host in purposes}
-    hosts = [_host(hostvars, host, purposes[host], commands[host], inventories, files) for host in purposes]
+    for host in task_files.hosts:
+        purposes.setdefault(host, ["host_of_task_file"])
+    hosts = [_host(hostvars, host, purposes[host], commands.get(host, ()), inventories, files) for host in purposes]
     description = {
         "name": name or "this site",
         # After a recovery, a host in the group of DR nodes may be production.
@@ -139,8 +157,10 @@ def site(hostvars: Hostvars, used_as: t.Mapping[str, t.Any], inventories: t.Sequ
         "runs_on": runs_on,
         "for_all": _common_helpers(hosts),
         "programs": _programs([command for of_host in commands.values() for command in of_host]),
-        "gaps": _gaps(commands, purposes),
         "uses_buckets": any(_has_a_bucket(hostvars[host]) for host in purposes),
+        "steps": task_files.steps,
+        "task_files": task_files.as_dict(),
+        "gaps": [*_gaps(commands, purposes), *task_files.gaps],
         **_login(hosts),
     }
     return base64.b64encode(json.dumps(description, default=str).encode()).decode()
@@ -177,9 +197,9 @@ def _helper_variables(hostvars: Hostvars, host: str) -> dict[str, t.Any]:
     """Return the helpers of a host as this run has them. One that follows ``dsm_control_host`` goes on to do so."""
     found = {}
     for variable, helper in _variables.evaluated(hostvars[host], _HELPERS).items():
-        as_written = _as_written(hostvars, host, variable)
+        written = as_written(hostvars, host, variable)
         if helper:
-            found[variable] = as_written if "dsm_control_host" in str(as_written) else helper
+            found[variable] = written if "dsm_control_host" in str(written) else helper
     return found
 
 
@@ -200,10 +220,10 @@ def _commands(hostvars: Hostvars, host: str) -> list[_Command]:
     found = []
     for variable in COMMANDS:
         value, runs_on = settings.get(variable), _runs_on(variable, settings)
-        for_kit = _as_written(hostvars, host, variable)
+        for_kit = as_written(hostvars, host, variable)
         same_as = _VARIABLE.fullmatch(for_kit) if isinstance(for_kit, str) else None
         if same_as and same_as["name"] in COMMANDS:
-            for_kit = _as_written(hostvars, host, same_as["name"])
+            for_kit = as_written(hostvars, host, same_as["name"])
         if runs_on == "localhost":
             for_kit = _spelled_out(for_kit, value, known)
         found.append(_Command(variable, runs_on, value, for_kit))
@@ -223,13 +243,13 @@ def _spelled_out(written: t.Any, value: t.Any, known: t.Mapping[str, t.Any]) -> 
         return [_spelled_out(item, its_value, known) for item, its_value in zip(written, values)]
     if not isinstance(written, str):
         return written
-    if isinstance(value, str) and _is_file(_OPTION.sub("", value)):
+    if isinstance(value, str) and is_file(OPTION.sub("", value)):
         return value
 
     def path_or_template(found: re.Match[str]) -> str:
         start = _variables.evaluated(known, (found["name"],)).get(found["name"])
-        is_file = isinstance(start, str) and _is_file(start + found["rest"])
-        return f"{start}{found['rest']}" if is_file else found[0]
+        exists = isinstance(start, str) and is_file(start + found["rest"])
+        return f"{start}{found['rest']}" if exists else found[0]
 
     return _BELOW_VARIABLE.sub(path_or_template, written)
 
@@ -245,7 +265,7 @@ def _programs(commands: t.Sequence[_Command]) -> list[dict[str, t.Any]]:
     for command in commands:
         for name, is_packed in command.programs:
             program = {"variable": command.variable, "name": name, "host": command.runs_on, "is_packed": is_packed}
-            is_gap = not name or (not is_packed and _direct(name) in command.immovable)
+            is_gap = not name or (not is_packed and direct(name) in command.immovable)
             if not is_gap and program not in found:
                 found.append(program)
     return found
@@ -282,7 +302,7 @@ def _first_words(value: t.Any) -> list[str]:
 def _is_program(word: str) -> bool:
     """Return whether the first word of a command is no more than a program, so that the pages may show it."""
     is_path_with_blanks = " " in word.strip() and site_commands.shown_program(word) == word
-    return bool(_PROGRAM.fullmatch(word)) or is_path_with_blanks or _is_file(word)
+    return bool(_PROGRAM.fullmatch(word)) or is_path_with_blanks or is_file(word)
 
 
 def _host(
@@ -375,57 +395,7 @@ def _there(given: t.Any, inventories: t.Sequence[str]) -> dict[str, str]:
         return {}
     texts = given if isinstance(given, (list, tuple)) else [given]
     paths = {str(text): _controller_files.path(text, inventories) for text in texts}
-    return {text: _direct(path) for text, path in paths.items() if os.path.exists(path)}
-
-
-def _direct(path: str) -> str:
-    """Return the absolute path of the same file without ``..``, which leads out of the target of a link."""
-    before, up, after = os.path.expanduser(path).rpartition("/../")
-    direct = os.path.abspath(f"{os.path.realpath(before + up)}/{after}" if up else after)
-    return "/" + direct.lstrip("/")
-
-
-def _leaves(value: t.Any) -> list[t.Any]:
-    """Return the single values in nested dictionaries and lists."""
-    inner = list(value.values()) if isinstance(value, t.Mapping) else value
-    return [leaf for item in inner for leaf in _leaves(item)] if isinstance(inner, (list, tuple)) else [value]
-
-
-def _texts(value: t.Any) -> list[str]:
-    return [leaf for leaf in _leaves(value) if isinstance(leaf, str)]
-
-
-def _named(value: t.Any) -> dict[str, str]:
-    """Return the files of the site that a value names, by their paths as written there.
-
-    A path may have any character if it is a whole argument, the value of an option, or in quotes.
-    """
-    candidates = []
-    for text in _texts(value):
-        whole = _OPTION.sub("", text)
-        candidates += [whole] if _is_file(whole) else [*_QUOTED.findall(text), *_PATH.findall(text)]
-    return {text: _direct(text) for text in candidates if _is_file(text)}
-
-
-def _is_file(text: str) -> bool:
-    """Return whether a text is the full path of a file on the controller that other hosts may lack."""
-    path = os.path.expanduser(text) if text.startswith("~/") else text
-    return os.path.isabs(path) and os.path.isfile(path) and not _SYSTEM.match(_direct(path))
-
-
-def _as_written(hostvars: t.Any, host: str, variable: str) -> t.Any:
-    """Return a variable without evaluating its templates, which may contain secrets. None if it has a vault itself."""
-    raw = getattr(hostvars, "raw_get", hostvars.__getitem__)(host).get(variable)
-    kinds = {type(leaf).__name__ for leaf in _leaves(raw)}
-    return None if kinds & {"AnsibleVaultEncryptedUnicode", "EncryptedString"} else _plain(raw)
-
-
-def _plain(value: t.Any) -> t.Any:
-    if isinstance(value, t.Mapping):
-        return {str(key): _plain(item) for key, item in value.items()}
-    if isinstance(value, (list, tuple)):
-        return [_plain(item) for item in value]
-    return str(value) if isinstance(value, str) else value
+    return {text: direct(path) for text, path in paths.items() if os.path.exists(path)}
 
 
 def _resolved(name: str) -> str:

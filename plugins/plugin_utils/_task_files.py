@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import functools
 import importlib.util
+import json
 import os
 import re
 import typing as t
@@ -32,6 +33,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _contro
 Data = t.Mapping[str, t.Any]
 
 READY_FILES = Path(__file__).parents[2] / "roles" / "carry_out" / "tasks" / "redirect"
+#: Where a recovery kit lists its copies of task files, below the directory in ``DSM_KIT_OPENED``
+_COPIES_OF_KIT = "site/.task-files.json"
 _BLOCKS = ("block", "rescue", "always")
 _INCLUDE = re.compile(r"(ansible\.(builtin|legacy)\.)?(include|import)_tasks")
 _SECRET_NAME = re.compile(r"secret|token|pass|pwd|auth|(^|_)key$", re.IGNORECASE)
@@ -53,12 +56,30 @@ class Contents(t.NamedTuple):
 def path_of(name: t.Any, inventories: t.Iterable[str] = ()) -> str:
     """Return the path of a ready file or of an own one."""
     name = str(name).strip()
-    return str(READY_FILES / f"{name}.yml") if name in site_tasks.READY else _controller_files.path(name, inventories)
+    return str(READY_FILES / f"{name}.yml") if name in site_tasks.READY else _own(name, inventories)
 
 
 def isolation_file(isolation: t.Any, inventories: t.Iterable[str] = ()) -> str:
     """Return the path of the task file in ``dsm_isolation``, or an empty text if it names none."""
-    return _controller_files.path(site_tasks.isolation_file({site_tasks.ISOLATION: isolation}), inventories)
+    return _own(site_tasks.isolation_file({site_tasks.ISOLATION: isolation}), inventories)
+
+
+def _own(name: str, inventories: t.Iterable[str]) -> str:
+    return _copy_in_kit(name) or _controller_files.path(name, inventories)
+
+
+def _copy_in_kit(name: str) -> str:
+    """Return the copy of a file if this run is one of a recovery kit that has it, or an empty text.
+
+    The kit cannot write that path into the variable, which may be in a vault or have secrets beside the path.
+    """
+    opened = os.environ.get("DSM_KIT_OPENED")
+    if not name or not opened or not Path(opened, _COPIES_OF_KIT).is_file():
+        return ""
+    copies = json.loads(Path(opened, _COPIES_OF_KIT).read_bytes())
+    by_place = copies["by_place"].get(os.path.relpath(name, opened)) if os.path.isabs(name) else None
+    copy = copies["by_name"].get(name) or by_place
+    return os.path.join(opened, copy) if copy else ""
 
 
 def contents(path: str) -> Contents:
@@ -66,7 +87,7 @@ def contents(path: str) -> Contents:
     files = [path]
     modules: list[str] = []
     for file in files:
-        for task in _tasks(_read(file)):
+        for task in _tasks(document(file)):
             for module, arguments in _actions(task):
                 modules.append(module)
                 included = _included(file, arguments) if _INCLUDE.fullmatch(module) else ""
@@ -75,7 +96,13 @@ def contents(path: str) -> Contents:
     return Contents(files, list(dict.fromkeys(modules)))
 
 
-def _read(path: str) -> list[t.Any]:
+def actions(path: str) -> list[tuple[str, t.Any]]:
+    """Return the module and the arguments of each task in one file. Raises :class:`Unusable`."""
+    return [action for task in _tasks(document(path)) for action in _actions(task)]
+
+
+def document(path: str) -> list[t.Any]:
+    """Return one task file as lists, dictionaries and texts. Raises :class:`Unusable`."""
     try:
         # This loader takes tags such as !vault for text.
         tasks = yaml.load(Path(path).read_bytes(), Loader=yaml.BaseLoader)

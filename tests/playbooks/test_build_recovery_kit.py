@@ -224,3 +224,74 @@ def test_a_kit_has_the_control_host_of_its_job_and_another_one_wins(prepared: Si
     (site.top / "show.yml").write_text(SHOW_CONTROL_HOST)
     for given, host in (({}, "store1"), ({"dsm_control_host": "localhost"}, "localhost")):
         assert f"runs on {host}" in site.play("show.yml", f"--inventory={path}/site", **given).output
+
+
+ISOLATE = """
+- ansible.builtin.import_tasks: ../shared/firewall.yml
+"""
+FIREWALL = """
+- name: Change the firewall
+  ansible.builtin.include_role: {name: example.firewall.quarantine}
+- name: Tell the firewall
+  ansible.builtin.command: {argv: [sh, "told by the kit"]}
+  delegate_to: dr2
+"""
+QUARANTINE = """
+- name: Isolate the node
+  ansible.builtin.command:
+    argv: ["{{ dsm_step.state | example.words.verb }}", "{{ dsm_step.nodes[0].host }}"]
+"""
+VERB = f"""
+# {CANARY}
+class FilterModule:
+    def filters(self):
+        return {{"verb": lambda state: "isolate" if state == "present" else "unisolate"}}
+"""
+OWN_TASKS = {
+    "site/tasks/isolate.yml": ISOLATE,
+    "site/shared/firewall.yml": FIREWALL,
+    "ansible_collections/example/firewall/galaxy.yml": "dependencies: {example.words: '*'}",
+    "ansible_collections/example/firewall/roles/quarantine/tasks/main.yml": QUARANTINE,
+    "ansible_collections/example/words/plugins/filter/words.py": VERB,
+}
+
+
+@pytest.mark.nightly
+def test_a_fresh_host_isolates_with_the_tasks_and_the_collections_of_the_site(prepared: Site) -> None:
+    site = prepared
+    site.share_wheels()
+    for name, text in {**OWN_TASKS, "firewall": "#!/bin/sh\n", "password": PASSWORD}.items():
+        (site.top / name).parent.mkdir(parents=True, exist_ok=True)
+        (site.top / name).write_text(text)
+    (site.top / "firewall").chmod(0o755)
+    site.groups["firewalls"] = ["dr2"]
+    site.variables.update(
+        ansible_remote_tmp=str(site.top / "tmp"),
+        dsm_isolation="{{ inventory_dir }}/../site/tasks/isolate.yml",
+        dsm_open_service_steps=[{"argv": [str(site.top / "firewall")]}],
+    )
+    built = site.play("build_recovery_kit", "-vvv", dsm_recovery_kit_password_file="password")
+    assert built.code == 0, built.output
+    assert ("sh", "dr2") in built.ran("sh"), "its host keys are read"
+    assert "the kit does not have" not in built.summary
+    with tarfile.open(*archives(site)) as tar:
+        tar.extractall(site.top / "fresh host", filter="data")
+    kit = Kit(site, built, site.top / "fresh host" / "recovery-kit")
+    assert CANARY not in built.output
+    assert not any(CANARY.encode() in data for data in plain(kit.path).values())
+    for lost in ("site", "ansible_collections/example"):
+        shutil.rmtree(site.top / lost)
+
+    code, output = recover(kit, "simulate_quorum", "-e", '{"dsm_layout": {"a": 3}}')
+    assert code == 0, output
+    (library,) = (kit.path / "installed").glob("python*")
+    (library / "sitecustomize.py").write_text(SIMULATED)
+    with opened(site.top) as world:
+        for name in NODES:
+            world.hosts[name].alive = False
+    code, output = recover(kit, "fail_over", "-e", "dsm_confirm=dr1")
+    assert code == 0, output
+    assert site.events("restored") == [("restored", "dr1")]
+    calls = (site.top / "calls").read_text()
+    assert '["isolate", "localhost"' in calls
+    assert "told by the kit" in calls

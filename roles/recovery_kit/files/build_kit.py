@@ -27,6 +27,7 @@ import kit_host_keys
 import kit_inventory
 import kit_pages
 import kit_site
+import kit_task_files
 import kit_wheels
 from kit_contents import AS_IT_IS, ENCRYPTED, LEFT_OUT, Kit
 from kit_files import Refusal, files_below
@@ -56,6 +57,7 @@ def build(wish: Mapping[str, Any]) -> dict[str, Any]:
     password = password_of(wish["password_file"])
     for_buckets = [wish["bucket_requirements"]] if site.get("uses_buckets") else []
     wanted = kit_wheels.requirements([*wish["requirements"], *for_buckets])
+    wanted += kit_wheels.of_packages(site["task_files"]["packages"], wish["package_requirements"], wanted)
 
     kit, sources = of_site(wish, site, password, kit_wheels.pinned_hashes(wanted))
     kit.files["known_hosts"], without_host_key = kit_host_keys.known_hosts(site["hosts"], wish["known_hosts"])
@@ -93,6 +95,7 @@ def of_site(
         kit.add(file)
     for file in kit_site.variable_files(site, kit_site.places(site["files"], files, kit.states)):
         kit.add(file)
+    kit_task_files.add(kit, site["task_files"], wish["sources"])
     kit.refuse_leaks()
     if any(kit.passwords.are_in(str(holder).encode()) for holder in wish["holders"]):
         raise Refusal(
@@ -127,8 +130,9 @@ def facts(kit: Kit, wish: Mapping[str, Any], site: Mapping[str, Any]) -> dict[st
     """Return what ``kit.json`` and the first page say about the site. They are not encrypted, so no value is in it."""
     opened = kit.with_state(ENCRYPTED)
     return {
-        **{key: site[key] for key in ("name", "node", "login", "programs", "gaps", "runs_on")},
+        **{key: site[key] for key in ("name", "node", "login", "steps", "programs", "gaps", "runs_on")},
         "hosts": [{key: host[key] for key in ("name", "address", "user", "used_as")} for host in site["hosts"]],
+        "packages": site["task_files"]["packages"],
         "files": kit.states,
         "opened": opened,
         "opened_programs": sorted(kit.programs.intersection(opened)),

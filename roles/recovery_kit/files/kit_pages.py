@@ -189,7 +189,7 @@ Read the [runbook](runbook/disaster-runbook.html) before `fail_over`. A person d
 
 {opening(kit)}
 
-## Where the commands of this site run
+## How this site isolates and redirects
 
 {site_commands(kit)}
 
@@ -199,7 +199,7 @@ Read the [runbook](runbook/disaster-runbook.html) before `fail_over`. A person d
 
 ## Files of this site
 
-The rest of the kit is the collection, its documentation, Ansible, and the SSH host keys.
+The rest of the kit is the collection, its documentation, Ansible, licences, and the SSH host keys.
 """
     body = rendered(text, "collections/ansible_collections/kmsops/fortanix_dsm")
     files = html.escape("\n".join(contents(kit["files"])))
@@ -211,15 +211,26 @@ def contents(states: Mapping[str, str]) -> list[str]:
     return [f"{state:9}  {path}" for path, state in sorted(states.items())]
 
 
+_STEPS = {
+    "firewall": "uses the node's own firewall, and needs nothing on this host",
+    "by_hand": "says what people have to change, and needs nothing on this host",
+    "ready": "runs the tasks `{name}` of the collection on this host",
+    "own": "runs the tasks in `{name}` from the kit, on this host",
+}
+
+
 def site_commands(kit: Mapping[str, Any]) -> str:
-    """Describe where the programs are that isolate nodes and redirect clients, and what to do if that host is lost."""
-    items = [f"- `{program['variable']}` runs `{program['name']}` {_where(program)}." for program in kit["programs"]]
+    """Describe what isolates nodes and redirects clients, where it runs, and what to do if that host is lost."""
+    items = [f"- `{step['variable']}` {_STEPS[step['kind']].format(name=step['name'])}." for step in kit["steps"]]
+    items += [f"- `{program['variable']}` runs `{program['name']}` {_where(program)}." for program in kit["programs"]]
     items += [f"- **Warning:** {gap}." for gap in kit["gaps"]]
-    paragraphs = ["\n".join(items) or "No program is known."]
+    paragraphs = ["\n".join(items) or "The inventory has no step for that."]
     for host, options in if_lost(kit["runs_on"]).items():
+        has_programs = any(program["host"] == host for program in kit["programs"])
+        programs = "needs the same programs under the same paths, and " if has_programs else ""
         paragraphs.append(
             f"**If {host} is lost**, add `{options}` to each command, or name another host there. "
-            "That host needs the same programs under the same paths, and must reach the DR node on its API port."
+            f"That host {programs}must reach the DR node on its API port."
         )
     return "\n\n".join(paragraphs)
 

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The wheels for a recovery kit: ansible-core, pip and their dependencies, each with a pinned hash."""
+"""The wheels for a recovery kit: ansible-core, pip, what task files import, and their dependencies, pinned by hash."""
 
 from __future__ import annotations
 
@@ -19,6 +19,8 @@ from kit_files import Refusal
 
 PLATFORMS = ("manylinux_2_34", "manylinux_2_28", "manylinux_2_17", "manylinux2014")
 _FOR_OLDER_PYTHON = re.compile(r'python_version (< "3\.1[01]"|== "3\.10")')
+#: What the packages of ready task files depend on
+DEPENDENCIES = {"boto3": ("botocore", "jmespath", "python-dateutil", "s3transfer", "tzdata", "urllib3")}
 
 
 def requirements(lists: Sequence[str]) -> str:
@@ -31,6 +33,15 @@ def requirements(lists: Sequence[str]) -> str:
             if not _FOR_OLDER_PYTHON.search(line):
                 found[name] = re.sub(r";[^-]*", "", line)
     return "\n".join(found.values()) + "\n"
+
+
+def of_packages(packages: Sequence[str], lists: Sequence[str], present: str) -> str:
+    """Return the pins in these lists for some packages and their dependencies, without those that are present."""
+    if not packages:
+        return ""
+    names = {name for package in packages for name in (package, *DEPENDENCIES.get(package, ()))}
+    names -= {line.partition("==")[0] for line in present.splitlines()}
+    return "".join(line for line in requirements(lists).splitlines(keepends=True) if line.partition("==")[0] in names)
 
 
 def pinned_hashes(wanted: str) -> set[str]:

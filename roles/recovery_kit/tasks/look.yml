@@ -23,3 +23,5 @@
   failed_when: false
   ignore_unreachable: true
   register: __recovery_kit_host_keys
+  # For a network device, the command would run on the controller, and read its keys.
+  when: ansible_connection | default('ssh') is not search('network_cli|netconf|httpapi|grpc')

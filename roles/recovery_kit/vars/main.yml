@@ -35,6 +35,10 @@ __recovery_kit_wish:
     - "{{ role_path }}/../backup_store/files/timers.txt"
     - "{{ role_path }}/../backup_store/files/requirements.txt"
   bucket_requirements: "{{ role_path }}/../backup_store/files/buckets.txt"
+  # Of these, a kit only has what its ready task files import.
+  package_requirements:
+    - "{{ role_path }}/files/dnspython.txt"
+    - "{{ role_path }}/../backup_store/files/buckets.txt"
   password_file: "{{ recovery_kit_password_file }}"
   holders: "{{ [recovery_kit_holders] | select | flatten(levels=1) }}"
   pythons: "{{ [recovery_kit_pythons] | select | flatten(levels=1) }}"

@@ -483,7 +483,7 @@ def unpacked_in(directory: Path) -> Path:
     kit = Kit(Passwords(b"one", [], []))
     facts: dict[str, Any] = {"name": "a site", "node": "dr1", "login": "", "machines": [platform.machine()]}
     facts["pythons"] = [f"{sys.version_info.major}.{sys.version_info.minor}"]
-    empty = ("hosts", "programs", "gaps", "runs_on", "files", "vaults", "holders")
+    empty = ("hosts", "steps", "programs", "gaps", "runs_on", "files", "vaults", "holders")
     build_kit.add_instructions(kit, {**facts, **{key: {} for key in empty}})
     directory.mkdir()
     subprocess.run(["tar", "xz"], input=build_kit.packed(kit), cwd=directory, check=True)

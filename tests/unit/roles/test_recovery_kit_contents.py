@@ -47,7 +47,9 @@ def kit_of(top: Path, files: dict[str, bytes], password: bytes, *of_run: bytes, 
         (top / name).write_bytes(data)
     wish = {"sources": [str(top)], "playbooks": "", "holders": [], **more}
     wish["vault_passwords"] = [base64.b64encode(one) for one in of_run]
-    return build_kit.of_site(wish, {"files": [], "written": {}, "hosts": [], "for_all": {}}, password, set())[0]
+    site: dict[str, Any] = {"files": [], "written": {}, "hosts": [], "for_all": {}}
+    site["task_files"] = {"files": {}, "names": {}, "collections": {}}
+    return build_kit.of_site(wish, site, password, set())[0]
 
 
 @pytest.mark.parametrize("password", [OF_KIT, b""])

@@ -11,10 +11,13 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import zipfile
 from pathlib import Path
 from typing import Container, Iterator, Mapping, Sequence
 
 MEMORY = Path("/dev/shm")
+#: Where the collections are that task files use
+COLLECTIONS = "site/.collections"
 _PREFIX = "dsm-kit-run-"
 
 
@@ -78,6 +81,14 @@ def decrypt(files: Sequence[Path], options: Sequence[str], environment: Mapping[
     if done.returncode != 0:
         lines = done.stderr.strip().splitlines()
         raise StaysClosed(lines[-1] if lines else "no reason given")
+
+
+def unpack_collections(private: Path) -> None:
+    """Replace the decrypted archives of collections by their files."""
+    for path in (private / COLLECTIONS).glob("*.zip"):
+        with zipfile.ZipFile(path) as archive:
+            archive.extractall(path.parent)
+        path.unlink()
 
 
 def make_runnable(programs: Sequence[Path], elsewhere: Path) -> None:

@@ -70,7 +70,7 @@ def explain(kit: Mapping[str, Any]) -> None:
     )
     print(f"More in {KIT}/START-HERE.html, with the runbook.")
     for host, options in kit["if_lost"].items():
-        print(f"\nCommands of this site run on {host}. If that host is lost, add {options}")
+        print(f"\nSome steps run on {host}. If that host is lost, add {options}")
     if kit["vaults"]:
         print(f"\nIt will ask for the vault password of {' and '.join(kit['vaults'])}. These people have it:")
         print("\n".join(f"  {one}" for one in kit["holders"]) or "  (not recorded)")
@@ -78,8 +78,8 @@ def explain(kit: Mapping[str, Any]) -> None:
     print(f"\nAll playbooks: {', '.join(playbooks)}")
 
 
-def installed() -> Path:
-    """Return the directory of Ansible. Installs the wheels of the kit first, either completely or not at all."""
+def installed(packages: list[str]) -> Path:
+    """Return the directory of Ansible and of these packages. Installs the wheels first, completely or not at all."""
     target = KIT / "installed" / f"python{sys.version_info[0]}.{sys.version_info[1]}-{platform.machine()}"
     if target.is_dir():
         return target
@@ -100,6 +100,7 @@ def installed() -> Path:
             "--target",
             str(partial),
             "ansible-core",
+            *packages,
         ]
         environment = {name: value for name, value in os.environ.items() if not name.startswith(("PIP_", "PYTHON"))}
         done = subprocess.run(
@@ -157,6 +158,7 @@ def open_files(
     try:
         opening.copy_site(KIT, private, encrypted)
         opening.decrypt(encrypted, options, environment)
+        opening.unpack_collections(private)
         opening.make_runnable([private / name for name in kit["opened_programs"]], for_programs)
     except opening.StaysClosed as error:
         remedy = (
@@ -169,7 +171,7 @@ def open_files(
 
 def run(kit: Mapping[str, Any], playbook: str, options: list[str]) -> int:
     """Run a playbook with the inventory of the kit, and return its exit code."""
-    library = installed()
+    library = installed(kit["packages"])
     sys.path.insert(0, str(library))
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda caught, _frame: sys.exit(128 + caught))
@@ -193,7 +195,7 @@ def environment_of(library: Path, private: Path) -> dict[str, str]:
     host_keys = f'GlobalKnownHostsFile="{KIT}/known_hosts"'
     return {
         **{name: value for name, value in os.environ.items() if name not in ("PYTHONHOME", "ANSIBLE_INVENTORY")},
-        "ANSIBLE_COLLECTIONS_PATH": str(KIT / "collections"),
+        "ANSIBLE_COLLECTIONS_PATH": os.pathsep.join(map(str, (KIT / "collections", private / opening.COLLECTIONS))),
         "ANSIBLE_CONFIG": str(KIT / "ansible.cfg"),
         "ANSIBLE_HOME": str(KIT / "installed" / "home"),
         "ANSIBLE_LOCALHOST_WARNING": "0",

@@ -1,0 +1,133 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+# This plugin util is PRIVATE to the collection. It can change at any time.
+
+"""Finds the collections on the controller that task files use, for a recovery kit."""
+
+from __future__ import annotations
+
+import functools
+import importlib
+import json
+import re
+import typing as t
+from pathlib import Path
+
+import ansible
+import yaml
+
+_ANSIBLE = Path(ansible.__path__[0])
+_BUILTIN = ("ansible.builtin", "ansible.legacy")
+#: Each kit has these.
+_ALWAYS = (*_BUILTIN, "kmsops.fortanix_dsm")
+#: What may be the full name of a plugin or of a role. Most are variables, whose "collection" is not installed.
+_FULL_NAME = re.compile(r"(?<![\w.])(?:with_)?([a-z]\w*\.[a-z]\w*(?:\.\w+)+)")
+_SHORT_NAME = re.compile(r"""(?:\|\s*|\b(?:lookup|query|q)\(\s*["']|^with_)(\w+)(?![\w.])""")
+_KINDS = ("modules", "action", "lookup", "filter", "test", "connection")
+_DOCUMENTATION = re.compile(r"""^DOCUMENTATION = r?("{3}|'{3})(.*?)\1""", re.MULTILINE | re.DOTALL)
+_PACKAGE = re.compile(r"^[A-Za-z][\w.-]*", re.MULTILINE)
+
+
+def plugins(modules: t.Iterable[str], texts: t.Sequence[str]) -> list[str]:
+    """Return the full names of these modules, of what these texts name, and of the plugins that they stand for."""
+    short = [name for text in texts for name in _SHORT_NAME.findall(text)]
+    found = [name if "." in name else f"ansible.builtin.{name}" for name in (*modules, *short)]
+    found += [name for text in texts for name in _FULL_NAME.findall(text) if directory_of(collection_of(name))]
+    for name in found:
+        found += [target for target in _redirects(name) if target not in found]
+    return [name for name in dict.fromkeys(found) if collection_of(name) not in _ALWAYS]
+
+
+def collection_of(plugin: str) -> str:
+    return ".".join(plugin.split(".")[:2])
+
+
+def is_outside_collections(module: str) -> bool:
+    """Return whether a module is in no collection, like one in a directory ``library``."""
+    name = module.removeprefix("ansible.legacy.")
+    is_builtin = (_ANSIBLE / "modules" / f"{name}.py").is_file()
+    return "." not in name and not is_builtin and not _redirects(f"ansible.builtin.{name}")
+
+
+def with_dependencies(collections: t.Iterable[str]) -> dict[str, str]:
+    """Return the directory of these collections and of all that they depend on. It is empty if one is not installed."""
+    wanted = list(dict.fromkeys(collections))
+    for collection in wanted:
+        wanted += [other for other in _dependencies(collection) if other not in wanted]
+    return {collection: directory_of(collection) for collection in wanted if collection not in _ALWAYS}
+
+
+def directory_of(collection: str) -> str:
+    """Return the directory from which this run loads a collection, or an empty text."""
+    if collection in _BUILTIN or not re.fullmatch(r"\w+\.\w+", collection):
+        return ""
+    try:
+        package = importlib.import_module(f"ansible_collections.{collection}")
+    except ImportError:
+        return ""
+    return str(next(iter(package.__path__), ""))
+
+
+def libraries(plugin: str) -> list[str]:
+    """Return the requirements that a plugin and its collection declare."""
+    directory = directory_of(collection_of(plugin))
+    if not directory:
+        return []
+    found = _PACKAGE.findall(_text(Path(directory, "requirements.txt")))
+    for kind in _KINDS:
+        source = Path(directory, "plugins", kind, *plugin.split(".")[2:]).with_suffix(".py")
+        if documentation := _DOCUMENTATION.search(_text(source)):
+            listed = _mapping(documentation[2]).get("requirements") or []
+            found += [str(one) for one in (listed if isinstance(listed, list) else [listed])]
+    return [one for one in dict.fromkeys(found) if not re.match(r"(?i)python\s*[>=3]", one)]
+
+
+def _dependencies(collection: str) -> list[str]:
+    """Return what a collection declares: an installed one in ``MANIFEST.json``, a checkout in ``galaxy.yml``."""
+    directory = directory_of(collection)
+    if not directory or collection in _ALWAYS:
+        return []
+    manifest = _text(Path(directory, "MANIFEST.json"))
+    about = json.loads(manifest)["collection_info"] if manifest else _mapping(_text(Path(directory, "galaxy.yml")))
+    return list(about.get("dependencies") or ())
+
+
+def _redirects(plugin: str) -> list[str]:
+    """Return the plugins that a name stands for, as ``nsupdate`` does for ``community.general.nsupdate``."""
+    collection = collection_of(plugin)
+    if collection in _BUILTIN:
+        routing = _routing(_ANSIBLE / "config" / "ansible_builtin_runtime.yml")
+    elif directory := directory_of(collection):
+        routing = _routing(Path(directory, "meta", "runtime.yml"))
+    else:
+        return []
+    name = plugin.removeprefix(f"{collection}.")
+    if collection in _BUILTIN and _is_part_of_ansible(name):
+        return []
+    routes = [(routing.get(kind) or {}).get(name) or {} for kind in _KINDS]
+    return [str(route["redirect"]) for route in routes if route.get("redirect")]
+
+
+def _is_part_of_ansible(name: str) -> bool:
+    """Return whether ansible-core has a plugin. One of another kind may have had the same name, and have moved."""
+    places = ("modules", "plugins/lookup", "plugins/filter")
+    return any((_ANSIBLE / place / f"{name}{suffix}").is_file() for place in places for suffix in (".py", ".yml"))
+
+
+@functools.lru_cache(maxsize=None)
+def _routing(runtime: Path) -> t.Mapping[str, t.Any]:
+    return _mapping(_text(runtime)).get("plugin_routing") or {}
+
+
+def _mapping(text: str) -> t.Mapping[str, t.Any]:
+    try:
+        loaded = yaml.load(text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))
+    except yaml.YAMLError:
+        return {}
+    return loaded if isinstance(loaded, dict) else {}
+
+
+def _text(file: Path) -> str:
+    return file.read_text("utf-8", "replace") if file.is_file() else ""
