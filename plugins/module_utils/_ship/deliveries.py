@@ -175,7 +175,7 @@ class Arrivals:
 
     def _selected(self, source: Source) -> list[Delivery]:
         """Return all backups of a source, or the newest and each one that may be newer, by the option ``select``."""
-        found = self.listed[source]
+        found = self._without_remains(self.listed[source])
         if self.options["select"] == "newest":
             odd = [delivery for delivery in found if self._standing(delivery) & {*UNSEEN, "TOO_SMALL"}]
             dated = [delivery for delivery in found if delivery not in odd]
@@ -184,6 +184,16 @@ class Arrivals:
         elif unused := sorted(set(source.hashes).difference(*(delivery.hashes for delivery in found))):
             self.run.notes.append(f"{len(unused)} hashes do not belong to any file at {source.label}: {unused[0]}.")
         return self._without_archived([delivery for delivery in found if delivery.key not in self.history.gone])
+
+    def _without_remains(self, found: list[Delivery]) -> list[Delivery]:
+        """Return the deliveries without those that are left of a backup that was shipped, and partly deleted since."""
+        remains = {delivery: whole for delivery in found if (whole := self.history.whole_of(delivery))}
+        for delivery, whole in remains.items():
+            self.run.notes.append(
+                f"{delivery.name} is skipped: it is what is left of backup {whole}, whose other files were deleted at "
+                "the source. Delete the rest there, unless a lifecycle rule does."
+            )
+        return [delivery for delivery in found if delivery not in remains]
 
     def _without_archived(self, found: list[Delivery]) -> list[Delivery]:
         """Return the deliveries without archived ones that are older than another. Nothing depends on them."""
@@ -284,6 +294,8 @@ class Arrivals:
         Without a list from before, the times of its files decide.
         """
         if not self.options["snapshot_started"] or self.places[delivery.source].is_foreign:
+            return False
+        if self.history.whole_of(delivery):
             return False
         if self.options["there_before"] is None:
             return delivery.oldest >= int(utc_seconds(self.options["snapshot_started"]))

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import collections
 import json
 import math
 import posixpath
@@ -16,9 +17,12 @@ from pathlib import Path
 from .._base.disk import write_to_store
 from .._store import ledger
 from .._store.backup_status import Entry, positions
+from .._store.catalogue import stamp
 from .._store.manifest import Manifest
+from .._store.sidecar_files import is_sidecar
 from .._store.store import ClusterStore
 from .intake import read_note
+from .sources import Delivery
 
 #: Number of the newest backups whose manifests are read in any case
 _NEWEST = 48
@@ -38,6 +42,11 @@ class History:
         self._store = store
         self._log = store.ledger.chain().events
         self._pruned = [event.data for event in self._log if event.kind == "pruned"]
+        #: the records of the backups that were shipped from each host and path, by their ids
+        self._shipped: dict[tuple[str, str], dict[str, t.Mapping[str, t.Any]]] = collections.defaultdict(dict)
+        for event in self._log:
+            if event.kind == "shipped" and (source := event.data.get("source")):
+                self._shipped[source.get("host"), source.get("path")][event.subject] = event.data
         self._file = Path(store.path, "repeated.json")
         note = read_note(self._file)
         #: digests of deliveries that the store already had under another name or time. If lost, they are fetched again.
@@ -94,6 +103,7 @@ class History:
                 self._usable.append(entry.manifest)
             if entry.usable and not entry.suspect:
                 trusted.append(entry)
+        self._by_id = {manifest.id: manifest for manifest in self.manifests}
         position = positions(trusted)
         trusted.sort(key=lambda entry: position[entry.first[0]])
         #: backups that new deliveries are compared with, oldest first
@@ -135,6 +145,18 @@ class History:
         return next(
             (entry.manifest for entry in self._verified.get(content, ()) if not self._store.lacking(entry)), None
         )
+
+    def whole_of(self, delivery: Delivery) -> str:
+        """Return the id of the backup of which a delivery is what a deletion at its source has left, or ""."""
+        is_one_file = any(item.source == delivery.name for item in delivery.items)
+        is_fully_listed = not any(reason.hard for reason in delivery.reasons)
+        if is_one_file or not is_fully_listed or delivery.key in self.complete:
+            return ""
+        for backup_id, record in self._shipped.get((delivery.source.endpoint.host, delivery.name), {}).items():
+            manifest = self._by_id.get(backup_id)
+            if _is_part_of(delivery, manifest) if manifest else _fits_into(delivery, backup_id, record):
+                return backup_id
+        return ""
 
     def add(self, manifest: Manifest) -> None:
         """Note a backup that this run has published."""
@@ -186,6 +208,30 @@ class History:
             "running": self._running,
             "clocks": dict(self.clocks),
         }
+
+
+def _is_part_of(delivery: Delivery, manifest: Manifest) -> bool:
+    """Return whether a backup has all files of a delivery, with their sizes and times, and more.
+
+    If all that is left is in one directory, the paths of a delivery may lack the directories above it.
+    """
+    paths = collections.defaultdict(list)
+    for file in manifest.files:
+        paths[posixpath.basename(file.path), file.size, file.mtime].append(file.path)
+    for item in delivery.core:
+        alike = paths[posixpath.basename(item.path), item.attributes.size, item.attributes.mtime]
+        if not any(path == item.path or item.source.endswith(f"/{path}") for path in alike):
+            return False
+    return len(delivery.core) < sum(not is_sidecar(posixpath.basename(one.path), one.size) for one in manifest.files)
+
+
+def _fits_into(delivery: Delivery, backup_id: str, record: t.Mapping[str, t.Any]) -> bool:
+    """Return the same for a backup whose manifest is gone: the delivery is smaller, and no file of it is new.
+
+    The record has the time of the first file, and the id that of the last.
+    """
+    is_as_old = record.get("oldest_mtime", math.inf) <= delivery.oldest and stamp(delivery.newest) <= backup_id[9:]
+    return bool(delivery.newest and is_as_old and delivery.size < record.get("bytes", 0))
 
 
 def _texts(table: object) -> dict[str, str]:

@@ -38,7 +38,11 @@ def report(run: Intake, history: History, arrivals: Arrivals) -> None:
         with contextlib.suppress(DsmError), contextlib.closing(source.link):
             found = [delivery for delivery in source.deliveries() if not delivery.reasons]
             history.look_up({delivery.name for delivery in found})
-            new = [delivery for delivery in found if delivery.key not in history.complete]
+            new = [
+                delivery
+                for delivery in found
+                if delivery.key not in history.complete and not history.whole_of(delivery)
+            ]
             if not new:
                 continue
             last = arrivals.written(new[-1])

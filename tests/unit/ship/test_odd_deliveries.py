@@ -1,0 +1,118 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Remains, parts and copies of backups, in a directory and in a bucket, displace no backup."""
+
+from __future__ import annotations
+
+import gzip
+import os
+import random
+import syslog
+import time
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import module_run
+import pytest
+from bucket_mock import NAME, Bucket, Stored
+
+HOUR, DAY = 3600, 86400
+
+
+def noise(seed: object, size: int = 70_000) -> bytes:
+    return random.Random(str(seed)).randbytes(size)
+
+
+def archive(seed: object, size: int = 70_000) -> bytes:
+    return gzip.compress(noise(seed, size), 0, mtime=0)
+
+
+class Place:
+    """A store and its source: a bucket, or else a directory."""
+
+    def __init__(self, top: Path, bucket: Bucket | None) -> None:
+        self.store, self.drop, self.bucket = top / "store", top / "drop", bucket
+        self.store.mkdir()
+        self.now = int(time.time())
+
+    def put(self, name: str, data: bytes, age: int = 2 * HOUR) -> None:
+        if self.bucket:
+            self.bucket.objects[f"drop/{name}"] = Stored(data, self.now - age, "STANDARD")
+            return
+        path = self.drop / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(data)
+        os.utime(path, (self.now - age,) * 2)
+
+    def delete(self, name: str) -> None:
+        if self.bucket:
+            del self.bucket.objects[f"drop/{name}"]
+        else:
+            (self.drop / name).unlink()
+
+    def run(self, module: str, **options: Any) -> Any:
+        return module_run.run(module, {"store": str(self.store), **options}).result
+
+    def ship(self, **options: Any) -> Any:
+        source: dict[str, Any] = {"path": f"{self.drop}/*"}
+        if self.bucket:
+            source = {"path": "/drop/*", "bucket": self.bucket.settings}
+            options["bucket_credentials"] = {NAME: self.bucket.credentials}
+        return self.run("backup_ship", cluster={"fingerprint": "ab" * 32}, sources=[source], quiet=0, **options)
+
+    def stored(self) -> list[str]:
+        """Return the names that the backups had at the source, oldest first."""
+        return [Path(one["source"]["path"]).name for one in self.run("backup_info")["backups"]]
+
+    def keep_one(self) -> list[str]:
+        self.run("backup_verify", report_only=True)
+        assert not self.run("backup_prune", keep=1, max_copies=1).get("failed")
+        return self.stored()
+
+
+@pytest.fixture(params=["directory", "bucket"])
+def place(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Place]:
+    monkeypatch.setattr(syslog, "syslog", lambda _level, _line: None)
+    with Bucket("s3").running() as bucket:
+        yield Place(tmp_path, bucket if request.param == "bucket" else None)
+
+
+# -- remains --
+
+
+@pytest.fixture
+def shipped(place: Place) -> Place:
+    """With two backups of three files each."""
+    for name, age in (("b1", 2 * DAY), ("b2", DAY)):
+        for node in (1, 2, 3):
+            place.put(f"{name}/node{node}/dump.gz", archive((name, node)), age - 20 * node)
+    assert not place.ship().get("failed")
+    return place
+
+
+@pytest.mark.parametrize("node", [1, 3])
+def test_the_remains_of_a_stored_backup_are_skipped(shipped: Place, node: int) -> None:
+    shipped.delete(f"b2/node{node}/dump.gz")
+    result = shipped.ship()
+    assert not result.get("failed") and not result["changed"]
+    assert [note for note in result["notes"] if "b2 is skipped" in note and "00000002-" in note]
+    assert shipped.keep_one() == ["b2"]
+    assert len(list(shipped.store.glob("*/backups/*/data/*/dump.gz"))) == 3
+
+
+def test_the_remains_of_a_pruned_backup_are_skipped(shipped: Place) -> None:
+    assert shipped.keep_one() == ["b2"]
+    shipped.delete("b1/node1/dump.gz")
+    assert [note for note in shipped.ship()["notes"] if "b1 is skipped" in note]
+    assert shipped.stored() == ["b2"]
+
+
+@pytest.mark.parametrize("name", ["b1", "b2"])
+def test_a_new_backup_with_fewer_files_in_the_same_place_is_shipped(shipped: Place, name: str) -> None:
+    shipped.keep_one()
+    shipped.delete(f"{name}/node1/dump.gz")
+    for node in (2, 3):
+        shipped.put(f"{name}/node{node}/dump.gz", archive(node))
+    shipped.ship(accept=["EMPTY_PART"])
+    assert shipped.stored() == ["b2", name]
