@@ -19,7 +19,7 @@ from .._store.archive_check import OVER_LIMIT
 from .._store.backup_time import MAX_SKEW, Taken, of_files
 from .._store.events import ORIGIN
 from .._store.space import with_headroom
-from . import clocks, owners
+from . import clocks, loose_parts, owners
 from .arguments import refuse_bad_path
 from .history import History
 from .intake import Intake
@@ -97,7 +97,11 @@ class Arrivals:
         selected: list[Delivery] = []
         for source in self.listed:
             selected += self._selected(source)
-        sound = [delivery for delivery in _merged(self._await_quiet(selected)) if self.run.passes(delivery.reasons)]
+        quiet = self._await_quiet(selected)
+        for source, found in self.listed.items():
+            as_last_seen = {delivery.name: delivery for delivery in (*found, *quiet) if delivery.source is source}
+            loose_parts.refuse(as_last_seen.values(), {*self.history.stored, *self.history.gone})
+        sound = [delivery for delivery in _merged(quiet) if self.run.passes(delivery.reasons)]
         sound.sort(key=lambda delivery: (self.written(delivery).latest, delivery.name))
         if self.options["snapshot_started"]:
             self._find_requested(sound)

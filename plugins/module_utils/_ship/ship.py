@@ -40,7 +40,7 @@ from .._store.freshness import schedule_of, scheduled_start
 from .._store.manifest import BACKUP_ID, FileEntry, Manifest, Sealed
 from .._store.space import Room, fitting, with_headroom
 from .._store.store import ClusterStore, identities
-from . import arguments, clocks, owners, skipped, staged_names, sums
+from . import arguments, clocks, loose_parts, owners, skipped, staged_names, sums
 from .deliveries import Arrivals, shown
 from .doubts import Doubts
 from .history import History
@@ -104,6 +104,7 @@ def list_sources(options: arguments.Options) -> dict[str, t.Any]:
             found = source.deliveries()
             for newest in [delivery for delivery in found if delivery.size][-1:]:
                 source.link.retry(newest.head)
+            loose_parts.refuse(found)
         listed.append({"place": source.endpoint.place, "path": source.path, "backups": _keys(found)})
         defects += _defects(found)
     returns = {"at_sources": listed, "notes": [f"{one.code}: {one.message}" for one in defects if not one.hard]}

@@ -116,3 +116,49 @@ def test_a_new_backup_with_fewer_files_in_the_same_place_is_shipped(shipped: Pla
         shipped.put(f"{name}/node{node}/dump.gz", archive(node))
     shipped.ship(accept=["EMPTY_PART"])
     assert shipped.stored() == ["b2", name]
+
+
+# -- parts --
+
+
+@pytest.mark.parametrize(
+    ("names", "whole"),
+    [
+        ("b.tgz.gpg.aa b.tgz.gpg.ab b.tgz.gpg.ac", noise(1, 250_000)),
+        ("b.tgz.aa b.tgz.ab b.tgz.ac", archive(1, 250_000)),
+        ("xaa xab", noise(1, 200_000)),
+        ("b.001 b.002 b.003", noise(1, 250_000)),
+        ("b_00 b_01", noise(1, 150_000)),
+        ("b.z01 b.z02 b.zip", noise(1, 250_000)),
+    ],
+    ids=lambda value: value if isinstance(value, str) else "",
+)
+def test_the_parts_of_a_split_file_are_no_backups(place: Place, names: str, whole: bytes) -> None:
+    for number, name in enumerate(names.split()):
+        place.put(name, whole[number * 100_000 :][:100_000])
+    place.put("whole", archive(2), DAY)
+    assert [note for note in place.ship(state="listed")["notes"] if note.startswith("STRAY_FILE")]
+    (reason,) = place.ship()["reasons"]
+    assert reason["code"] == "STRAY_FILE" and "directory of their own" in reason["remedy"]
+    assert place.stored() == ["whole"]
+
+
+@pytest.mark.parametrize(
+    ("name", "contents", "apart"),
+    [
+        ("backup.00{}", [archive(1), archive(2), archive(3, 69_000)], 1),
+        ("dump.tar.gz.{}", [b"Salted__" + noise(number, 70_000 - number // 2) for number in range(3)], 1),
+        ("backup.00{}", [noise(1), noise(2), noise(3, 69_000)], HOUR),
+        ("backup.00{}", [noise(1), noise(2), noise(3)], 1),
+        ("backup.00{}", [noise(1, 70_001), noise(2)], 1),
+        ("backup.2026120{}", [noise(1), noise(2), noise(3, 69_000)], 1),
+    ],
+    ids=["archives", "one header", "hourly", "one size", "any two", "dates"],
+)
+def test_backups_that_are_merely_numbered_are_shipped(
+    place: Place, name: str, contents: list[bytes], apart: int
+) -> None:
+    for number, content in enumerate(contents, 1):
+        place.put(name.format(number), content, DAY - number * apart)
+    assert not place.ship().get("failed")
+    assert len(place.stored()) == len(contents)
