@@ -19,7 +19,7 @@ from .._store.archive_check import OVER_LIMIT
 from .._store.backup_time import MAX_SKEW, Taken, of_files
 from .._store.events import ORIGIN
 from .._store.space import with_headroom
-from . import clocks, loose_parts, owners
+from . import clocks, copied, loose_parts, owners
 from .arguments import refuse_bad_path
 from .history import History
 from .intake import Intake
@@ -65,6 +65,8 @@ class Arrivals:
         self.listed: dict[Source, list[Delivery]] = {}
         #: the keys of new deliveries whose source has a newer one
         self.superseded: set[str] = set()
+        #: new deliveries that have the time of a copy, by source and name, each with the date in its name if it counts
+        self.copies: dict[tuple[Source, str], float | None] = {}
         #: the delivery of the backup that was started for this run
         self.requested: Delivery | None = None
         log = run.store.ledger.chain().events
@@ -96,13 +98,14 @@ class Arrivals:
             self._report_empty_sources()
         selected: list[Delivery] = []
         for source in self.listed:
+            self._find_copies(source)
             selected += self._selected(source)
         quiet = self._await_quiet(selected)
         for source, found in self.listed.items():
             as_last_seen = {delivery.name: delivery for delivery in (*found, *quiet) if delivery.source is source}
             loose_parts.refuse(as_last_seen.values(), {*self.history.stored, *self.history.gone})
         sound = [delivery for delivery in _merged(quiet) if self.run.passes(delivery.reasons)]
-        sound.sort(key=lambda delivery: (self.written(delivery).latest, delivery.name))
+        sound.sort(key=self._order)
         if self.options["snapshot_started"]:
             self._find_requested(sound)
         return [delivery for delivery in sound if self._is_known_as_ours(delivery) or self._is_ours(delivery)]
@@ -121,12 +124,26 @@ class Arrivals:
 
     def written(self, delivery: Delivery) -> Taken:
         """Return between which times a delivery was written. If its source reports no times, that is now."""
+        if date := self.copies.get((delivery.source, delivery.name)):
+            return Taken.at(date)
         files = [(item.path, item.attributes.mtime) for item in delivery.core]
         skew = self.clock_skew(delivery) or clocks.Skew(0, 0)
         earliest, latest = of_files(files, skew.at_least) or Taken.at(time.time())
         if skew.is_wrong:
             return Taken(self.clock(delivery.source).last_shipment or earliest, latest)
         return Taken(earliest - (skew.at_most - skew.at_least), latest)
+
+    def _order(self, delivery: Delivery) -> tuple[float, list[tuple[str, int]]]:
+        """Return a key that sorts deliveries from old to new."""
+        return self.written(delivery).latest, copied.by_numbers(delivery.name)
+
+    def _find_copies(self, source: Source) -> None:
+        """Note which new deliveries of a source have the time of a copy, and warn of them."""
+        timed = [one for one in self.listed[source] if one.newest and not one.reasons and not self.is_later(one)]
+        seen = [copied.Seen(self.written(one).latest, one.name, one.key not in self.history.complete) for one in timed]
+        for copy in copied.copies(seen):
+            self.copies.update({(source, name): date for name, date in copy.dates.items()})
+            self.run.notes.append(copy.warning)
 
     def _is_known_as_ours(self, delivery: Delivery) -> bool:
         """Return whether a delivery is in the store already, or is the one that this run has requested."""
@@ -183,6 +200,8 @@ class Arrivals:
         if self.options["select"] == "newest":
             odd = [delivery for delivery in found if self._standing(delivery) & {*UNSEEN, "TOO_SMALL"}]
             dated = [delivery for delivery in found if delivery not in odd]
+            if any(self.copies.values()):
+                dated.sort(key=self._order)
             # A backup with a time in the future would always be the newest, so it is ignored if there are others.
             found = odd + ([delivery for delivery in dated if delivery.newest <= time.time() + MAX_SKEW] or dated)[-1:]
         elif unused := sorted(set(source.hashes).difference(*(delivery.hashes for delivery in found))):

@@ -439,7 +439,9 @@ class Shipment(Intake):
         if not last or delivery.key in self.history.complete or delivery is self.arrivals.requested:
             return
         taken = backup_time.of_manifest(manifest)
-        if taken.is_before(backup_time.of_manifest(last).earliest - MAX_SKEW):
+        if backup_time.COPIED not in manifest.accepted and taken.is_before(
+            backup_time.of_manifest(last).earliest - MAX_SKEW
+        ):
             self.notes.append(
                 f"{delivery.name} arrived after backup {last.id}, but counts as older: it was taken {taken.text}. "
                 "An old backup was copied there, or the clock of its host went back."
@@ -478,6 +480,8 @@ class Shipment(Intake):
         if suspects.is_audit_log(delivery.name):
             # The path of the source has asked for such names.
             accepted.add("AUDIT_LOG")
+        if (delivery.source, delivery.name) in self.arrivals.copies:
+            accepted.add(backup_time.COPIED)
         sealed_for = [Sealed(**{**node, "joined_at": node["joined_at"] or None}) for node in self.options["sealed_for"]]
         files = [FileEntry(path, stat.size, stat.mtime, sha256[path]) for _source, path, stat in delivery.items]
         manifest = Manifest(
@@ -502,6 +506,9 @@ class Shipment(Intake):
         )
         if self.arrivals.is_later(delivery) or manifest.content in self.history.contents:
             return manifest
+        if backup_time.COPIED in accepted:
+            date = self.arrivals.copies[delivery.source, delivery.name]
+            return _with_start(manifest, utc_text(date)) if date else manifest
         started = self._scheduled_start(delivery, written.earliest)
         if skew and (skew.is_wrong or skew.at_least != skew.at_most):
             # The times of its files only give the latest time.
@@ -567,6 +574,11 @@ def _with_assumed_start(manifest: Manifest, started: str | None, written: float)
     joins = [utc_seconds(node.joined_at) for node in manifest.sealed_for if node.joined_at]
     if any(utc_seconds(started) - MAX_SKEW <= join <= written + MAX_SKEW for join in joins):
         return manifest
+    return _with_start(manifest, started)
+
+
+def _with_start(manifest: Manifest, started: str) -> Manifest:
+    """Add a start of the snapshot that no run has observed."""
     sealed_for = tuple(replace(node, member=False) for node in manifest.sealed_for)
     return replace(manifest, snapshot_started=started, snapshot_source="attested", sealed_for=sealed_for)
 

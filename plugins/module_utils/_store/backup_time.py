@@ -20,6 +20,8 @@ from .manifest import Manifest
 
 #: Maximum difference (s) between the clocks of hosts with time synchronisation.
 MAX_SKEW = 300
+#: Among the accepted codes of a manifest: its files have the time of a copy. Only its start, if any, dates it.
+COPIED = "CLOCK_SKEW"
 _TIME_IN_ID = re.compile(r"\d+-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z")
 
 #: A backup as ``backup_info`` or ``backup_ship`` returns it
@@ -66,9 +68,14 @@ def of_manifest(manifest: Manifest, first_published: str = "") -> Taken:
         files=[(file.path, file.mtime) for file in manifest.files],
         clock_skew=manifest.source.get("clock_skew"),
         started=manifest.snapshot_started,
-        is_observed=manifest.snapshot_source == "observed",
+        is_exact=manifest.snapshot_source == "observed" or COPIED in manifest.accepted,
         published=first_published or manifest.published_at,
     )
+
+
+def is_undated(manifest: Manifest) -> bool:
+    """Return whether all that is known of a backup is that it was taken before it was copied to its source."""
+    return COPIED in manifest.accepted and not manifest.snapshot_started
 
 
 def of_described(backup: Described) -> Taken | None:
@@ -79,7 +86,7 @@ def of_described(backup: Described) -> Taken | None:
         files=[(str(file.get("path")), file["mtime"]) for file in backup.get("files") or ()],
         clock_skew=(backup.get("source") or {}).get("clock_skew"),
         started=backup.get("snapshot_started"),
-        is_observed=backup.get("snapshot_source") != "attested",
+        is_exact=backup.get("snapshot_source") != "attested" or COPIED in (backup.get("accepted") or ()),
         published=backup.get("published_at"),
     )
     return found if found.latest < math.inf else None
@@ -96,7 +103,7 @@ def of_record(backup_id: str, record: t.Mapping[str, t.Any]) -> Taken:
         files=[("", last_file)],
         clock_skew=record.get("clock_skew"),
         started=record.get("snapshot_started"),
-        is_observed=record.get("snapshot_source") != "attested",
+        is_exact=record.get("snapshot_source") != "attested",
         published=record.get("recorded_at"),
     )
 
@@ -119,18 +126,18 @@ def _taken(
     files: t.Sequence[tuple[str, float]],
     clock_skew: int | None,
     started: str | None,
-    is_observed: bool,
+    is_exact: bool,
     published: str | None,
 ) -> Taken:
     """Return the time that follows from the facts of a backup. None is later than its arrival in the store.
 
-    :param started: the start of the snapshot. Unless a run has observed it, it may have started later.
+    :param started: the start of the snapshot. Unless it ``is_exact``, it may have started later.
     """
     arrived = utc_seconds(published) if published else math.inf
     earliest, latest = of_files(files, clock_skew) or Taken.at(arrived)
     if started:
         earliest = utc_seconds(started)
-        latest = earliest if is_observed else max(earliest, latest)
+        latest = earliest if is_exact else max(earliest, latest)
     return Taken(min(earliest, arrived), min(latest, arrived))
 
 

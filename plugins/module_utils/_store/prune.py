@@ -25,7 +25,7 @@ from .._base.playbooks import command
 from .._base.reasons import Reason, Reasons
 from . import bundles, leftovers, retention
 from .backup_status import FOREIGN, Entry, equals, positions
-from .backup_time import Position
+from .backup_time import Position, is_undated
 from .ledger import Event, Folded, wanted_room
 from .manifest import BACKUP_ID
 from .retention import Item, Plan, Policy
@@ -59,6 +59,7 @@ def decide(store: ClusterStore, entries: t.Iterable[Entry], policy: Policy, need
     trusted = [ours[item.id] for item in items if not item.suspect]
     # If several of these name the same backup, the last reason counts.
     reasons_to_keep = {
+        **_in_unknown_order(trusted, policy),
         **_arrived_last(trusted),
         **_written_last(trusted),
         **_proved(trusted, state),
@@ -98,6 +99,23 @@ def _number(entry: Entry) -> int:
 
 def _verified_of_newest_cluster(oldest_first: t.Sequence[Entry]) -> list[Entry]:
     return [entry for entry in oldest_first if entry.verdict == "ok" and entry.rank == oldest_first[-1].rank]
+
+
+def _in_unknown_order(oldest_first: t.Sequence[Entry], policy: Policy) -> dict[str, t.Sequence[Problem]]:
+    """Return the reason to keep backups that have the time of a copy, and the one before them: any may be the newest.
+
+    It ends when as many later backups are verified as retention keeps.
+    """
+    usable = [entry for entry in oldest_first if entry.usable]
+    undated = [index for index, entry in enumerate(usable) if entry.manifest and is_undated(entry.manifest)]
+    if not undated:
+        return {}
+    later = {entry.content for entry in usable[undated[-1] + 1 :] if entry.verdict == "ok"}
+    if len(later) >= max(policy.keep, policy.max_copies or 0):
+        return {}
+    candidates = [usable[index] for index in (max(0, undated[0] - 1), *undated)]
+    reason = Problem("NEWEST", "it may be the newest: backups were copied to the source, and lost their times")
+    return {entry.id: [reason] for entry in candidates if not entry.notes.released}
 
 
 def _arrived_last(oldest_first: t.Sequence[Entry]) -> dict[str, t.Sequence[Problem]]:

@@ -62,7 +62,7 @@ class Place:
         return self.run("backup_ship", cluster={"fingerprint": "ab" * 32}, sources=[source], quiet=0, **options)
 
     def stored(self) -> list[str]:
-        """Return the names that the backups had at the source, oldest first."""
+        """Return the names that the backups had at the source, in the order of their arrival."""
         return [Path(one["source"]["path"]).name for one in self.run("backup_info")["backups"]]
 
     def keep_one(self) -> list[str]:
@@ -162,3 +162,50 @@ def test_backups_that_are_merely_numbered_are_shipped(
         place.put(name.format(number), content, DAY - number * apart)
     assert not place.ship().get("failed")
     assert len(place.stored()) == len(contents)
+
+
+# -- copies --
+
+
+def copy(place: Place, *names: str) -> None:
+    for number, name in enumerate(names):
+        place.put(name, archive(name), 2 * HOUR - number)
+
+
+@pytest.mark.parametrize("form", ["b-%Y%m%d.gz", "%Y-%m-%dT%H:%M:%SZ"])
+@pytest.mark.parametrize("select", ["all", "newest"])
+def test_copies_are_ordered_by_the_dates_in_their_names(place: Place, form: str, select: str) -> None:
+    newest, older, oldest = (time.strftime(form, time.gmtime(place.now - days * DAY)) for days in (1, 2, 300))
+    copy(place, newest, older, oldest)
+    assert [note for note in place.ship(select=select)["notes"] if "dates in their names" in note]
+    assert place.stored() == ([oldest, older, newest] if select == "all" else [newest])
+    assert place.keep_one() == [newest]
+
+
+def test_dated_copies_are_older_than_what_the_store_has(place: Place) -> None:
+    place.put("yesterday", archive(1), DAY)
+    place.ship()
+    copy(place, "b-20200102", "b-20200101")
+    place.ship()
+    # The last to arrive stays as well.
+    assert place.keep_one() == ["yesterday", "b-20200102"]
+
+
+@pytest.mark.parametrize("names", [("b7", "b9", "b8"), ("1f03a9c4", "7ce2210b", "d0b7745e")])
+def test_copies_without_dates_stay_until_later_backups_replace_them(place: Place, names: tuple[str, ...]) -> None:
+    place.put("yesterday", archive(1), DAY)
+    copy(place, *names)
+    assert [note for note in place.ship()["notes"] if note.startswith("CLOCK_SKEW") and "dsm_backup_now" in note]
+    assert place.keep_one() == ["yesterday", *names]
+    place.run("backup_pin", state="released", id=place.run("backup_info")["backups"][1]["id"], who="ada", why="old")
+    assert place.keep_one() == ["yesterday", *names[1:]]
+    place.put("later", archive(2), HOUR)
+    assert place.ship()["notes"] == []
+    assert place.keep_one() == ["later"]
+
+
+@pytest.mark.parametrize("names", [("b9", "b10", "b11"), ("monday", "tuesday", "wednesday")])
+def test_backups_in_quick_succession_are_no_copies(place: Place, names: tuple[str, ...]) -> None:
+    copy(place, *names)
+    assert not [note for note in place.ship()["notes"] if note.startswith("CLOCK_SKEW")]
+    assert place.keep_one() == [names[-1]]

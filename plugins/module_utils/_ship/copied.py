@@ -1,0 +1,108 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Notices deliveries whose times are those of a copy, as after the migration of a bucket, and dates them. Pure.
+
+Backups that are taken in quick succession on purpose have close times, too, but their names count up with them.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import re
+import typing as t
+from datetime import datetime, timezone
+
+from .._base.playbooks import command
+from .._store.backup_time import MAX_SKEW
+
+#: Seconds between two deliveries up to which they may be from one copy: with dates in their names, and without
+_CLOSE_WITH_DATES, _CLOSE = MAX_SKEW, 60
+#: Dates in names contradict the times of the files if they are spread over so many seconds more.
+_CONTRADICTION = 3600
+#: So many new deliveries without dates are more than a person takes in a row.
+_SEVERAL = 3
+_DATE = re.compile(
+    r"(?<!\d)(20\d\d)[-_./]?(\d\d)[-_./]?(\d\d)(?:[-_./T ]?([01]\d|2[0-3])[-_.:]?([0-5]\d)(?:[-_.:]?([0-5]\d))?)?(?!\d)"
+)
+#: A UUID, or a part of a hash
+_RANDOM = re.compile(r"(?=[0-9]*[a-f])[0-9a-f]{8,}", re.IGNORECASE)
+_NUMBER = re.compile(r"([0-9]+)")
+
+
+class Seen(t.NamedTuple):
+    """A delivery at a source."""
+
+    written: float
+    name: str
+    is_new: bool
+
+
+class Copy(t.NamedTuple):
+    """New deliveries that were copied together."""
+
+    #: when each was taken according to its name, or None for all
+    dates: dict[str, float | None]
+
+    @property
+    def warning(self) -> str:
+        first, *others = self.dates
+        what = (
+            f"CLOCK_SKEW: {first} and the deliveries beside it have nearly the same time, as after a copy or a "
+            f"migration, so that time does not tell when they were taken ({len(others) + 1} of them are new)."
+        )
+        if self.dates[first] is not None:
+            return f"{what} The dates in their names count instead, as UTC."
+        return (
+            f"{what} Any of them may be the newest, so retention keeps them all until later backups replace them. "
+            f"Take a new backup: {command('ship_backups', dsm_backup_now='true')}. For a recovery before that, choose "
+            "one with dsm_backup_id."
+        )
+
+
+def copies(seen: t.Iterable[Seen]) -> t.Iterator[Copy]:
+    """Yield the groups of new deliveries of a source whose times tell nothing."""
+    for close in _runs(sorted(seen, key=lambda one: (one.written, by_numbers(one.name))), _CLOSE_WITH_DATES):
+        dates = {one: date for one in close if (date := _date_in(one)) is not None}
+        spread = max(dates.values(), default=0) - min(dates.values(), default=0)
+        if len(dates) == len(close) and spread >= close[-1].written - close[0].written + _CONTRADICTION:
+            if any(one.is_new for one in close):
+                yield Copy({one.name: date for one, date in dates.items() if one.is_new})
+            continue
+        for new in _runs([one for one in close if one.is_new], _CLOSE):
+            names = [one.name for one in new]
+            if len(names) >= _SEVERAL and not _count_up(names):
+                yield Copy(dict.fromkeys(names))
+
+
+def by_numbers(name: str) -> list[tuple[str, int]]:
+    """Return a key that sorts ``b9`` before ``b10``."""
+    pieces = _NUMBER.split(name)
+    return list(zip(pieces[::2], [*map(int, pieces[1::2]), -1]))
+
+
+def _runs(oldest_first: t.Sequence[Seen], longest_pause: float) -> list[list[Seen]]:
+    runs: list[list[Seen]] = []
+    for one in oldest_first:
+        if not runs or one.written - runs[-1][-1].written > longest_pause:
+            runs.append([])
+        runs[-1].append(one)
+    return runs
+
+
+def _count_up(names: t.Sequence[str]) -> bool:
+    """Return whether names are in their order. For random ones that only shows in which order they were copied."""
+    are_random = len({_NUMBER.sub("0", name) for name in names}) > 1 and all(map(_RANDOM.search, names))
+    return not are_random and list(names) == sorted(names, key=by_numbers)
+
+
+def _date_in(one: Seen) -> float | None:
+    """Return the last date in the path of a delivery. In another time zone, it may seem later than the files."""
+    for fields in reversed(_DATE.findall(one.name)):
+        year, month, day, hour, minute, second = (int(field or 0) for field in fields)
+        with contextlib.suppress(ValueError):
+            date = datetime(year, month, day, hour, minute, second, tzinfo=timezone.utc).timestamp()
+            if date <= one.written + 86400:
+                return min(date, one.written)
+    return None
