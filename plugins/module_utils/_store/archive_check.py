@@ -21,7 +21,7 @@ from itertools import count, takewhile
 from .._base.disk import pieces
 from .._base.documents import Problem
 from .._base.errors import Unreadable
-from . import archives, sidecar_files, sstable
+from . import archives, sidecar_files, split_files, sstable
 from .archives import Reading
 from .streams import SIP, Budget, Joined, OverLimit
 
@@ -32,8 +32,6 @@ OVER_LIMIT = "UNPACKS_TOO_LARGE"
 #: Maximum number of missing components that are reported for a table.
 _MOST_REPORTED = 10
 _DIGEST = "Digest.crc32"
-#: How ``split`` and its kind count the parts of a file, at the end of their names
-_COUNTER = re.compile(r"(?:[0-9]+|[a-z]{2})\Z")
 _NOT_IN_TEXT = re.compile(rb"[\x00-\x08\x0e-\x1f]|\A-----BEGIN ")
 
 #: Receives remarks about files that are not damaged.
@@ -83,7 +81,9 @@ class _Backup:
         self.sizes = {path: _size(self._place(path)) for path in paths}
         self.budget = Budget(UNPACKED_BASE + UNPACKED_RATIO * sum(self.sizes.values()))
         self.problems: list[Problem] = []
-        self._later_parts = _later_parts(path for path in self.sizes if not self._is_sidecar(path))
+        series = split_files.series_in({path for path in self.sizes if not self._is_sidecar(path)})
+        self._series = {one.paths[0]: one for one in series}
+        self._later_parts = _later_parts(series)
         self._read_as_parts: set[str] = set()
         self._kinds: set[str] = set()
         self._not_checked: set[str] = set()
@@ -110,6 +110,10 @@ class _Backup:
             self._not_checked.add(f"a table of Cassandra has no {_DIGEST}")
 
     def _read_file(self, path: str) -> None:
+        if gap := self._gap(path):
+            self.problems.append(Problem("TRUNCATED", f"{path} is a part of a split file, and {gap}"))
+            self._read_as_parts.update(self._series[path].paths if path in self._series else ())
+            return
         with open(self._place(path), "rb") as file:
             reading = archives.read(file, self.budget)
         name = path
@@ -125,6 +129,28 @@ class _Backup:
             self._not_checked.add(reading.not_checked)
         if reading.not_checked == archives.OTHER_BYTES:
             self._remark(f"{posixpath.basename(path)}: other bytes follow the complete {reading.kind} data.")
+
+    def _gap(self, path: str) -> str:
+        """Return what is missing of the split file whose first remaining part this is, in any format; else ""."""
+        series = self._series.get(path)
+        if path.endswith(".zip"):
+            is_alone = f"{path[:-2]}01" not in self.sizes and not archives.format_of(self._head(path))
+            return "the parts before it are missing" if is_alone and self._parts_before(path) else ""
+        if not series:
+            return ""
+        if gap := series.gap():
+            return gap if series.is_split(self.sizes, self._head) else ""
+        if not series.final:
+            return ""
+        needed = self._parts_before(series.final)
+        if needed is None:
+            return f"its last part {series.final} is cut off"
+        return f"the part after {series.paths[-2]} is missing" if needed > len(series.by_number) else ""
+
+    def _parts_before(self, final: str) -> int | None:
+        with open(self._place(final), "rb") as file:
+            file.seek(max(0, self.sizes[final] - split_files.ZIP_TAIL))
+            return split_files.parts_before(file.read())
 
     def _continuation(self, path: str) -> list[str]:
         """Return the later parts of a split archive. Numbered files that all begin like archives are no parts."""
@@ -152,30 +178,17 @@ class _Backup:
         return os.path.join(self._directory, path)
 
 
-def _later_parts(paths: t.Iterable[str]) -> dict[str, list[str]]:
+def _later_parts(series: t.Iterable[split_files.Series]) -> dict[str, list[str]]:
     """Return the files that are named like the first part of a split file, each with the later parts in their order.
 
     They end before a part that is missing: a plain tar has no checksum that would show the gap.
     """
-    series: dict[tuple[str, bool], dict[int, str]] = {}
-    for path in paths:
-        if counter := _COUNTER.search(path):
-            parts = series.setdefault((path[: counter.start()], counter[0].isdigit()), {})
-            parts[_number(counter[0])] = path
     found = {}
-    for parts in series.values():
+    for _stem, parts, _final in series:
         first = min(parts)
         if first <= 1:
             found[parts[first]] = [parts[number] for number in takewhile(parts.__contains__, count(first + 1))]
     return found
-
-
-def _number(counter: str) -> int:
-    """Return the number of a part. ``aa`` is 1."""
-    if counter.isdigit():
-        return int(counter)
-    high, low = (ord(letter) - ord("a") for letter in counter)
-    return 26 * high + low + 1
 
 
 def _size(path: str) -> int:

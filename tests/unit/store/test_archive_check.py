@@ -294,12 +294,41 @@ def test_a_small_file_is_not_unpacked_beyond_the_limit(
 def test_the_parts_of_a_split_archive_are_read_as_one(name: str, endings: list[str], tmp_path: Path) -> None:
     whole = FORMATS[name]
     size = len(whole) // len(endings) + 1
-    parts = {name + ending: whole[number * size :][:size] for number, ending in enumerate(endings)}
+    parts = {f"b.{name}{ending}": whole[number * size :][:size] for number, ending in enumerate(endings)}
     assert outcome(tmp_path, {**parts, f"{name}.ok": b""}) == "complete"
     first, *later = parts
-    for lost in (later[0], later[-1]):
+    for lost in (first, later[0], later[-1]):
         assert outcome(tmp_path, {part: data for part, data in parts.items() if part != lost}) == "TRUNCATED"
-    assert outcome(tmp_path, {part: data for part, data in parts.items() if part != first}) == archives.UNKNOWN_FORMAT
+
+
+def encrypted(names: str, sizes: tuple[int, ...]) -> dict[str, bytes]:
+    return {name: b"%d\0" % number + bytes(size) for number, (name, size) in enumerate(zip(names.split(), sizes))}
+
+
+@pytest.mark.parametrize(
+    ("names", "sizes", "expected"),
+    [
+        ("b.gpg.aa b.gpg.ab b.gpg.ad", (900, 900, 900), "TRUNCATED"),
+        ("xab xac", (900, 500), "TRUNCATED"),
+        ("b.tgz.ac", (500,), "TRUNCATED"),
+        ("b.001 b.002 b.004", (900, 900, 500), "TRUNCATED"),
+        ("b.gpg.aa b.gpg.ab b.gpg.ac", (900, 900, 500), archives.UNKNOWN_FORMAT),
+        ("node1 node2 node4", (900, 900, 500), archives.UNKNOWN_FORMAT),
+        ("b.002 b.003 b.005", (900, 901, 500), archives.UNKNOWN_FORMAT),
+        ("b.tar.gz.017", (900,), archives.UNKNOWN_FORMAT),
+        ("schema data", (900, 500), archives.UNKNOWN_FORMAT),
+    ],
+)
+def test_a_gap_shows_in_any_format(names: str, sizes: tuple[int, ...], expected: str, tmp_path: Path) -> None:
+    assert outcome(tmp_path, encrypted(names, sizes)) == expected
+
+
+@pytest.mark.parametrize("lost", ["", "b.z01", "b.z02", "b.zip", "b.z01 b.z02"])
+def test_a_split_zip_needs_all_its_parts(lost: str, tmp_path: Path) -> None:
+    end_of_third_part = b"PK\x05\x06\x02\x00" + bytes(16)
+    parts = {"b.z01": b"PK\x07\x08\0" * 99, "b.z02": b"\1" * 495, "b.zip": b"\2" * 99 + end_of_third_part}
+    left = {name: data for name, data in parts.items() if name not in lost}
+    assert outcome(tmp_path, left) == ("TRUNCATED" if lost else archives.UNKNOWN_FORMAT)
 
 
 def test_a_numbered_archive_does_not_complete_the_one_before_it(tmp_path: Path) -> None:
