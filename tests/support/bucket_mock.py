@@ -130,7 +130,7 @@ class Bucket(Server):
         self.asked.append(asked)
         if self.is_virtual_host and not is_in_host:
             return error(403, "SecondLevelDomainForbidden")
-        return self.instead(asked) or (self.read(asked) if key else self._listing(query))
+        return self.instead(asked) or (self.read(asked) if key else self.listing(query))
 
     def read(self, asked: Asked) -> Answer:
         found = self.objects.get(asked.key)
@@ -142,7 +142,7 @@ class Bucket(Server):
         headers = {"ETag": found.etag, "Content-Range": f"bytes {first}-{last}/{len(found.data)}"}
         return Answer(206, found.data[first : last + 1], {**headers, "x-ms-blob-type": "BlockBlob"})
 
-    def _listing(self, query: dict[str, str]) -> Answer:
+    def listing(self, query: dict[str, str]) -> Answer:
         matching = [key for key in sorted(self.objects) if key.startswith(query.get("prefix", ""))]
         left = [key for key in matching if key > query.get("marker", "")]
         shown = left[: min(self.page, int(query.get("max-keys") or query["maxresults"]))]

@@ -86,13 +86,21 @@ class S3:
         return found
 
     def _page(self, client: t.Any, prefix: str, start: str, most: int) -> Page:
+        found = self._listing(client, prefix, start, most)
+        if any(one.archived for one in found.objects):
+            # Only a server with an archive is asked what is restored, and it may not know the question.
+            with contextlib.suppress(Rejected):
+                return self._listing(client, prefix, start, most, OptionalObjectAttributes=["RestoreStatus"])
+        return found
+
+    def _listing(self, client: t.Any, prefix: str, start: str, most: int, **more: object) -> Page:
         from botocore.exceptions import ClientError
         from botocore.parsers import ResponseParserError
 
         marker = {"Marker": start} if start else {}
         try:
             # Every server has the first version of this call. Some take the second for it, and seem to have one page.
-            answer = client.list_objects(Bucket=self._name, Prefix=prefix, MaxKeys=most, **marker)
+            answer = client.list_objects(Bucket=self._name, Prefix=prefix, MaxKeys=most, **marker, **more)
         except ResponseParserError:
             raise Rejected(200, NO_LISTING) from None
         except ClientError as error:
@@ -176,7 +184,8 @@ def _time(text: str) -> datetime:
 
 
 def _object(entry: t.Mapping[str, t.Any]) -> Attributes:
-    archived = entry.get("StorageClass") in _ARCHIVES
+    is_restored = entry.get("RestoreStatus", {}).get("IsRestoreInProgress") is False
+    archived = entry.get("StorageClass") in _ARCHIVES and not is_restored
     mtime = int(entry["LastModified"].timestamp())
     return bucket_keys.an_object(entry["Key"], entry["Size"], mtime, entry.get("ETag", ""), archived)
 

@@ -315,6 +315,25 @@ def test_an_older_backup_that_proves_archived_stays_in_the_bucket(filled: Place,
     assert list(filled.store.glob("*/incoming/*")) == []
 
 
+@only_s3
+@pytest.mark.parametrize("in_progress", ["false", "true", None])
+def test_an_older_backup_is_fetched_once_it_is_restored(filled: Place, in_progress: str | None) -> None:
+    filled.bucket.put("production/june", content(2), 10**7, "GLACIER")
+    status = f"GLACIER</StorageClass><RestoreStatus><IsRestoreInProgress>{in_progress}</IsRestoreInProgress>"
+
+    def with_the_status(asked: Asked) -> Answer | None:
+        if asked.headers["x-amz-optional-object-attributes"] != "RestoreStatus":
+            return None
+        if in_progress is None:
+            return error(501, "NotImplemented")
+        listing = filled.bucket.listing({"prefix": asked.prefix or "", "max-keys": "1000"}).body.decode()
+        return Answer(200, listing.replace("GLACIER</StorageClass>", f"{status}</RestoreStatus>").encode())
+
+    filled.bucket.instead = with_the_status
+    assert not filled.ship().get("failed")
+    assert set(filled.stored()) == ({"june", "one"} if in_progress == "false" else {"one"})
+
+
 def test_an_archived_checksum_file_holds_up_no_backup(filled: Place) -> None:
     filled.bucket.put("production/SHA256SUMS", b"none", 10**7)
     filled.refuse_reads(error(403, "InvalidObjectState"), "SHA256SUMS")
