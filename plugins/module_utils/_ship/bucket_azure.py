@@ -13,7 +13,7 @@ import typing as t
 from .._sftp.sftp import Attributes
 from . import bucket_keys, bucket_settings, instance_role
 from .bucket_access import Access, Page
-from .bucket_failures import NO_LISTING, Rejected
+from .bucket_failures import NO_LISTING, WEB_PAGE, Rejected, is_web_page
 
 #: Bytes of one request. The SDK holds several copies of them in memory, for each connection.
 PART = 1 << 20
@@ -57,7 +57,7 @@ class Azure:
         except Exception:
             # The SDK fails in many ways at the page of a web server.
             if answers and answers[-1].status_code == 200:
-                raise Rejected(200, NO_LISTING) from None
+                raise Rejected(200, WEB_PAGE if _has_web_page(answers[-1]) else NO_LISTING) from None
             raise
         objects = [_object(blob) for blob in blobs if not _is_folder(blob)]
         return Page(objects, pages.continuation_token or "", answers[-1].headers.get("Date", ""))
@@ -109,9 +109,18 @@ def _answers() -> t.Iterator[None]:
         # The SDK has the same type for an answer that breaks off.
         if (error.status_code or 0) < 300:
             raise
+        if _has_web_page(error.response):
+            raise Rejected(error.status_code or 0, WEB_PAGE) from None
         code = getattr(error, "error_code", "") or ""
         first_line = str(error.message).partition("\n")[0]
         raise Rejected(error.status_code or 0, getattr(code, "value", code), first_line) from None
+
+
+def _has_web_page(answer: t.Any) -> bool:
+    # The body of a download cannot always be read again.
+    with contextlib.suppress(Exception):
+        return is_web_page(answer.body())
+    return False
 
 
 def _session(proxy: str) -> t.Any:

@@ -19,7 +19,9 @@ from .._sftp.sftp import ConnectionLost
 from .bucket_access import Access, missing_package
 
 #: In place of a code of the server: its answer is not what S3 or Azure would send.
-NO_LISTING, OTHER_BYTES = "no listing", "other bytes"
+NO_LISTING, OTHER_BYTES, WEB_PAGE = "no listing", "other bytes", "web page"
+REDIRECTIONS = (301, 302, 303, 307, 308)
+_HTML = re.compile(rb"<(!doctype html|html)\b", re.IGNORECASE)
 #: Codes of S3 servers that want the name of the bucket in the name of the host
 WANTS_VIRTUAL_HOST = ("SecondLevelDomainForbidden", "PathStyleDomainForbidden", "VirtualHostDomainRequired")
 _KEPT = "then run this again: transferred data is kept."
@@ -39,6 +41,11 @@ class Rejected(Exception):
     def __str__(self) -> str:
         head = f"HTTP {self.status} {self.code}".rstrip()
         return f"{head}: {self.message}" if self.message else head
+
+
+def is_web_page(body: bytes) -> bool:
+    """Return whether an answer is for a browser, and so not from S3 or Azure."""
+    return bool(_HTML.search(body[:1024]))
 
 
 class _Kind(t.NamedTuple):
@@ -87,6 +94,24 @@ _ADDRESS = _Kind(
     "cannot be listed at this endpoint",
     "Set endpoint of the bucket to the URL of the API, not to that of a web console, and check its type and name.",
 )
+_NETWORK = _Kind(
+    "BUCKET_DENIED",
+    "does not admit the store",
+    "Check the network rules of the storage account (firewall, virtual networks, private endpoints): they must admit "
+    "the address of the store or of its proxy. Then check the addresses and permissions of the SAS token.",
+)
+_BLOCKED = _Kind(
+    "BUCKET_DENIED",
+    "is blocked by something that answers with a web page",
+    "A firewall, proxy or gateway has answered in place of the bucket. Have it admit the store, and check endpoint and "
+    "proxy of the bucket.",
+)
+_DIVERTED = _Kind(
+    "SOURCE_UNREADABLE",
+    "cannot be read at this endpoint, which answers with a web page or a redirection",
+    "Set endpoint of the bucket to the URL of the API, not to that of a web console. If it is, a proxy or gateway "
+    "wants a login: have it admit the store without one.",
+)
 _ALTERED = _Kind(
     "SOURCE_UNREADABLE",
     "is not sent as it is stored",
@@ -103,6 +128,8 @@ _KINDS = {
     **dict.fromkeys(("InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken"), _CREDENTIALS),
     **dict.fromkeys(("AuthenticationFailed", "InvalidAuthenticationInfo", "NoAuthenticationInformation"), _CREDENTIALS),
     **dict.fromkeys((NO_LISTING, *WANTS_VIRTUAL_HOST), _ADDRESS),
+    "AuthorizationFailure": _NETWORK,
+    "AuthorizationSourceIPMismatch": _NETWORK,
     OTHER_BYTES: _ALTERED,
 }
 _BY_STATUS = {301: _REGION, 401: _CREDENTIALS, 407: _PROXY}
@@ -145,8 +172,14 @@ def _kind(answer: Rejected, is_listing: bool) -> _Kind:
     is_about_a_key = answer.code.startswith(("KMS.", "KeyVault")) or _ABOUT_A_KEY.search(answer.message)
     if is_about_a_key and answer.status not in _BUSY:
         return _KEY
+    if answer.code == WEB_PAGE and answer.status in (401, 403):
+        return _BLOCKED
+    if answer.code == WEB_PAGE and answer.status < 400:
+        return _DIVERTED
     if known := _KINDS.get(answer.code) or _BY_STATUS.get(answer.status):
         return known
+    if answer.status in REDIRECTIONS:
+        return _REGION if answer.region else _DIVERTED
     if answer.status == 403:
         return _NO_LIST if is_listing else _NO_READ
     return _OTHER

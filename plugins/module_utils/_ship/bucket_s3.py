@@ -17,13 +17,14 @@ from urllib.parse import quote
 from .._sftp.sftp import Attributes
 from . import bucket_keys, bucket_settings, instance_role
 from .bucket_access import Access, Page
-from .bucket_failures import NO_LISTING, OTHER_BYTES, WANTS_VIRTUAL_HOST, Rejected
+from .bucket_failures import NO_LISTING, OTHER_BYTES, REDIRECTIONS, WANTS_VIRTUAL_HOST, WEB_PAGE, Rejected, is_web_page
 
 #: Bytes that are written at a time, and that are read of an error
 PART, LONGEST_ERROR = 1 << 20, 64 << 10
 #: Storage classes that cannot be read at once. The archive tiers of INTELLIGENT_TIERING only show when one tries.
 _ARCHIVES = ("GLACIER", "DEEP_ARCHIVE")
 _USUAL_TIME = re.compile(r"[0-9-]{10}T[0-9:]{8}(\.[0-9]{3})?Z")
+_ERROR_CODE = re.compile(rb"<Code>(\w+)</Code>")
 _SIGNED_REGION = re.compile(rb"/([^/]+)/s3/aws4_request")
 
 
@@ -78,7 +79,7 @@ class S3:
         try:
             found = self._page(client, prefix, start, most)
         except Rejected:
-            was_misunderstood = to_path.code in ("NoSuchKey", NO_LISTING, *WANTS_VIRTUAL_HOST)
+            was_misunderstood = to_path.code in ("NoSuchKey", NO_LISTING, WEB_PAGE, *WANTS_VIRTUAL_HOST)
             if was_misunderstood:
                 raise
             raise to_path from None
@@ -163,11 +164,26 @@ class S3:
                 config=config,
             )
         client.meta.events.register("before-send.s3.ListObjects", self._note_address)
+        for operation in ("ListObjects", "HeadBucket"):
+            client.meta.events.register_first(f"before-parse.s3.{operation}", _reject_strangers)
         return client
 
     def _note_address(self, request: t.Any, **_event: object) -> None:
         region = _SIGNED_REGION.findall(request.headers["Authorization"])[-1]
         self._tried = Address(request.url.partition("?")[0].rstrip("/"), region.decode())
+
+
+def _reject_strangers(response_dict: t.Mapping[str, t.Any], **_event: object) -> None:
+    """Reject answers that botocore misreads.
+
+    It takes a web page for HTTP 500. After a redirection without a region it asks for one, again and again.
+    """
+    status, body = response_dict["status_code"], response_dict["body"]
+    if is_web_page(body):
+        raise Rejected(status, WEB_PAGE)
+    if status in REDIRECTIONS and "x-amz-bucket-region" not in response_dict["headers"] and b"<Region>" not in body:
+        code = _ERROR_CODE.search(body)
+        raise Rejected(status, code[1].decode() if code else "")
 
 
 def _proxies(access: Access) -> dict[str, str]:
@@ -199,6 +215,8 @@ def _check(status: int, headers: t.Mapping[str, str], listed: Attributes, start:
         raise Rejected(412, "", "it has another ETag")
     is_the_range = headers.get("Content-Range") == f"bytes {start}-{end - 1}/{listed.size}"
     is_all_of_it = (start, end) == (0, listed.size) and headers.get("Content-Length") == str(listed.size)
+    if not (is_the_range or is_all_of_it or etag) and headers.get("Content-Type", "").startswith("text/html"):
+        raise Rejected(status, WEB_PAGE)
     if is_weak or not (is_the_range or is_all_of_it):
         raise Rejected(status, OTHER_BYTES, f"bytes {start} to {end} of {listed.size} were asked for")
 
@@ -207,6 +225,8 @@ def _parsed_error(answer: t.Any) -> t.Any:
     from botocore.parsers import ResponseParserError, create_parser
 
     raw = {"status_code": answer.status_code, "headers": answer.headers, "body": answer.raw.read(LONGEST_ERROR)}
+    if is_web_page(raw["body"]):
+        raise Rejected(answer.status_code, WEB_PAGE)
     try:
         return create_parser("rest-xml").parse(raw, None)
     except ResponseParserError:

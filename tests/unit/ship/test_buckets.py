@@ -220,6 +220,38 @@ def test_a_refused_listing_is_explained(filled: Place, answer: Answer, code: str
     assert len(filled.bucket.asked) <= 4
 
 
+PAGE = b"<!DOCTYPE html><html><body>Log in<br></body></html>"
+
+
+@pytest.mark.parametrize(
+    ("answer", "code", "words"),
+    [
+        (Answer(302, b"", {"Location": "/login"}), "SOURCE_UNREADABLE", "wants a login"),
+        (Answer(301, PAGE, {"Location": "/login"}), "SOURCE_UNREADABLE", "wants a login"),
+        (Answer(403, PAGE, {"Content-Type": "text/html"}), "BUCKET_DENIED", "firewall, proxy or gateway"),
+        (error(403, "AuthorizationFailure"), "BUCKET_DENIED", "network rules"),
+    ],
+    ids=["redirection", "redirection with a page", "block page", "network rules"],
+)
+@pytest.mark.parametrize("lets_list", [False, True])
+def test_what_stands_before_the_bucket_is_named(
+    filled: Place, answer: Answer, code: str, words: str, lets_list: bool
+) -> None:
+    filled.bucket.instead = lambda asked: None if lets_list and not asked.key else answer
+    result = filled.ship()
+    assert result["error_code"] == code
+    assert f"HTTP {answer.status}" in result["msg"]
+    assert words in result["reasons"][0]["remedy"]
+    assert len(filled.bucket.asked) <= 8
+
+
+def test_a_login_page_is_no_fault_of_the_server(filled: Place) -> None:
+    filled.bucket.instead = lambda _asked: Answer(200, PAGE, {"Content-Type": "text/html"})
+    result = filled.ship()
+    assert result["error_code"] == "SOURCE_UNREADABLE"
+    assert "HTTP 200 web page" in result["msg"]
+
+
 def test_secrets_that_a_server_repeats_are_hidden(filled: Place) -> None:
     said = "canary/sig+1 canary%2Fsig%2B1" if filled.bucket.kind == "azure" else "canary-id canary%2Fsecret%2B1"
     filled.bucket.instead = lambda asked: error(403, "AccessDenied", f"{said} {asked.target}")
