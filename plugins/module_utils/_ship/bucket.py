@@ -20,7 +20,7 @@ import typing as t
 
 from .._base.errors import Refused
 from .._sftp.sftp import Attributes, Piece
-from . import bucket_keys, bucket_settings
+from . import bucket_credentials, bucket_keys, bucket_settings
 from .bucket_access import Access, require_package
 from .bucket_keys import DIRECTORY, Entries
 from .bucket_requests import Requests
@@ -67,7 +67,15 @@ class BucketEndpoint:
                 "BUCKET_CREDENTIALS",
                 f"Add them to dsm_bucket_credentials below {name}, and run ship_backups from a controller.",
             )
-        return {key: str(value).strip() for key, value in t.cast(Bucket, found).items() if value}
+        credentials = bucket_credentials.cleaned(t.cast(Bucket, found))
+        if mistakes := dict(bucket_credentials.mistakes(self._bucket, credentials)):
+            raise Refused(
+                f"The credentials for {self.label} cannot be used: {', and '.join(mistakes)}.",
+                "BUCKET_CREDENTIALS",
+                f"{' '.join(mistakes.values())} Correct dsm_bucket_credentials below {name}, and run ship_backups from "
+                "a controller.",
+            )
+        return credentials
 
     def _from_file(self) -> Bucket:
         path = self._bucket["credentials_file"]

@@ -110,7 +110,7 @@ class Access:
 
     def quoted(self, text: str) -> str:
         """Return what a server or a library has said as a part of a sentence, without secrets."""
-        signatures = parse_qs(self.credentials.get("sas_token", "").lstrip("?")).get("sig", [])
+        signatures = parse_qs(self.credentials.get("sas_token", "")).get("sig", [])
         proxy_password = self.proxy.rpartition("@")[0].partition("://")[2].partition(":")[2]
         secrets = {*self.credentials.values(), *signatures, proxy_password, unquote(proxy_password)}
         # A library that refuses a line break in a secret repeats it with an escape.

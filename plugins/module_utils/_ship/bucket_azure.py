@@ -84,7 +84,7 @@ def _credential(access: Access) -> t.Any:
     if bucket_settings.uses_instance_role(access.bucket):
         return instance_role.ManagedIdentity()
     # The SDK would take a plain text that is no token for the key of the account.
-    return AzureSasCredential(access.credentials["sas_token"].lstrip("?"))
+    return AzureSasCredential(access.credentials["sas_token"])
 
 
 def _is_folder(blob: t.Any) -> bool:

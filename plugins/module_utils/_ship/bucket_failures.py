@@ -16,6 +16,7 @@ from dataclasses import dataclass
 from .._base.errors import DsmError, Refused
 from .._sftp.endpoint import changed
 from .._sftp.sftp import ConnectionLost
+from . import bucket_credentials
 from .bucket_access import Access, missing_package
 
 #: In place of a code of the server: its answer is not what S3 or Azure would send.
@@ -165,7 +166,9 @@ def _of_answer(access: Access, path: str, answer: Rejected, is_listing: bool) ->
         remedy = f"The server or a proxy is overloaded or has a fault. Check its state, {_KEPT}"
         return ConnectionLost(f"{access.label}{path} cannot be read now{_route(access)} ({said}).", "", remedy)
     where = f", {access.quoted(answer.region)}" if kind is _REGION and answer.region else ""
-    return Refused(f"{access.label}{path} {kind.meaning}{where} ({said}).", kind.code, kind.remedy)
+    expiry = bucket_credentials.expiry(access.credentials) if kind in (_CREDENTIALS, _NO_LIST, _NO_READ) else ""
+    until = f" The expiry of the SAS token is {expiry}." if expiry else ""
+    return Refused(f"{access.label}{path} {kind.meaning}{where} ({said}).{until}", kind.code, kind.remedy)
 
 
 def _kind(answer: Rejected, is_listing: bool) -> _Kind:

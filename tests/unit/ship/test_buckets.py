@@ -8,6 +8,7 @@ import base64
 import json
 import os
 import random
+import re
 import socket
 import syslog
 import threading
@@ -259,15 +260,46 @@ def test_secrets_that_a_server_repeats_are_hidden(filled: Place) -> None:
 
 
 @only_s3
-def test_a_token_that_no_header_can_hold_is_not_shown(filled: Place) -> None:
-    assert filled.ship(credentials={"session_token": "canary-first\ncanary-second"})["failed"]
+@pytest.mark.parametrize("name", ["session_token", "access_key_id", "secret_access_key"])
+@pytest.mark.parametrize("inside", ["\n", "\r\n", "\u200b"])
+def test_a_line_break_in_a_credential_is_named(filled: Place, name: str, inside: str) -> None:
+    result = filled.ship(credentials={name: f"canary-first{inside}canary-second"})
+    assert result["error_code"] == "BUCKET_CREDENTIALS"
+    assert f"{name} has a line break" in result["msg"]
+    assert filled.bucket.asked == []
 
 
 @only_azure
-def test_the_key_of_an_account_is_not_used_in_place_of_a_token(filled: Place) -> None:
-    filled.ship(credentials={"sas_token": base64.b64encode(b"the key of an account").decode()})
-    assert filled.bucket.asked
-    assert not any("Authorization" in asked.headers for asked in filled.bucket.asked)
+@pytest.mark.parametrize(
+    ("token", "words"),
+    [
+        (base64.b64encode(b"the key of an account").decode(), "account key"),
+        ("DefaultEndpointsProtocol=https;AccountName=a;AccountKey=canary==", "connection string"),
+        ("BlobEndpoint=https://blob.test/;SharedAccessSignature=sp=rl&sig=canary", "connection string"),
+        ("sp=rl&sv=canary", "no signature"),
+    ],
+)
+def test_what_is_no_sas_token_is_named_and_not_sent(filled: Place, token: str, words: str) -> None:
+    result = filled.ship(credentials={"sas_token": token})
+    assert result["error_code"] == "BUCKET_CREDENTIALS"
+    assert words in result["msg"]
+    assert filled.bucket.asked == []
+
+
+@only_azure
+@pytest.mark.parametrize(
+    "token", ["https://blob.test/backups?sp=rl&sig=canary", "sp=rl&si\n  g=can\r\nary\n", '"?sp=rl&amp;sig=canary"']
+)
+def test_a_sas_token_is_taken_as_it_is_pasted(filled: Place, token: str) -> None:
+    assert not filled.ship(credentials={"sas_token": token}).get("failed")
+    assert all(re.search(r"[?&]sp=rl&sig=canary(&|$)", asked.target) for asked in filled.bucket.asked)
+
+
+@only_azure
+def test_a_refusal_quotes_the_expiry_of_the_token(filled: Place) -> None:
+    filled.bucket.instead = lambda _asked: error(403, "AuthenticationFailed")
+    result = filled.ship(credentials={"sas_token": "sp=rl&se=2020-01-01T00%3A00%3A00Z&sig=canary"})
+    assert "2020-01-01T00:00:00Z" in result["msg"]
 
 
 @only_s3
