@@ -6,13 +6,14 @@
 
 from __future__ import annotations
 
+import base64
 import os
 import re
 import ssl
 import typing as t
 import urllib.request
 from dataclasses import dataclass, field
-from urllib.parse import parse_qs, quote, unquote, urlsplit
+from urllib.parse import parse_qs, quote, unquote, unquote_to_bytes, urlsplit
 
 from .._base.errors import Refused
 from .._base.playbooks import command, defused
@@ -94,6 +95,13 @@ class Access:
     def proxy_label(self) -> str:
         """The proxy for messages: without user and password."""
         return self.proxy.rpartition("@")[2].rpartition("://")[2].rstrip("/")
+
+    @property
+    def proxy_headers(self) -> dict[str, str]:
+        """The login at the proxy, in UTF-8. The SDKs would fail at other characters than ASCII or Latin-1."""
+        user, _colon, password = self.proxy.rpartition("@")[0].partition("://")[2].partition(":")
+        login = unquote_to_bytes(f"{user}:{password}".encode("utf-8", "surrogateescape"))
+        return {"Proxy-Authorization": f"Basic {base64.b64encode(login).decode()}"} if user else {}
 
     def authorities(self) -> str | bool:
         """Return the file with the CAs to trust, or True for those of the SDK if the system has none."""

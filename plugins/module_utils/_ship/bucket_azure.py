@@ -32,7 +32,7 @@ class Azure:
             access.bucket["name"],
             _credential(access),
             api_version=_API_VERSION,
-            session=_session(access.proxy),
+            session=_session(access),
             connection_verify=access.authorities(),
             connection_timeout=access.connect_timeout,
             read_timeout=access.stall_timeout,
@@ -123,7 +123,7 @@ def _has_web_page(answer: t.Any) -> bool:
     return False
 
 
-def _session(proxy: str) -> t.Any:
+def _session(access: Access) -> t.Any:
     """Return a session of requests that takes no proxy, CA or password from the environment or from ``.netrc``."""
     import requests
     import requests.adapters
@@ -135,7 +135,11 @@ def _session(proxy: str) -> t.Any:
     session = requests.Session()
     session.trust_env = False
     session.mount("https://", adapter)
-    if proxy:
+    session.mount("http://", adapter)
+    if proxy := access.proxy:
+        # With a login in the URL, requests would also encode it by itself.
+        proxy = f"{proxy.partition('://')[0]}://{access.proxy_label}"
+        adapter.proxy_headers = lambda _url: access.proxy_headers
         adapter.proxy_manager_for(proxy, ssl_context=context)
         session.proxies = dict.fromkeys(("http", "https"), proxy)
     return session

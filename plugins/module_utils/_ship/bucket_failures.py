@@ -200,7 +200,9 @@ def _of_connection(access: Access, path: str, error: BaseException) -> DsmError:
             "certificate has.",
         )
     first = causes[-1]
-    why = access.quoted(getattr(first, "strerror", "") or str(first) or type(first).__name__)
+    # The text of such an error has the character, which may be from a secret.
+    said = "a character cannot be encoded" if isinstance(first, UnicodeEncodeError) else str(first)
+    why = access.quoted(getattr(first, "strerror", "") or said or type(first).__name__)
     way = "the proxy and its password" if access.proxy else "the route and the firewall between the store and it"
     return ConnectionLost(
         f"{access.label}{path} cannot be read{_route(access)} ({why[:1].lower()}{why[1:]}).",

@@ -52,6 +52,7 @@ class S3:
         self._client = self._new_client(self._endpoint, "path" if self._endpoint else "auto")
         timeouts = access.connect_timeout, access.stall_timeout
         self._connections = URLLib3Session(verify=access.authorities(), proxies=_proxies(access), timeout=timeouts)
+        _log_in_at_proxy(self._connections, access)
         #: where the last listing was sent, and the last one that has worked
         self._tried: Address | None = None
         self._address: Address | None = None
@@ -163,6 +164,7 @@ class S3:
                 verify=self._access.authorities(),
                 config=config,
             )
+        _log_in_at_proxy(client._endpoint.http_session, self._access)
         client.meta.events.register("before-send.s3.ListObjects", self._note_address)
         for operation in ("ListObjects", "HeadBucket"):
             client.meta.events.register_first(f"before-parse.s3.{operation}", _reject_strangers)
@@ -188,6 +190,12 @@ def _reject_strangers(response_dict: t.Mapping[str, t.Any], **_event: object) ->
 
 def _proxies(access: Access) -> dict[str, str]:
     return dict.fromkeys(("http", "https"), access.proxy) if access.proxy else {}
+
+
+def _log_in_at_proxy(connections: t.Any, access: Access) -> None:
+    """Replace the login that botocore would send to a proxy. It has no option for that."""
+    if headers := access.proxy_headers:
+        connections._proxy_config.proxy_headers_for = lambda _url: dict(headers)
 
 
 def _time(text: str) -> datetime:

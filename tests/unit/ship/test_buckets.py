@@ -497,6 +497,13 @@ def test_a_proxy_gets_every_request_and_its_password(
     assert "through the proxy 127.0.0.1:" in filled.ship(settings=settings, credentials=credentials)["msg"]
 
 
+def test_the_password_of_a_proxy_may_have_any_characters(filled: Place) -> None:
+    settings = {"endpoint": "http://behind.test:9", "proxy": filled.bucket.url.replace("://", "://CORP%5Cstore@")}
+    assert not filled.ship(settings=settings, credentials={"proxy_password": "canary§€"}).get("failed")
+    expected = "Basic " + base64.b64encode("CORP\\store:canary§€".encode()).decode()
+    assert {asked.headers["Proxy-Authorization"] for asked in filled.bucket.asked} == {expected}
+
+
 def test_a_password_in_the_url_of_a_proxy_is_refused(filled: Place) -> None:
     result = filled.ship(settings={"proxy": "http://store:canary@proxy.test"})
     assert "proxy_password" in result["msg"]
