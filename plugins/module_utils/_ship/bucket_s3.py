@@ -166,8 +166,7 @@ class S3:
             )
         _log_in_at_proxy(client._endpoint.http_session, self._access)
         client.meta.events.register("before-send.s3.ListObjects", self._note_address)
-        for operation in ("ListObjects", "HeadBucket"):
-            client.meta.events.register_first(f"before-parse.s3.{operation}", _reject_strangers)
+        client.meta.events.register("response-received.s3", _reject_strangers)
         return client
 
     def _note_address(self, request: t.Any, **_event: object) -> None:
@@ -175,11 +174,13 @@ class S3:
         self._tried = Address(request.url.partition("?")[0].rstrip("/"), region.decode())
 
 
-def _reject_strangers(response_dict: t.Mapping[str, t.Any], **_event: object) -> None:
+def _reject_strangers(response_dict: t.Mapping[str, t.Any] | None, **_event: object) -> None:
     """Reject answers that botocore misreads.
 
     It takes a web page for HTTP 500. After a redirection without a region it asks for one, again and again.
     """
+    if response_dict is None:
+        return
     status, body = response_dict["status_code"], response_dict["body"]
     if is_web_page(body):
         raise Rejected(status, WEB_PAGE)
