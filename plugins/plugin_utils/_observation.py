@@ -131,6 +131,7 @@ def seen(task_vars: Variables, settings: Settings, params: Variables, window: Wi
         "store": store,
         "second_store": _second_store(task_vars, settings),
         "runners": _runners(settings, command_sources),
+        "redirection_has_parts": any(site_tasks.have_parts(given.get(AWAY_STEPS)) for given in command_sources),
         "redirects_by_tasks": any(site_tasks.automatic(given.get(AWAY_STEPS)) for given in command_sources),
         "unset": unset,
         "unreadable": _unreadable(unset, hosts, settings),

@@ -35,6 +35,7 @@ Data = t.Mapping[str, t.Any]
 READY_FILES = Path(__file__).parents[2] / "roles" / "carry_out" / "tasks" / "redirect"
 #: Where a recovery kit lists its copies of task files, below the directory in ``DSM_KIT_OPENED``
 _COPIES_OF_KIT = "site/.task-files.json"
+_OF_CORE = {"ansible.builtin", "ansible.legacy"}
 _BLOCKS = ("block", "rescue", "always")
 _INCLUDE = re.compile(r"(ansible\.(builtin|legacy)\.)?(include|import)_tasks")
 _SECRET_NAME = re.compile(r"secret|token|pass|pwd|auth|(^|_)key$", re.IGNORECASE)
@@ -167,7 +168,7 @@ def _of_file(variable: str, path: str, instead: str) -> list[Reason]:
     missing = [module for module in modules if not _is_known(module)]
     if not missing:
         return []
-    collections = sorted({".".join(module.split(".")[:2]) for module in missing if module.count(".") > 1})
+    collections = sorted({".".join(module.split(".")[:2]) for module in missing if module.count(".") > 1} - _OF_CORE)
     install = f"ansible-galaxy collection install {' '.join(collections)}"
     return Reasons.of(
         "STEPS_INVALID",

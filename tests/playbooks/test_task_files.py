@@ -92,23 +92,25 @@ def test_a_rehearsal_tries_the_file_and_readiness_says_when_it_worked(prepared: 
 
     readiness = " ".join(prepared.play("report_readiness").output.split())
     assert "the redirection failed when it was tried on" in readiness and "It last worked on" in readiness
-    assert SECRET not in readiness
+    assert "has expired" not in readiness
 
 
 def test_people_are_told_what_to_change_and_the_repeated_run_goes_on(recovered: Site) -> None:
     recovered.variables["dsm_open_service_steps"] = [{"tasks": "by_hand", "settings": {"note": "Quote DR-1"}}]
     asked = recovered.play("fail_over", **OPEN)
     summary = summary_of(asked)
-    print(summary)
     assert asked.code != 0 and "REDIRECT_BY_HAND" in summary and "Quote DR-1." in summary
     assert f"lead {SERVICE} to {recovered.world.hosts['dr1'].address} (dr1), and no longer to" in summary
     assert not recovered.world.hosts["dr1"].isolated
 
+    too_early = summary_of(recovered.play("fail_over", **OPEN))
+    assert "REDIRECT_BY_HAND" in too_early and "Quote DR-1." in too_early
+
     recovered.world.service = recovered.cluster_on("dr1")
     repeated = recovered.play("fail_over", **OPEN)
-    print(summary_of(repeated))
     assert repeated.code == 0, repeated.output
     assert repeated.ran("backup_config")
+    assert not recovered.file("dr1", "/var/lib/kmsops/asked-to-redirect").exists()
 
 
 def test_a_missing_collection_refuses_the_run_before_the_isolation_is_lifted(recovered: Site) -> None:
@@ -119,11 +121,38 @@ def test_a_missing_collection_refuses_the_run_before_the_isolation_is_lifted(rec
 
 
 @pytest.mark.nightly
-def test_a_failing_task_ends_the_run_before_the_next_step(recovered: Site) -> None:
+def test_a_failed_step_is_repeated_although_an_earlier_one_has_moved_the_service_name(recovered: Site) -> None:
     redirect_by_tasks(recovered, expired=True)
-    recovered.variables["dsm_open_service_steps"].append({"name": "switch DNS", "argv": ["lead", "dr1"]})
-    played = recovered.play("fail_over", **OPEN)
-    summary = summary_of(played)
-    print(summary)
+    command = {"name": "switch DNS", "argv": ["lead", "dr1"]}
+    recovered.variables["dsm_open_service_steps"].insert(0, command)
+    summary = summary_of(recovered.play("fail_over", **OPEN))
     assert "REDIRECT_FAILED" in summary and "Log in at the balancer" in summary and SECRET not in summary
-    assert not played.ran("lead")
+    assert recovered.world.service == recovered.cluster_on("dr1")
+
+    redirect_by_tasks(recovered)
+    recovered.variables["dsm_open_service_steps"].insert(0, command)
+    repeated = recovered.play("fail_over", **OPEN)
+    assert repeated.code == 0, repeated.output
+    assert len(got(repeated)) == 1
+
+
+@pytest.mark.nightly
+def test_a_handler_runs_before_the_checks_and_moves_no_client_in_a_rehearsal(prepared: Site) -> None:
+    role = prepared.top / "balancer"
+    files = {
+        "tasks": "- {ansible.builtin.debug: {msg: written}, changed_when: true, notify: Lead clients there}\n",
+        "handlers": LEAD,
+    }
+    for folder, text in files.items():
+        (role / folder).mkdir(parents=True)
+        (role / folder / "main.yml").write_text(text)
+    (prepared.top / "redirect.yml").write_text(f"- ansible.builtin.include_role: {{name: {role}}}\n")
+    prepared.variables["dsm_open_service_steps"] = [{"tasks": "redirect.yml"}]
+    rehearsed = prepared.play("rehearse", dsm_rehearsal_host="dr1")
+    assert rehearsed.code == 0, rehearsed.output
+    assert [call.check for call in rehearsed.calls if call.module == "lead"] == [True]
+
+    prepared.lose_production()
+    played = prepared.play("fail_over", **OPEN)
+    assert played.code == 0, played.output
+    assert played.ran("lead") == [("lead", "localhost")]

@@ -88,16 +88,26 @@ def automatic(steps: t.Any) -> list[Given]:
     return [step for step in with_tasks(steps) if step["tasks"] != BY_HAND]
 
 
+def have_parts(steps: t.Any) -> bool:
+    """Return whether steps are more than one command, so that clients may have moved before the rest has run."""
+    return len(_steps(steps)) > 1 or bool(with_tasks(steps))
+
+
 def follow_the_nodes(steps: t.Any) -> bool:
     """Return whether steps lead clients to whichever nodes a run names, so that they work in both directions."""
     has_fixed_addresses = any(settings_of(step).get("addresses") for step in with_tasks(steps))
     return bool(with_tasks(steps)) and not has_commands(steps) and not has_fixed_addresses
 
 
-def request(step: Given, service_name: str, coming: t.Sequence[Given], leaving: t.Sequence[Given]) -> str:
-    """Return what people have to change who redirect clients by hand. Each node has a ``name`` and an ``address``."""
-    settings = settings_of(step)
-    target = ", ".join(names.items(settings.get("addresses"))) or _listed(coming)
+def addresses(step: Given) -> list[str]:
+    """Return where ``dsm_step`` leads clients, unless that is to the nodes themselves."""
+    return names.several(step["settings"].get("addresses") or step.get("virtual_address"))
+
+
+def request(step: Given) -> str:
+    """Return what people have to change who redirect clients by hand, from ``dsm_step``."""
+    settings, service_name, leaving = step["settings"], step["service_name"], step["leaving"]
+    target = ", ".join(addresses(step)) or _listed(step["nodes"])
     away = f", and no longer to {_listed(leaving)}" if leaving else ""
     note = f" {str(settings['note']).strip().rstrip('.')}." if settings.get("note") else ""
     return f"lead {service_name or 'clients'} to {target}{away}.{note}"

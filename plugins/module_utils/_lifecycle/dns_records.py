@@ -8,8 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .._base import names
-from .._base.site_tasks import why_failed
+from .._base import names, site_tasks
 
 Data = t.Mapping[str, t.Any]
 
@@ -44,7 +43,7 @@ def records(step: Data) -> Records:
     settings = step["settings"]
     name = _name(step)
     ttl = str(_TTL if settings.get("ttl") in (None, "") else settings["ttl"]).strip()
-    given = names.several(settings.get("addresses"))
+    given = site_tasks.addresses(step)
     targets = {text: text for text in given} or {f"the node {node['name']}": node["address"] for node in step["nodes"]}
     problems = [
         _of_name(name, names.spelling(str(settings.get("zone") or ""))),
@@ -101,7 +100,7 @@ def nsupdate_failure(results: t.Sequence[Data], step: Data) -> str:
     """Return what has gone wrong in a loop over the module ``nsupdate``, and what to do."""
     refusal = next((code for code in map(_code, results) if code not in ("NOERROR", "NXRRSET")), "")
     failed: Data = next((result for result in results if result.get("failed")), {})
-    said = f"it answers {refusal}" if refusal else why_failed(failed)
+    said = f"it answers {refusal}" if refusal else site_tasks.why_failed(failed)
     remedy = next((f" What to do: {remedy}." for sign, remedy in _REMEDIES.items() if sign in said), "")
     return f"{_name(step)} cannot be updated on the DNS server {step['settings']['server']}: {said}.{remedy}"
 
@@ -126,7 +125,7 @@ def route53_failure(results: t.Sequence[Data], step: Data) -> str:
     """Return what has gone wrong in a loop over the module ``route53``, which does not catch a refused key."""
     failed: Data = next((result for result in results if result.get("failed")), {})
     return (
-        f"{_name(step)} cannot be updated in Route 53: {why_failed(failed)}. "
+        f"{_name(step)} cannot be updated in Route 53: {site_tasks.why_failed(failed)}. "
         "What to do: check the key, its rights, and the settings zone and private_zone."
     )
 

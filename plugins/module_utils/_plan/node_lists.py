@@ -9,8 +9,10 @@ from __future__ import annotations
 import typing as t
 
 from .._base.names import host as address_only
+from .._base.names import spelling, spellings
+from .observed_appliance import recovery_address
 from .plan_types import Plan, Step
-from .reports import first_address
+from .reports import every_address, first_address
 from .run_facts import Run
 from .site import NONE, RECOVERY
 from .site_facts import current_recovery
@@ -30,6 +32,7 @@ class ForTasks(t.TypedDict):
 
     nodes: list[ListedNode]
     leaving: list[ListedNode]
+    virtual_address: str
 
 
 class Firewall(t.TypedDict):
@@ -43,7 +46,7 @@ class Firewall(t.TypedDict):
 
 def of_host(run: Run, host: str) -> ForTasks:
     """Return the host that a task file isolates, or reconnects."""
-    return ForTasks(nodes=_listed(run, {run.site.nodes[host].name}), leaving=[])
+    return ForTasks(nodes=_listed(run, {run.site.nodes[host].name}), leaving=[], virtual_address="")
 
 
 def of_redirection(run: Run, step: Step) -> ForTasks:
@@ -53,7 +56,19 @@ def of_redirection(run: Run, step: Step) -> ForTasks:
     if run.goal.kind == "open":
         former = next((one for one in run.site.accepted() if not cluster or one.cluster != cluster.name), None)
         leaving = (former.members if former else NONE) | run.site.listed_as_production
-    return ForTasks(nodes=_listed(run, step.nodes), leaving=_listed(run, leaving - step.nodes))
+    return ForTasks(
+        nodes=_listed(run, step.nodes),
+        leaving=_listed(run, leaving - step.nodes),
+        virtual_address=_virtual_address(run, step.nodes),
+    )
+
+
+def _virtual_address(run: Run, nodes: frozenset[str]) -> str:
+    """Return the address of the built-in load balancer if one of these nodes is seen to hold it, else ""."""
+    hosts = [host for host, node in run.site.nodes.items() if node.name in nodes]
+    held = spellings(address for host in hosts for address in every_address(run.report(host)))
+    known = [address for host in hosts for address in (recovery_address(run.report(host)), run.service_address(host))]
+    return next((spelling(address) for address in known if address and spelling(address) in held), "")
 
 
 def of_trial(run: Run) -> ForTasks | dict[str, t.Any]:
@@ -61,7 +76,11 @@ def of_trial(run: Run) -> ForTasks | dict[str, t.Any]:
     node = run.site.nodes.get(run.goal.host)
     if run.goal.kind != "rehearse" or not node or not run.site.redirects_by_tasks:
         return {}
-    return ForTasks(nodes=_listed(run, {node.name}), leaving=_listed(run, run.site.production().members - {node.name}))
+    return ForTasks(
+        nodes=_listed(run, {node.name}),
+        leaving=_listed(run, run.site.production().members - {node.name}),
+        virtual_address=spelling(recovery_address(run.report(run.goal.host))),
+    )
 
 
 def _listed(run: Run, names: t.Iterable[str]) -> list[ListedNode]:

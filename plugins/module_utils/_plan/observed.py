@@ -148,6 +148,7 @@ class _Observer:
             state_files=tuple(report.get("state_files") or ()),
             reports_release=bool(reported_release(report)),
             is_joining=bool(report.get("joining")),
+            is_redirecting=bool(marker_of(report).get("redirecting")),
             uses_firewall=host.uses_firewall,
             firewall=report.get("firewall"),
             configs=observed_appliance.configs(host, self._sources.reports, self._sources.endpoints, self._known),

@@ -34,6 +34,7 @@ class _Problems(t.TypedDict, total=False):
     recovery_backup_problems: list[Result]
     recovery_backup_notes: list[str]
     redirects_by_tasks: bool
+    redirection_has_parts: bool
     runners: dict[str, str]  # the variables that name hosts for commands and requests, as far as they are set
 
 

@@ -44,6 +44,7 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
     site = observed(hosts, seen["reports"], seen["store"], seen["unset"], times, params["production"], this_run)
     site = site._replace(
         second_store=seen["second_store"],
+        redirection_has_parts=seen.get("redirection_has_parts", False),
         redirects_by_tasks=seen.get("redirects_by_tasks", False),
         silent_runners=silent_runners(seen.get("runners", {}), seen["reports"], seen["inventory"].get("stores", ())),
         unreadable=tuple((name, Reason.from_dict(reason)) for name, reason in seen.get("unreadable", ())),

@@ -19,6 +19,7 @@ class HostIdentity(t.TypedDict, total=False):
     name: str
     serial: str | None
     addresses: list[str]
+    on_loopback: list[str]
 
 
 class Member(t.TypedDict, total=False):
@@ -146,6 +147,12 @@ def marker_of(report: NodeReport) -> Marker:
 
 def journal_of(report: NodeReport) -> Journal:
     return report.get("restore") or Journal()
+
+
+def every_address(report: NodeReport) -> list[str]:
+    """Return the addresses of a host, with those that it holds for a service."""
+    host = report.get("host") or HostIdentity()
+    return [*host.get("addresses", ()), *host.get("on_loopback", ())]
 
 
 def endpoints_in(reports: Reports) -> list[Endpoint]:

@@ -78,6 +78,10 @@ class Run:
             return ""
         return self._hosts[host].address or address_of(self.report(host))
 
+    def service_address(self, host: str) -> str:
+        """Return ``dsm_service_address`` as a host has it, or ""."""
+        return self._hosts[host].service_address if host in self._hosts else ""
+
     def host_of(self, step: Step) -> str:
         """Return the host in the inventory that a step is about, or "". A step may name a node instead."""
         if step.subject in self.site.nodes:

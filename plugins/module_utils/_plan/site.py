@@ -112,6 +112,7 @@ class Node(t.NamedTuple):
     uses_firewall: bool = False  # the inventory says that its own firewall isolates it
     firewall: t.Literal["holds", "broken"] | None = None  # what it has seen of those rules, None if it has none
     configs: NodeConfigs = NodeConfigs()
+    is_redirecting: bool = False  # a run has begun the steps that lead clients there, and none has seen their end
 
     @property
     def is_cut_off(self) -> bool:
@@ -320,6 +321,7 @@ class Site(t.NamedTuple):
     served_elsewhere: bool = False  # clients read the canary of another cluster than that on which the run wrote it
     move: Move | None = None
     redirects_by_tasks: bool = False  # task files lead clients to whichever nodes a run names
+    redirection_has_parts: bool = False  # clients may have moved before its last step, or its last task, has run
 
     # -- the store ----------------------------------------------------------------------------------------------------
     @property

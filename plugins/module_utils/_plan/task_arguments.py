@@ -331,7 +331,12 @@ def _of_redirection(run: Run, step: Step) -> Data:
     """Return those events, and the one that says that clients have followed a move. No run sees that in a balancer."""
     move = run.site.move if run.goal.kind == "move" else None
     followed = _move_event(run, move._replace(redirected=True)) if move and not move.redirected else {}
-    return {**_of_opening(run, step), "moving": followed, "for_tasks": node_lists.of_redirection(run, step)}
+    return {
+        **_of_opening(run, step),
+        "moving": followed,
+        "is_repeated": bool(move and move.redirected),
+        "for_tasks": node_lists.of_redirection(run, step),
+    }
 
 
 def _of_announcement(run: Run, step: Step) -> Data:

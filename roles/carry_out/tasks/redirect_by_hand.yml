@@ -19,8 +19,9 @@
         remedy: "{{ __carry_out_request }} When that is done, run this again"
         offers:
           - text: When that is done, run this again
-  when: __carry_out_asked is changed
+  # Each stage of a move repeats the redirection behind a load balancer.
+  when: __carry_out_asked is changed and not __carry_out_step.is_repeated
 
-- name: Show what people were asked for
-  kmsops.fortanix_dsm.show:
-    details: ["This run goes on if this was done: {{ __carry_out_request }}"]
+- name: Save the request, in case clients have not followed yet
+  ansible.builtin.set_fact:
+    __carry_out_awaited: "{{ __carry_out_request }}"

@@ -17,6 +17,8 @@
               a step that redirects clients to {{ __carry_out_step.node }} has failed:
               {{ __carry_out_failed_task }}
               The steps before it are done, and clients may reach either site
-            remedy: repair that, then run this again
+            remedy: repair that, then run this again. If you redirect all clients by hand instead, add -e dsm_accept=REDIRECT_FAILED
             offers:
               - text: then run this again
+              - text: add -e dsm_accept=REDIRECT_FAILED
+                variables: {dsm_accept: REDIRECT_FAILED}

@@ -18,6 +18,9 @@
       loop: ["{{ __carry_out_site_step.tasks | kmsops.fortanix_dsm._task_file(__carry_out_inventories) }}"]
       loop_control:
         loop_var: __carry_out_task_file
+
+    - name: Run the handlers that the tasks have notified
+      ansible.builtin.meta: flush_handlers
   always:
     - name: Add the time of the site's tasks
       ansible.builtin.set_fact:

@@ -9,7 +9,7 @@
     cluster_id: "{{ carry_out_plan.log.cluster_id }}"
     id: "{{ carry_out_reported.drill.id }}"
     state: redirected
-    problem: "{{ __carry_out_trial_problem | default('the run has ended while it tried that, perhaps because a host was unreachable.') }}"
+    problem: "{{ __carry_out_trial_record | default('the run has ended while it tried that, perhaps because a host was unreachable.') }}"
   delegate_to: "{{ __carry_out_store_host }}"
 
 - name: Try the redirection without moving a client
@@ -36,13 +36,19 @@
         __carry_out_site_step: "{{ __carry_out_automatic_steps[__carry_out_number] }}"
         dsm_step: "{{ __carry_out_for_tasks | combine(carry_out_plan.around.redirection, {'trial': true}) }}"  # noqa: var-naming
 
+    - name: Run the handlers that the tasks have notified, which are in check mode, too
+      ansible.builtin.meta: flush_handlers
+
     - name: Save that the redirection would work
       ansible.builtin.set_fact:
         __carry_out_trial_problem: ''
+        __carry_out_trial_record: ''
   rescue:
     - name: Save why the redirection would fail
       ansible.builtin.set_fact:
         __carry_out_trial_problem: "{{ __carry_out_failed_task }}"
+        # What a task says may have any secret, and records are shared.
+        __carry_out_trial_record: "the task '{{ (ansible_failed_task | default({})).name | default('without a name', true) }}' has failed"
 
 - name: Record whether the redirection would work
   kmsops.fortanix_dsm.drill: *record

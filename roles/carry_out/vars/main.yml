@@ -39,9 +39,7 @@ __carry_out_for_tasks:
 # Ansible names no task if it could not include a file.
 __carry_out_failed_task: >-
   {{ ansible_failed_result | default({}) | kmsops.fortanix_dsm._failed_tasks(ansible_failed_task | default({}), __carry_out_steps_of_service) }}
-__carry_out_request: >-
-  {{ __carry_out_site_step | kmsops.fortanix_dsm._request_to_redirect(
-       __carry_out_service_name, __carry_out_step.for_tasks.nodes, __carry_out_step.for_tasks.leaving) }}
+__carry_out_request: "{{ __carry_out_for_tasks | combine(__carry_out_step.for_tasks) | kmsops.fortanix_dsm._request_to_redirect }}"
 
 # -- hosts
 __carry_out_store_group: "{{ 'dsm_store_group' | kmsops.fortanix_dsm._setting }}"

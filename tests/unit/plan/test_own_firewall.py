@@ -12,10 +12,11 @@ from plan_sites import backup, empty_recovery, production, recovery, site, with_
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import node_lists
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.client_facts import why_reachable
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.run_facts import Given, Run
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Site
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import REDIRECT
 
 FAIL_OVER = Goal("fail_over", "d1")
 
@@ -75,3 +76,21 @@ def test_only_task_files_add_a_member_and_only_for_clients_that_are_there(
 ) -> None:
     seen = site(recovery(keys_proved=True), empty="s1", service=service, redirects_by_tasks=by_tasks)
     assert steps(Goal("expand", "s1", "d1"), seen)[-1] == last
+
+
+@pytest.mark.parametrize(("held", "expected"), [(["203.0.113.60"], "203.0.113.60"), ([], "")])
+def test_clients_are_led_to_a_virtual_address_only_if_a_node_holds_it(held: list[str], expected: str) -> None:
+    reports: Any = {"ledger": {}, "cluster_info": {"d1": {"host": {"addresses": ["203.0.113.11", *held]}}}}
+    hosts = [Host("d1", service_address="203.0.113.60")]
+    opening = Run(Goal("open", "d1"), site(recovery()), hosts, reports, Given())
+    step = Step(REDIRECT, "d1", nodes=frozenset({"d1"}))
+    assert node_lists.of_redirection(opening, step)["virtual_address"] == expected
+
+
+@pytest.mark.parametrize(
+    ("has_parts", "accepted", "is_repeated"), [(True, "", True), (False, "", False), (True, "REDIRECT_FAILED", False)]
+)
+def test_an_unfinished_redirection_is_repeated(has_parts: bool, accepted: str, is_repeated: bool) -> None:
+    seen = site(recovery(keys_proved=True), service="d1", redirection_has_parts=has_parts)
+    goal = Goal("open", "d1", accept=frozenset({accepted}))
+    assert steps(goal, with_host(seen, "d1", is_redirecting=True)).count("redirect") == is_repeated

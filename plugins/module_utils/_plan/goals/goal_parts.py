@@ -12,6 +12,7 @@ from ..site import Cluster, Purpose, Site
 from ..site_facts import store_knows_members
 from ..steps.host_steps import COPY_CONFIG, DERIVE_CONFIG, ISOLATE, LIFT_ISOLATION
 from ..steps.recovery_steps import CREATE
+from ..steps.service_steps import REDIRECT
 from ..steps.store_steps import RECORD_MEMBERS
 
 
@@ -72,6 +73,12 @@ def to_lift_isolation(cluster: Cluster, site: Site) -> Step | None:
         if site.nodes[host].isolated:
             return Step(LIFT_ISOLATION, host)
     return None
+
+
+def finishes_redirection(goal: Goal, site: Site) -> bool:
+    """Return whether steps that no run has ended are repeated although clients have moved. Some may not have."""
+    is_done_by_hand = goal.accepts("REDIRECT_FAILED")
+    return site.redirection_has_parts and not goal.did(REDIRECT) and not is_done_by_hand
 
 
 def to_record_members(production: Cluster, site: Site) -> Step | None:

@@ -13,7 +13,7 @@ from ..steps.host_steps import RESET
 from ..steps.member_steps import AWAIT_QUORUM, JOIN, LOWER_COPIES, REMOVE
 from ..steps.service_steps import CHECK_SERVICE, REDIRECT
 from ..steps.store_steps import BACK_UP, RECORD_MEMBERS, RECORD_MOVE, SHIP, VERIFY
-from .goal_parts import to_have_config, to_record_members
+from .goal_parts import finishes_redirection, to_have_config, to_record_members
 from .member_goals import to_grow, to_lower_copies, to_release_copy, to_repair, to_wipe_removed
 
 
@@ -171,7 +171,9 @@ class _Move:
             return True
         if self._site.is_balanced:
             return self._goal.did(REDIRECT)
-        return self._site.service <= self.members.staying
+        is_recorded = self._site.move is None or self._site.move.redirected
+        is_unfinished = not is_recorded and finishes_redirection(self._goal, self._site)
+        return self._site.service <= self.members.staying and not is_unfinished
 
     def _repair_and_check(self) -> Step | None:
         return to_repair(self._goal, self._production) or self._check_service()

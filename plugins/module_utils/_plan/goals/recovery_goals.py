@@ -24,7 +24,14 @@ from ..steps.host_steps import LIFT_ISOLATION, RESET
 from ..steps.member_steps import AWAIT_QUORUM
 from ..steps.service_steps import ACCEPT, ENABLE_BACKUPS, REDIRECT
 from ..steps.store_steps import RECORD_MEMBERS, VERIFY
-from .goal_parts import to_create, to_have_a_recovery_config, to_have_config, to_lift_isolation, to_record_members
+from .goal_parts import (
+    finishes_redirection,
+    to_create,
+    to_have_a_recovery_config,
+    to_have_config,
+    to_lift_isolation,
+    to_record_members,
+)
 from .restoring import backup_for, to_have_a_backup, to_have_started, to_restore
 
 
@@ -90,7 +97,8 @@ def open_service(goal: Goal, site: Site) -> Step | None:
         return Step(ACCEPT, goal.host, generation=_next_generation(cluster, site))
     if step := to_lift_isolation(cluster, site):
         return step
-    if not serves_clients(cluster, site):
+    is_unfinished = site.nodes[goal.host].is_redirecting and finishes_redirection(goal, site)
+    if is_unfinished or not serves_clients(cluster, site):
         return Step(REDIRECT, goal.host, nodes=cluster.up)
     if not goal.accepted_by_person or not store_takes_backups(site):
         return None

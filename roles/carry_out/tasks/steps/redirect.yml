@@ -55,6 +55,16 @@
     - name: Read the canary as clients do
       ansible.builtin.import_tasks: ../read_service.yml
   rescue:
+    - name: Fail because people have not redirected clients yet
+      kmsops.fortanix_dsm.refuse:
+        reasons:
+          - code: REDIRECT_BY_HAND
+            message: the cluster on {{ __carry_out_step.node }} still waits for its clients
+            remedy: "{{ __carry_out_awaited }} When that is done and cached answers have expired, run this again"
+            offers:
+              - text: When that is done and cached answers have expired, run this again
+      when: __carry_out_awaited is defined
+
     - name: Fail because the service name has not followed
       ansible.builtin.fail:
         msg: >-
