@@ -105,10 +105,10 @@ def test_the_vendor_s_commands_run_on_the_dr_node_alone(site: Site) -> None:
     assert played.summary.startswith("Passed on dr1")
     assert "is not trusted" in played.summary
     assert played.ran(*CHANGING, "isolate", "unisolate") == [
-        ("isolate", "localhost"),
+        ("isolate", "dr1"),
         ("cluster_create", "dr1"),
         ("cluster_reset", "dr1"),
-        ("unisolate", "localhost"),
+        ("unisolate", "dr1"),
     ]
     assert is_untouched(site)
     assert SECRET not in (site.top / "appliance-test.json").read_text() + played.output
@@ -181,6 +181,7 @@ def test_a_virtual_address_behind_a_proxy_does_not_reach_the_dr_node(site: Site)
 
 @pytest.mark.nightly
 def test_a_node_that_was_left_isolated_checks_its_join_once_that_is_lifted(site: Site) -> None:
+    site.isolate_by_commands()
     site.world.hosts["dr1"].isolated = True
     site.file("dr1", "/var/lib/kmsops").mkdir(parents=True, mode=0o700)
     site.file("dr1", "/var/lib/kmsops/isolated").touch()

@@ -14,6 +14,7 @@ JOB = {"awx_job_id": 7, "awx_user_name": "Ada L."}
 
 
 def test_a_recovery_from_awx_uses_the_control_host_and_names_its_job(prepared: Site) -> None:
+    prepared.isolate_by_commands()
     prepared.lose_production()
     prepared.world.controllers = ["localhost", "store1"]
     authority = prepared.top / "api-ca.pem"
@@ -51,6 +52,7 @@ def test_discover_writes_where_files_are_kept(site: Site) -> None:
 
 @pytest.mark.nightly
 def test_clients_are_redirected_from_another_host_when_the_control_host_is_lost(recovered: Site) -> None:
+    recovered.isolate_by_commands()
     recovered.world.controllers = ["localhost", "store1", "spare1"]
     recovered.world.hosts["store1"].alive = False
     given = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada", "dsm_accept": "STORE_UNREADABLE"}

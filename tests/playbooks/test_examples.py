@@ -97,7 +97,7 @@ def with_a_delivery(site: Site) -> None:
 def with_own_restore_steps(site: GuideSite) -> None:
     site.lose_production()
     steps = site.setting("dsm_restore_steps")
-    site.variables.update(my_restore_steps=steps, dsm_restore_steps=None, dsm_isolate_argv=None)
+    site.variables.update(my_restore_steps=steps, dsm_restore_steps=None, dsm_isolation=None)
 
 
 def with_a_broken_node(site: Site) -> None:

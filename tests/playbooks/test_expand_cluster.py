@@ -31,6 +31,7 @@ def test_nodes_that_join_a_serving_recovery_are_not_isolated_although_nobody_has
 
 @pytest.mark.nightly
 def test_a_member_that_stays_isolated_fails_the_run_and_the_next_one_connects_it(expanded: Site) -> None:
+    expanded.isolate_by_commands()
     expanded.world.hosts["spare1"].alive = False
     opened = expanded.play("fail_over", dsm_confirm="dr1", dsm_open_service=True, dsm_accepted_by="Ada")
     assert expanded.served_by() == expanded.cluster_on("dr1"), opened.output

@@ -158,6 +158,7 @@ def test_production_is_found_although_its_service_name_leads_nowhere(recovered: 
 @pytest.mark.nightly
 def test_a_redirection_fails_while_clients_cannot_reach_the_recovery(recovered: Site) -> None:
     """Only the controller can pass the isolation."""
+    recovered.isolate_by_commands()
     recovered.variables["dsm_unisolate_argv"] = None
     refused = recovered.play("fail_over", **OPENING)
     assert refused.code != 0 and "ISOLATION_STAYS" in refused.codes and refused.ran("lead") == [], refused.output
@@ -322,6 +323,7 @@ def test_the_dr_node_and_the_store_are_inventory_enough(prepared: Site) -> None:
 
 @pytest.mark.nightly
 def test_an_isolation_that_refuses_can_be_accepted(prepared: Site) -> None:
+    prepared.isolate_by_commands()
     prepared.lose_production()
     prepared.world.rejecting = True
     refused = prepared.play("fail_over", dsm_confirm="dr1")

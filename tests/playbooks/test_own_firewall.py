@@ -50,11 +50,11 @@ def test_rules_that_people_have_removed_are_not_put_back_and_the_service_is_remo
     recovered.world.hosts["dr1"].isolated = False
     played = recovered.play("fail_over", **OPEN)
     assert played.code == 0, played.output
-    assert [call.args["state"] for call in played.calls if call.module == "node_firewall"] == ["absent"]
+    assert played.ran("node_firewall", "isolate", "unisolate") == [("unisolate", "dr1")]
     assert leftovers(recovered, "dr1") == []
 
 
 def test_a_wrong_entry_is_refused_before_anything_begins(site: Site) -> None:
     played = site.play("test_dr_node", dsm_confirm="dr1", dsm_isolation_allow=["hsm example", "0.0.0.0/0"])
     assert "entry 1 of dsm_isolation_allow is no host" in played.output
-    assert played.code != 0 and not played.ran("node_firewall", "cluster_create")
+    assert played.code != 0 and not played.ran("isolate", "cluster_create")

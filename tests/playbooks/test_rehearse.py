@@ -129,7 +129,7 @@ def test_a_drill_that_may_not_begin_is_recorded_with_all_reasons(prepared: Site)
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1", dsm_rehearsal_allowed=False)
     assert played.code != 0 and drills(prepared) == [], "it was none"
     prepared.lose_production()
-    played = prepared.play("rehearse", dsm_rehearsal_host="dr1", dsm_unisolate_argv=None)
+    played = prepared.play("rehearse", dsm_rehearsal_host="dr1", dsm_isolation=None)
     assert played.code != 0 and played.ran(*CHANGES) == [], played.output
     (drill,) = drills(prepared)
     assert (drill["result"], drill["steps"]) == ("failed", []) and drill["ended"]

@@ -45,7 +45,7 @@ def test_an_option_wins_over_its_variable_and_does_not_set_it(prepared: Site) ->
     """The inventory and the command line have wrong values. The variables are unchanged in the next play."""
     prepared.lose_production()
     prepared.hostvars["store1"] = {"dsm_store_path": "/srv/other"}
-    prepared.variables.update(dsm_isolate_argv=None, dsm_api_ca="other.pem")
+    prepared.variables.update(dsm_isolation=None, dsm_api_ca="other.pem")
     options = {
         "store_path": STORE,
         "api_key": API_KEY,
@@ -84,7 +84,7 @@ def test_the_options_of_one_run_of_a_role_do_not_count_for_the_next(prepared: Si
 
 
 def test_variables_of_a_play_count_like_those_of_the_inventory(prepared: GuideSite) -> None:
-    usual = {name: prepared.setting(name) for name in ("dsm_restore_steps", "dsm_isolate_argv", "dsm_api_key")}
+    usual = {name: prepared.setting(name) for name in ("dsm_restore_steps", "dsm_isolation", "dsm_api_key")}
     prepared.variables.update(dict.fromkeys(usual))
     played = own(prepared, role("dr_restore", {}, vars=usual), check=True)
     assert played.code == 0 and "1. isolate dr1" in played.output, played.output

@@ -738,6 +738,16 @@ class Site:
     def _write_inventory(self) -> None:
         (self.top / "inventory.json").write_text(json.dumps(self._inventory()))
 
+    def isolate_by_commands(self) -> None:
+        """Let the firewall of the site isolate nodes, also those that are isolated already."""
+        self.variables["dsm_isolation"] = None
+        self.variables.update(
+            {f"dsm_{name}_argv": [name, "{{ inventory_hostname }}"] for name in ("isolate", "unisolate")}
+        )
+        for host in self.world.hosts.values():
+            host.rules = []
+            shutil.rmtree(self.file(host.name, "/var/lib/kmsops/firewall"), ignore_errors=True)
+
     def _inventory(self) -> dict[str, Any]:
         # As ``discover`` writes it for host names: no host has ``ansible_host``, and only DSM nodes have an address.
         nodes = {name: host.address for name, host in self.world.hosts.items() if name != "store1"}

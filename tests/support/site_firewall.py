@@ -5,8 +5,17 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
+from typing import Any
 
 from playbook_site import Host
+
+
+def called(module: str, args: Mapping[str, Any]) -> str:
+    """Return the name of a call in tests. The firewall has the names of the commands that do the same."""
+    if module == "node_firewall" and args["state"] == "absent":
+        return "unisolate"
+    return "isolate" if module == "node_firewall" and args.get("provisional") else module
 
 
 def answer(here: Host, words: list[str], text: str) -> tuple[int, str, str]:

@@ -851,7 +851,7 @@ def execute(
         # ansible-core 2.16 does not know this.
         args["_ansible_ignore_unknown_opts"] = True
     where, check = self._task.delegate_to or (task_vars or {})["inventory_hostname"], self._task.check_mode
-    called = args["argv"][0] if name == "command" else name
+    called = args["argv"][0] if name == "command" else site_firewall.called(name, args)
     with opened(TOP) as world, ExitStack() as clock:
         if name in world.lost_at and not check:
             world.hosts[world.lost_at.pop(name)].alive = False
