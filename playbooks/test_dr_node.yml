@@ -56,11 +56,13 @@
 
     - name: Fail as the test did
       ansible.builtin.fail:
-        msg: "{{ __dsm_test_problem }}"
+        msg: "{{ ([__dsm_test_problem] + __carry_out_blocked | default([])) | join('\n') }}"
       when: __dsm_test_problem is defined
 
     - name: Report
       when: not ansible_check_mode
+      vars:
+        __dsm_findings: "{{ __carry_out_blocked | default([]) + __dsm_appliance_report.summary }}"
       block:
         - name: Compare the answers with the guesses
           ansible.builtin.set_fact:
@@ -73,7 +75,7 @@
 
         - name: Fail if a guess does not hold
           ansible.builtin.fail:
-            msg: "{{ ([__dsm_verdict] + __dsm_appliance_report.summary + __dsm_appliance_report.to_paste + __dsm_answers_told) | join('\n') }}"
+            msg: "{{ ([__dsm_verdict] + __dsm_findings + __dsm_appliance_report.to_paste + __dsm_answers_told) | join('\n') }}"
           when: not __dsm_appliance_report.holds
           vars:
             __dsm_verdict: >-
@@ -84,4 +86,4 @@
           kmsops.fortanix_dsm.show:
             answer: >-
               {{ ['Passed on ' ~ inventory_hostname ~ ': create and reset work, and the node is empty again.']
-                 + __dsm_appliance_report.summary + __dsm_answers_told }}
+                 + __dsm_findings + __dsm_answers_told }}

@@ -19,7 +19,7 @@ def test_a_test_says_what_was_blocked_but_not_its_own_probes_and_leaves_nothing(
     site.world.hosts["dr1"].blocked.append(("192.0.2.99", 8081))
     played = site.play("test_dr_node", dsm_confirm="dr1")
     assert played.code == 0, played.output
-    assert "has blocked its connections to 192.0.2.99:8081/tcp. If DSM needs" in played.output.partition("SUMMARY")[2]
+    assert "has blocked its connections to 192.0.2.99:8081/tcp. If DSM needs" in played.summary
     assert leftovers(site, "dr1") == []
 
 
@@ -29,7 +29,7 @@ def test_a_failed_test_says_what_was_blocked(site: Site) -> None:
     site.fail("cluster_create", "dr1", "CREATE_INCOMPLETE")
     played = site.play("test_dr_node", dsm_confirm="dr1")
     assert played.code != 0
-    assert "192.0.2.99:8081/tcp" in played.output.partition("SUMMARY")[2], played.output
+    assert "192.0.2.99:8081/tcp" in played.summary, played.output
     assert leftovers(site, "dr1") == []
 
 

@@ -32,7 +32,7 @@ def test_a_drill_that_was_cut_off_before_its_proof_is_not_continued(prepared: Si
     prepared.kill_before("restore", "dr1")
     prepared.play("rehearse", dsm_rehearsal_host="dr1")
     planned = prepared.play("rehearse", "--check", dsm_rehearsal_host="dr1")
-    assert "1. wipe dr1 2. create a cluster on dr1 for a rehearsal" in planned.summary, planned.output
+    assert "1. wipe dr1 2. isolate dr1 3. create a cluster on dr1 for a rehearsal" in planned.summary, planned.output
 
 
 @pytest.mark.nightly

@@ -45,10 +45,6 @@ def got(played: Any) -> list[dict[str, Any]]:
     return [json.loads(word.removeprefix("got ")) for word in words if word.startswith("got ")]
 
 
-def summary_of(played: Any) -> str:
-    return " ".join(played.output.partition("\nSUMMARY ")[2].split())
-
-
 def names(nodes: list[dict[str, str]]) -> list[str]:
     return [node["name"] for node in nodes]
 
@@ -82,12 +78,12 @@ def test_a_rehearsal_tries_the_file_and_readiness_says_when_it_worked(prepared: 
     assert played.ran("isolate", "unisolate", "node_firewall") == [("isolate", "localhost"), ("unisolate", "localhost")]
     assert prepared.world.service == prepared.production
     assert [call.check for call in played.calls if call.module == "lead"] == [True]
-    assert "The redirection was tried without moving a client" in summary_of(played)
+    assert "The redirection was tried without moving a client" in played.summary
 
     redirect_by_tasks(prepared, expired=True)
     failed = prepared.play("rehearse", dsm_rehearsal_host="dr1")
     assert failed.code != 0 and not prepared.world.hosts["dr1"].isolated
-    summary = summary_of(failed)
+    summary = failed.summary
     assert "REDIRECT_FAILED" in summary and "the task 'Log in at the balancer' says: ******** has expired" in summary
 
     readiness = " ".join(prepared.play("report_readiness").output.split())
@@ -98,12 +94,12 @@ def test_a_rehearsal_tries_the_file_and_readiness_says_when_it_worked(prepared: 
 def test_people_are_told_what_to_change_and_the_repeated_run_goes_on(recovered: Site) -> None:
     recovered.variables["dsm_open_service_steps"] = [{"tasks": "by_hand", "settings": {"note": "Quote DR-1"}}]
     asked = recovered.play("fail_over", **OPEN)
-    summary = summary_of(asked)
+    summary = asked.summary
     assert asked.code != 0 and "REDIRECT_BY_HAND" in summary and "Quote DR-1." in summary
     assert f"lead {SERVICE} to {recovered.world.hosts['dr1'].address} (dr1), and no longer to" in summary
     assert not recovered.world.hosts["dr1"].isolated
 
-    too_early = summary_of(recovered.play("fail_over", **OPEN))
+    too_early = recovered.play("fail_over", **OPEN).summary
     assert "REDIRECT_BY_HAND" in too_early and "Quote DR-1." in too_early
 
     recovered.world.service = recovered.cluster_on("dr1")
@@ -116,7 +112,7 @@ def test_people_are_told_what_to_change_and_the_repeated_run_goes_on(recovered: 
 def test_a_missing_collection_refuses_the_run_before_the_isolation_is_lifted(recovered: Site) -> None:
     (recovered.top / "redirect.yml").write_text("- block:\n  - example.balancer.pool: {name: dsm}\n")
     played = recovered.play("fail_over", dsm_open_service_steps=[{"tasks": "redirect.yml"}], **OPEN)
-    assert "ansible-galaxy collection install example.balancer" in summary_of(played)
+    assert "ansible-galaxy collection install example.balancer" in played.summary
     assert played.code != 0 and recovered.world.hosts["dr1"].isolated and not recovered.events("accepted")
 
 
@@ -125,7 +121,7 @@ def test_a_failed_step_is_repeated_although_an_earlier_one_has_moved_the_service
     redirect_by_tasks(recovered, expired=True)
     command = {"name": "switch DNS", "argv": ["lead", "dr1"]}
     recovered.variables["dsm_open_service_steps"].insert(0, command)
-    summary = summary_of(recovered.play("fail_over", **OPEN))
+    summary = recovered.play("fail_over", **OPEN).summary
     assert "REDIRECT_FAILED" in summary and "Log in at the balancer" in summary and SECRET not in summary
     assert recovered.world.service == recovered.cluster_on("dr1")
 

@@ -17,7 +17,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from .._base import names
-from .._base.appliance import named
+from .._base.appliance import ASSUMED, named
 from .._base.errors import CommandFailed, DsmError, Refused, refuse_unless_accepted
 from .._base.files import write_atomic, write_json
 from .._base.module import Outcome, Shell
@@ -116,9 +116,18 @@ def lift(shell: Shell) -> Outcome:
         except guard.Failed as error:
             remedy = "Repair that on the node, then run this again."
             raise CommandFailed(f"The isolation could not be lifted: {error}", remedy=remedy) from None
-    # The modules that create and restore a cluster have tried these, to check the isolation.
-    probed = {f"{_bracketed(one['address'])}:{one['port']}/tcp" for one in shell.params["except_for"]}
+    probed = _probed(shell.params["except_for"])
     return Outcome(True, blocked=[destination for destination in blocked if destination not in probed])
+
+
+def _probed(endpoints: t.Iterable[t.Mapping[str, t.Any]]) -> set[str]:
+    """Return the destinations that our own modules try, to check the isolation and to find the service."""
+    return {
+        f"{_bracketed(str(network.network_address))}:{port}/tcp"
+        for endpoint in endpoints
+        for network in _networks(filter(None, [endpoint["address"]]))
+        for port in (endpoint["port"], ASSUMED.api_port)
+    }
 
 
 def _bracketed(address: str) -> str:

@@ -67,6 +67,11 @@
     __carry_out_problem: "{{ __rehearsal_problem | default('') }}"
   when: carry_out_reported.drill is defined and not carry_out_reported.drill.ended
 
+- name: Show what the isolation has blocked
+  kmsops.fortanix_dsm.show:
+    outcome: "{{ __carry_out_blocked }}"
+  when: __carry_out_blocked is defined
+
 - name: Fail as the rehearsal did
   ansible.builtin.fail:
     msg: "{{ [__rehearsal_problem, __carry_out_unrecorded.msg | default('')] | select | join('\n') }}"
