@@ -113,6 +113,8 @@ class Manifest:
         self.bytes = sum(file.size for file in self.files)
         self.digest = tree_digest(self.files)
         core = [file for file in self.files if not is_sidecar(file.path.rpartition("/")[2], file.size)]
+        #: The files without checksum files and signatures.
+        self.core = core
         #: Old releases published checksum files and signatures as backups of their own.
         self.is_backup = bool(core)
         #: The same for backups with equal content, regardless of names and of checksum files, which may arrive later.

@@ -23,7 +23,7 @@ from .._base.errors import DsmError, Refused, reasons_of, refuse_unless_accepted
 from .._base.files import sync_directory
 from .._base.playbooks import command
 from .._base.reasons import Reason, Reasons
-from . import bundles, leftovers, retention
+from . import bundles, fragments, leftovers, retention
 from .backup_status import FOREIGN, Entry, equals, positions
 from .backup_time import Position, is_undated
 from .ledger import Event, Folded, wanted_room
@@ -57,15 +57,21 @@ def decide(store: ClusterStore, entries: t.Iterable[Entry], policy: Policy, need
     items.sort(key=lambda item: order[item.id])
 
     trusted = [ours[item.id] for item in items if not item.suspect]
+    wholes = fragments.among([entry.manifest for entry in ours.values() if entry.manifest and entry.content])
     # If several of these name the same backup, the last reason counts.
     reasons_to_keep = {
+        **_with_later_fragments(wholes, order),
+        **_last_with_all_files(trusted),
         **_in_unknown_order(trusted, policy),
         **_arrived_last(trusted),
         **_written_last(trusted),
         **_proved(trusted, state),
         **needed(trusted, state, policy.rotated_at),
     }
-    items = [item._replace(needed=reasons_to_keep.get(item.id, item.needed)) for item in items]
+    items = [
+        item._replace(needed=reasons_to_keep.get(item.id, item.needed), part_of=wholes.get(item.id, ""))
+        for item in items
+    ]
     return retention.plan(items, policy, time.time(), free)
 
 
@@ -116,6 +122,30 @@ def _in_unknown_order(oldest_first: t.Sequence[Entry], policy: Policy) -> dict[s
     candidates = [usable[index] for index in (max(0, undated[0] - 1), *undated)]
     reason = Problem("NEWEST", "it may be the newest: backups were copied to the source, and lost their times")
     return {entry.id: [reason] for entry in candidates if not entry.notes.released}
+
+
+def _with_later_fragments(
+    wholes: t.Mapping[str, str], order: t.Mapping[str, tuple[int, Position]]
+) -> dict[str, t.Sequence[Problem]]:
+    """Return the reason to keep a backup until its later fragments are gone. Without it, they would count.
+
+    :param wholes: for each fragment, a backup that has all its files
+    """
+    return {
+        whole: [Problem("NEWEST", f"the later backup {part} is only a fragment of it")]
+        for part, whole in wholes.items()
+        if part in order and whole in order and order[part] > order[whole]
+    }
+
+
+def _last_with_all_files(oldest_first: t.Sequence[Entry]) -> dict[str, t.Sequence[Problem]]:
+    """Return the reason to keep the last backup with the usual number of files, while the newest has fewer."""
+    usable = {entry.id: entry for entry in oldest_first if entry.usable and entry.rank == oldest_first[-1].rank}
+    manifests = [entry.manifest for entry in usable.values() if entry.manifest]
+    fuller = [usable[manifest.id] for manifest in fragments.fuller_than_newest(manifests)]
+    verified = [entry for entry in fuller if entry.verdict == "ok"]
+    reason = Problem("NEWEST", "the last with the usual number of files: the newest has fewer, and may be incomplete")
+    return {entry.id: [reason] for entry in (verified or fuller)[-1:] if not entry.notes.released}
 
 
 def _arrived_last(oldest_first: t.Sequence[Entry]) -> dict[str, t.Sequence[Problem]]:
@@ -248,6 +278,8 @@ class Pruning:
         notes = [f"{name} was unpublished by an interrupted run: it is published again." for name in undone]
         duplicates = [item for item in plan.items if item.copy_of]
         notes += [f"{item.id} is identical to {item.copy_of}: they count as one." for item in duplicates]
+        parts = [item for item in plan.items if item.part_of]
+        notes += [f"{item.id} is a fragment of {item.part_of}: it does not count." for item in parts]
         return {
             **_described(plan),
             "removed": removed,

@@ -31,10 +31,11 @@ class Item(NamedTuple):
     complete: bool = True  # it has all required parts
     needed: Sequence[Problem] = ()  # why it stays although it has expired
     suspect: bool = False
+    part_of: str = ""  # a backup that has all its files, and more
 
     @property
     def counts(self) -> bool:
-        return self.verdict == "ok" and self.complete and not self.copy_of and not self.suspect
+        return self.verdict == "ok" and self.complete and not (self.copy_of or self.part_of or self.suspect)
 
 
 class Policy(NamedTuple):
@@ -159,12 +160,14 @@ def _in_order_of_deletion(oldest_first: Sequence[Item], going: Container[str]) -
 
 
 def _floor(newest_first: Sequence[Item], keep: int) -> dict[str, list[Problem]]:
-    """Return the items that never expire, with the reason: the ``keep`` newest of each of four classes.
+    """Return the items that never expire, with the reason: the ``keep`` newest of each of five classes.
 
     Besides verified copies, these are incomplete ones (a missing part can be created again), unverified ones (they may
-    be the best), and failed ones (a faulty verification must not empty the store).
+    be the best), and failed ones (a faulty verification must not empty the store). Fragments take no place in those
+    classes. They have the last one, so that a delivery cannot push out a good backup by containing it.
     """
-    own = [item for item in newest_first if not item.copy_of and not item.suspect]
+    distinct = [item for item in newest_first if not item.copy_of and not item.suspect]
+    own = [item for item in distinct if not item.part_of]
     found: dict[str, list[Problem]] = {}
     if newest_first and newest_first[0].suspect:
         found[newest_first[0].id] = [Problem("SUSPECT", "the newest backup, although it is suspect")]
@@ -173,6 +176,7 @@ def _floor(newest_first: Sequence[Item], keep: int) -> dict[str, list[Problem]]:
         ("FLOOR", "with verified data, although a part is missing", [item for item in own if item.verdict == "ok"]),
         ("UNVERIFIED", "copies, and not verified yet", [item for item in own if item.verdict != "failed"]),
         ("NEWEST", "copies, although it failed", own),
+        ("NEWEST", "with verified data, although it is a fragment", [one for one in distinct if one.verdict == "ok"]),
     ):
         contents = set()
         for item in members:
@@ -224,6 +228,8 @@ def _staying(item: Item, policy: Policy, newer: int, frozen: str) -> list[Proble
     """Return why an item has not expired."""
     if item.copy_of:
         return [Problem("COPY", f"identical to {item.copy_of}: they count as one")]
+    if item.part_of and not item.suspect:
+        return [Problem("COPY", f"a fragment of {item.part_of}: it does not count")]
     if item.suspect:
         return [Problem("SUSPECT", "it does not count until it is cleared")]
     reasons = [Problem("FROZEN", f"age-based deletion is suspended: {frozen}")] if frozen else []
@@ -233,9 +239,11 @@ def _staying(item: Item, policy: Policy, newer: int, frozen: str) -> list[Proble
 
 
 def _for_room(spare: Sequence[Item], wanted: Room) -> list[Item]:
-    """Choose items that free the wanted space: failed copies, then duplicates, then suspect ones, then the oldest."""
+    """Choose items that free the wanted space: failed copies, duplicates, suspect ones, fragments, then the oldest."""
     chosen = []
-    for item in sorted(spare, key=lambda item: (item.verdict != "failed", not item.copy_of, not item.suspect)):
+    for item in sorted(
+        spare, key=lambda one: (one.verdict != "failed", not one.copy_of, not one.suspect, not one.part_of)
+    ):
         if (wanted.bytes > 0 and item.size.bytes) or (wanted.files > 0 and item.size.files):
             chosen.append(item)
             wanted = Room(wanted.bytes - item.size.bytes, wanted.files - item.size.files)
