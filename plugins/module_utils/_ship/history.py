@@ -15,7 +15,7 @@ import typing as t
 from pathlib import Path
 
 from .._base.disk import write_to_store
-from .._store import ledger
+from .._store import fragments, ledger
 from .._store.backup_status import Entry, positions
 from .._store.catalogue import stamp
 from .._store.manifest import Manifest
@@ -30,6 +30,20 @@ _NEWEST = 48
 _MOST_UNFIT = 1000
 #: For each name, the time (s) at which it has ended, or None while it lasts
 Ends = t.Dict[str, t.Optional[int]]
+
+
+class Extent(t.NamedTuple):
+    """A delivery of several files that was not published, because the backup with this digest has them all."""
+
+    digest: str
+    oldest: int
+    newest: int
+    size: int
+
+    def covers(self, delivery: Delivery) -> bool:
+        """Return whether a delivery of the same name is smaller, and has no file with another time."""
+        is_as_old = self.oldest <= delivery.oldest and 0 < delivery.newest <= self.newest
+        return is_as_old and _core_size(delivery) < self.size
 
 
 class History:
@@ -51,6 +65,8 @@ class History:
         note = read_note(self._file)
         #: digests of deliveries that the store already had under another name or time. If lost, they are fetched again.
         self._repeated = _texts(note.get("deliveries"))
+        #: those of them that a deletion can leave a part of, by host and name
+        self._extents = _extents(note.get("extents"))
         #: deliveries whose content was refused, each with the code of the reason
         self.unfit = _texts(note.get("unfit"))
         #: schedules of the backups, and clusters that ran beside production, each with the time until which it did
@@ -104,6 +120,7 @@ class History:
             if entry.usable and not entry.suspect:
                 trusted.append(entry)
         self._by_id = {manifest.id: manifest for manifest in self.manifests}
+        self._wholes: fragments.Wholes | None = None
         position = positions(trusted)
         trusted.sort(key=lambda entry: position[entry.first[0]])
         #: backups that new deliveries are compared with, oldest first
@@ -146,6 +163,18 @@ class History:
             (entry.manifest for entry in self._verified.get(content, ()) if not self._store.lacking(entry)), None
         )
 
+    def containing(self, part: Manifest) -> Manifest | None:
+        """Return a backup of which this is a fragment. One that is suspect or damaged keeps no delivery out."""
+        if not all(file.sha256 for file in part.core):
+            return None
+        if self._wholes is None:
+            published_now = [one for one in self.manifests if one.id not in self._by_id and not one.suspect]
+            self._wholes = fragments.Wholes([*self.trusted, *published_now])
+        for whole in self._wholes.of(part):
+            if not self._store.lacking(Entry(whole.id, "published", whole, [])):
+                return whole
+        return None
+
     def whole_of(self, delivery: Delivery) -> str:
         """Return the id of the backup of which a delivery is what a deletion at its source has left, or ""."""
         is_one_file = any(item.source == delivery.name for item in delivery.items)
@@ -156,12 +185,19 @@ class History:
             manifest = self._by_id.get(backup_id)
             if _is_part_of(delivery, manifest) if manifest else _fits_into(delivery, backup_id, record):
                 return backup_id
+        # The files of a pruned backup are unknown, but not the times and the size that a copy of it had here.
+        extent = self._extents.get(_place(delivery))
+        if extent and extent.digest in self.deleted and extent.covers(delivery):
+            pruned = (event for event in reversed(self._log) if event.kind == "pruned")
+            return next(str(event.subject) for event in pruned if event.data.get("digest") == extent.digest)
         return ""
 
     def add(self, manifest: Manifest) -> None:
         """Note a backup that this run has published."""
         self.manifests.append(manifest)
         self.contents.add(manifest.content)
+        if self._wholes and not manifest.suspect:
+            self._wholes.add(manifest)
 
     def names_and_sizes(self) -> set[tuple[str, int]]:
         """Return the file name and the bytes of each good backup that the store has or had."""
@@ -186,9 +222,11 @@ class History:
         """Note which clusters run beside production now."""
         self._running = _continued(self._running, clusters)
 
-    def remember(self, key: str, digest: str) -> None:
-        """Remember that a delivery is the backup with this digest."""
-        self._repeated[key] = digest
+    def remember(self, delivery: Delivery, digest: str) -> None:
+        """Remember that a delivery is the backup with this digest, or a fragment of it."""
+        self._repeated[delivery.key] = digest
+        if len(delivery.core) > 1:
+            self._extents[_place(delivery)] = Extent(digest, delivery.oldest, delivery.newest, _core_size(delivery))
         self._save()
 
     def save(self) -> None:
@@ -203,6 +241,7 @@ class History:
     def _note(self) -> dict[str, t.Any]:
         return {
             "deliveries": dict(self._repeated),
+            "extents": dict(self._extents),
             "unfit": dict(list(self.unfit.items())[-_MOST_UNFIT:]),
             "schedules": self._schedules,
             "running": self._running,
@@ -232,6 +271,20 @@ def _fits_into(delivery: Delivery, backup_id: str, record: t.Mapping[str, t.Any]
     """
     is_as_old = record.get("oldest_mtime", math.inf) <= delivery.oldest and stamp(delivery.newest) <= backup_id[9:]
     return bool(delivery.newest and is_as_old and delivery.size < record.get("bytes", 0))
+
+
+def _place(delivery: Delivery) -> str:
+    return f"{delivery.source.endpoint.place}:{delivery.name}"
+
+
+def _core_size(delivery: Delivery) -> int:
+    return sum(item.attributes.size for item in delivery.core)
+
+
+def _extents(table: object) -> dict[str, Extent]:
+    rows = table.items() if isinstance(table, dict) else ()
+    form = [str, int, int, int]
+    return {place: Extent(*row) for place, row in rows if isinstance(row, list) and list(map(type, row)) == form}
 
 
 def _texts(table: object) -> dict[str, str]:

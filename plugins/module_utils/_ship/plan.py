@@ -21,6 +21,8 @@ from . import bucket_settings
 from .owners import Place
 
 Result = t.Mapping[str, t.Any]
+#: Notes of a shipment that begin with these codes are repeated in its summary.
+_IN_SUMMARY = ("SOURCE_SKIPPED", "SUSPECT", "CLOCK_SKEW", "PARTS_MISSING")
 _OPENS = {
     "golden": "can open it (taken while it was a member)",
     "proved": "has opened it",
@@ -323,7 +325,7 @@ def report(result: Result, node: str = "", requested_at: str = "") -> dict[str, 
     new = [backup for backup in backups if not backup["already"]]
     moved = f", {result['bytes']} bytes transferred in {result['seconds']:.1f} s" if result.get("bytes") else ""
     lines = [f"New backups at the sources: {len(new)} of {len(backups)}{moved}", *map(_line, new)]
-    lines += [note for note in returns.get("notes", ()) if note.startswith(("SOURCE_SKIPPED", "SUSPECT", "CLOCK_SKEW"))]
+    lines += [note for note in returns.get("notes", ()) if note.startswith(_IN_SUMMARY)]
     trusted = [backup for backup in backups if not backup.get("suspect")]
     kinds = {backup["id"]: pair["kind"] for backup in trusted for pair in backup["pairs"] if pair["node"] == node}
     return {

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from .._base.documents import Problem
 from .._base.errors import DsmError
-from .._store import archives, backup_time, sstable, suspects
+from .._store import archives, backup_time, fragments, sstable, suspects
 from .._store.freshness import schedule_of
 from .._store.manifest import Manifest
 from .._store.store import ClusterStore
@@ -91,6 +91,15 @@ class Screening:
             trusted.append(manifest)
         self._names.add(manifest.source["path"])
         self._contents.add(manifest.content)
+
+    def usual_files(self, source: Source, manifest: Manifest) -> int:
+        """Return how many files the backups before a trusted one have at least, if it is the newest and has fewer.
+
+        Otherwise 0.
+        """
+        trusted = self._of(source)
+        fuller = fragments.fuller_than_newest(trusted) if trusted[-1] is manifest else []
+        return min((len(backup.core) for backup in fuller), default=0)
 
     def _judged(self, delivery: Delivery, heads: t.Sequence[bytes]) -> list[Problem]:
         if any(reason.code == "TOO_SMALL" for reason in delivery.reasons):

@@ -209,6 +209,7 @@ class Shipment(Intake):
         self.store.publish(manifest)
         if not manifest.suspect:
             self.screening.trust(delivery.source, manifest)
+            self._check_number_of_files(delivery, manifest)
         self._report(delivery, manifest, already=False)
         self._check_order(delivery, manifest)
         self.history.add(manifest)
@@ -377,17 +378,32 @@ class Shipment(Intake):
 
     # -- checks -----------------------------------------------------------------------------------------------------
     def _is_repeated(self, delivery: Delivery, manifest: Manifest) -> bool:
-        """Return whether the store has this content already, or had it until retention deleted it."""
-        same = self.history.same(manifest.content)
-        if delivery is self.arrivals.requested or not (same or manifest.digest in self.history.deleted):
+        """Return whether the store has these files already, or had this content until retention deleted it."""
+        if delivery is self.arrivals.requested:
             return False
-        what = f"the same as {same.id}" if same else "a backup that was deleted from the store earlier"
+        if stored := self.history.same(manifest.content):
+            what = f"the same as {stored.id}"
+        elif manifest.digest in self.history.deleted:
+            what = "a backup that was deleted from the store earlier"
+        elif stored := self.history.containing(manifest):
+            what = f"a fragment of {stored.id}, with {len(manifest.core)} of its {len(stored.core)} files"
+        else:
+            return False
         self.notes.append(f"{delivery.name} is {what}: it is not published again.")
-        if same:
-            self._report(delivery, same, already=True)
+        if stored:
+            self._report(delivery, stored, already=True)
         if self.write:
-            self.history.remember(delivery.key, (same or manifest).digest)
+            self.history.remember(delivery, (stored or manifest).digest)
         return True
+
+    def _check_number_of_files(self, delivery: Delivery, manifest: Manifest) -> None:
+        """Warn if a new backup has fewer files than each of those before it."""
+        if usual := self.screening.usual_files(delivery.source, manifest):
+            self.notes.append(
+                f"PARTS_MISSING: {manifest.id} ({delivery.name}) may be incomplete: it has {len(manifest.core)} of the "
+                f"{usual} or more files that the backups before it have. Retention keeps the last of those until "
+                "another backup arrives. If parts are still on their way, ship again when all are there."
+            )
 
     def _check_unchanged(self, delivery: Delivery) -> None:
         """List a backup again, a second after the last time at the earliest: a file may grow and keep its time."""
