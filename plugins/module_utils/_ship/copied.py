@@ -10,6 +10,8 @@ Backups that are taken in quick succession on purpose have close times, too, but
 from __future__ import annotations
 
 import contextlib
+import math
+import posixpath
 import re
 import typing as t
 from datetime import datetime, timezone
@@ -21,6 +23,7 @@ from .._store.backup_time import MAX_SKEW
 _CLOSE_WITH_DATES, _CLOSE = MAX_SKEW, 60
 #: Dates in names contradict the times of the files if they are spread over so many seconds more.
 _CONTRADICTION = 3600
+_DAY = 86400
 #: So many new deliveries without dates are more than a person takes in a row.
 _SEVERAL = 3
 _DATE = re.compile(
@@ -44,12 +47,14 @@ class Copy(t.NamedTuple):
 
     #: when each was taken according to its name, or None for all
     dates: dict[str, float | None]
+    #: what shows that
+    sign: str = "nearly the same time"
 
     @property
     def warning(self) -> str:
         first, *others = self.dates
         what = (
-            f"CLOCK_SKEW: {first} and the deliveries beside it have nearly the same time, as after a copy or a "
+            f"CLOCK_SKEW: {first} and the deliveries beside it have {self.sign}, as after a copy or a "
             f"migration, so that time does not tell when they were taken ({len(others) + 1} of them are new)."
         )
         if self.dates[first] is not None:
@@ -63,7 +68,48 @@ class Copy(t.NamedTuple):
 
 def copies(seen: t.Iterable[Seen]) -> t.Iterator[Copy]:
     """Yield the groups of new deliveries of a source whose times tell nothing."""
-    for close in _runs(sorted(seen, key=lambda one: (one.written, by_numbers(one.name))), _CLOSE_WITH_DATES):
+    oldest_first = sorted(seen, key=lambda one: (one.written, by_numbers(one.name)))
+    quick = list(_copied_quickly(oldest_first))
+    yield from quick
+    known = {name for copy in quick for name in copy.dates}
+    if others := {one.name: date for one, date in _out_of_order(oldest_first) if one.name not in known}:
+        yield Copy(dict(others), "times in another order than the dates in their names")
+
+
+def _out_of_order(oldest_first: t.Sequence[Seen]) -> t.Iterator[tuple[Seen, float]]:
+    """Yield the copies, each with its date, if a new delivery was written after one with a later date in its name.
+
+    These are the new deliveries up to there that were written after their date. For later ones, that has to be longer
+    than a time zone explains.
+    """
+    if not any(one.is_new for one in oldest_first):
+        return
+    # A date in the directory that all share is not that of a backup.
+    directory = posixpath.dirname(posixpath.commonprefix([one.name for one in oldest_first]))
+    shared = _date_in(oldest_first[-1]._replace(name=directory))
+    dated = [(one, date) for one in oldest_first if (date := _date_in(one)) is not None and date != shared]
+    latest_date = -math.inf
+    last_contradiction = None
+    for one, date in dated:
+        if one.is_new and _end_of(date) <= latest_date:
+            last_contradiction = one.written
+        latest_date = max(latest_date, date)
+    if last_contradiction is None:
+        return
+    for one, date in dated:
+        margin = 0 if one.written <= last_contradiction else _DAY
+        if one.is_new and one.written >= _end_of(date) + margin:
+            yield one, date
+
+
+def _end_of(date: float) -> float:
+    """Return the time that a date in a name is surely before. It may be only a day, and summer time may have ended."""
+    return date + (_CONTRADICTION if date % _DAY else _DAY)
+
+
+def _copied_quickly(oldest_first: t.Sequence[Seen]) -> t.Iterator[Copy]:
+    """Yield the groups of new deliveries whose times are too close for backups."""
+    for close in _runs(oldest_first, _CLOSE_WITH_DATES):
         dates = {one: date for one in close if (date := _date_in(one)) is not None}
         spread = max(dates.values(), default=0) - min(dates.values(), default=0)
         if len(dates) == len(close) and spread >= close[-1].written - close[0].written + _CONTRADICTION:
@@ -103,6 +149,6 @@ def _date_in(one: Seen) -> float | None:
         year, month, day, hour, minute, second = (int(field or 0) for field in fields)
         with contextlib.suppress(ValueError):
             date = datetime(year, month, day, hour, minute, second, tzinfo=timezone.utc).timestamp()
-            if date <= one.written + 86400:
+            if date <= one.written + _DAY:
                 return min(date, one.written)
     return None
