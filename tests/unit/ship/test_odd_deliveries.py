@@ -17,6 +17,8 @@ import module_run
 import pytest
 from bucket_mock import NAME, Bucket, Stored
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import copied, history
+
 HOUR, DAY = 3600, 86400
 
 
@@ -118,6 +120,91 @@ def test_a_new_backup_with_fewer_files_in_the_same_place_is_shipped(shipped: Pla
     assert shipped.stored() == ["b2", name]
 
 
+# -- fragments --
+
+
+def put_nodes(place: Place, name: str, nodes: tuple[int, ...], age: int, of: str = "") -> None:
+    """Deliver files of the backup ``of``, by default of the one with this name."""
+    for node in nodes:
+        place.put(f"{name}/node{node}/dump.gz", archive((of or name, node)), age - 20 * node)
+
+
+@pytest.mark.parametrize("name", ["b1", "elsewhere"])
+def test_a_fragment_with_a_new_time_is_fetched_once_and_never_published(shipped: Place, name: str) -> None:
+    shipped.delete("b1/node1/dump.gz")
+    put_nodes(shipped, name, (2, 3), 2 * HOUR, of="b1")
+    assert [
+        note for note in shipped.ship(accept=["EMPTY_PART"])["notes"] if f"{name} is a fragment of 00000001-" in note
+    ]
+    assert not shipped.ship()["changed"]
+    assert shipped.keep_one() == ["b2"]
+    assert not shipped.ship()["changed"]
+
+
+def test_the_remains_of_a_copy_of_a_pruned_backup_are_skipped(shipped: Place) -> None:
+    put_nodes(shipped, "b1", (1, 2, 3), 2 * HOUR)
+    shipped.run("backup_verify", report_only=True)
+    assert not shipped.ship().get("failed")
+    assert shipped.keep_one() == ["b2"]
+    shipped.delete("b1/node1/dump.gz")
+    assert [note for note in shipped.ship()["notes"] if "b1 is skipped" in note and "00000001-" in note]
+    assert shipped.stored() == ["b2"]
+
+
+def test_a_fragment_of_a_backup_of_the_same_run_is_not_published(place: Place) -> None:
+    put_nodes(place, "b1", (1, 2, 3), DAY)
+    put_nodes(place, "half", (1, 2), 2 * HOUR, of="b1")
+    assert not place.ship().get("failed")
+    assert place.stored() == ["b1"]
+
+
+@pytest.mark.parametrize("nodes", [(1, 2), (1, 2, 3)])
+@pytest.mark.parametrize("is_noticed", [True, False])
+def test_a_damaged_backup_keeps_no_good_files_out(shipped: Place, nodes: tuple[int, ...], is_noticed: bool) -> None:
+    shipped.run("backup_verify", report_only=True)
+    next(shipped.store.glob("*/backups/00000002-*/data/node1/dump.gz")).unlink()
+    if is_noticed:
+        shipped.run("backup_verify", report_only=True)
+    for node in (1, 2, 3):
+        shipped.delete(f"b2/node{node}/dump.gz")
+    put_nodes(shipped, "copy", nodes, 2 * HOUR, of="b2")
+    shipped.ship()
+    assert shipped.stored() == ["b1", "b2", "copy"]
+
+
+def test_the_stages_of_a_slow_delivery_displace_no_backup(shipped: Place) -> None:
+    for node in (1, 2, 3):
+        put_nodes(shipped, "b3", (node,), 2 * HOUR)
+        warnings = [note for note in shipped.ship(accept=["SUSPECT"])["notes"] if note.startswith("PARTS_MISSING")]
+        assert bool(warnings) == (node < 3)
+    shipped.run("backup_verify", report_only=True)
+    assert shipped.run("backup_prune", keep=3, max_copies=3)["verified"] == 3
+    assert shipped.stored() == ["b1", "b2", "b3", "b3", "b3"]
+    assert shipped.keep_one() == ["b3"]
+    assert len(list(shipped.store.glob("*/backups/*/data/*/dump.gz"))) == 3
+
+
+def test_published_remains_never_come_to_count(shipped: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(history.History, "containing", lambda _self, _part: None)
+    put_nodes(shipped, "r1", (1, 2), 3 * HOUR, of="b1")
+    put_nodes(shipped, "r2", (1, 2), 2 * HOUR, of="b2")
+    shipped.ship()
+    shipped.run("backup_verify", report_only=True)
+    for _run in range(2):
+        shipped.run("backup_prune", keep=1, max_copies=1)
+        assert shipped.stored() == ["b1", "b2", "r1", "r2"]
+
+
+def test_the_last_backup_with_all_files_stays_until_another_arrives(shipped: Place) -> None:
+    for node in (1, 2):
+        put_nodes(shipped, "b3", (node,), 3 * HOUR)
+        shipped.ship()
+        assert shipped.keep_one() == ["b2", "b3"]
+    put_nodes(shipped, "b4", (1, 2), 2 * HOUR)
+    assert not [note for note in shipped.ship()["notes"] if note.startswith("PARTS_MISSING")]
+    assert shipped.keep_one() == ["b4"]
+
+
 # -- parts --
 
 
@@ -180,6 +267,44 @@ def test_copies_are_ordered_by_the_dates_in_their_names(place: Place, form: str,
     assert [note for note in place.ship(select=select)["notes"] if "dates in their names" in note]
     assert place.stored() == ([oldest, older, newest] if select == "all" else [newest])
     assert place.keep_one() == [newest]
+
+
+def dated(place: Place, age: int, form: str = "dsm-%Y%m%d-%H%M.tgz") -> str:
+    return time.strftime(form, time.gmtime(place.now - age))
+
+
+@pytest.mark.parametrize("days", [(2, 3, 4, 5), (5, 2, 3, 4), (4, 5, 3, 2)])
+def test_slow_copies_are_ordered_by_their_dates(place: Place, days: tuple[int, ...]) -> None:
+    for number, day in enumerate(days):
+        place.put(dated(place, day * DAY), archive(day), 3 * HOUR - 400 * number)
+    assert [note for note in place.ship()["notes"] if "another order" in note]
+    assert place.stored() == [dated(place, day * DAY) for day in (5, 4, 3, 2)]
+    assert place.keep_one() == [dated(place, 2 * DAY)]
+
+
+def test_a_slow_copy_is_older_than_the_one_of_the_last_shipment(place: Place) -> None:
+    for day in (2, 3, 4):
+        place.put(dated(place, day * DAY), archive(day), (7 - day) * HOUR)
+        place.ship()
+    # The last to arrive stays as well.
+    assert place.keep_one() == [dated(place, 2 * DAY), dated(place, 4 * DAY)]
+
+
+@pytest.mark.parametrize(
+    "names",
+    [
+        ("dsm-20201025-0245", "dsm-20201025-0200"),
+        ("dsm-20201025-1400", "manual-20201025"),
+        ("dsm-20201025-1400", "dsm-20201025-1500"),
+        ("dsm-20201025-1400", "manual"),
+    ],
+    ids=["end of summer time", "only a day", "in order", "date of the directory"],
+)
+def test_dates_that_fit_the_order_make_no_copies(names: tuple[str, ...]) -> None:
+    seen = [
+        copied.Seen(1603645200 + 900 * number, f"/since-20200101/{name}", True) for number, name in enumerate(names)
+    ]
+    assert not list(copied.copies(seen))
 
 
 def test_dated_copies_are_older_than_what_the_store_has(place: Place) -> None:
