@@ -281,7 +281,7 @@ Shipping:
   NO_NEW_BACKUP: The backup job started, and delivered nothing.
   NO_SOURCE_HASH: The delivery host gave no hashes, so only size and time show that the files arrived unchanged.
   OTHER_FORMAT: The delivery has a different format from earlier backups.
-  PARTS_MISSING: The delivery has fewer parts than the cluster has members.
+  PARTS_MISSING: The delivery has fewer parts than the cluster has members, or fewer files than the backups before it.
   RENAMED: The delivery is named like earlier backups with something added.
   SHARED_DIRECTORY: Two clusters deliver to this directory. Accepting this may store a backup of one as a backup of the other.
   SHIP_INCOMPLETE: Some deliveries were not stored, for the reasons that are listed.
@@ -372,7 +372,7 @@ Verification:
 Why a backup is kept or deleted:
   AGE: It is deleted, because it is much older than the newest verified copy.
   BAD_POLICY: The limits of retention are negative or contradict each other.
-  COPY: It is identical to another backup, and they count as one.
+  COPY: It is identical to another backup or a fragment of it, and they count as one.
   COUNT: It is deleted, because the copies to keep are all newer.
   FAILED: It is deleted, because it failed verification and enough verified copies are newer.
   FEW_VERIFIED: It is kept, because too few verified copies are newer.
