@@ -81,7 +81,7 @@ Checks on a node before it is changed:
   ARGUMENT_MISSING: According to its help text, `sdkms-cluster` needs an argument that the command lacks.
   CAUSE_UNKNOWN: The reason that was given for a reset is not valid.
   CHANGE_IN_PROGRESS: A node is joining, leaving or moving in the database ring.
-  CONFIG_HAS_SERVICE_ADDRESS: The `config.yaml` for the new cluster has the address under which clients reach production, or `recovery_address` of `dsm_appliance` cannot replace it.
+  CONFIG_HAS_SERVICE_ADDRESS: The `config.yaml` for the new cluster has production's service address, or `recovery_address` cannot replace it.
   CONFIRM_MISMATCH: Option `confirm` is not the name of this host.
   CONFIRM_MISSING: The run changes a host irreversibly, and `dsm_confirm` does not name it.
   CONFIRM_OTHER_HOST: The confirmation does not name the host that would be changed.

@@ -20,7 +20,7 @@
     state: present
     address: "{{ __carry_out_firewall.address }}"
     peers: "{{ __carry_out_firewall.peers }}"
-    checkers: "{{ __carry_out_sources_of_checks }}"
+    checkers: "{{ __carry_out_sources_of_checks + __carry_out_gateways | default([]) }}"
     allowed: "{{ 'dsm_isolation_allow' | kmsops.fortanix_dsm._setting(__carry_out_firewall.host) | kmsops.fortanix_dsm.dsm_items }}"
     provisional: "{{ __carry_out_firewall.is_empty }}"
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_firewall.host) }}"
@@ -39,9 +39,9 @@
   register: __carry_out_route
 
 - name: Let that gateway through to the API
-  kmsops.fortanix_dsm.node_firewall:
-    <<: *rules
-    checkers: "{{ __carry_out_sources_of_checks + [__carry_out_loaded.other_client] }}"
+  kmsops.fortanix_dsm.node_firewall: *rules
+  vars:
+    __carry_out_gateways: ["{{ __carry_out_loaded.other_client }}"]
   delegate_to: "{{ __carry_out_firewall.host }}"
   when: __carry_out_route.is_translated | default(false)
 

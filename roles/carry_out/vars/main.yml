@@ -14,7 +14,8 @@ __carry_out_client_host: >-
 __carry_out_steps_of_service: >-
   {{ __carry_out_step.home_commands | default(false) | ternary('dsm_home_service_steps', 'dsm_open_service_steps') | kmsops.fortanix_dsm._setting }}
 __carry_out_automatic_steps: "{{ __carry_out_steps_of_service | kmsops.fortanix_dsm._automatic_steps }}"
-__carry_out_isolation_file: "{{ 'dsm_isolation' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | kmsops.fortanix_dsm._isolation_file(__carry_out_inventories) }}"
+__carry_out_isolation_file: >-
+  {{ 'dsm_isolation' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | kmsops.fortanix_dsm._isolation_file(__carry_out_inventories) }}
 __carry_out_inventories: "{{ ansible_inventory_sources | default([], true) }}"
 __carry_out_isolate_host: "{{ 'dsm_isolate_host' | kmsops.fortanix_dsm._setting }}"
 __carry_out_prefix: "{{ 'dsm_prefix' | kmsops.fortanix_dsm._setting | default(0, true) }}"
