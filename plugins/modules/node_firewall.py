@@ -19,6 +19,7 @@ extends_documentation_fragment:
 attributes:
   diff_mode:
     support: none
+    details: The rules are on the node, in C(/var/lib/kmsops/firewall/rules.json).
 options:
   state:
     description:

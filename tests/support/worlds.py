@@ -29,7 +29,13 @@ from report_documents import example
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module as _module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import ca_fingerprint, node
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.own_membership import Probe
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import create, isolation, join, survey_disk
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import (
+    create,
+    firewall_guard,
+    isolation,
+    join,
+    survey_disk,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import put
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
@@ -94,6 +100,8 @@ class World:
         """Replace paths, host name and connections of this machine by those of the world."""
         for name in NODE_FILES:
             monkeypatch.setattr(node, name, str(self.state / os.path.basename(getattr(node, name))))
+        for name in ("DIRECTORY", "RECORD", "BLOCKED", "UNIT_FILE"):
+            monkeypatch.setattr(firewall_guard, name, f"{self.state}{getattr(firewall_guard, name)}")
         monkeypatch.setattr(join, "CREATION_MARKER", node.CREATION_MARKER)
         monkeypatch.setattr(node.read_marker, "__defaults__", (node.CREATION_MARKER,))
         monkeypatch.setattr(node.write_marker, "__defaults__", (node.CREATION_MARKER,))
@@ -404,6 +412,20 @@ class GenerationLabel(ClusterInfo):
         super().make()
         del self.params["state_paths"]
         self.params["generations"] = [{"fingerprint": self.fingerprint, "generation": 1}]
+
+
+class NodeFirewall(World):
+    """An isolated node with ``nft``, whose isolation is lifted."""
+
+    module = "node_firewall"
+    refused = {"state": "present", "address": "203.0.113.11", "allowed": ["0.0.0.0/0"]}
+
+    def make(self) -> None:
+        record = Path(firewall_guard.RECORD)
+        record.parent.mkdir(parents=True)
+        record.write_text(json.dumps({"tables": [firewall_guard.Table("nft", "", 0)._asdict()], "confirm_by": 0}))
+        self.answers = {("nft",): ""}
+        self.params = {"state": "absent"}
 
 
 class JoinToken(World, Tokens):
@@ -850,5 +872,5 @@ WORLDS: list[type[World]] = [
     CanaryPresent, CanaryWritten, ClusterCreate, ClusterInfo, ClusterJoin, ClusterRemove, ClusterReset, ClusterWaitFor,
     DatacenterLabel, DrillRecord, EvidenceKept, EvidenceRead, EvidenceSigned, GenerationLabel, HealthInfo, JoinToken,
     JoinTokenAbsent, LedgerAppended, LedgerRead, LedgerRepaired, Plan, ReadOnlyProbe, ReportPage, ReportReadiness,
-    Refuse, Restore, Show, SourceClean, SourceHash,
+    NodeFirewall, Refuse, Restore, Show, SourceClean, SourceHash,
 ]  # fmt: skip

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Tells the parts of a split file from files that are merely numbered, and finds a part that is missing. Pure.
+"""Tells the parts of a split file from files that are merely numbered, and finds a part that is missing.
 
 Names seldom tell. Parts also have one size, except for the last, and only the first begins like a file.
 """
