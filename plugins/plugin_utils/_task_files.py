@@ -87,13 +87,16 @@ def contents(path: str) -> Contents:
     """Read a task file and the files that it includes. Raises :class:`Unusable`."""
     files = [path]
     modules: list[str] = []
-    for file in files:
+    unread = [path]
+    while unread:
+        file = unread.pop(0)
         for task in _tasks(document(file)):
             for module, arguments in _actions(task):
                 modules.append(module)
                 included = _included(file, arguments) if _INCLUDE.fullmatch(module) else ""
                 if included and included not in files:
                     files.append(included)
+                    unread.append(included)
     return Contents(files, list(dict.fromkeys(modules)))
 
 

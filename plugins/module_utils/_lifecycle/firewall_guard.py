@@ -132,7 +132,7 @@ def repair(record: Record, run: Run) -> None:
         listing = table.listing(run)
         if not table.is_whole_in(listing):
             table.load(run)
-            print(f"The rules for {table.program} were not whole, and are loaded.", flush=True)
+            _say(f"The rules for {table.program} were not whole, and are loaded.")
         note_blocked(listing)
 
 
@@ -181,6 +181,11 @@ def lift(record: Record | None, run: Run) -> None:
         shutil.rmtree(DIRECTORY)
 
 
+def _say(line: str) -> None:
+    """Write a line to the journal of the service, or to the terminal."""
+    os.write(1, f"{line}\n".encode())
+
+
 def _run(argv: t.Sequence[str], text: str) -> str:
     try:
         done = subprocess.run(argv, input=text, capture_output=True, text=True, timeout=30, check=False)
@@ -198,7 +203,7 @@ def _look_once(wish: str) -> bool:
         is_unconfirmed = record is not None and 0 < record.confirm_by < time.time()
         if wish == "lift" or is_unconfirmed:
             lift(record, _run)
-            print("The isolation is lifted.", flush=True)
+            _say("The isolation is lifted.")
             return False
         if record:
             repair(record, _run)
@@ -208,12 +213,12 @@ def _look_once(wish: str) -> bool:
 def main() -> None:
     wish = " ".join(sys.argv[1:])
     if wish not in ("load", "watch", "lift"):
-        sys.exit(f"Usage: {sys.argv[0]} load|watch|lift")
+        raise SystemExit(f"Usage: {sys.argv[0]} load|watch|lift")
     try:
         while _look_once(wish) and wish == "watch":
             time.sleep(INTERVAL)
     except (Failed, OSError) as error:
-        sys.exit(str(error))
+        raise SystemExit(str(error)) from None
 
 
 if __name__ == "__main__":

@@ -20,6 +20,7 @@ from store_runs import Killed
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import drills
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import endpoint
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import replicate
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import catalogue, events, ledger, sites
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import Bundle, adopt, bundles, put
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
@@ -670,12 +671,18 @@ def test_a_copy_that_is_being_read_is_exchanged_at_the_next_run(stores: Stores) 
     assert stores.verdicts() == {name: "ok"}
 
 
-@pytest.mark.parametrize(("step", "code"), [("range landed", "OTHER_CORRUPT"), ("pulled", "DAMAGED")])
+@pytest.mark.parametrize(("step", "code"), [("range landed", "OTHER_CORRUPT"), ("hashed", "DAMAGED")])
 def test_bytes_that_are_damaged_before_or_after_they_are_hashed_never_count(
-    stores: Stores, step: str, code: str
+    stores: Stores, monkeypatch: pytest.MonkeyPatch, step: str, code: str
 ) -> None:
+    def spoil_at(at: str) -> None:
+        if at == step:
+            spoil(next(stores.second.rglob("backup.bin")))
+
+    read_back = replicate.read_back
+    monkeypatch.setattr(replicate, "read_back", lambda *given: spoil_at("hashed") or read_back(*given))
     stores.fill("ok")
-    error = stores.refused(checkpoint=lambda at: at == step and spoil(next(stores.second.rglob("backup.bin"))))
+    error = stores.refused(checkpoint=spoil_at)
     assert codes(error) == [code] and stores.verdicts() == {} and stores.store().incoming() == []
 
 
