@@ -419,7 +419,7 @@ _OWN_RESPONSE = ("CF-Mitigated", "X-Amzn-Waf-Action", "X-Amzn-ErrorType", "X-Squ
 def _sign_of_interception(answer: http.client.HTTPResponse, body: bytes) -> str:
     """Return what shows that a response is not one of the API, which answers with JSON or plain text; else "".
 
-    An error 5xx is none: it means that the service is down, whoever says so.
+    A 5xx status does not count, because it means that the service is down.
     """
     if answer.status >= 500:
         return ""

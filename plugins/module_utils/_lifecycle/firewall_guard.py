@@ -169,7 +169,7 @@ def _text_of(path: str) -> str:
 def lift(record: Record | None, run: Run) -> None:
     """Remove the rules, the service and all files. The record goes last, and the service ends when it is gone."""
     if os.path.exists(UNIT_FILE):
-        # Without its file, the service cannot start, whatever systemd says.
+        # Deleting the file is enough, so these two commands may fail.
         with contextlib.suppress(Failed):
             run(["systemctl", "disable", UNIT], "")
         os.unlink(UNIT_FILE)

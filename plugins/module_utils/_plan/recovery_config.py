@@ -25,7 +25,7 @@ def sources(site: Site) -> list[str]:
 
 
 def disagreement(site: Site) -> Reason | None:
-    """Return that members have different files, so that nobody knows which one is production's."""
+    """Return the reason that members have different files, so production's is unknown."""
     outlines = {host: site.nodes[host].configs.of_node for host in sources(site)}
     first = next(iter(outlines), "")
     for other, outline in outlines.items():
