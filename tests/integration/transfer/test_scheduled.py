@@ -70,7 +70,12 @@ def test_what_is_delivered_again_has_no_new_start(site: Site) -> None:
     assert [(one["already"], one["snapshot_started"]) for one in done.backups] == [(False, None)]
 
 
-@pytest.mark.parametrize(("skew", "started"), [(None, FIRED), (0, FIRED), (-1800, FIRED), (1800, FIRED - 86400)])
+# The names leave the times out, because each process of pytest has its own.
+@pytest.mark.parametrize(
+    ("skew", "started"),
+    [(None, FIRED), (0, FIRED), (-1800, FIRED), (1800, FIRED - 86400)],
+    ids=["unknown", "right", "behind", "ahead"],
+)
 def test_the_clock_of_the_delivery_host_counts(
     site: Site, own_server: Callable[..., Sshd], skew: int | None, started: float
 ) -> None:
