@@ -85,7 +85,7 @@
         tasks_from: protection.yml
       vars:
         readiness_store: "{{ __dsm_store }}"
-        readiness_store_path: "{{ __carry_out_store_path }}"
-        readiness_cluster_id: "{{ __carry_out_cluster_id }}"
+        readiness_store_path: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(__dsm_store) }}"
+        readiness_cluster_id: "{{ 'dsm_cluster_id' | kmsops.fortanix_dsm._setting(__dsm_store) | string }}"
         __readiness_planned: "{{ carry_out_plan }}"
       when: __dsm_opens | bool and not ansible_check_mode

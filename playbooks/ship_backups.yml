@@ -64,5 +64,5 @@
 
     - name: Fail if a delivery host has another key than the store has pinned
       ansible.builtin.fail:
-        msg: "{{ __backup_store_changed_keys | join('\n') }}"
-      when: __backup_store_changed_keys | length > 0
+        msg: "{{ __dsm_changed_host_keys | join('\n') }}"
+      when: __dsm_changed_host_keys | length > 0

@@ -39,7 +39,7 @@
             __dsm_test_problem: "{{ ansible_failed_result.msg | default(ansible_failed_task.name) }}"
 
         - name: Clean up after the failure
-          when: carry_out_plan.done | default([]) | length > 0 or __carry_out_created is defined
+          when: carry_out_plan.done | default([]) | length > 0 or carry_out_created is defined
           block:
             - name: Wipe the node and lift its isolation
               ansible.builtin.include_role:
@@ -56,19 +56,19 @@
 
     - name: Fail as the test did
       ansible.builtin.fail:
-        msg: "{{ ([__dsm_test_problem] + __carry_out_blocked | default([])) | join('\n') }}"
+        msg: "{{ ([__dsm_test_problem] + carry_out_blocked | default([])) | join('\n') }}"
       when: __dsm_test_problem is defined
 
     - name: Report
       when: not ansible_check_mode
       vars:
-        __dsm_findings: "{{ __carry_out_blocked | default([]) + __dsm_appliance_report.summary }}"
+        __dsm_findings: "{{ carry_out_blocked | default([]) + __dsm_appliance_report.summary }}"
       block:
         - name: Compare the answers with the guesses
           ansible.builtin.set_fact:
             __dsm_appliance_report: >-
-              {{ __carry_out_inspected | kmsops.fortanix_dsm._appliance_tested(
-                   inventory_hostname, hostvars[inventory_hostname], __carry_out_created.seconds) }}
+              {{ carry_out_inspected | kmsops.fortanix_dsm._appliance_tested(
+                   inventory_hostname, hostvars[inventory_hostname], carry_out_created.seconds) }}
 
         - name: Write the answers to a file
           ansible.builtin.import_tasks: private/write_answers.yml

@@ -142,10 +142,10 @@
     answer: "{{ __backup_ship_report.lines }}"
   when: not (__backup_ship_ahead | bool)
 
-- name: Return the shipped backups
+- name: Return the shipped backups  # noqa: var-naming[no-role-prefix]
   ansible.builtin.set_fact:
     backup_ship_backups: "{{ __backup_ship_result.backups | default([]) }}"
-    __backup_ship_requested: "{{ __backup_ship_report.requested }}"
+    __dsm_requested_backup: "{{ __backup_ship_report.requested }}"
 
 - name: Fail if no golden backup arrived for the DR node
   ansible.builtin.fail:

@@ -21,11 +21,11 @@
   when: backup_store_drop_user | length > 0
 
 # Evaluated here, because role_path changes inside the next role.
-- name: Compute the plan
+- name: Compute the plan  # noqa: var-naming[no-role-prefix]
   ansible.builtin.set_fact:
     backup_store_plan: "{{ __backup_store_decided.steps }}"
     __backup_store_reasons: "{{ __backup_store_decided.reasons }}"
-    __backup_store_changed_keys: >-
+    __dsm_changed_host_keys: >-
       {{ __backup_store_decided.changed_keys | kmsops.fortanix_dsm.dsm_sentences('dsm_accept' | kmsops.fortanix_dsm._setting) }}
 
 - name: Run the preflight checks
@@ -41,8 +41,8 @@
 
 - name: Show the delivery hosts whose key has changed
   kmsops.fortanix_dsm.show:
-    msg: "{{ __backup_store_changed_keys }}"
-  when: __backup_store_changed_keys | length > 0
+    msg: "{{ __dsm_changed_host_keys }}"
+  when: __dsm_changed_host_keys | length > 0
 
 - name: Show what will be done
   kmsops.fortanix_dsm.show:

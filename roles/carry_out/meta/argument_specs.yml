@@ -28,6 +28,7 @@ argument_specs:
       carry_out_confirm: {type: str, description: Taken from C(dsm_confirm).}
       carry_out_accept: {type: list, elements: str, description: Taken from C(dsm_accept).}
       carry_out_run_id: {type: str, description: Taken from C(dsm_run_id).}
+      carry_out_problem: {type: str, description: "Why the run has failed. With it, even if it is empty, the record of the run ends."}
       carry_out_staging: {type: path, default: /var/lib/kmsops-staging, description: Directory for backups on the node.}
       carry_out_host_key_file: {type: path, default: /etc/ssh/ssh_host_ed25519_key.pub, description: Public SSH host key of the node.}
       carry_out_forbidden_paths: {type: list, elements: path, description: Directories that backups are never copied to.}

@@ -17,18 +17,18 @@
         ansible_ssh_timeout: 5
         __dsm_skip_if_silent: true
         __dsm_reuse_seconds: "{{ __carry_out_ask.reuse | default(0) }}"
-      register: __carry_out_ledger
+      register: carry_out_ledger
 
     - name: List the backups in the store
       kmsops.fortanix_dsm.backup_info:
         store: "{{ __carry_out_store_path }}"
-        cluster_id: "{{ __carry_out_ledger.cluster_id }}"
+        cluster_id: "{{ carry_out_ledger.cluster_id }}"
         brief: true
       failed_when: false
-      when: __carry_out_ledger.known | default(false)
+      when: carry_out_ledger.known | default(false)
       vars:
         __dsm_reuse_seconds: "{{ __carry_out_ask.reuse | default(0) }}"
-      register: __carry_out_catalogue
+      register: carry_out_catalogue
 
     - name: Look for backups that the store lacks
       kmsops.fortanix_dsm.backup_ship:
@@ -46,7 +46,7 @@
       changed_when: false
       failed_when: false
       when:
-        - (__carry_out_ledger.folded | default({})).accepted_fingerprint | default('', true) | length > 0
+        - (carry_out_ledger.folded | default({})).accepted_fingerprint | default('', true) | length > 0
         - __carry_out_ask.deliveries | default(true)
         - __carry_out_deliveries.options | length > 0
       vars:

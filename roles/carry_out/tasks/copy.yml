@@ -97,12 +97,12 @@
 
 - name: Save where the copy is
   ansible.builtin.set_fact:
-    __carry_out_copy: "{{ __carry_out_restoring.backup | combine({'path': __carry_out_copied.staged.path, 'sha256': __carry_out_copied.staged.sha256}) }}"
+    carry_out_copy: "{{ __carry_out_restoring.backup | combine({'path': __carry_out_copied.staged.path, 'sha256': __carry_out_copied.staged.sha256}) }}"
 
 - name: Note the copy on the node, so that it can be restored without the store
   ansible.builtin.copy:
     dest: /var/lib/kmsops/staged.json
-    content: "{{ __carry_out_restoring.staged | combine({'copy': __carry_out_copy, 'production': __carry_out_restoring.production}) | to_json }}"
+    content: "{{ __carry_out_restoring.staged | combine({'copy': carry_out_copy, 'production': __carry_out_restoring.production}) | to_json }}"
     owner: root
     group: root
     mode: '0600'

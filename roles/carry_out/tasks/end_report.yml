@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Needs __carry_out_problem, which may be empty.
+# Needs carry_out_problem, which may be empty.
 - name: Record the result
   ansible.builtin.import_tasks: report.yml
 

@@ -105,7 +105,7 @@
         file: "{{ __carry_out_cleans_up | ternary('record_phase', 'end_report') }}.yml"
       when: __carry_out_report | length > 0
       vars:
-        __carry_out_problem: "{{ __carry_out_failure }}"
+        carry_out_problem: "{{ __carry_out_failure }}"
 
     - name: Record the time of a run that has failed after the check of the keys
       ansible.builtin.include_tasks: record_time.yml

@@ -9,7 +9,7 @@
     id: "{{ __carry_out_report }}"
     state: "{{ __carry_out_phase | ternary('step', 'failed') }}"
     step: "{{ __carry_out_phase | default(omit, true) }}"
-    problem: "{{ __carry_out_problem | default('') | replace('\n', ' ') }}"
+    problem: "{{ carry_out_problem | default('') | replace('\n', ' ') }}"
     backup: "{{ (carry_out_plan.restores | default({}, true)).backup.id | default(omit, true) }}"
     run: "{{ omit if __carry_out_rehearses else __carry_out_run_time }}"
   delegate_to: "{{ __carry_out_store_host }}"

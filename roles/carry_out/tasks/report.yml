@@ -1,11 +1,11 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Begins the report of a drill or a recovery. With __carry_out_problem, which may be empty, ends it.
+# Begins the report of a drill or a recovery. With carry_out_problem, which may be empty, ends it.
 - name: Name the run
   ansible.builtin.set_fact:
     __carry_out_run: "{{ carry_out_plan.host.run_id | default(carry_out_run_id, true) | default(__carry_out_new_run, true) }}"
-  when: __carry_out_problem is not defined
+  when: carry_out_problem is not defined
 
 # Compared before and after a rehearsal, to show that production has not changed.
 - name: Read the checksum of config.yaml on the production members
@@ -14,10 +14,10 @@
     checksum_algorithm: sha256
     get_mime: false
     get_attributes: false
-  delegate_to: "{{ __rehearsal_member }}"
+  delegate_to: "{{ __carry_out_member }}"
   loop: "{{ carry_out_plan.production.hosts }}"
   loop_control:
-    loop_var: __rehearsal_member
+    loop_var: __carry_out_member
   failed_when: false
   ignore_unreachable: true
   when: __carry_out_rehearses
@@ -43,7 +43,7 @@
     production: "{{ carry_out_plan.production.described if __carry_out_rehearses or not __carry_out_ends else {} }}"
     configs: "{{ __carry_out_configs.results | default([]) }}"
     objects: "{{ (carry_out_proof if __carry_out_ends else carry_out_canary).objects | default(omit, true) }}"
-    problem: "{{ __carry_out_problem | default('') | replace('\n', ' ') }}"
+    problem: "{{ carry_out_problem | default('') | replace('\n', ' ') }}"
     proved: >-
       {{ ['canary ' ~ __carry_out_canary_name ~ ' of ' ~ carry_out_proof.written_at
           ~ ': its keys decrypt, sign and compute MACs'] if carry_out_proof.sequence is defined else [] }}
@@ -55,11 +55,11 @@
   ignore_unreachable: true
   when: carry_out_plan.log.cluster_id is defined
   vars:
-    __carry_out_ends: "{{ __carry_out_problem is defined }}"
+    __carry_out_ends: "{{ carry_out_problem is defined }}"
   register: carry_out_reported
 
 - name: Show that the run is not recorded
   kmsops.fortanix_dsm.show:
     warning: "{{ __carry_out_not_recorded }}"
   when: carry_out_reported.drill is not defined
-  register: __carry_out_unrecorded
+  register: carry_out_unrecorded

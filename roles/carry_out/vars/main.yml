@@ -86,11 +86,11 @@ __carry_out_not_recorded: >-
 __carry_out_phase: ''
 # The cluster whose waiting deliveries a plan counts
 __carry_out_delivering: >-
-  {{ __carry_out_ledger.folded | kmsops.fortanix_dsm._rival_of(
+  {{ carry_out_ledger.folded | kmsops.fortanix_dsm._rival_of(
        inventory_hostname | kmsops.fortanix_dsm._reported_cluster if carry_out_goal.goal | default('') == 'open' else '') }}
 __carry_out_deliveries: >-
   {{ __carry_out_sources | kmsops.fortanix_dsm.dsm_ship_sources(
-       groups['all'], login={'key_file': __carry_out_store_key, 'known_hosts': __carry_out_known_hosts}, folded=__carry_out_ledger.folded,
+       groups['all'], login={'key_file': __carry_out_store_key, 'known_hosts': __carry_out_known_hosts}, folded=carry_out_ledger.folded,
        fingerprint=__carry_out_delivering) }}
 __carry_out_service:
   address: "{{ __carry_out_service_address | default(__carry_out_service_name, true) }}"

@@ -34,5 +34,5 @@
 - name: Save the state of the node, and what the store has
   ansible.builtin.set_fact:
     node_state_found: "{{ carry_out_plan.state }}"
-    node_state_ledger: "{{ __carry_out_ledger | default({}) }}"
-    node_state_catalogue: "{{ __carry_out_catalogue | default({}) }}"
+    node_state_ledger: "{{ carry_out_ledger | default({}) }}"
+    node_state_catalogue: "{{ carry_out_catalogue | default({}) }}"

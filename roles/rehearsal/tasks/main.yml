@@ -64,24 +64,24 @@
   vars:
     carry_out_entry: rehearsal
     carry_out_goal: {goal: rehearse}
-    __carry_out_problem: "{{ __rehearsal_problem | default('') }}"
+    carry_out_problem: "{{ __rehearsal_problem | default('') }}"
   when: carry_out_reported.drill is defined and not carry_out_reported.drill.ended
 
 - name: Show what the isolation has blocked
   kmsops.fortanix_dsm.show:
-    outcome: "{{ __carry_out_blocked }}"
-  when: __carry_out_blocked is defined
+    outcome: "{{ carry_out_blocked }}"
+  when: carry_out_blocked is defined
 
 - name: Fail as the rehearsal did
   ansible.builtin.fail:
-    msg: "{{ [__rehearsal_problem, __carry_out_unrecorded.msg | default('')] | select | join('\n') }}"
+    msg: "{{ [__rehearsal_problem, carry_out_unrecorded.msg | default('')] | select | join('\n') }}"
   when: __rehearsal_problem is defined
 
 # Without its record, a rehearsal proves nothing to an auditor.
 - name: Fail if the rehearsal is not recorded
   ansible.builtin.fail:
-    msg: "The keys decrypt on {{ inventory_hostname }}, and it is empty again. {{ __carry_out_unrecorded.msg }}"
-  when: __carry_out_unrecorded.msg is defined
+    msg: "The keys decrypt on {{ inventory_hostname }}, and it is empty again. {{ carry_out_unrecorded.msg }}"
+  when: carry_out_unrecorded.msg is defined
 
 # After the record has ended, so that it neither counts for the recovery time nor keeps the node isolated.
 - name: Try the task files that redirect clients

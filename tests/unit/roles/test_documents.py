@@ -95,6 +95,17 @@ def test_variables_are_read_with_the_filter_that_knows_options_and_defaults() ->
     assert found == {"dsm_rehearsal_allowed"}
 
 
+def test_private_variables_are_read_only_by_their_own_role() -> None:
+    """A caller may pass one. What several roles read begins with ``__dsm_``, or is a result of the role."""
+    top = ROLES[0].parents[1]
+    strangers = []
+    for path in [*top.glob("roles/**/*.yml"), *top.glob("roles/**/*.j2"), *top.glob("playbooks/**/*.yml")]:
+        others = "|".join(role.name for role in ROLES if role not in path.parents)
+        read = re.findall(rf"\b__(?:{others})_\w+\b(?!:)", path.read_text("utf-8"))
+        strangers += [f"{path.relative_to(top)}: {name}" for name in read]
+    assert strangers == []
+
+
 def test_the_filter_is_only_asked_for_variables_that_exist() -> None:
     top = ROLES[0].parents[1]
     text = "".join(

@@ -52,4 +52,4 @@
   ansible.builtin.include_tasks: end_report.yml
   when: __carry_out_report | length > 0 and not __carry_out_cleans_up
   vars:
-    __carry_out_problem: "{{ '' if carry_out_proof.sequence is defined else carry_out_proof.msg }}"
+    carry_out_problem: "{{ '' if carry_out_proof.sequence is defined else carry_out_proof.msg }}"

@@ -22,14 +22,14 @@
     expected_serial: "{{ 'dsm_serial' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
     kubeconfig: "{{ 'dsm_kubeconfig' | kmsops.fortanix_dsm._setting }}"
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
-  register: __carry_out_created
+  register: carry_out_created
 
 - name: Record the new cluster
   ansible.builtin.import_tasks: ../record.yml
   vars:
     __carry_out_event:
       kind: trial_created
-      data: {fingerprint: "{{ __carry_out_created.fingerprint }}", drill: "{{ __carry_out_step.purpose == 'rehearsal' }}"}
+      data: {fingerprint: "{{ carry_out_created.fingerprint }}", drill: "{{ __carry_out_step.purpose == 'rehearsal' }}"}
 
 # The release decides which backups fit. Without a cluster, the host may not know its own.
 - name: Wait until the new cluster tells its release

@@ -29,8 +29,8 @@
 
 - name: Keep the answers for the report
   ansible.builtin.set_fact:
-    __carry_out_inspected: >-
-      {{ __carry_out_inspected | default([]) + [{
+    carry_out_inspected: >-
+      {{ carry_out_inspected | default([]) + [{
            'answers': __carry_out_read.answers,
            'waited': __carry_out_started.elapsed | default(none),
            'tried_copy': __carry_out_wiped.tried | default(none)}] }}

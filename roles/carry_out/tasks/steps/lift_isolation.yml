@@ -25,7 +25,7 @@
 # A test and a rehearsal say that after their result.
 - name: Save what the firewall has blocked
   ansible.builtin.set_fact:
-    __carry_out_blocked:
+    carry_out_blocked:
       - >-
         The isolation of {{ __carry_out_step.host }} has blocked its connections to {{ __carry_out_lifted.blocked | join(', ') }}.
         If DSM needs one of them to start, add it to dsm_isolation_allow.

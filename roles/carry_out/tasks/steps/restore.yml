@@ -7,7 +7,7 @@
     __carry_out_restoring: "{{ __carry_out_step }}"
   when:
     - not __carry_out_step.is_staged
-    - (__carry_out_copy | default({})).id | default('') != __carry_out_step.backup.id
+    - (carry_out_copy | default({})).id | default('') != __carry_out_step.backup.id
 
 - name: Record the phase
   ansible.builtin.import_tasks: ../record_phase.yml
@@ -19,7 +19,7 @@
 
 - name: Restore the backup (at most 2 h for each command)
   kmsops.fortanix_dsm.restore:
-    candidates: ["{{ __carry_out_step.backup if __carry_out_step.is_staged else __carry_out_copy }}"]
+    candidates: ["{{ __carry_out_step.backup if __carry_out_step.is_staged else carry_out_copy }}"]
     steps: "{{ 'dsm_restore_steps' | kmsops.fortanix_dsm._setting }}"
     confirm: "{{ __carry_out_step.node }}"
     host_role: dr

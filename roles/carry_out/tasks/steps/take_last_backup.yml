@@ -30,20 +30,20 @@
     - name: Fail unless the requested backup was recognised
       ansible.builtin.fail:
         msg: "NO_NEW_BACKUP: no delivery is known to be the backup that was started. What to do: run this playbook again."
-      when: __backup_ship_requested | length == 0
+      when: __dsm_requested_backup | length == 0
 
     - name: Pin the backup, so that retention keeps it
       kmsops.fortanix_dsm.backup_pin:
         store: "{{ __carry_out_store_path }}"
         cluster_id: "{{ carry_out_plan.log.cluster_id }}"
-        id: "{{ __backup_ship_requested }}"
+        id: "{{ __dsm_requested_backup }}"
         who: "{{ 'dsm_attested_by' | kmsops.fortanix_dsm._setting | default('kmsops.fortanix_dsm', true) }}"
         why: "{{ __carry_out_step.why }}"
       delegate_to: "{{ __carry_out_store_host }}"
 
     - name: Show which backup has the writes to the recovery
       kmsops.fortanix_dsm.show:
-        outcome: "The store keeps {{ __backup_ship_requested }} as the last backup of the recovery. To fetch keys from it, see docs/after-the-disaster.md."
+        outcome: "The store keeps {{ __dsm_requested_backup }} as the last backup of the recovery. To fetch keys from it, see docs/after-the-disaster.md."
       when: __carry_out_step.of_recovery
   rescue:
     # The next plan decides whether the run may go on without it.
