@@ -49,6 +49,14 @@ def test_a_readme_shows_the_role_with_variables_that_it_has(role: Path) -> None:
     assert f"ansible-doc -t role kmsops.fortanix_dsm.{role.name}`" in text
 
 
+def test_a_role_has_the_metadata_and_the_headers_that_ansible_expects(role: Path) -> None:
+    about = yaml.safe_load((role / "meta" / "main.yml").read_text("utf-8"))["galaxy_info"]
+    specs = yaml.safe_load((role / "meta" / "argument_specs.yml").read_text("utf-8"))["argument_specs"]
+    assert about["description"] == specs["main"]["short_description"]
+    for template in role.glob("templates/*"):
+        assert "\n{{ ansible_managed | comment }}\n" in template.read_text("utf-8"), template
+
+
 def is_default(specified: Any, written: Any) -> bool:
     """Whether a default is as specified. In role ``carry_out``, it comes after the option of the calling role."""
     after_option = re.fullmatch(r"\{\{ __dsm_options\.\w+ \| default\((.*?)(, true)?\) \}\}", str(written))
