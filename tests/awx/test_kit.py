@@ -125,7 +125,7 @@ def test_each_approval_of_a_failback_allows_one_more_stage(approvals: int) -> No
 
 def test_what_is_compared_is_what_the_task_sends() -> None:
     """A field that is only sent would never be updated, and a field that is only compared would always differ."""
-    (block,) = yaml.safe_load((ROOT / "awx" / "tasks" / "apply.yml").read_text("utf-8"))
+    (block,) = yaml.safe_load((ROOT / "playbooks/private/awx/apply.yml").read_text("utf-8"))
     sent = {
         key: task[key] for task in block["block"] for key in ("awx.awx.job_template", "awx.awx.schedule") if key in task
     }

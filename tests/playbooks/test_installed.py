@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -15,6 +16,13 @@ ROOT = Path(__file__).resolve().parents[2]
 BIN = Path(sys.executable).parent
 #: Files that only developers need.
 DEVELOPMENT = {"tests", "lab", "bench", "molecule", "requirements", "build", ".venv", ".ci"}
+
+
+def test_playbooks_reach_nothing_outside_of_their_four_folders() -> None:
+    """Packages of distributions keep only meta, plugins, roles and playbooks."""
+    files = [*ROOT.glob("playbooks/**/*.yml"), *ROOT.glob("roles/*/[tvd]*/**/*.yml")]
+    outside = re.compile(r"\.\./(awx|docs|examples|extensions)/")
+    assert [path for path in files if outside.search(path.read_text("utf-8"))] == []
 
 
 def galaxy(home: Path, *arguments: str) -> str:

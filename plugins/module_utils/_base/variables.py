@@ -923,8 +923,8 @@ VARIABLES = (
         "dict",
         None,
         HIDDEN,
-        "Changed times of schedules in AWX, by their names in `awx/kit.yml`: `every`, `day` and `at`. `false` disables "
-        "one.",
+        "Changed times of [schedules in AWX](awx.md#5-rehearse), by their names: `every`, `day` and `at`. `false` "
+        "disables one.",
     ),
     Variable("dsm_awx_time_zone", "str", "UTC", OPEN, "Time zone of the schedules in AWX, such as `Europe/Madrid`."),
     Variable(

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Plans what playbook ``awx_setup`` creates in AWX, from ``awx/kit.yml`` and the ``dsm_awx_*`` variables. Pure."""
+"""Plans what playbook ``awx_setup`` creates in AWX, from its ``kit.yml`` and the ``dsm_awx_*`` variables. Pure."""
 
 from __future__ import annotations
 
@@ -386,7 +386,7 @@ def _role_ids(found: t.Iterable[Data], name: str) -> dict[str, int]:
 def roles_of(answers: t.Iterable[Data]) -> list[dict[str, t.Any]]:
     """Return each ``role`` that anybody holds, with the IDs of its ``users`` and ``teams``, and their ``names``.
 
-    :param answers: the results of ``awx/tasks/holders.yml``
+    :param answers: the results of ``playbooks/private/awx/holders.yml``
     """
     held = []
     for answer in answers:

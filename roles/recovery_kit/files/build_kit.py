@@ -37,6 +37,7 @@ HERE = Path(__file__).resolve().parent
 COLLECTION = "collections/ansible_collections/kmsops/fortanix_dsm"
 #: The directory in the archive.
 TOP = "recovery-kit"
+RUNBOOK = "disaster-runbook"
 NO_HOSTS = b"all: {}\n"
 #: Parts of the collection that playbooks or people need.
 PARTS = ("docs", "examples", "meta", "playbooks", "plugins", "roles")
@@ -153,6 +154,9 @@ def add_collection(kit: Kit, root: Path, node: str) -> None:
         if file.parent == root / "docs" and file.suffix == ".md":
             page = kit_pages.documentation(data.decode("utf-8"), node, f"../{COLLECTION}")
             kit.files[f"runbook/{file.stem}.html"] = page.encode()
+    # Packages of distributions leave the documentation out, so the role has the runbook, too.
+    runbook = kit_pages.without_links((HERE / f"{RUNBOOK}.md").read_text("utf-8"))
+    kit.files.setdefault(f"runbook/{RUNBOOK}.html", kit_pages.documentation(runbook, node, "").encode())
 
 
 def files_of_collection(root: Path) -> list[Path]:

@@ -22,6 +22,7 @@ pre { background: #f3f3f3; padding: .7rem; overflow-x: auto; } code { background
 COMMAND = re.compile(r"ansible-playbook -i inventory kmsops\.fortanix_dsm\.")
 #: The name of the DR node in the documentation.
 EXAMPLE_NODE = "oor-dsm1"
+_LINK = re.compile(r"\[([^\]]+)\]\(([^)\s]+)\)")
 
 
 def page(title: str, body: str) -> str:
@@ -40,9 +41,14 @@ def documentation(text: str, node: str, collection: str) -> str:
     """
     text = COMMAND.sub("./recover.sh ", re.sub(r"<!--.*?-->", "", text, flags=re.DOTALL))
     if node:
-        text = text.replace(f" Replace `{EXAMPLE_NODE}` by the name of your DR node.", "").replace(EXAMPLE_NODE, node)
+        text = text.replace(f" Replace `{EXAMPLE_NODE}` with your DR node.", "").replace(EXAMPLE_NODE, node)
     title = re.search(r"^# (.*)$", text, re.MULTILINE)
     return page(title[1] if title else "", rendered(text, collection))
+
+
+def without_links(text: str) -> str:
+    """Return Markdown with the words of each link in its place."""
+    return _LINK.sub(r"\1", text)
 
 
 def rendered(text: str, collection: str = "") -> str:
@@ -111,11 +117,7 @@ def _inline(text: str, collection: str) -> str:
     text = re.sub(r"`([^`]+)`", aside, html.escape(text, quote=False))
     text = re.sub(r"\*\*(.+?)\*\*", r"<strong>\1</strong>", text)
     text = re.sub(r"(?<![\w*])\*([^*]+)\*(?![\w*])", r"<em>\1</em>", text)
-    text = re.sub(
-        r"\[([^\]]+)\]\(([^)\s]+)\)",
-        lambda found: f'<a href="{html.escape(_target(found[2], collection))}">{found[1]}</a>',
-        text,
-    )
+    text = _LINK.sub(lambda found: f'<a href="{html.escape(_target(found[2], collection))}">{found[1]}</a>', text)
     return re.sub("\0(\\d+)\0", lambda found: codes[int(found[1])], text)
 
 

@@ -237,6 +237,16 @@ def test_the_runbook_has_the_commands_of_the_kit() -> None:
     page = kit_pages.documentation((ROOT / "docs/disaster-runbook.md").read_text("utf-8"), "dr1", "..")
     assert "\n./recover.sh fail_over -e dsm_confirm=dr1 --check<" in page
     assert "<td><strong>Wait.</strong> Nodes rejoin by themselves. Remove nothing.</td>" in page
+    assert "Replace <code>dr1" not in page
+
+
+def test_a_collection_without_its_documentation_gives_the_kit_the_runbook(tmp_path: Path) -> None:
+    own_copy = ROOT / "roles/recovery_kit/files/disaster-runbook.md"
+    assert own_copy.read_bytes() == (ROOT / "docs/disaster-runbook.md").read_bytes(), "run make pages"
+    kit = Kit(Passwords(b"one", [], []))
+    build_kit.add_collection(kit, tmp_path, "dr1")
+    page = kit.files["runbook/disaster-runbook.html"].decode()
+    assert "./recover.sh fail_over -e dsm_confirm=dr1 --check" in page and "<a " not in page
 
 
 @pytest.mark.nightly
