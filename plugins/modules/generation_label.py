@@ -14,7 +14,11 @@ description:
     which cluster is production if the event log of the store is lost or outdated. The highest number is production.
   - Nodes that only joined to be prepared as DR nodes have the label C(kmsops-guest) instead.
   - If Kubernetes does not accept a label, this is only a warning.
+notes:
+  - No key of O(appliance) changes what this module does. It has that option since version 0.3.0, so that
+    C(module_defaults) can set it for the whole group.
 extends_documentation_fragment:
+  - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
   - kmsops.fortanix_dsm.kubeconfig
@@ -132,6 +136,7 @@ def body(shell: module.Shell) -> module.Outcome:
 
 def main() -> None:
     spec = module.kubeconfig_spec(20.0)
+    spec.update(module.appliance_spec())
     for option, elements in (("generations", "dict"), ("guests", "str"), ("adopted", "str")):
         spec[option] = {"type": "list", "elements": elements, "default": []}
     module.run_module(spec, body)

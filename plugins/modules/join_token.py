@@ -15,7 +15,11 @@ description:
   - Only deletes tokens with this mark. Other tokens are never deleted.
   - The token is a secret that allows nodes to join the cluster. Use C(no_log) for the task, and delete the token after
     the join, but never while a join is pending.
+notes:
+  - No key of O(appliance) changes what this module does. It has that option since version 0.3.0, so that
+    C(module_defaults) can set it for the whole group.
 extends_documentation_fragment:
+  - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
   - kmsops.fortanix_dsm.kubeconfig
@@ -194,6 +198,7 @@ def main() -> None:
     module.run_module(
         dict(
             module.kubeconfig_spec(),
+            **module.appliance_spec(),
             state={"type": "str", "choices": ["present", "absent"], "default": "present"},
             min_ttl={"type": "int", "default": 3600},
             ttl={"type": "int", "default": 14400},
