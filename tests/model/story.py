@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plays stories: commands that an operator runs and ordinary events, separated by semicolons.
 
-``open d1 accepting IS_IT_OFF:c1`` accepts a reason, ``using copy`` uses another store, ``cut after 2`` ends the run
-after two steps, and ``after 2: abort`` lets something else happen meanwhile: an event, or a run of a second controller.
+``open d1 accepting IS_IT_OFF:c1`` accepts a reason, ``using copy`` uses another store, ``cut after restore`` ends the
+run after that step, and ``after join d2: abort`` lets something else happen meanwhile: an event, or a run of a second
+controller. The search counts steps, as in ``cut after 2``. Tests name them, so that a new step does not move the cut.
 """
 
 from __future__ import annotations
@@ -85,12 +86,16 @@ class Outcome(NamedTuple):
 
 
 class Command(NamedTuple):
-    """A command as a story writes it. ``meanwhile``: what happens after ``after`` steps, "" if the run is cut off."""
+    """A command as a story writes it.
+
+    ``after``: a number of steps, or the name of one, with its host if that matters.
+    ``meanwhile``: what happens then, "" if the run is cut off.
+    """
 
     name: str
     accept: frozenset[str] = NONE
     store: str = "store"
-    after: int = -1
+    after: int | str = -1
     meanwhile: str = ""
 
     @classmethod
@@ -98,14 +103,20 @@ class Command(NamedTuple):
         text, _, when = text.replace(" cut after ", " after ").partition(" after ")
         text, _, codes = text.partition(" accepting ")
         name, _, store = text.partition(" using ")
-        number, _, event = when.partition(": ")
-        return cls(name, frozenset(filter(None, codes.split(","))), store or "store", int(number or -1), event)
+        step, _, event = when.partition(": ")
+        moment = int(step) if step.isdigit() else step or -1
+        return cls(name, frozenset(filter(None, codes.split(","))), store or "store", moment, event)
+
+    def is_interrupted_after(self, done: tuple[Step, ...]) -> bool:
+        if isinstance(self.after, int):
+            return len(done) == self.after
+        return any(self.after in (step.kind.name, f"{step.kind.name} {step.subject}") for step in done[-1:])
 
     def __str__(self) -> str:
         other = f" using {self.store}" if self.store != "store" else ""
         accepting = f" accepting {','.join(sorted(self.accept))}" if self.accept else ""
         when = f" after {self.after}: {self.meanwhile}" if self.meanwhile else f" cut after {self.after}"
-        return f"{self.name}{other}{accepting}" + (when if self.after >= 0 else "")
+        return f"{self.name}{other}{accepting}" + (when if self.after != -1 else "")
 
 
 @lru_cache(maxsize=4096)
@@ -218,7 +229,7 @@ class _Run:
         return planned, facts
 
     def _is_interrupted(self) -> bool:
-        return len(self._goal.done) == self._command.after and not self._disturbed
+        return self._command.is_interrupted_after(self._goal.done) and not self._disturbed
 
     def _let_happen(self) -> None:
         told = tell(self._tasks.world, self._command.meanwhile)

@@ -4,9 +4,11 @@
 
 from __future__ import annotations
 
+import re
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
+from pathlib import Path
 from typing import Any, NamedTuple
 from unittest import mock
 
@@ -339,7 +341,7 @@ KNOWN = (
     ),
     Known(
         "the newest backup is given up unread",
-        "prepare d1; write; backup of a1; ship cut after 1; power lost at A; fail_over d1",
+        "prepare d1; write; backup of a1; ship cut after ship; power lost at A; fail_over d1",
         [*instead("should_open", only_verified), *instead("is_worth_a_try", only_verified)],
         "done",
     ),
@@ -435,7 +437,7 @@ KNOWN = (
     ),
     Known(
         "a node that became a member by a replacement is wiped",
-        "prepare d2 cut after 2; a3 dies; replace a3 by d2; prepare d2",
+        "prepare d2 cut after join_as_guest; a3 dies; replace a3 by d2; prepare d2",
         instead("to_be_member", never_adopted),
     ),
     Known(
@@ -555,7 +557,7 @@ KNOWN = (
     ),
     Known(
         "the keyspace names the new site, whose nodes have not fetched the data",
-        f"{LEFT_AS_IT_IS}; {AWAY} cut after 2; copies named by hand; {AWAY}",
+        f"{LEFT_AS_IT_IS}; {AWAY} cut after join d1; copies named by hand; {AWAY}",
         instead("lacks", lacks_by_the_settings, copies.Copies),
         "done",
     ),
@@ -567,7 +569,8 @@ KNOWN = (
     ),
     Known(
         "another run adds a node after the repair",
-        "this DSM removes no node with a copy; prepare d1; move to a1,a2,d2 after 6: move to a1,a2,a3,d2,s1",
+        "this DSM removes no node with a copy; prepare d1; "
+        "move to a1,a2,d2 after check_service: move to a1,a2,a3,d2,s1",
         instead("to_repair", repaired_once),
         "done",
     ),
@@ -576,7 +579,7 @@ KNOWN = (
     ),
     Known(
         "a node leaves although the keyspace needs its copy",
-        f"{LEFT_AS_IT_IS}; {AWAY} cut after 2; copies named by hand; replace a3 by d1",
+        f"{LEFT_AS_IT_IS}; {AWAY} cut after join d1; copies named by hand; replace a3 by d1",
         [*without(leave_rules.copies_stay, service_rules.new_site_has_the_data), *instead("to_grow", only_joined)],
         "done",
     ),
@@ -588,7 +591,7 @@ KNOWN = (
     ),
     Known(
         "both sites stay equal because the store is down",
-        f"prepare d1; {AWAY} cut after 8; store dies; lead to d1,d2,s1",
+        f"prepare d1; {AWAY} cut after check_service; store dies; lead to d1,d2,s1",
         instead("sides", lambda *_unused: Sides(), planner),
         "done",
     ),
@@ -625,7 +628,7 @@ KNOWN = (
     ),
     Known(
         "a DR node is wiped that was visiting production when that burnt",
-        "prepare d1; prepare d1 again cut after 1; write; A burns; fail_over d1",
+        "prepare d1; prepare d1 again cut after join_as_guest; write; A burns; fail_over d1",
         instead("_is_disposable", guests_are_disposable),
         "refused STRANDED_MEMBER",
     ),
@@ -655,20 +658,20 @@ KNOWN = (
     ),
     Known(
         "an empty cluster that is said to be restored becomes production",
-        f"prepare d1; power lost at A; fail_over d1 cut after 2; {OPEN},HALF_DONE:c2; {OPEN}",
+        f"prepare d1; power lost at A; fail_over d1 cut after create; {OPEN},HALF_DONE:c2; {OPEN}",
         without(service_rules.has_any_data),
         "done",
     ),
     Known(
         "a cluster that was restored by hand is overwritten",
-        f"{BALANCER}; prepare d1; power lost at A; fail_over d1 cut after 2; d1 restored by hand; clients write to d1; "
-        f"{NO_BALANCER}; fail_over d1",
+        f"{BALANCER}; prepare d1; power lost at A; fail_over d1 cut after create; d1 restored by hand; "
+        f"clients write to d1; {NO_BALANCER}; fail_over d1",
         without(recovery_rules.nobody_uses_the_cluster),
         "refused WAS_OPENED:c2",
     ),
     Known(
         "a rehearsal that clients were led to is cleaned up",
-        "prepare d1; rehearse d1 cut after 3; power lost at A; clients write to d1; fail_over d1",
+        "prepare d1; rehearse d1 cut after restore; power lost at A; clients write to d1; fail_over d1",
         without(wipe_rules.serves_nobody, wipe_rules.a_token_names_the_recovery),
         "refused SERVICE_LEADS_HERE",
     ),
@@ -680,7 +683,7 @@ KNOWN = (
     ),
     Known(
         "clients come in with the end of the isolation, while the old site runs",
-        f"prepare d1; {LOST} cut after 5; power back at A; {BALANCER}; {OPEN} cut after 1",
+        f"prepare d1; {LOST} cut after accept; power back at A; {BALANCER}; {OPEN} cut after lift_isolation",
         with_rules(lift_isolation=(), redirect=()),
         "refused NOT_FENCED",
     ),
@@ -693,7 +696,7 @@ KNOWN = (
     ),
     Known(
         "a rehearsal that clients use can never become production",
-        "prepare d1; rehearse d1 cut after 3; power lost at A; clients write to d1; "
+        "prepare d1; rehearse d1 cut after restore; power lost at A; clients write to d1; "
         f"declare d1 accepting CLIENTS_ELSEWHERE:d1; {OPEN}",
         instead("_may_be_used", never),
         "done",
@@ -738,7 +741,7 @@ KNOWN = (
 def test_nodes_get_their_copies_also_after_those_of_the_other_site_were_lowered() -> None:
     """Only a second run can bring that about, and the first one then stops, because clients have moved."""
     now = beginning()
-    for text in f"{LEFT_AS_IT_IS}; {AWAY} cut after 2".split("; "):
+    for text in f"{LEFT_AS_IT_IS}; {AWAY} cut after join d1".split("; "):
         now = tell(now, text).world or now
     lowered = story.COMMANDS[AWAY]._replace(done=(Step(LOWER_COPIES, "d1", datacenter="A", copies=2),))
     assert move_goal.move(lowered, observation(now, "store", Tried(copies=True)).site) == Step(
@@ -834,14 +837,14 @@ GROWN_AT_HOME = (
         # The first store still has the DR node as a guest of the lost production.
         (
             (
-                "prepare d1 cut after 3; A burns; store copied; "
+                "prepare d1 cut after back_up; A burns; store copied; "
                 "open d1 using copy accepting IS_IT_OFF:c1,STRANDED_MEMBER:d1; declare d1"
             ),
             "done",
         ),
         # Clients are led to a recovery while the run that starts it over reads the next backup.
         (
-            f"{BALANCER}; prepare d1; fail_over d1; start_over d1 after 1: clients led to d1",
+            f"{BALANCER}; prepare d1; fail_over d1; start_over d1 after verify: clients led to d1",
             "refused SERVICE_LEADS_HERE",
         ),
         # A second store has missed the failover.
@@ -880,7 +883,10 @@ GROWN_AT_HOME = (
         ),
         # A copy of the store has missed that a guest stays.
         (
-            "prepare d1; prepare d2 cut after 1; store copied; move to a1,a2,d2; move to a1,a2,d2 using copy",
+            (
+                "prepare d1; prepare d2 cut after join_as_guest; store copied; "
+                "move to a1,a2,d2; move to a1,a2,d2 using copy"
+            ),
             "done",
         ),
         # The backup of one recovery was pruned, so that it cannot be compared with that of another.
@@ -912,7 +918,7 @@ GROWN_AT_HOME = (
             (
                 "prepare d1; ship; power lost at A; open d1 accepting IS_IT_OFF:c1; expand d2 with d1; power back at "
                 "A; join at a1,a2,a3 accepting RETIRED_MEMBER:a1,RETIRED_MEMBER:a2,RETIRED_MEMBER:a3; lead to "
-                "a1,a2,a3; expand d2 with d1; move to a1,a2,a3 after 1: expand s1 with d1"
+                "a1,a2,a3; expand d2 with d1; move to a1,a2,a3 after repair: expand s1 with d1"
             ),
             "done",
         ),
@@ -942,9 +948,9 @@ def test_a_replaced_node_gets_the_newest_backup_whose_master_key_it_had(meanwhil
 @pytest.mark.parametrize(
     ("first", "second", "wants"),
     [
-        ("open d1 before 2 accepting IS_IT_OFF:c1 cut after 5", "start_over d2", "refused NEWER_RECOVERY"),
-        ("open d1 before 2 accepting IS_IT_OFF:c1 cut after 6", "fail_over d2", "refused NEWER_RECOVERY"),
-        ("open d1 accepting IS_IT_OFF:c1 cut after 5", "fail_over d2", "done"),
+        ("open d1 before 2 accepting IS_IT_OFF:c1 cut after accept", "start_over d2", "refused NEWER_RECOVERY"),
+        ("open d1 before 2 accepting IS_IT_OFF:c1 cut after lift_isolation", "fail_over d2", "refused NEWER_RECOVERY"),
+        ("open d1 accepting IS_IT_OFF:c1 cut after accept", "fail_over d2", "done"),
     ],
 )
 def test_an_interrupted_redirection_heeds_a_recovery_that_was_made_since(first: str, second: str, wants: str) -> None:
@@ -961,7 +967,7 @@ def test_an_interrupted_redirection_heeds_a_recovery_that_was_made_since(first: 
     ],
 )
 def test_keys_are_checked_on_the_host_that_restored_them(then: str, wants: str) -> None:
-    unchecked = "prepare d1; power lost at A; fail_over d1 cut after 3; expand d2 with d1"
+    unchecked = "prepare d1; power lost at A; fail_over d1 cut after restore; expand d2 with d1"
     assert wrong(Known("", f"{unchecked}; {then}", [], wants)) == []
 
 
@@ -969,8 +975,8 @@ def test_keys_are_checked_on_the_host_that_restored_them(then: str, wants: str) 
     "meanwhile",
     [
         "lead to d1,d2,s1; backup of a1; d1 burns; power back at B",
-        "backup of a1; ship; d1 dies; new machine for d1; prepare d1 cut after 2",
-        "backup of a1; ship; backup of a1; d1 dies; new machine for d1; prepare d1 cut after 2; ship",
+        "backup of a1; ship; d1 dies; new machine for d1; prepare d1 cut after join_as_guest",
+        "backup of a1; ship; backup of a1; d1 dies; new machine for d1; prepare d1 cut after join_as_guest; ship",
     ],
 )
 def test_a_new_machine_does_not_inherit_the_backups_of_the_member_with_its_name(meanwhile: str) -> None:
@@ -982,7 +988,7 @@ def test_a_new_machine_does_not_inherit_the_backups_of_the_member_with_its_name(
 
 def test_a_move_that_plans_a_backup_while_both_sites_are_equal_is_found() -> None:
     never_equal = [mock.patch.object(Sides, "are_equal", False)]
-    known = Known("", f"prepare d1; {AWAY} cut after 5; {AWAY}", never_equal, "done")
+    known = Known("", f"prepare d1; {AWAY} cut after back_up; {AWAY}", never_equal, "done")
     assert wrong(known) == []
     assert "a backup is waited for while both sites are equal" in wrong_before(known)
 
@@ -1004,9 +1010,9 @@ def test_home_nodes_with_their_old_file_get_their_destination_applied() -> None:
     "joining",
     [
         f"{OPEN}; expand s1 with d1",
-        f"expand s1 with d1 after 1: {OPEN}; expand s1 with d1",
-        f"expand s1 with d1 cut after 1; {OPEN}; expand s1 with d1",
-        f"{OPEN} after 2: expand s1 with d1",
+        f"expand s1 with d1 after isolate: {OPEN}; expand s1 with d1",
+        f"expand s1 with d1 cut after isolate; {OPEN}; expand s1 with d1",
+        f"{OPEN} after lift_isolation: expand s1 with d1",
     ],
 )
 def test_a_node_that_joins_during_or_after_the_redirection_is_not_isolated(site_has: str, joining: str) -> None:
@@ -1021,3 +1027,10 @@ def test_a_member_that_the_redirection_has_missed_does_not_stay_isolated(site_ha
     known = Known("", line, instead("_to_be_reachable", lambda *_arguments: None), "done")
     assert wrong(known) == []
     assert wrong_before(known) == ["s1 is still isolated"]
+
+
+def test_stories_are_cut_after_a_step_that_they_name() -> None:
+    """With a number, each new step would move the cut, and the story would fail with an unrelated code."""
+    files = [Path(__file__), *Path(__file__).parents[1].glob("unit/plan/*.py")]
+    cuts = {cut for path in files for cut in re.findall(r"cut after (\w+)", path.read_text("utf-8"))}
+    assert len(cuts) > 5 and cuts <= set(STEP_KINDS)

@@ -156,7 +156,7 @@ def test_a_rehearsal_names_everything_that_is_missing_at_once() -> None:
 
 
 def test_without_the_canary_a_person_has_to_know_where_clients_arrive() -> None:
-    site = after("prepare d1; power lost at A; open d1 accepting IS_IT_OFF:c1 cut after 6")
+    site = after("prepare d1; power lost at A; open d1 accepting IS_IT_OFF:c1 cut after lift_isolation")
     assert codes(Goal("open", "d1", accept=frozenset({"IS_IT_OFF"})), site) == []
     blind = site._replace(unset=frozenset({"dsm_api_key"}))
     assert codes(Goal("open", "d1", accept=frozenset({"IS_IT_OFF"})), blind) == ["CANARY_NOT_PROVED"]
@@ -185,7 +185,7 @@ def test_every_rule_says_its_reason_and_every_remedy_has_words() -> None:
 
 
 def test_clients_are_not_led_to_nodes_without_data_whatever_the_goal_thinks(monkeypatch) -> None:
-    site = after(f"{LEFT_AS_IT_IS}; move to d1,d2,s1 cut after 2")
+    site = after(f"{LEFT_AS_IT_IS}; move to d1,d2,s1 cut after join d1")
     goal = AWAY._replace(redirect_clients=True)
     assert codes(goal, site) == []
     monkeypatch.setattr(Copies, "lacks", lambda self, node: False)
