@@ -13,6 +13,7 @@ import typing as t
 
 from .._base.documents import utc_seconds, utc_text
 from .._report.formatting import duration, when
+from .._report.heading import is_rehearsal
 from .._store.freshness import age, is_in_the_future
 from .duration import against_target
 
@@ -273,7 +274,7 @@ def _summarised(drill: dict[str, t.Any]) -> dict[str, t.Any]:
         seconds = drill["recovery_time"]["seconds"]
         took = "an unknown time" if seconds is None else duration(seconds)
         sentence = f"Passed on {where}: the backup of {taken} was restored in {took}, and its keys work."
-        if drill["scenario"] == "failover" or drill["id"].startswith("recovery-"):
+        if not is_rehearsal(drill):
             sentence = f"Restored on {where}: the backup of {taken}, in {took}. Its keys work."
     elif drill["result"] == FAILED:
         why = "; ".join(drill["differences"]) or ("nothing was proved" if drill["steps"] else "it could not begin")

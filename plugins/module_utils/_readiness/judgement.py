@@ -429,7 +429,7 @@ def _sentence(
     wrong = [fact for fact in facts if fact.state != GOOD]
     if not wrong and best is not None:
         time = f" in {between(recovery['low'], recovery['high'])}" if recovery["low"] is not None else ""
-        return f"Ready: {best.host.name} can take over{time}, losing {duration(lost)} of data."
+        return f"Ready: a backup can be restored on {best.host.name}{time}, losing {duration(lost)} of data."
     more = f" (and {count(len(wrong) - 1, 'more finding')})" if len(wrong) > 1 else ""
     reason = wrong[0].message.partition(": ")[0].rstrip(".")
     return f"{'At risk' if verdict == 'at_risk' else 'Not ready'}: {reason}{more}."

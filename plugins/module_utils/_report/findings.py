@@ -13,7 +13,7 @@ from .._base import playbooks
 from .._base.command_lines import COMMAND
 from .charts import icon
 from .formatting import Record, duration, moment, record, records, seconds_of, text, texts
-from .heading import STATES, is_drill, is_rehearsal, purpose
+from .heading import is_drill, is_rehearsal, purpose, verdict
 from .markup import Child, Html, breakable, join, tag
 from .parts import listing, marked, rest, section, table
 
@@ -94,12 +94,12 @@ def history(document: Record) -> Html | None:
         return section(HISTORY, tag("p", "There are none yet, so nothing proves that a recovery works."))
     rows = []
     for drill in drills[:MOST]:
-        state, words = STATES.get(text(drill.get("result")), ("unknown", "unknown"))
+        state, word = verdict({**drill, "kind": "drill"})
         figures = [duration(record(drill.get(name)).get("seconds")) for name in ("recovery_time", "data_loss")]
         rows.append(
             (
                 moment(drill.get("began"), clock=False),
-                tag("span", icon(state), " ", words, class_=f"{state} whole"),
+                tag("span", icon(state), " ", word.lower(), class_=f"{state} whole"),
                 purpose(drill),
                 tag("span", breakable(text(drill.get("node"), "unknown")), class_="name"),
                 *(figures if state == "good" else ["no result"] * 2),

@@ -23,8 +23,6 @@ SCENARIOS = {
     "region_lost": "Region lost",
     "unreachable": "Production unreachable",
     "corrupted": "Data corrupted",
-    "rehearsal": "Rehearsal",
-    "failover": "Failover",
 }
 #: What the two figures mean, here, in the terminal and in the documentation
 DATA_LOSS = "Age of the restored backup when the recovery begins."
@@ -44,15 +42,16 @@ def is_drill(document: Record) -> bool:
 
 
 def is_rehearsal(drill: Record) -> bool:
-    """Return whether a drill is a rehearsal. The record of a real recovery has another ID."""
-    return text(drill.get("id")).startswith("drill")
+    """Return whether a drill is a rehearsal, and no real recovery. Unless a person chose its ID, that tells."""
+    name = text(drill.get("id"))
+    if name.startswith(("drill", "recovery-")):
+        return name.startswith("drill")
+    return drill.get("scenario") == "rehearsal"
 
 
 def purpose(drill: Record) -> str:
     """Return what a drill was, with its scenario: ``Rehearsal (region lost)``."""
     scenario = text(drill.get("scenario"))
-    if scenario in ("rehearsal", "failover"):
-        return SCENARIOS[scenario]
     kind = "Rehearsal" if is_rehearsal(drill) else "Failover"
     return f"{kind} ({SCENARIOS[scenario].lower()})" if scenario in SCENARIOS else kind
 
@@ -61,6 +60,8 @@ def verdict(document: Record) -> tuple[str, str]:
     """Return the overall state and the word that the page shows for it."""
     found = text(document.get("result" if is_drill(document) else "verdict"))
     state, word = STATES.get(found, ("unknown", "result unknown"))
+    if found == "passed" and not is_rehearsal(document):
+        word = "restored"
     return state, word.capitalize()
 
 

@@ -50,7 +50,7 @@ def page(document: t.Mapping[str, t.Any]) -> str:
         findings.checks(document),
         nodes.all_backups(document),
         _origin(document),
-        _sign_off(),
+        _sign_off(document),
     )
     root = tag("html", tag("head", *map(Html, head)), tag("body", tag("main", body)), lang="en")
     return f"<!DOCTYPE html>\n{root}\n"
@@ -69,12 +69,14 @@ def _signed_by(document: Record) -> str:
     return text(record(document.get("log")).get("signed_by"))
 
 
-def _sign_off() -> Html:
-    """Show empty tables to fill in by hand."""
+def _sign_off(document: Record) -> Html:
+    """Show empty tables to fill in by hand. In print they may have a sheet of their own, so they name the report."""
+    written = moment(document.get("made_at") or document.get("began"))
     return section(
         "Findings and sign-off",
         tag("div", _blank(("Finding", "Owner", "Due"), 4)),
         tag("div", _blank(("Name and role", "Date", "Signature"), 2), style="margin-top:1rem"),
+        intro=join("For the report on ", heading.name_of_cluster(document), " of ", written, "."),
         class_="together",
     )
 

@@ -302,7 +302,7 @@ def test_the_report_says_what_is_lost_how_long_it_takes_and_what_comes_next() ->
     assert found["recovery"] == {"backup": "b2", "node": "dr1", "taken_at": "2026-12-22T01:13:00Z", "not_checked": ""}
     assert found["data_loss"] == {"seconds": 52 * 60, "target": 7200, "met": True}
     assert (found["recovery_time"]["low"], found["recovery_time"]["high"]) == (1200, 1500)
-    assert found["sentence"] == "Ready: dr1 can take over in 20 min to 25 min, losing 52 min of data."
+    assert found["sentence"] == "Ready: a backup can be restored on dr1 in 20 min to 25 min, losing 52 min of data."
     assert [one["at"] for one in found["next"]] == ["2026-12-22T03:13:00Z", "2027-02-22T10:31:09Z"]
     assert found["backups"][-1]["pairs"] == {"dr1": "presumed"}
 

@@ -188,6 +188,15 @@ def test_a_real_recovery_with_a_scenario_is_not_called_a_rehearsal() -> None:
     assert "Failover (region lost)" in page({**document, "id": "recovery-1"})
 
 
+def test_a_real_recovery_is_headed_restored_and_only_a_rehearsal_passed() -> None:
+    rehearsal = {**example("drill"), "result": "passed", "sentence": "Passed on dr1: it."}
+    recovery = {**rehearsal, "id": "recovery-1", "scenario": "corrupted", "sentence": "Restored on dr1: it."}
+    assert "<strong>Restored</strong><span> on dr1" in page(recovery)
+    assert "passed" not in page(recovery).lower()
+    assert "passed" not in page({"kind": "readiness", "drills": [recovery]}).lower()
+    assert "<strong>Passed</strong>" in page(rehearsal)
+
+
 def test_a_drill_in_the_lab_says_so_at_the_top() -> None:
     document = example("drill")
     assert "stand-in" not in page(document)
