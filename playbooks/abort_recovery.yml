@@ -12,7 +12,7 @@
     # The run may change which cluster that is.
     __dsm_tells_production: true
 
-- name: Ask all nodes what they are
+- name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 

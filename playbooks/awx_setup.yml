@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Creates the objects that private/awx/kit.yml lists. Only AWX is contacted, no host of the inventory.
+# Creates the objects that vars/awx_kit.yml lists. Only AWX is contacted, no host of the inventory.
 - name: Select the hosts
   ansible.builtin.import_playbook: private/select_hosts.yml
   vars: {__dsm_on_controller: true}
@@ -41,7 +41,7 @@
   tasks:
     - name: Read what AWX should have
       ansible.builtin.include_vars:
-        file: "{{ playbook_dir }}/private/awx/kit.yml"
+        file: "{{ playbook_dir }}/vars/awx_kit.yml"
         name: __dsm_awx_kit
 
     - name: Fail if something is missing

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Without an inventory: ansible-playbook -i dsm1.example.com,dr1.example.com, --become kmsops.fortanix_dsm.check_appliance
+# Without an inventory: ansible-playbook -i fra-dsm1,oor-dsm1, --become kmsops.fortanix_dsm.check_appliance
 - name: Check the inventory
   ansible.builtin.import_playbook: check_inventory.yml
   vars:

@@ -9,7 +9,7 @@
     dsm_runs_on: "{{ [__dsm_nodes_group, __dsm_dr_nodes_group, __dsm_spare_nodes_group] }}"
     __dsm_tells_production: true
 
-- name: Ask all hosts what they are
+- name: Gather the state of all hosts
   ansible.builtin.import_playbook: private/observe.yml
 
 # Runs on all hosts, so that --limit cannot skip it, but connects to none.

@@ -13,7 +13,7 @@
       dsm_address: "{{ [__dsm_spare_nodes_group, __dsm_dr_nodes_group] }}"
     dsm_runs_on: "{{ [__dsm_spare_nodes_group, __dsm_dr_nodes_group] }}"
 
-- name: Ask all nodes what they are
+- name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 

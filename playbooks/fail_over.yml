@@ -10,7 +10,7 @@
       dsm_address: ["{{ __dsm_dr_host }}"]
     dsm_runs_on: ["{{ __dsm_dr_host }}"]
 
-- name: Ask all nodes what they are
+- name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 

@@ -30,7 +30,7 @@
             message: a move changes the hosts of both sites, also those that --limit excludes
             remedy: omit --limit
 
-- name: Ask all nodes what they are
+- name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 

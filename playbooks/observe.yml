@@ -5,5 +5,5 @@
 - name: Select the hosts
   ansible.builtin.import_playbook: private/select_hosts.yml
 
-- name: Ask all hosts what they are
+- name: Gather the state of all hosts
   ansible.builtin.import_playbook: private/observe.yml

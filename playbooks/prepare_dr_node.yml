@@ -24,7 +24,7 @@
       vars:
         backup_store_sources: "{{ __dsm_deliveries }}"
 
-- name: Ask all nodes what they are
+- name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 

@@ -11,7 +11,7 @@
     dsm_runs_on: ["{{ __dsm_dr_host }}"]
     __dsm_preferred: "{{ __dsm_rehearsal_host }}"
 
-- name: Ask all nodes what they are
+- name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 

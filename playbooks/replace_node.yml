@@ -10,7 +10,7 @@
       dsm_address: ["{{ __dsm_new_node }}"]
     dsm_runs_on: ["{{ __dsm_new_node }}"]
 
-- name: Ask all nodes what they are
+- name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 

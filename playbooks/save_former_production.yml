@@ -10,7 +10,7 @@
     dsm_runs_on:
       - "{{ groups[__dsm_store_group] | default(['localhost'], true) | first }}"
 
-- name: Ask all nodes what they are
+- name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 

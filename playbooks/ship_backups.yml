@@ -8,7 +8,7 @@
     dsm_needed_groups: "{{ [__dsm_backup_sources_group, __dsm_store_group] }}"
     dsm_runs_on: "{{ [__dsm_store_group] }}"
 
-- name: Ask all hosts what they are
+- name: Gather the state of all hosts
   ansible.builtin.import_playbook: private/observe.yml
 
 - name: Ship backups to the store

@@ -10,7 +10,7 @@
       dsm_address: ["{{ __dsm_dr_host }}"]
     dsm_runs_on: ["{{ __dsm_dr_host }}"]
 
-- name: Ask all nodes what they are
+- name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml
   vars: {__dsm_nodes_only: true}
 
@@ -54,7 +54,7 @@
                   {{ ansible_failed_result.msg | default(ansible_failed_task.name) }} When that is repaired, run test_dr_node again, which
                   cleans up first.
 
-    - name: Fail as the test did
+    - name: Fail if the test failed
       ansible.builtin.fail:
         msg: "{{ ([__dsm_test_problem] + carry_out_blocked | default([])) | join('\n') }}"
       when: __dsm_test_problem is defined

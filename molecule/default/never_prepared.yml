@@ -8,5 +8,5 @@
     asked:
       - {playbook: configure_backup, rc: 0, says: dc3-n1, would_change: true}
       - {playbook: prepare_dr_node, rc: 2, says: BACKUP_NOT_CONFIGURED}
-      - {playbook: ship_backups, rc: 0, says: directories -> python -> key -> introduce, would_change: true}
+      - {playbook: ship_backups, rc: 0, says: "create its SSH key, give it read access", would_change: true}
       - {playbook: fail_over, rc: 2, says: [NO_BACKUP, prepare_dr_node -e dsm_confirm=dr1]}

@@ -3,7 +3,7 @@
 ---
 # Hosts that respond do not wait for silent ones. The store comes first, because it has most to tell.
 # With __dsm_nodes_only, store and API are left to role carry_out, which asks them anyway.
-- name: Ask all hosts what they are
+- name: Gather the state of all hosts
   hosts: "{{ __dsm_asking + __dsm_observed }}"
   strategy: ansible.builtin.host_pinned
   gather_facts: false

@@ -19,7 +19,7 @@ class Followed:
 
     def __init__(self, site: Site, *answers: str, **survey: str) -> None:
         self.site, self.played = site, list[Played]()
-        # kit.yml makes the store dsm_control_host, which must reach isolated nodes.
+        # awx_kit.yml makes the store dsm_control_host, which must reach isolated nodes.
         site.world.controllers = ["localhost", survey.get("dsm_control_host", "store1")]
         self.status, self.steps = walker.walk(walker.objects("dr1", "store1"), self.run, answers, {**SURVEY, **survey})
         self.names = [step.name for step in self.steps]

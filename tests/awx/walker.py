@@ -36,11 +36,11 @@ PASSED_ON = {
 
 
 class Kit(yaml.SafeLoader):
-    """Reads ``kit.yml``, which has ``!unsafe`` strings."""
+    """Reads ``awx_kit.yml``, which has ``!unsafe`` strings."""
 
 
 Kit.add_constructor("!unsafe", lambda _loader, node: node.value)
-KIT = yaml.load((ROOT / "playbooks/private/awx/kit.yml").read_text("utf-8"), Kit)
+KIT = yaml.load((ROOT / "playbooks/vars/awx_kit.yml").read_text("utf-8"), Kit)
 
 
 class Job(NamedTuple):

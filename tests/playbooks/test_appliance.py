@@ -67,7 +67,7 @@ def test_reading_prints_every_setting_and_changes_nothing(undiscovered: Site) ->
 def test_nothing_differs_once_the_settings_are_pasted(site: Site) -> None:
     played = contrary(site).play("check_appliance")
     assert played.code == 0, played.output
-    assert "0 do not hold" in played.summary
+    assert "All guesses that could be checked" in played.summary
     assert "Paste this" not in played.summary
 
 

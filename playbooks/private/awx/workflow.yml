@@ -50,7 +50,7 @@
       ansible.builtin.fail:
         msg: >-
           WORKFLOW_INCOMPLETE: AWX has not saved "{{ __dsm_awx_workflow.unfinished }}" as it was sent, so it is not used. What to do: run
-          this playbook again. If that does not help, compare the steps in AWX with playbooks/private/awx/kit.yml.
+          this playbook again. If that does not help, compare the steps in AWX with playbooks/vars/awx_kit.yml.
       when: not (__dsm_awx_workflow.nodes | kmsops.fortanix_dsm.dsm_awx_complete(__dsm_awx_nodes))
       vars: *unfinished
 

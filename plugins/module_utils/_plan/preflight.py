@@ -27,7 +27,8 @@ def checked(options: Result, host: str, python: Result, config: Result) -> dict[
     given = {name[len("preflight_") :]: value for name, value in options.items()}
     found = (*_software(given, python), *_target(given, host), *_cluster(given, config.get("stat") or {}))
     others = [*(check for check in given["checks"] if check["refuse"]), *given["reasons"]]
-    return {"reasons": [*(reason.as_dict() for reason in found), *others], "warnings": list(_warnings(given, host))}
+    warnings = [f"Warning: {warning}." for warning in _warnings(given, host)]
+    return {"reasons": [*(reason.as_dict() for reason in found), *others], "warnings": warnings}
 
 
 def _software(given: Result, python: Result) -> t.Iterator[Reason]:

@@ -83,7 +83,7 @@ class Action(enum.Enum):
     )
     LEAVE_IT = (
         "leave it. To move it to the old site: " + _RUN + "fail_back --check. Only if it has the wrong data, see "
-        "docs/way-back.md"
+        "docs/failover.md"
     )
     OPEN = _RUN + "fail_over -e dsm_confirm={hosts} -e dsm_open_service=true " + ACCEPTED
     PREPARE = _RUN + "prepare_dr_node -e dsm_confirm={hosts}"

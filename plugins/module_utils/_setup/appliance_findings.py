@@ -97,7 +97,7 @@ def _pods(answers: Answers) -> t.Iterator[Finding]:
     for key, role, what in (("database_pods", DATABASE, "the database"), ("backend_label", BACKEND, "the back end")):
         pods = workloads.of(role, found)
         if pods:
-            yield _compared(answers, key, getattr(found, key), f"{what} seems to be {pods[0].name} and its like")
+            yield _compared(answers, key, getattr(found, key), f"{what} seems to be pods named like {pods[0].name}")
         else:
             yield Finding(key, DIFFERS, f"no pod looks like {what}; choose one from kubectl get pods --all-namespaces")
 
@@ -186,7 +186,9 @@ def _environment(answers: Answers) -> Finding:
     variables = {name: value for node in answers.nodes for name, value in node["login_variables"].items()}
     if not variables:
         return Finding("environment", UNKNOWN, "no login script sets KUBECONFIG")
-    return _compared(answers, "environment", {**variables, **answers.settings.environment}, "people get KUBECONFIG")
+    return _compared(
+        answers, "environment", {**variables, **answers.settings.environment}, "login shells set KUBECONFIG"
+    )
 
 
 def _umask(answers: Answers) -> Finding:

@@ -47,8 +47,8 @@
 - name: Show what will be done
   kmsops.fortanix_dsm.show:
     plan: >-
-      {{ inventory_hostname }}: {{ (backup_store_plan | length > 0) | ternary(backup_store_plan | join(' -> '),
-      'the store is already set up, nothing to do') }}
+      {{ inventory_hostname }}: {{ backup_store_plan | map('extract', __backup_store_words) | join(', ')
+                                   | default('the store is already set up, nothing to do', true) }}
 
 - name: Carry out the plan
   ansible.builtin.include_tasks:

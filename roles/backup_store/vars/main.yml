@@ -1,6 +1,16 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# What the plan says for each step
+__backup_store_words:
+  directories: create the directories of the store
+  python: install its Python environment
+  key: create its SSH key
+  introduce: give it read access to the delivery hosts
+  drop_box: create the delivery account
+  no_drop_box: remove the delivery account
+  timers: install the timers
+  no_timers: remove the timers that are no longer wanted
 __backup_store_directories: "{{ [backup_store_path, backup_store_etc] }}"
 __backup_store_python: "{{ backup_store_venv }}/bin/python3"
 __backup_store_pip_args: >-

@@ -3,7 +3,7 @@
 ---
 # Observes, plans, and carries out the first step of the plan, until nothing is missing. The goal status only observes and plans.
 # Read once, and here, because a delegated task sees the connection variables of its delegate.
-- name: Read the options of the role that people use
+- name: Read the role options
   ansible.builtin.set_fact:
     __carry_out_options: >-
       {{ query('ansible.builtin.vars', *(__carry_out_given | map(attribute='option'))) | kmsops.fortanix_dsm._by_variable(__carry_out_given) }}
@@ -111,6 +111,6 @@
       ansible.builtin.include_tasks: record_time.yml
       when: carry_out_goal.goal == 'open'
 
-    - name: Fail as the task before did
+    - name: Fail with the error of the step
       ansible.builtin.fail:
         msg: "{{ __carry_out_failure }}"

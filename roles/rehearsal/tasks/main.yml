@@ -72,7 +72,7 @@
     outcome: "{{ carry_out_blocked }}"
   when: carry_out_blocked is defined
 
-- name: Fail as the rehearsal did
+- name: Fail if the rehearsal failed
   ansible.builtin.fail:
     msg: "{{ [__rehearsal_problem, carry_out_unrecorded.msg | default('')] | select | join('\n') }}"
   when: __rehearsal_problem is defined

@@ -53,7 +53,7 @@ FILES = sorted((ROOT / "playbooks").rglob("*.yml")) + sorted((ROOT / "roles").gl
     "path", [path for path in FILES if path.parent.name != "meta"], ids=lambda path: str(path)[len(str(ROOT)) + 1 :]
 )
 def test_no_connection_variable_is_read_for_another_host(path) -> None:
-    content = yaml.safe_load(path.read_text("utf-8")) or []
+    content = yaml.safe_load(path.read_text("utf-8").replace("!unsafe ", "")) or []
     anywhere = path.parent.name in ("defaults", "vars")
     found = [text for text in texts(content) if READ.search(text)] if anywhere else wrong_reads(content, False)
     assert found == []

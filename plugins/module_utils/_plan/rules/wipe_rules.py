@@ -123,7 +123,7 @@ def _against_wiping_a_member(host: str, production: Cluster, site: Site) -> Refu
         why += ", because its preparation was interrupted"
         remedy = Remedy(Action.PREPARE, host)
     elif production.purpose:
-        remedy = in_words(f"choose another host than {host}, or undo the failover (docs/way-back.md)")
+        remedy = in_words(f"choose another host than {host}, or undo the failover (docs/failover.md)")
     else:
         remedy = Remedy(Action.OTHER_HOST, host)
     return Refusal("NODE_IN_PRODUCTION", host, why, remedy)

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# What playbook awx_setup creates in AWX. Change it with the dsm_awx_* variables, not here: an update replaces this file.
+# What playbook awx_setup creates in AWX. Change it with the variables for AWX, not here: an update replaces this file.
 # Every name gets dsm_awx_prefix in front.
 
 credential_types:
