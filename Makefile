@@ -42,7 +42,7 @@ FOR_RULEBOOK := default-jre-headless
 CHECKS := 'sanity lab-build compat-ends lint types reuse search contract'
 STORIES := $(patsubst molecule/%/molecule.yml,story-%,$(wildcard molecule/*/molecule.yml))
 # make nightly
-PARTS ?= lint types reuse docs sanity contract units integration compat bench-test lab-selftest truth $(STORIES) \
+PARTS ?= lint types reuse docs-test sanity contract units integration compat bench-test lab-selftest truth $(STORIES) \
   rehearsal rehearsal-read-only rehearsal-way-home search explore conform
 # make nightly runs all tests.
 TESTS ?= -m "not nightly"
@@ -61,9 +61,9 @@ export PYTHONDONTWRITEBYTECODE := 1
 # Ansible refuses to run without UTF-8, and tools are parsed: in this locale their output is always the same.
 export LC_ALL := C.UTF-8
 
-.PHONY: help demo docs venv machine rehearsal test nightly check lint types units contract reuse sanity integration compat compat-ends
+.PHONY: help demo docs docs-test venv machine rehearsal test nightly check lint types units contract reuse sanity integration compat compat-ends
 .PHONY: redirection redirection-parts
-.PHONY: search explore conform mutations outputs payload variables codes guesses bench-test short-stories stories lab lab-build lab-down lab-selftest truth bench bench-playbooks bench-store release awx-test lock clean
+.PHONY: search explore conform mutations outputs payload pages bench-test short-stories stories lab lab-build lab-down lab-selftest truth bench bench-playbooks bench-store release awx-test lock clean
 
 ##@ Start here
 
@@ -78,6 +78,10 @@ rehearsal-%: machine venv lab-build
 
 docs: $(DOCS) ## Build the site with the guides and the reference in build/docs/html
 	@build/docs-venv/bin/python .ci/docs
+
+docs-test: docs venv
+	@requirements/system chromium
+	$(BIN)/python -m pytest -q tests/site
 
 help: ## Show this list
 	@awk -F ':.*## ' '/^##@ / { print "\n" substr($$0, 5) } /^[a-z-]+:.*## / { printf "  %-15s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -215,16 +219,8 @@ payload: venv ## Print the files that run as root on DSM nodes, with their lines
 
 ##@ Generated files
 
-variables: $(LINK) ## Write docs/variables.md
-	@PYTHONPATH=build/collections $(PYTHON) -c 'from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base \
-	import variables; print(variables.page(), end="")' >docs/variables.md
-
-codes: venv ## Write docs/codes.md from docs/codes.yml
-	@PYTHONPATH=build/collections $(BIN)/python tests/support/code_table.py >docs/codes.md
-
-guesses: $(LINK) ## Write docs/guesses.md
-	@PYTHONPATH=build/collections $(PYTHON) -c 'from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup \
-	import appliance_report; print(appliance_report.page(), end="")' >docs/guesses.md
+pages: venv ## Write the tables of variables, codes and guesses, changelogs/changelog.yaml, and the runbook of the recovery kit
+	@PYTHONPATH=build/collections $(BIN)/python tests/support/pages.py
 
 outputs: venv ## Write what playbooks print to tests/playbooks/outputs, to look at the difference (5 minutes)
 	@WRITE_OUTPUTS=1 PYTHONPATH=build/collections $(BIN)/python -m pytest -q -n 2 tests/playbooks/test_outputs.py

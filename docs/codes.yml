@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# Every code of an error, a reason or a finding, with one sentence. `make codes` writes docs/codes.md from this.
+# Every code of an error, a reason or a finding, with one sentence. `make pages` writes docs/codes.md from this.
 # A code has one meaning. If accepting it would risk something else in another place, that place needs a code of its own.
 ---
 Plans:
@@ -62,7 +62,7 @@ Plans:
   TOO_MANY_TRIES: No backup that was tried opens on the node, and `dsm_tries` allows no more.
   WRITES_MISSING: The former production has no new last backup, so what clients wrote there last would be lost.
 
-Ends of runs:
+Results of playbooks:
   APPLIANCE_DIFFERS: The test of a DR node found that the appliance differs from what the collection assumes.
   NODES_MISSING: Some nodes did not come back.
   NO_APPLIANCE: Playbook `check_appliance` could read no host that has `sdkms-cluster`.
@@ -162,7 +162,7 @@ Creating, joining, removing and restoring:
   STEPS_INVALID: A list of steps has a step without a name, a name twice, or an invalid pattern. Or a task file cannot run on this controller.
   UNVERIFIED: The backup was never verified on the store.
 
-Whether a backup opens on a node:
+Whether a node can decrypt a backup:
   JOIN_UNKNOWN: Nothing records that the backup has a master key that is sealed for this node.
   KEY_DID_NOT_OPEN: The master key of the backup was tried on this node, and did not open.
   KEY_ROTATED: The master key was rotated, and nothing shows that the node has the new one.
@@ -429,6 +429,9 @@ The second store:
 
 The API, the canary and the probe:
   ACCOUNT_NEEDED: A user needs an account, and `account_id` does not name one.
+  API_*: >-
+    A request to the API has failed. `API_STATUS` is an HTTP error, `API_BODY` an unexpected answer, and `API_SECOND_FACTOR` a login that needs one.
+    `API_REFUSED`, `API_TIMEOUT`, `API_UNRESOLVED`, `API_NO_ROUTE`, `API_RESET` and `API_TLS` are failed connections.
   API_CERTIFICATE: The certificate of the API has expired, is for another name, or is not trusted.
   APP_NEEDED: The credential is that of a user, and only apps can encrypt, decrypt, sign and verify.
   CANARY_KEY_MISSING: A key of the canary is not there.
@@ -541,6 +544,7 @@ Inventory and variables:
   VARIABLE_UNREADABLE: A variable refers to an undefined one, or to a closed vault. If the vault password is lost, override the variable with `-e`.
 
 Setting up the store, AWX and the recovery kit:
+  AWX_REFUSES: AWX could not update a project from Git.
   BUNDLE_MISSING: The bundle of secrets does not exist or is empty.
   COLLECTION_MISSING: The collection `awx.awx` is not installed.
   CREDENTIAL_MISSING: AWX has no credential with which jobs log in to hosts.
@@ -556,6 +560,7 @@ Setting up the store, AWX and the recovery kit:
   INVENTORY_EMPTY: The inventory for the recovery kit has no hosts.
   INVENTORY_TOO_LARGE: The directory for the recovery kit is too large to be an inventory.
   NOTHING_TO_ESCROW: Neither recipients for `config.yaml` nor a bundle of secrets are configured.
+  NOTIFICATION_REFUSED: AWX does not accept the fields of `dsm_awx_notification`.
   PASSWORD_FILE: The password file for the recovery kit gives no password.
   PLAIN_SECRETS: Files of the inventory have secrets in plain text, which must not get into a recovery kit.
   PYTHON_VERSION: The variable `dsm_recovery_kit_pythons` has a version that cannot be used.
@@ -569,6 +574,8 @@ Setting up the store, AWX and the recovery kit:
   TIMER_TWICE: A job has two timers.
   WHEELHOUSE_EMPTY: The directory of wheels on the controller lacks a package that the store needs.
   WHEELS_MISSING: The wheels for the recovery kit could not be fetched.
+  WORKFLOW_INCOMPLETE: AWX has not saved a workflow as it was sent, so it is not used.
+  WORKFLOW_RUNS: A workflow is running, so AWX keeps it as it is.
 
 Any module:
   ANSIBLE_TOO_OLD: The release of ansible-core is too old for this collection.

@@ -100,7 +100,7 @@ backups:
     not_checked:
       description: Why a verified backup is not known to be complete, such as an unknown format. Otherwise empty.
       type: str
-      version_added: 0.2.0
+      version_added: 0.3.0
     verified_at:
       description: Time of the last verification (UTC).
       type: str

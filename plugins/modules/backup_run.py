@@ -149,7 +149,7 @@ members:
   returned: success
   type: list
   elements: dict
-  sample: [{name: dc1-n1, addresses: [192.0.2.11], host_id: 5d3c3f0e-55a8-4a7e-9d4e-0d1f3c2b1a00}]
+  sample: [{name: fra-dsm1, addresses: [192.0.2.11], host_id: 5d3c3f0e-55a8-4a7e-9d4e-0d1f3c2b1a00}]
 fingerprint:
   description: Fingerprint of the cluster.
   returned: success

@@ -125,6 +125,7 @@ options:
             description: URL of an HTTP proxy, with a user if it needs one, and without a password. Defaults to
               E(HTTPS_PROXY), E(HTTP_PROXY) and E(NO_PROXY) on the store.
             type: str
+            version_added: 0.3.0
           credentials_file:
             description: JSON file on the store (mode C(0600)) in the format of O(bucket_credentials).
             type: path
@@ -301,7 +302,7 @@ options:
     description: Private data from role C(backup_ship), which can change at any time.
     type: list
     elements: str
-    version_added: 0.2.0
+    version_added: 0.3.0
   snapshot_clock_skew:
     description: Accepted for compatibility, without effect.
     type: int
@@ -439,7 +440,7 @@ EXAMPLES = r"""
         key_file: /srv/dsm-store/.ssh/id_ed25519
         known_hosts: /srv/dsm-store/.ssh/known_hosts
     sealed_for:
-      - node: dr1
+      - node: oor-dsm1
         platform_id: "{{ dr1_serial }}"
         version: "{{ info.cluster.version }}"
         joined_at: "{{ join.joined_at }}"
@@ -525,7 +526,7 @@ backups:
       elements: dict
 staged:
   description:
-    - The copied backup, with O(state=staged). Can be used as a candidate for M(kmsops.fortanix_dsm.restore).
+    - The copied backup, with O(state=staged). M(kmsops.fortanix_dsm.restore) needs its ID, path and SHA-256.
     - In the names of its files, each character that a shell would interpret is replaced by an underscore. So are the
       blanks in the name of a single file.
   returned: state is staged

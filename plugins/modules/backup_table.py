@@ -67,7 +67,7 @@ EXAMPLES = r"""
   kmsops.fortanix_dsm.backup_table:
     store: /srv/dsm-store
     keep: 3
-    dr_nodes: {dr1: ''}
+    dr_nodes: {oor-dsm1: ''}
 """
 
 RETURN = r"""

@@ -146,7 +146,7 @@ verdicts:
         - Why it is not known whether the backup is complete, such as an unknown or encrypted format. Otherwise empty.
         - Such a backup matches its checksums, has the verdict V(ok), and can be restored.
       type: str
-      version_added: 0.2.0
+      version_added: 0.3.0
     provenance:
       description: How it is known which cluster the backup belongs to, V(by_source), V(by_template) or
         V(proved_by_restore).

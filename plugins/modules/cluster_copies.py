@@ -95,7 +95,7 @@ copies:
         - C(holders) are the nodes that are up and have data of the keyspace, on disk or in memory. If it is empty on
           all of them, all are listed. Null if one of them does not respond.
       type: dict
-      sample: {"public": {"replication": {"oor": 1, "dc1": 1}, "holders": ["dr1"]}}
+      sample: {"public": {"replication": {"oor": 1, "dc1": 1}, "holders": ["oor-dsm1"]}}
 problem:
   description: Why it is not known for each keyspace which nodes hold it. Empty if it is known.
   returned: success

@@ -80,7 +80,7 @@ EXAMPLES = r"""
   kmsops.fortanix_dsm.cluster_create:
     self_address: 203.0.113.11/24
     config: /etc/dsm/config.yaml
-    confirm: oor-dr1
+    confirm: oor-dsm1
     host_role: dr
     run_id: 2026-11-22-drill
     forbidden_paths: [/home/dsmbackup/backup]
@@ -105,7 +105,7 @@ command_seconds:
   description: The part of RV(seconds) after the checks, from the start of the vendor's command.
   returned: success
   type: float
-  version_added: 0.2.0
+  version_added: 0.3.0
 derived_config:
   description: Path of the derived configuration that the cluster was created with.
   returned: success

@@ -42,7 +42,7 @@ options:
     description:
       - Private. Where people put the Kubernetes secrets of production, for RV(plain_secrets).
     type: path
-    version_added: 0.2.0
+    version_added: 0.3.0
   staging:
     description:
       - Directory that a backup is copied to before it is restored on this host, for RV(free).
@@ -77,7 +77,7 @@ host:
   returned: success
   type: dict
   sample:
-    name: dr1
+    name: oor-dsm1
     addresses: ["10.66.9.11"]
     serial: S-0001
     python: "3.8.10"
@@ -163,6 +163,7 @@ staged:
   description: Private data about a backup that was copied to this node.
   returned: success
   type: dict
+  version_added: 0.3.0
 release:
   description: DSM release of this host, or null if it is unknown.
   returned: success
@@ -235,18 +236,18 @@ kept_copies:
   returned: success
   type: list
   elements: dict
-  version_added: 0.2.0
+  version_added: 0.3.0
 store_keys:
   description: Private. The files C(authorized_keys) in which a killed run has left the SSH key of the store.
   returned: success
   type: list
   elements: str
-  version_added: 0.2.0
+  version_added: 0.3.0
 plain_secrets:
   description: Private. O(secrets_path) if that file exists and is not encrypted, else null.
   returned: success
   type: str
-  version_added: 0.2.0
+  version_added: 0.3.0
 free:
   description: Free space for O(staging), in bytes. Null if it cannot be read.
   returned: success

@@ -120,7 +120,7 @@ EXAMPLES = r"""
 # The result of join_token has the token, so only that task needs no_log.
 - name: Get a token from a member
   kmsops.fortanix_dsm.join_token:
-  delegate_to: dsm-a1
+  delegate_to: fra-dsm1
   register: join
   no_log: true
 

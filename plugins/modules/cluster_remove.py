@@ -61,9 +61,9 @@ options:
 EXAMPLES = r"""
 - name: Remove the DR node
   kmsops.fortanix_dsm.cluster_remove:
-    node: oor-dr1
-    confirm: dsm-a1
-  delegate_to: dsm-a1
+    node: oor-dsm1
+    confirm: fra-dsm1
+  delegate_to: fra-dsm1
 """
 
 RETURN = r"""

@@ -76,7 +76,7 @@ options:
       - Days for which the copy of the database stays. With V(0), none is made.
     type: int
     default: 30
-    version_added: 0.2.0
+    version_added: 0.3.0
   timeout:
     default: 900
 """
@@ -85,7 +85,7 @@ EXAMPLES = r"""
 - name: Gather the state of every production member
   kmsops.fortanix_dsm.cluster_info:
   delegate_to: "{{ item }}"
-  loop: [dsm-a1, dsm-b1, dsm-c1]
+  loop: [fra-dsm1, ams-dsm1, par-dsm1]
   ignore_unreachable: true
 
 - name: Read the recorded members from the event log
@@ -97,7 +97,7 @@ EXAMPLES = r"""
 - name: Wipe the node that was removed
   kmsops.fortanix_dsm.cluster_reset:
     because: removed
-    confirm: oor-dr1
+    confirm: oor-dsm1
     host_role: dr
     expected_addresses: [203.0.113.11]
 """
@@ -127,20 +127,20 @@ kept:
     - If the module fails after it has made the copy, this is in C(details).
   returned: success
   type: dict
-  version_added: 0.2.0
+  version_added: 0.3.0
 expired:
   description: Paths of the expired copies that were deleted.
   returned: success
   type: list
   elements: str
-  version_added: 0.2.0
+  version_added: 0.3.0
 tried:
   description:
     - Private. What the reset did to a copy of the empty cluster that this run has created, which is deleted again. Null
       for other clusters.
   returned: success
   type: dict
-  version_added: 0.2.0
+  version_added: 0.3.0
 """
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import appliance, errors, module, site_commands

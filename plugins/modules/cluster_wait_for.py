@@ -59,7 +59,7 @@ EXAMPLES = r"""
 - name: Wait until the DR node is ready
   kmsops.fortanix_dsm.cluster_wait_for:
     condition: member_ready
-    node: dr1
+    node: oor-dsm1
     timeout: 1800
 """
 

@@ -36,10 +36,10 @@ EXAMPLES = r"""
 - name: Label all nodes
   kmsops.fortanix_dsm.datacenter_label:
     labels:
-      dc1-n1: dc1
-      dc2-n1: dc2
-      dc3-n1: dc3
-      dr1: oor
+      fra-dsm1: frankfurt
+      ams-dsm1: amsterdam
+      par-dsm1: paris
+      oor-dsm1: madrid
 """
 
 RETURN = r"""

@@ -94,7 +94,7 @@ options:
       - The time that the present run of a recovery has taken so far. The last value of each run counts.
       - Without it, O(state=served) says that clients were served before this run, at a time that nobody recorded.
     type: dict
-    version_added: 0.2.0
+    version_added: 0.3.0
     suboptions:
       id:
         description: Tells the run from others of the same recovery.
@@ -140,7 +140,7 @@ EXAMPLES = r"""
     store: /srv/dsm-store
     id: drill-20261124T100912Z
     state: begun
-    node: dr1
+    node: oor-dsm1
     operator: ada
 
 - name: Record that the restore begins
@@ -175,7 +175,7 @@ drill:
         - C(complete) is false if the run that redirected the clients did not record its time.
       returned: after O(state=served)
       type: dict
-      version_added: 0.2.0
+      version_added: 0.3.0
 """
 
 import time

@@ -92,10 +92,10 @@ EXAMPLES = r"""
     ca_path: /etc/ssl/certs/dsm-ca.pem
     service_name: dsm.example.com
     endpoints:
-      - name: dc1-n1
+      - name: fra-dsm1
         address: 192.0.2.11
         host: dsm.example.com
-      - name: dc2-n1
+      - name: ams-dsm1
         address: 198.51.100.11
         host: dsm.example.com
   register: health
@@ -116,7 +116,7 @@ endpoints:
     name:
       description: Name of the endpoint; the service name for an address of the service.
       type: str
-      sample: dc1-n1
+      sample: fra-dsm1
     address:
       description: The queried address.
       type: str

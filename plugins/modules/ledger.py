@@ -112,7 +112,7 @@ EXAMPLES = r"""
     fingerprint: "{{ info.cluster.fingerprint }}"
     state: appended
     kind: joined
-    subject: dr1
+    subject: oor-dsm1
     data:
       joined_at: "{{ join.joined_at }}"
       version: "{{ info.cluster.version }}"
@@ -238,6 +238,7 @@ folded:
     move:
       description: The move of production that has begun and not ended, with its C(hosts). Null if there is none.
       type: dict
+      version_added: 0.3.0
     joins:
       description: The last join of each node.
       type: dict

@@ -124,8 +124,8 @@ options:
     default: latest
   accept:
     description:
-      - Codes of reasons to accept, for example V(ONLY_COPY), or V(ONLY_COPY:dr1) to accept it for this host only. With
-        a date, such as V(ONLY_COPY:dr1:2026-12-23), it only counts on this day (UTC) and the next.
+      - Codes of reasons to accept, for example V(ONLY_COPY), or V(ONLY_COPY:oor-dsm1) to accept it for this host only.
+        With a date, such as V(ONLY_COPY:oor-dsm1:2026-12-23), it only counts on this day (UTC) and the next.
       - Hard reasons cannot be accepted.
     type: list
     elements: str
@@ -148,10 +148,10 @@ attributes:
 
 EXAMPLES = r"""
 # Import the playbook kmsops.fortanix_dsm.observe before this play.
-- name: Plan a failover to dr1
+- name: Plan a failover to oor-dsm1
   kmsops.fortanix_dsm.plan:
     goal: open
-    host: dr1
+    host: oor-dsm1
   register: failover
 
 - name: Show the plan
@@ -167,7 +167,7 @@ steps:
   returned: success
   type: list
   elements: dict
-  sample: [{"name": "check_keys", "do": "prove", "on": "dr1", "what": ""}]
+  sample: [{"name": "check_keys", "do": "prove", "on": "oor-dsm1", "what": ""}]
 refusals:
   description:
     - What speaks against the steps and was not accepted. C(code), C(about) (the host, cluster or variable), C(message),
@@ -286,16 +286,19 @@ refusal_notes:
   description: Private data for the role C(carry_out).
   returned: success
   type: list
+  version_added: 0.3.0
   elements: str
 standing:
   description: Private data for the playbook C(cluster_status).
   returned: success
   type: list
+  version_added: 0.3.0
   elements: str
 summary:
   description: Private data for the summary of a run.
   returned: success
   type: dict
+  version_added: 0.3.0
 round:
   description: Private data for the role C(carry_out).
   returned: success

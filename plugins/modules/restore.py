@@ -109,7 +109,7 @@ options:
       - The decrypted Kubernetes secrets themselves, instead of O(secrets_path). C({secrets}) is then a file below
         C(/run), which is removed when the steps have ended.
     type: str
-    version_added: 0.2.0
+    version_added: 0.3.0
   data_path:
     description: Path on the file system of the database. Used to check the free space.
     type: path
@@ -162,7 +162,7 @@ seealso:
 EXAMPLES = r"""
 - name: Restore the newest suitable backup
   kmsops.fortanix_dsm.restore:
-    confirm: dr1
+    confirm: oor-dsm1
     host_role: dr
     candidates:
       - id: 20261122T001000Z

@@ -18,24 +18,30 @@ options:
   standing:
     description: Who serves clients. It opens the summary.
     type: raw
+    version_added: 0.3.0
   warning:
     description: It is repeated however the run ends.
     type: raw
+    version_added: 0.3.0
   outcome:
     description: An answer that also stays in the short summary of a disaster or a move.
     type: raw
+    version_added: 0.3.0
   answer:
     description: The result of the run, or of one of its roles.
     type: raw
+    version_added: 0.3.0
   plan:
     description: It is left out once the run has reached its goal and has an answer.
     type: raw
+    version_added: 0.3.0
   msg:
     description: A note. It is left out if the run fails.
     type: raw
   details:
     description: It is not repeated.
     type: raw
+    version_added: 0.3.0
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.store_group
@@ -48,7 +54,7 @@ attributes:
 EXAMPLES = r"""
 - name: Show the plan
   kmsops.fortanix_dsm.show:
-    plan: [1. isolate dr1, 2. create a cluster on dr1]
+    plan: [1. isolate oor-dsm1, 2. create a cluster on oor-dsm1]
 """
 
 RETURN = r"""
@@ -60,6 +66,7 @@ parts:
   description: The text of each option that was given.
   returned: success
   type: dict
+  version_added: 0.3.0
 """
 
 import typing as t

@@ -55,7 +55,7 @@ EXAMPLES = r"""
       - path: /home/dsmbackup/backup/backup_7.tar.gz
         size: 1073741824
         mtime: 1763769600
-  delegate_to: landing
+  delegate_to: fra-landing
   register: hashed
 """
 

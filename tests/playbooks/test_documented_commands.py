@@ -38,7 +38,7 @@ def commands(page: str, section: str = "") -> list[list[str]]:
     """The playbook commands of a page, or of one of its sections."""
     text = (ROOT / page).read_text(encoding="utf-8")
     if section:
-        text = text.split(f"\n## {section}\n")[1].split("\n## ")[0]
+        text = text.split(f"## {section}\n")[1].split("\n##")[0]
     lines = "".join(FENCED.findall(text)).replace("\\\n", "").splitlines()
     return [shlex.split(line, comments=True) for line in lines if line.startswith("ansible-playbook ")]
 
@@ -158,14 +158,19 @@ def test_the_runbook_recovers_from_a_disaster(prepared: Site) -> None:
 @pytest.mark.nightly
 def test_the_runbook_ends_a_false_alarm(recovered: Site) -> None:
     recovered.bring_production_back()
-    succeeded(recovered, commands("docs/way-back.md", "It was a false alarm"))
+    succeeded(recovered, commands("docs/failover.md", "It was a false alarm"))
     assert recovered.cluster_on("dr1") == ""
 
 
 @pytest.mark.nightly
-def test_backups_are_shipped_verified_and_pruned_as_printed(prepared: Site) -> None:
-    assert prepared.play("ship_backups", dsm_backup_now=True).code == 0
-    succeeded(prepared, commands("docs/backups.md")[:3])
+def test_the_jobs_of_the_first_day_run_with_its_settings(prepared: Site) -> None:
+    last_step = (ROOT / "docs/first-day.md").read_text("utf-8").partition("\n## 8. ")[2]
+    (settings,) = re.findall(r"(?s)```yaml\n(.*?)```", last_step.replace("oor-dsm1", "dr1"))
+    prepared.variables.update(yaml.safe_load(settings))
+    prepared.deliver_scheduled("scheduled")
+    jobs = re.findall(r"(?m)^[\d *]+ ansible-playbook (\S+)$", last_step)
+    assert len(jobs) == 6
+    succeeded(prepared, [["ansible-playbook", "-i", "inventory", job] for job in jobs])
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
@@ -194,5 +199,6 @@ def test_every_link_leads_to_a_page_and_its_heading() -> None:
 
 
 def test_the_sidebar_of_the_site_has_every_guide() -> None:
+    guides = {page.stem for page in (ROOT / "docs").glob("*.md")} - {"architecture", "lab"}
     contents = (ROOT / ".ci/docs").read_text("utf-8").partition("\nCONTENTS = {")[2].partition("}")[0]
-    assert set(re.findall(r'"([a-z-]+)"', contents)) == {page.stem for page in (ROOT / "docs").glob("*.md")}
+    assert set(re.findall(r'"([a-z-]+)"', contents)) == guides

@@ -17,16 +17,18 @@ from playbook_site import NODES, ROOT, STORE, Played, Site
 
 #: What the examples name -> what the simulated site has
 NAMES = {
-    "dsm-a1": "dc1-n1",
-    "dsm-b1": "dc2-n1",
-    "dsm-c1": "dc3-n1",
-    "dsm-a4": "spare2",
-    "oor-dr1": "dr1",
-    "oor-spare": "spare",
+    "fra-dsm1": "dc1-n1",
+    "ams-dsm1": "dc2-n1",
+    "par-dsm1": "dc3-n1",
+    "ams-dsm2": "spare2",
+    "oor-dsm1": "dr1",
+    "oor-dsm2": "spare1",
+    "oor-dsm3": "spare2",
+    "fra-landing": "landing",
     "oor-store": "store1",
     "dsm.example.com": "dsm.example.test",
-    "/usr/local/sbin/isolate": "isolate",
-    "/usr/local/sbin/move-vip": "lead",
+    "/opt/site/move-vip": "lead",
+    "/opt/site/": "",
 }
 RELABEL = {"name": "move the database", "argv": ["move-database", "{node}", "{datacenter}"]}
 #: Private, and in need of systemd. The stories on the lab install the watcher.
@@ -65,15 +67,26 @@ def test_a_node_joins_leaves_is_wiped_and_gets_a_new_cluster(prepared: Site) -> 
     assert created.code == 0 and prepared.cluster_on("dr1") not in ("", prepared.production), created.output
 
 
-def test_the_page_about_own_playbooks_takes_a_node_through_all_four_modules(prepared: Site) -> None:
-    prepared.rename_groups(declared=False)
+def test_the_vendors_nine_steps_end_with_three_nodes_that_have_the_keys(site: GuideSite) -> None:
     (example,) = re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "docs" / "interface.md").read_text("utf-8"))
-    played = play(prepared, example)
+    assert re.findall(r"name: (\d)\. ", example) == list("123456789") and "accept" not in example
+    site.isolate_by_commands()
+    site.deliver_scheduled("from before the join")
+    site.variables["dsm_appliance"] = appliance = {"umask": "0022"}
+    played = play(site, example)
     assert played.code == 0, played.output
-    modules = ["cluster_join", "cluster_remove", "cluster_reset", "cluster_create"]
-    assert [module for module, _host in played.ran(*modules)] == modules
-    assert list(prepared.world.clusters[prepared.production].nodes) == [*NODES]
-    assert prepared.cluster_on("dr1") not in ("", prepared.production)
+
+    production, restored = (site.world.clusters[name] for name in (site.production, site.cluster_on("dr1")))
+    assert list(production.nodes) == [*NODES] and list(restored.nodes) == ["dr1", "spare1", "spare2"]
+    assert restored.keys == production.keys
+    assert not production.tokens.tokens and not restored.tokens.tokens
+    assert "internal-sftp" not in site.file("dr1", "/home/administrator/.ssh/authorized_keys").read_text()
+    on_nodes = [call for call in played.calls if call.module.startswith("cluster_") or call.module == "join_token"]
+    assert all(call.args["appliance"] == appliance for call in on_nodes)
+
+    aborted = site.play("abort_recovery", dsm_confirm="dr1", dsm_attested_by="Ada")
+    aborted = site.paste(aborted.command_with("WAS_OPENED"))
+    assert aborted.code == 0 and not any(map(site.cluster_on, restored.nodes)), aborted.output
 
 
 def test_a_join_that_is_refused_tells_why_without_the_token(site: Site) -> None:

@@ -30,12 +30,12 @@ from site_playbook import watch
 #: Variables that the guide names for some sites only, or for jobs that a recovery does not need
 OPTIONAL = {
     "dsm_audit_backup",
+    "dsm_backup_max_age",
     "dsm_backup_source",
     "dsm_datacenter",
     "dsm_escrow_recipients",
-    "dsm_max_age",
     "dsm_report_directory",
-    "dsm_source_clean_older_than",
+    "dsm_version_argv",
 }
 
 

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads the table of codes, finds the codes in the source, and prints docs/codes.md when it is run (`make codes`)."""
+"""Reads the table of codes, finds the codes in the source, and makes the text of docs/codes.md."""
 
 from __future__ import annotations
 
@@ -12,10 +12,9 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import FORMER_CODES
-
 ROOT = Path(__file__).resolve().parents[2]
 TABLE = ROOT / "docs" / "codes.yml"
+REMEDIES = ROOT / "docs" / "remedies.yml"
 PAGE = ROOT / "docs" / "codes.md"
 
 _CODE = "[A-Z]{3,}[A-Z0-9]*(?:_[A-Z0-9]+)*|[A-Z]{2}(?:_[A-Z0-9]+)+"
@@ -46,26 +45,23 @@ OTHER_WORDS = {
     "headings of tables": "BACKUP BYTES CLUSTER CRITICAL NODES OPERATION PIN READ RESULT ROW SIZE STATE VERDICT "
     "VERIFIED WHO WHY WORKS",
     "placeholders and words of messages": "ARE DSM HOST INTACT NAME SECRETS THIS_RUN WRONG",
-    "formats of others": "AWS CERTIFICATE DAILY DES ENCRYPTED ERROR HOURLY MONTHLY RECYCLER SHA256SUMS UTC WEEKLY PEM",
+    "formats of others": "AWS AWX CERTIFICATE DAILY DES ENCRYPTED ERROR HOURLY MONTHLY RECYCLER SHA256SUMS SSH UTC "
+    "WEEKLY PEM",
 }
 
 _HEAD = """\
 <!--
 SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 {licence}: GPL-3.0-or-later
-Written by `make codes` from docs/codes.yml.
+Written by `make pages` from docs/codes.yml and docs/remedies.yml.
 -->
 # Codes
 
 Every error, refusal and finding has a code. Messages show it, and modules return it in `error_code` and in `reasons`.
-The message names the hosts and says what to do. If a reason can be accepted, the refusal prints the option for that:
-see [Refusals](safety.md#refusals).
+The first two tables have the codes that operators meet. For all others, the message says what to do.
 
-Some harmless reasons are also accepted by the code that they had in earlier releases. Use the new code, because the
-former one accepts a dangerous reason, too. `error_code` keeps the former code.
-
-| code | former code |
-|---|---|
+Accept a reason only with [the option that its refusal prints](safety.md#refusals). Where it prints none, that reason
+cannot be accepted in this situation.
 """
 
 
@@ -74,14 +70,39 @@ def sections() -> dict[str, dict[str, str]]:
     return dict(yaml.safe_load(TABLE.read_text(encoding="utf-8")))
 
 
+def remedies() -> dict[str, dict[str, str]]:
+    """Return what to do about each code that operators meet, by the heading under which it stands."""
+    return dict(yaml.safe_load(REMEDIES.read_text(encoding="utf-8")))
+
+
 def page() -> str:
-    """Return the text of docs/codes.md."""
+    """Return the text of docs/codes.md. Each code has one row, with its remedy if it has one."""
     lines = [_HEAD.format(licence="SPDX-License-Identifier").rstrip()]
-    lines += [f"| `{code}` | `{former}` |" for code, former in FORMER_CODES.items()]
+    meanings = {code: sentence for rows in sections().values() for code, sentence in rows.items()}
+    for heading, rows in remedies().items():
+        lines += ["", f"## {heading}", "", "| code | meaning | what to do |", "|---|---|---|"]
+        lines += [f"| `{code}` | {meanings.pop(code)} | {remedy} |" for code, remedy in sorted(rows.items())]
+    lines += ["", "## All other codes"]
     for heading, rows in sections().items():
-        lines += ["", f"## {heading}", "", "| code | meaning |", "|---|---|"]
-        lines += [f"| `{code}` | {sentence} |" for code, sentence in sorted(rows.items())]
+        lines += ["", f"### {heading}", "", "| code | meaning |", "|---|---|"]
+        lines += [f"| `{code}` | {sentence} |" for code, sentence in sorted(rows.items()) if code in meanings]
     return "\n".join(lines) + "\n"
+
+
+def acceptable(root: Path = ROOT) -> set[str]:
+    """Return the codes of reasons that are written with ``hard=False``, or with a risk."""
+    found = set()
+    for path in (root / "plugins").rglob("*.py"):
+        for call in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
+            if isinstance(call, ast.Call) and call.args and _makes_a_soft_reason(call):
+                found.update(_in_python(call.args[0]))
+    return found
+
+
+def _makes_a_soft_reason(call: ast.Call) -> bool:
+    options = {option.arg: ast.unparse(option.value) for option in call.keywords}
+    has_risk = ast.unparse(call.func) == "Refusal" and (len(call.args) > 4 or "risk" in options)
+    return has_risk or options.get("hard") == "False"
 
 
 def used(root: Path = ROOT) -> dict[str, str]:
@@ -144,7 +165,3 @@ def _in_text(text: str) -> Iterator[str]:
         yield text
     elif leading := _LEADING.match(text):
         yield leading[1]
-
-
-if __name__ == "__main__":
-    print(page(), end="")

@@ -30,7 +30,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 import yaml
-from playbook_site import API_KEY, DROP, NODES, OUT_OF_REGION, ROTATED_API_KEY, Host, Played, Site
+from playbook_site import API_KEY, DROP, NODES, OUT_OF_REGION, ROOT, ROTATED_API_KEY, Host, Played, Site
 
 if TYPE_CHECKING:
     from typing import Self
@@ -282,9 +282,13 @@ class GuideSite(UndiscoveredSite):
 
 
 def examples(page: str) -> dict[str, Any]:
-    """Return the examples in the tables of the guide by variable, with the programs of the simulated site."""
-    simulated = page.replace("/opt/site/", "")
-    return {name: yaml.safe_load(text) for name, text in re.findall(r"(?m)^\| `(dsm_\w+)` \| `(.*?)` \|", simulated)}
+    """Return the variables in the tables of the guide, with their values in the example inventory.
+
+    The programs are those of the simulated site.
+    """
+    inventory = (ROOT / "examples/inventory" / VARIABLES_FILE).read_text("utf-8")
+    values = yaml.safe_load(inventory.replace("/opt/site/", ""))
+    return {name: values[name] for name in re.findall(r"(?m)^\| `(dsm_\w+)` \|", page)}
 
 
 def _discover(top: Path) -> Discovered:

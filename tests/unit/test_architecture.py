@@ -30,7 +30,7 @@ def test_no_more_lines_run_as_root_than_the_page_says(capsys) -> None:
 
 
 def test_every_safety_rule_that_is_referred_to_is_on_the_page() -> None:
-    rules = set(re.findall(r"^\| ([a-z][^|]+) \| [A-Z]", SAFETY, re.MULTILINE))
+    rules = set(re.findall(r"^\| ([a-z][^|]+) \| [A-Z]", PAGE, re.MULTILINE))
     assert "manifest last" in rules
     files = [path for folder in ("plugins", "lab") for path in (ROOT / folder).rglob("*.py")]
     named = {

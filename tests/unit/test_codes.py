@@ -29,7 +29,7 @@ def table() -> dict[str, str]:
 
 def test_every_code_has_a_row(used: dict[str, str], table: dict[str, str]) -> None:
     lacking = {code: path for code, path in used.items() if code not in table}
-    assert lacking == {}, "add it to docs/codes.yml and run make codes, or to code_table.OTHER_WORDS if it is no code"
+    assert lacking == {}, "add it to docs/codes.yml and run make pages, or to code_table.OTHER_WORDS if it is no code"
 
 
 def test_every_row_is_used(used: dict[str, str], table: dict[str, str]) -> None:
@@ -46,8 +46,15 @@ def test_every_row_is_a_sentence(table: dict[str, str]) -> None:
     assert [code for code, sentence in table.items() if not re.fullmatch(r"[A-Z][^|]+\.", sentence)] == []
 
 
-def test_the_page_is_up_to_date() -> None:
-    assert code_table.PAGE.read_text(encoding="utf-8") == code_table.page(), "run make codes"
+def test_what_can_be_accepted_and_what_a_guide_names_has_a_remedy(table: dict[str, str]) -> None:
+    can_be_accepted, others = code_table.remedies().values()
+    assert len(code_table.acceptable()) > 50
+    assert sorted(code_table.acceptable() - set(can_be_accepted)) == []
+    guides = set(code_table.PAGE.parent.glob("*.md")) - {code_table.PAGE}
+    text = "".join(page.read_text("utf-8") for page in guides if page.stem not in ("architecture", "lab"))
+    # Evidence has a result of that name, and discover a mark.
+    named = set(re.findall(r"`([A-Z_]+)[`:]", text)) & set(table) - {"FAILED", "UNKNOWN"}
+    assert sorted(named - {*can_be_accepted, *others}) == []
 
 
 @pytest.mark.parametrize(("code", "former"), FORMER_CODES.items())

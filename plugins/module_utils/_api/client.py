@@ -76,7 +76,8 @@ class ApiError(DsmError):
         reasons: Sequence[Reason] = (),
         connected: bool = True,
     ) -> None:
-        super().__init__(message, "API_" + kind.upper(), remedy, reasons, status=status)
+        code = kind.upper()
+        super().__init__(message, f"API_{code}", remedy, reasons, status=status)
         self.kind = kind
         self.status = status
         self.connected = connected

@@ -106,13 +106,13 @@ def problems(given: t.Any) -> list[Reason]:
     for key, value in given.items() if isinstance(given, t.Mapping) else ():
         if key not in guesses.KEYS:
             near = difflib.get_close_matches(str(key), guesses.KEYS, 1, 0.6)
-            remedy = f"Did you mean {near[0]}?" if near else "use the keys in docs/guesses.md"
+            remedy = f"Did you mean {near[0]}?" if near else "use the keys in docs/appliance.md"
             if str(key).startswith("dsm_") or key == "config_path":
                 variable = str(key) if str(key).startswith("dsm_") else f"dsm_{key}"
                 remedy = f"{variable} is a variable of its own: write it without indentation"
             found.append(Reason("VARIABLE_UNKNOWN", f"{VARIABLE} has no key {key}", remedy))
         elif value is not None and (mistake := _mistake(key, value)):
-            found.append(Reason("VARIABLE_TYPE", f"{named(key)} {mistake}", "correct it as docs/guesses.md shows"))
+            found.append(Reason("VARIABLE_TYPE", f"{named(key)} {mistake}", "correct it as docs/appliance.md shows"))
         elif isinstance(value, t.Mapping):
             found += unquoted.in_named(named(key), value.items())
         elif isinstance(value, (list, tuple)):

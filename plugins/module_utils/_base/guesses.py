@@ -4,7 +4,7 @@
 
 """Everything that this collection assumes about an appliance, and the setting that corrects it. Pure.
 
-The defaults of ``dsm_appliance`` stand here and nowhere else. ``make guesses`` writes ``docs/guesses.md`` from this.
+The defaults of ``dsm_appliance`` stand here and nowhere else. ``make pages`` lists them in ``docs/appliance.md``.
 """
 
 from __future__ import annotations
@@ -72,8 +72,8 @@ GUESSES = (
         "A reset spares this directory.",
         "`kubeadm reset` deletes only its own directories",
         f"{TESTING}, and each reset that keeps a copy",
-        "Directory for the [copies of wiped databases](kept-copies.md). On the file system of the database, they "
-        "need little time and no more space than it had.",
+        "Directory for the [copies of wiped databases](safety.md#copies-of-wiped-databases). On the file system of "
+        "the database, they need little time and no more space than it had.",
         PATH,
         "/var/lib/kmsops-kept",
     ),

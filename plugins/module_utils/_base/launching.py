@@ -4,7 +4,7 @@
 
 """Writes what to launch in AWX, in place of a command for a shell. Pure.
 
-The tables repeat ``playbooks/private/awx/kit.yml``. ``tests/awx/test_advice.py`` holds them equal.
+The tables repeat ``playbooks/vars/awx_kit.yml``. ``tests/awx/test_advice.py`` holds them equal.
 """
 
 from __future__ import annotations

@@ -28,7 +28,7 @@ Params = t.Mapping[str, t.Any]
 _HOW_TO_GET_THEM = (
     "Decrypt the newest bundle.cms below secrets/ in the store, and copy the result there with mode 0600: "
     "openssl cms -decrypt -inform PEM -in bundle.cms -recip CERTIFICATE -inkey KEY -out secrets.yaml "
-    "(docs/failover.md, 'Without SGX', has all commands)."
+    "(docs/backups.md, 'Sites without SGX', has all commands)."
 )
 _HOW_TO_CORRECT_THEM = "Put the decrypted secrets into it (docs/backups.md, 'Sites without SGX')."
 #: The value of a secret, which Kubernetes writes in base64

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""The reports of ``check_appliance`` and ``test_dr_node``, the settings to paste, and the page of guesses. Pure."""
+"""The reports of ``check_appliance`` and ``test_dr_node``, and the settings to paste. Pure."""
 
 from __future__ import annotations
 
@@ -14,7 +14,6 @@ from . import appliance_findings, site_findings, trial_findings
 from .appliance_answers import DIFFERS, EXPECTED, UNKNOWN, Answers, Data, Finding
 from .discovery import scalar
 
-_LICENCE = ("FileCopyrightText: The kmsops.fortanix_dsm contributors", "License-Identifier: GPL-3.0-or-later")
 #: Findings that are worth a line in the summary, although nothing differs
 _ALWAYS_SHOWN = ("backup_command", "new_cluster")
 
@@ -58,15 +57,15 @@ def block(content: Data, found: t.Sequence[Finding]) -> list[str]:
         for finding in found
         if finding.name in guesses.KEYS and finding.verdict == DIFFERS and finding.value is None
     ]
-    lines += [f"  # {key}: UNKNOWN, see docs/guesses.md" for key in open_keys if key not in values]
+    lines += [f"  # {key}: UNKNOWN, see docs/appliance.md" for key in open_keys if key not in values]
     return [f"{appliance.VARIABLE}:", *lines] if lines else []
 
 
 def _setting_line(key: str, value: t.Any) -> str:
     """Return the line of a key. One with hidden parts is a comment, so that it cannot replace the real value."""
     if appliance_shown.has_hidden(value):
-        return f"  # {key}: {_yaml(value)}  # UNKNOWN: take what is hidden from your inventory, then uncomment"
-    return f"  {key}: {_yaml(value)}"
+        return f"  # {key}: {as_yaml(value)}  # UNKNOWN: take what is hidden from your inventory, then uncomment"
+    return f"  {key}: {as_yaml(value)}"
 
 
 def for_reading(content: Data, found: t.Iterable[Finding], given: t.Any) -> dict[str, t.Any]:
@@ -110,7 +109,10 @@ def summary(content: Data, found: t.Sequence[Finding]) -> list[str]:
         verdict: [finding.name for finding in found if finding.verdict == verdict]
         for verdict in (DIFFERS, EXPECTED, UNKNOWN)
     }
-    lines = [f"Of {len(found)} guesses about {', '.join(content['hosts'])}, {len(names[DIFFERS])} do not hold."]
+    hosts = ", ".join(content["hosts"])
+    lines = [f"All guesses that could be checked on {hosts} are as expected."]
+    if names[DIFFERS]:
+        lines = [f"The appliances differ in {len(names[DIFFERS])} of {len(found)} guesses (checked on {hosts})."]
     lines += [_line(finding) for finding in found if finding.verdict == DIFFERS]
     lines += [
         f"{verdict.capitalize()}: {', '.join(names[verdict])}." for verdict in (EXPECTED, UNKNOWN) if names[verdict]
@@ -126,46 +128,10 @@ def _line(finding: Finding) -> str:
     return f"{name} {finding.verdict}: {finding.seen}."
 
 
-def _yaml(value: t.Any) -> str:
+def as_yaml(value: t.Any) -> str:
+    """Return a value of ``dsm_appliance`` on one line."""
     if isinstance(value, list):
-        return f"[{', '.join(map(_yaml, value))}]"
+        return f"[{', '.join(map(as_yaml, value))}]"
     if isinstance(value, dict):
         return f"{{{', '.join(f'{scalar(key)}: {scalar(entry)}' for key, entry in value.items())}}}"
     return value if isinstance(value, str) and re.fullmatch(r"--?[a-z][a-z-]*", value) else scalar(value)
-
-
-def page() -> str:
-    """Return the text of ``docs/guesses.md``."""
-    lines = [
-        "<!--",
-        *(f"SPDX-{line}" for line in _LICENCE),
-        "-->",
-        "# Guesses about the appliance",
-        "",
-        "Fortanix publishes little about the inside of an appliance. This page lists what the collection assumes.",
-        "[Fit the collection to your appliance](appliance.md) shows how to check and correct it.",
-        "",
-        "## Keys of `dsm_appliance`",
-        "",
-        "In the arguments of `sdkms-cluster`, `{address}`, `{prefix}` and `{node}` stand for the host that runs it.",
-        "",
-        "| key | default | meaning | the guess | its source | checked by |",
-        "|---|---|---|---|---|---|",
-    ]
-    for key in guesses.KEYS.values():
-        default = _yaml(list(key.default) if isinstance(key.default, tuple) else key.default)
-        lines.append(
-            f"| `{key.name}` | `{default}` | {key.setting} | {key.assumes} | {key.source} | {key.checked_by} |"
-        )
-    lines += [
-        "",
-        "## Other guesses",
-        "",
-        "| name | the guess | its source | checked by | setting |",
-        "|---|---|---|---|---|",
-    ]
-    for guess in guesses.GUESSES:
-        if not guess.kind:
-            setting = guess.setting or "none"
-            lines.append(f"| `{guess.name}` | {guess.assumes} | {guess.source} | {guess.checked_by} | {setting} |")
-    return "\n".join(lines) + "\n"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Plans what playbook ``awx_setup`` creates in AWX, from its ``kit.yml`` and the ``dsm_awx_*`` variables. Pure."""
+"""Plans what playbook ``awx_setup`` creates in AWX, from its ``awx_kit.yml`` and the ``dsm_awx_*`` variables. Pure."""
 
 from __future__ import annotations
 

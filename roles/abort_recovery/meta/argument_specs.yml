@@ -28,29 +28,91 @@ argument_specs:
         description: Inventory host of the store.
         type: str
         default: ''
-      abort_recovery_store_path: {type: str, description: Taken from C(dsm_store_path).}
-      abort_recovery_confirm: {type: str, description: Taken from C(dsm_confirm).}
-      abort_recovery_attested_by: {type: str, description: Taken from C(dsm_attested_by).}
-      abort_recovery_name: {type: str, description: Taken from C(dsm_node_name).}
-      abort_recovery_address: {type: str, description: Taken from C(dsm_address).}
-      abort_recovery_kubeconfig: {type: str, description: Taken from C(dsm_kubeconfig).}
-      abort_recovery_service_name: {type: str, description: Taken from C(dsm_service_name).}
-      abort_recovery_service_address: {type: str, description: Taken from C(dsm_service_address).}
-      abort_recovery_api_host: {type: str, description: Taken from C(dsm_api_host) or C(dsm_control_host).}
-      abort_recovery_api_ca: {type: str, description: Taken from C(dsm_api_ca).}
+      abort_recovery_store_path:
+        description:
+          - Directory of the store.
+          - Defaults to the variable C(dsm_store_path).
+        type: str
+      abort_recovery_confirm:
+        description:
+          - Host that may be wiped in this run.
+          - Defaults to the variable C(dsm_confirm).
+        type: str
+      abort_recovery_attested_by:
+        description:
+          - Name of the person who confirms that the data of a recovery or of a former production can be wiped.
+          - Defaults to the variable C(dsm_attested_by).
+        type: str
+      abort_recovery_name:
+        description:
+          - Name of the node in Kubernetes.
+          - Defaults to the variable C(dsm_node_name).
+        type: str
+      abort_recovery_address:
+        description:
+          - Address of the node in the cluster network.
+          - Defaults to the variable C(dsm_address).
+        type: str
+      abort_recovery_kubeconfig:
+        description:
+          - Path of the kubeconfig on the nodes.
+          - Defaults to the variable C(dsm_kubeconfig).
+        type: str
+      abort_recovery_service_name:
+        description:
+          - Host name that clients use to reach DSM.
+          - Defaults to the variable C(dsm_service_name).
+        type: str
+      abort_recovery_service_address:
+        description:
+          - Address of C(dsm_service_name).
+          - Defaults to the variable C(dsm_service_address).
+        type: str
+      abort_recovery_api_host:
+        description:
+          - Host that sends requests to the DSM API.
+          - Defaults to the variable C(dsm_api_host), else C(dsm_control_host).
+        type: str
+      abort_recovery_api_ca:
+        description:
+          - CA file for the certificates of the DSM API, on the controller.
+          - Defaults to the variable C(dsm_api_ca).
+        type: str
       abort_recovery_api_key:
         description:
           - API key of the DSM app that owns the canary keys. With it, a load balancer that leads to the restored cluster
             is found.
-          - Taken from C(dsm_api_key).
+          - Defaults to the variable C(dsm_api_key).
         type: str
         no_log: true
-      abort_recovery_canary: {type: str, description: Taken from C(dsm_canary_name).}
-      abort_recovery_unisolate_argv: {type: list, elements: str, description: Taken from C(dsm_unisolate_argv).}
-      abort_recovery_isolate_host: {type: str, description: Taken from C(dsm_isolate_host) or C(dsm_control_host).}
+      abort_recovery_canary:
+        description:
+          - Name of the canary keys.
+          - Defaults to the variable C(dsm_canary_name).
+        type: str
+      abort_recovery_unisolate_argv:
+        description:
+          - Your command that lifts the isolation.
+          - Defaults to the variable C(dsm_unisolate_argv).
+        type: list
+        elements: str
+      abort_recovery_isolate_host:
+        description:
+          - Host on which the isolation commands run.
+          - Defaults to the variable C(dsm_isolate_host), else C(dsm_control_host).
+        type: str
       abort_recovery_isolate_become:
         description: Whether to run the isolation commands with C(become).
         type: bool
         default: false
-      abort_recovery_run_id: {type: str, description: Taken from C(dsm_run_id).}
-      abort_recovery_accept: {type: list, elements: str, description: Taken from C(dsm_accept).}
+      abort_recovery_run_id:
+        description:
+          - Identifier of the run in the journals and in the event log.
+          - Defaults to the variable C(dsm_run_id).
+        type: str
+      abort_recovery_accept:
+        description:
+          - Reasons to accept, as a refusal prints them.
+          - Defaults to the variable C(dsm_accept).
+        type: list
+        elements: str

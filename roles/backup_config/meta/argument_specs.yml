@@ -11,11 +11,33 @@ argument_specs:
     author:
       - The kmsops.fortanix_dsm contributors
     options:
-      backup_config_path: {type: str, description: Taken from C(dsm_config_path).}
-      backup_config_backup: {type: dict, description: Taken from C(dsm_backup).}
-      backup_config_audit_backup: {type: dict, description: Taken from C(dsm_audit_backup).}
-      backup_config_accept: {type: list, elements: str, description: Taken from C(dsm_accept).}
-      backup_config_apply_argv: {type: list, elements: str, description: Taken from C(dsm_apply_config_argv).}
+      backup_config_path:
+        description:
+          - Path of the C(config.yaml) that the cluster was created with.
+          - Defaults to the variable C(dsm_config_path).
+        type: str
+      backup_config_backup:
+        description:
+          - Section C(backup) of C(config.yaml), in the format of module C(backup_config).
+          - Defaults to the variable C(dsm_backup).
+        type: dict
+      backup_config_audit_backup:
+        description:
+          - Section C(auditBackup) of C(config.yaml), in the same format as C(dsm_backup).
+          - Defaults to the variable C(dsm_audit_backup).
+        type: dict
+      backup_config_accept:
+        description:
+          - Reasons to accept, as a refusal prints them.
+          - Defaults to the variable C(dsm_accept).
+        type: list
+        elements: str
+      backup_config_apply_argv:
+        description:
+          - The vendor's command that applies a changed C(config.yaml).
+          - Defaults to the variable C(dsm_apply_config_argv).
+        type: list
+        elements: str
       backup_config_apply:
         description:
           - Whether to apply a changed file to the cluster. Applying replaces its configuration, so this should be true for

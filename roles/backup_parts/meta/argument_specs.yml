@@ -24,14 +24,43 @@ argument_specs:
           - Inventory host of the store.
           - Defaults to the host that the role runs on.
         type: str
-      backup_parts_store_path: {type: str, description: Taken from C(dsm_store_path).}
-      backup_parts_cluster_id: {type: str, description: Taken from C(dsm_cluster_id).}
-      backup_parts_kubeconfig: {type: str, description: Taken from C(dsm_kubeconfig).}
-      backup_parts_config_path: {type: str, description: Taken from C(dsm_config_path).}
-      backup_parts_recipients: {type: list, elements: str, description: Taken from C(dsm_escrow_recipients).}
-      backup_parts_secrets_bundle: {type: str, description: Taken from C(dsm_secrets_bundle).}
+      backup_parts_store_path:
+        description:
+          - Directory of the store.
+          - Defaults to the variable C(dsm_store_path).
+        type: str
+      backup_parts_cluster_id:
+        description:
+          - ID of the cluster in the store.
+          - Defaults to the variable C(dsm_cluster_id).
+        type: str
+      backup_parts_kubeconfig:
+        description:
+          - Path of the kubeconfig on the nodes.
+          - Defaults to the variable C(dsm_kubeconfig).
+        type: str
+      backup_parts_config_path:
+        description:
+          - Path of the C(config.yaml) that the cluster was created with.
+          - Defaults to the variable C(dsm_config_path).
+        type: str
+      backup_parts_recipients:
+        description:
+          - Certificates of the people who can decrypt the stored copy of C(config.yaml).
+          - Defaults to the variable C(dsm_escrow_recipients).
+        type: list
+        elements: str
+      backup_parts_secrets_bundle:
+        description:
+          - File on the controller with the encrypted Kubernetes secrets, to store with the backups.
+          - Defaults to the variable C(dsm_secrets_bundle).
+        type: str
       backup_parts_directory:
         description: Working directory for encrypted files, on the member and on the store.
         type: str
         default: /var/lib/kmsops/escrow
-      backup_parts_run_id: {type: str, description: Taken from C(dsm_run_id).}
+      backup_parts_run_id:
+        description:
+          - Identifier of the run in the journals and in the event log.
+          - Defaults to the variable C(dsm_run_id).
+        type: str

@@ -18,11 +18,31 @@ argument_specs:
           - Inventory host of the store.
           - Defaults to the host that the role runs on.
         type: str
-      backup_prune_store_path: {type: str, description: Taken from C(dsm_store_path).}
-      backup_prune_cluster_id: {type: str, description: Taken from C(dsm_cluster_id).}
-      backup_prune_keep: {type: int, description: Taken from C(dsm_keep).}
-      backup_prune_max_copies: {type: int, description: Taken from C(dsm_max_copies).}
-      backup_prune_max_age: {type: int, description: Taken from C(dsm_max_age).}
+      backup_prune_store_path:
+        description:
+          - Directory of the store.
+          - Defaults to the variable C(dsm_store_path).
+        type: str
+      backup_prune_cluster_id:
+        description:
+          - ID of the cluster in the store.
+          - Defaults to the variable C(dsm_cluster_id).
+        type: str
+      backup_prune_keep:
+        description:
+          - Number of newest verified copies that are always kept.
+          - Defaults to the variable C(dsm_keep).
+        type: int
+      backup_prune_max_copies:
+        description:
+          - Delete a backup once this many newer verified copies exist. No limit when 0.
+          - Defaults to the variable C(dsm_max_copies).
+        type: int
+      backup_prune_max_age:
+        description:
+          - Delete backups older than this, in seconds. No age limit when 0.
+          - Defaults to the variable C(dsm_max_age).
+        type: int
       backup_prune_keep_within:
         description:
           - Backups younger than this are not deleted because of C(backup_prune_max_copies), in seconds.
@@ -51,8 +71,30 @@ argument_specs:
         description: Whether to delete surplus backups when there is not enough free space for the next one.
         type: bool
         default: true
-      backup_prune_require: {type: list, elements: str, description: Taken from C(dsm_required_parts).}
-      backup_prune_metrics: {type: str, description: Taken from C(dsm_store_metrics).}
-      backup_prune_accept: {type: list, elements: str, description: Taken from C(dsm_accept).}
-      backup_prune_run_id: {type: str, description: Taken from C(dsm_run_id).}
-      backup_prune_rotated_at: {type: str, description: Taken from C(dsm_master_key_rotated_at).}
+      backup_prune_require:
+        description:
+          - Parts that a backup must have besides its data, for example C(config).
+          - Defaults to the variable C(dsm_required_parts).
+        type: list
+        elements: str
+      backup_prune_metrics:
+        description:
+          - OpenMetrics file to write.
+          - Defaults to the variable C(dsm_store_metrics).
+        type: str
+      backup_prune_accept:
+        description:
+          - Reasons to accept, as a refusal prints them.
+          - Defaults to the variable C(dsm_accept).
+        type: list
+        elements: str
+      backup_prune_run_id:
+        description:
+          - Identifier of the run in the journals and in the event log.
+          - Defaults to the variable C(dsm_run_id).
+        type: str
+      backup_prune_rotated_at:
+        description:
+          - Time of the last rotation of the cluster master key, in UTC.
+          - Defaults to the variable C(dsm_master_key_rotated_at).
+        type: str

@@ -19,20 +19,40 @@ argument_specs:
             on this host.
         type: dict
         required: true
-      backup_replicate_state: {type: str, description: Taken from C(dsm_replicate_state).}
+      backup_replicate_state:
+        description:
+          - C(replicated) copies missing backups and repairs damaged ones, C(repaired) only repairs.
+          - Defaults to the variable C(dsm_replicate_state).
+        type: str
       backup_replicate_store:
         description:
           - Inventory host of the store to replicate to.
           - Defaults to the host that the role runs on.
         type: str
-      backup_replicate_store_path: {type: str, description: Taken from C(dsm_store_path).}
-      backup_replicate_store_python: {type: str, description: Taken from C(dsm_store_python).}
-      backup_replicate_cluster_id: {type: str, description: Taken from C(dsm_cluster_id).}
+      backup_replicate_store_path:
+        description:
+          - Directory of the store.
+          - Defaults to the variable C(dsm_store_path).
+        type: str
+      backup_replicate_store_python:
+        description:
+          - Python interpreter on the store that has paramiko.
+          - Defaults to the variable C(dsm_store_python).
+        type: str
+      backup_replicate_cluster_id:
+        description:
+          - ID of the cluster in the store.
+          - Defaults to the variable C(dsm_cluster_id).
+        type: str
       backup_replicate_new_cluster:
         description: Whether this store may receive backups of a second cluster.
         type: bool
         default: false
-      backup_replicate_key_file: {type: str, description: Taken from C(dsm_store_key_file).}
+      backup_replicate_key_file:
+        description:
+          - SSH private key that the store pulls with.
+          - Defaults to the variable C(dsm_store_key_file).
+        type: str
       backup_replicate_known_hosts:
         description: Known hosts file with the host key of the other store.
         type: str
@@ -45,5 +65,14 @@ argument_specs:
         description: Maximum transfer rate in bytes per second. C(0) means no limit.
         type: int
         default: 0
-      backup_replicate_accept: {type: list, elements: str, description: Taken from C(dsm_accept).}
-      backup_replicate_run_id: {type: str, description: Taken from C(dsm_run_id).}
+      backup_replicate_accept:
+        description:
+          - Reasons to accept, as a refusal prints them.
+          - Defaults to the variable C(dsm_accept).
+        type: list
+        elements: str
+      backup_replicate_run_id:
+        description:
+          - Identifier of the run in the journals and in the event log.
+          - Defaults to the variable C(dsm_run_id).
+        type: str

@@ -23,8 +23,16 @@ argument_specs:
           - Inventory host of the store.
           - Defaults to the host that the role runs on.
         type: str
-      backup_ship_store_path: {type: str, description: Taken from C(dsm_store_path).}
-      backup_ship_store_python: {type: str, description: Taken from C(dsm_store_python).}
+      backup_ship_store_path:
+        description:
+          - Directory of the store.
+          - Defaults to the variable C(dsm_store_path).
+        type: str
+      backup_ship_store_python:
+        description:
+          - Python interpreter on the store that has paramiko.
+          - Defaults to the variable C(dsm_store_python).
+        type: str
       backup_ship_sources:
         description: Directories that production delivers its backups to.
         type: list
@@ -65,26 +73,68 @@ argument_specs:
             type: str
             default: /etc/ssh/ssh_host_ed25519_key.pub
         default: []
-      backup_ship_key_file: {type: str, description: Taken from C(dsm_store_key_file).}
-      backup_ship_known_hosts: {type: str, description: Taken from C(dsm_store_known_hosts).}
-      backup_ship_kubeconfig: {type: str, description: Taken from C(dsm_kubeconfig).}
-      backup_ship_cluster_id: {type: str, description: Taken from C(dsm_cluster_id).}
-      backup_ship_now: {type: bool, description: Taken from C(dsm_backup_now).}
-      backup_ship_now_argv: {type: list, elements: str, description: Taken from C(dsm_backup_now_argv).}
-      backup_ship_scheduled: {type: str, description: Taken from C(dsm_backup_scheduled).}
+      backup_ship_key_file:
+        description:
+          - SSH private key that the store pulls with.
+          - Defaults to the variable C(dsm_store_key_file).
+        type: str
+      backup_ship_known_hosts:
+        description:
+          - Known hosts file with the host keys of the delivery hosts.
+          - Defaults to the variable C(dsm_store_known_hosts).
+        type: str
+      backup_ship_kubeconfig:
+        description:
+          - Path of the kubeconfig on the nodes.
+          - Defaults to the variable C(dsm_kubeconfig).
+        type: str
+      backup_ship_cluster_id:
+        description:
+          - ID of the cluster in the store.
+          - Defaults to the variable C(dsm_cluster_id).
+        type: str
+      backup_ship_now:
+        description:
+          - Whether C(ship_backups) starts a backup first.
+          - Defaults to the variable C(dsm_backup_now).
+        type: bool
+      backup_ship_now_argv:
+        description:
+          - The vendor's command that starts a backup on a member.
+          - Defaults to the variable C(dsm_backup_now_argv).
+        type: list
+        elements: str
+      backup_ship_scheduled:
+        description:
+          - Regular expression for the names of the scheduled backup jobs of DSM.
+          - Defaults to the variable C(dsm_backup_scheduled).
+        type: str
       backup_ship_cron_schedule:
         description:
           - Cron schedule of DSM's own backups as in config.yaml, in UTC. The start of their snapshots is recorded by it.
-          - Taken from C(dsm_backup_schedule), else C(dsm_backup).
+          - Defaults to the variable C(dsm_backup_schedule), else C(dsm_backup).
         type: str
         version_added: 0.2.0
       backup_ship_wait:
         description: Time to wait until a started backup arrives, in seconds.
         type: int
         default: 3600
-      backup_ship_quiet: {type: int, description: Taken from C(dsm_backup_quiet).}
-      backup_ship_exclude: {type: list, elements: str, description: Taken from C(dsm_backup_exclude).}
-      backup_ship_hash: {type: bool, description: Taken from C(dsm_source_hashes).}
+      backup_ship_quiet:
+        description:
+          - A backup is considered complete once its files have not changed for this many seconds.
+          - Defaults to the variable C(dsm_backup_quiet).
+        type: int
+      backup_ship_exclude:
+        description:
+          - File names on the delivery hosts to ignore, with wildcards.
+          - Defaults to the variable C(dsm_backup_exclude).
+        type: list
+        elements: str
+      backup_ship_hash:
+        description:
+          - Whether to compute checksums of new backups on the delivery hosts, to detect damage in transit.
+          - Defaults to the variable C(dsm_source_hashes).
+        type: bool
       backup_ship_workers:
         description: Maximum number of connections to one delivery host, 1 to 8.
         type: int
@@ -99,19 +149,48 @@ argument_specs:
             checked when empty.
         type: str
         default: ''
-      backup_ship_metrics: {type: str, description: Taken from C(dsm_store_metrics).}
-      backup_ship_accept: {type: list, elements: str, description: Taken from C(dsm_accept).}
-      backup_ship_run_id: {type: str, description: Taken from C(dsm_run_id).}
-      backup_ship_canary: {type: str, description: Taken from C(dsm_canary_name).}
-      backup_ship_service_name: {type: str, description: Taken from C(dsm_service_name).}
+      backup_ship_metrics:
+        description:
+          - OpenMetrics file to write.
+          - Defaults to the variable C(dsm_store_metrics).
+        type: str
+      backup_ship_accept:
+        description:
+          - Reasons to accept, as a refusal prints them.
+          - Defaults to the variable C(dsm_accept).
+        type: list
+        elements: str
+      backup_ship_run_id:
+        description:
+          - Identifier of the run in the journals and in the event log.
+          - Defaults to the variable C(dsm_run_id).
+        type: str
+      backup_ship_canary:
+        description:
+          - Name of the canary keys.
+          - Defaults to the variable C(dsm_canary_name).
+        type: str
+      backup_ship_service_name:
+        description:
+          - Host name that clients use to reach DSM.
+          - Defaults to the variable C(dsm_service_name).
+        type: str
       backup_ship_api_key:
         description:
           - API key of the DSM app that owns the canary keys.
-          - Taken from C(dsm_api_key).
+          - Defaults to the variable C(dsm_api_key).
         type: str
         no_log: true
-      backup_ship_api_ca: {type: str, description: Taken from C(dsm_api_ca).}
-      backup_ship_api_host: {type: str, description: Taken from C(dsm_api_host) or C(dsm_control_host).}
+      backup_ship_api_ca:
+        description:
+          - CA file for the certificates of the DSM API, on the controller.
+          - Defaults to the variable C(dsm_api_ca).
+        type: str
+      backup_ship_api_host:
+        description:
+          - Host that sends requests to the DSM API.
+          - Defaults to the variable C(dsm_api_host), else C(dsm_control_host).
+        type: str
   alone:
     short_description: Ship backups to the store without querying the members
     description:
@@ -126,8 +205,16 @@ argument_specs:
           - Inventory host of the store.
           - Defaults to the host that the role runs on.
         type: str
-      backup_ship_store_path: {type: str, description: Taken from C(dsm_store_path).}
-      backup_ship_cluster_id: {type: str, description: Taken from C(dsm_cluster_id).}
+      backup_ship_store_path:
+        description:
+          - Directory of the store.
+          - Defaults to the variable C(dsm_store_path).
+        type: str
+      backup_ship_cluster_id:
+        description:
+          - ID of the cluster in the store.
+          - Defaults to the variable C(dsm_cluster_id).
+        type: str
       backup_ship_sources:
         description: Directories that production delivers its backups to.
         type: list

@@ -13,9 +13,21 @@ argument_specs:
     author:
       - The kmsops.fortanix_dsm contributors
     options:
-      backup_store_path: {type: str, description: Taken from C(dsm_store_path).}
-      backup_store_venv: {type: str, description: Taken from C(dsm_store_venv).}
-      backup_store_wheelhouse: {type: str, description: Taken from C(dsm_store_wheelhouse).}
+      backup_store_path:
+        description:
+          - Directory of the store.
+          - Defaults to the variable C(dsm_store_path).
+        type: str
+      backup_store_venv:
+        description:
+          - Python virtual environment on the store.
+          - Defaults to the variable C(dsm_store_venv).
+        type: str
+      backup_store_wheelhouse:
+        description:
+          - Directory with Python wheels on the controller, for a store without internet access.
+          - Defaults to the variable C(dsm_store_wheelhouse).
+        type: str
       backup_store_system_python:
         description: Python interpreter that creates the virtual environment, 3.9 or newer.
         type: str
@@ -24,8 +36,16 @@ argument_specs:
         description: Directory for the SSH key and the known hosts file.
         type: str
         default: /etc/kmsops
-      backup_store_key_file: {type: str, description: Taken from C(dsm_store_key_file).}
-      backup_store_known_hosts: {type: str, description: Taken from C(dsm_store_known_hosts).}
+      backup_store_key_file:
+        description:
+          - SSH private key that the store pulls with.
+          - Defaults to the variable C(dsm_store_key_file).
+        type: str
+      backup_store_known_hosts:
+        description:
+          - Known hosts file with the host keys of the delivery hosts.
+          - Defaults to the variable C(dsm_store_known_hosts).
+        type: str
       backup_store_sources:
         description: Directories that production delivers its backups to.
         type: list
@@ -66,12 +86,21 @@ argument_specs:
             type: str
             default: /etc/ssh/ssh_host_ed25519_key.pub
         default: []
-      backup_store_bucket_credentials: {type: dict, no_log: true, description: Taken from C(dsm_bucket_credentials).}
+      backup_store_bucket_credentials:
+        description:
+          - Credentials that can only read, by the name of the bucket. Keep them in a vault.
+          - Defaults to the variable C(dsm_bucket_credentials).
+        type: dict
+        no_log: true
       backup_store_authorize:
         description: Whether to add the store's public key to C(authorized_keys) on the delivery hosts.
         type: bool
         default: true
-      backup_store_datacenter: {type: str, description: Taken from C(dsm_datacenter).}
+      backup_store_datacenter:
+        description:
+          - Data centre of the host.
+          - Defaults to the variable C(dsm_datacenter).
+        type: str
       backup_store_production_nodes:
         description: Production nodes as returned by module cluster_info.
         type: list
@@ -82,19 +111,36 @@ argument_specs:
           - Requirements file with hashes for paramiko. By default the role's own, otherwise a file on the controller.
         type: str
         default: requirements.txt
-      backup_store_metrics: {type: str, description: Taken from C(dsm_store_metrics).}
-      backup_store_drop_user: {type: str, description: Taken from C(dsm_drop_user).}
+      backup_store_metrics:
+        description:
+          - OpenMetrics file to write.
+          - Defaults to the variable C(dsm_store_metrics).
+        type: str
+      backup_store_drop_user:
+        description:
+          - SFTP-only account with which DSM delivers backups directly to the store.
+          - Defaults to the variable C(dsm_drop_user).
+        type: str
       backup_store_drop_state:
         description:
           - Whether the delivery account exists. C(absent) removes the account, its keys and its sshd configuration.
             Backups that were not pulled yet are kept.
-          - Taken from C(dsm_drop_state), else C(present).
+          - Defaults to the variable C(dsm_drop_state), else C(present).
         type: str
         choices:
           - present
           - absent
-      backup_store_drop_path: {type: str, description: Taken from C(dsm_drop_path).}
-      backup_store_drop_keys: {type: list, elements: str, description: Taken from C(dsm_drop_keys).}
+      backup_store_drop_path:
+        description:
+          - Chroot directory of C(dsm_drop_user).
+          - Defaults to the variable C(dsm_drop_path).
+        type: str
+      backup_store_drop_keys:
+        description:
+          - Public SSH keys of C(dsm_drop_user).
+          - Defaults to the variable C(dsm_drop_keys).
+        type: list
+        elements: str
       backup_store_ssh_service:
         description: Name of the sshd systemd unit on the store. C(sshd) is tried, too, which is its name on RHEL and SUSE.
         type: str
@@ -110,7 +156,7 @@ argument_specs:
       backup_store_timers:
         description:
           - Jobs that the store runs on systemd timers. Timers of this role that are not in the list are removed.
-          - Taken from C(dsm_store_timers).
+          - Defaults to the variable C(dsm_store_timers).
         type: list
         elements: dict
         options:
@@ -143,4 +189,8 @@ argument_specs:
         description: Maximum random delay of a timer job, in seconds.
         type: int
         default: 300
-      backup_store_timer_on_failure: {type: str, description: Taken from C(dsm_timer_on_failure).}
+      backup_store_timer_on_failure:
+        description:
+          - Systemd unit to start when a timer job fails.
+          - Defaults to the variable C(dsm_timer_on_failure).
+        type: str

@@ -16,8 +16,16 @@ argument_specs:
           - Inventory host of the store.
           - Defaults to the host that the role runs on.
         type: str
-      backup_verify_store_path: {type: str, description: Taken from C(dsm_store_path).}
-      backup_verify_cluster_id: {type: str, description: Taken from C(dsm_cluster_id).}
+      backup_verify_store_path:
+        description:
+          - Directory of the store.
+          - Defaults to the variable C(dsm_store_path).
+        type: str
+      backup_verify_cluster_id:
+        description:
+          - ID of the cluster in the store.
+          - Defaults to the variable C(dsm_cluster_id).
+        type: str
       backup_verify_ids:
         description: IDs of the backups to verify. All backups when empty.
         type: list
@@ -29,18 +37,64 @@ argument_specs:
             C(backup_verify_slice).
         type: bool
         default: false
-      backup_verify_slice: {type: str, description: Taken from C(dsm_verify_slice).}
-      backup_verify_max_age: {type: int, description: Taken from C(dsm_backup_max_age).}
-      backup_verify_cron_schedule: {type: str, description: Taken from C(dsm_backup_schedule) or C(dsm_backup).}
-      backup_verify_grace: {type: int, description: Taken from C(dsm_backup_grace).}
-      backup_verify_max_lag: {type: int, description: Taken from C(dsm_max_lag).}
-      backup_verify_min_ratio: {type: float, description: Taken from C(dsm_backup_min_ratio).}
-      backup_verify_provenance: {type: str, description: Taken from C(dsm_backup_provenance).}
-      backup_verify_require: {type: list, elements: str, description: Taken from C(dsm_required_parts).}
-      backup_verify_metrics: {type: str, description: Taken from C(dsm_store_metrics).}
+      backup_verify_slice:
+        description:
+          - Share of the backups to read in each run, for example C(auto/7).
+          - Defaults to the variable C(dsm_verify_slice).
+        type: str
+      backup_verify_max_age:
+        description:
+          - Maximum age of the newest backup, in seconds. Not checked when 0.
+          - Defaults to the variable C(dsm_backup_max_age).
+        type: int
+      backup_verify_cron_schedule:
+        description:
+          - Cron schedule of the backups, in UTC.
+          - Defaults to the variable C(dsm_backup_schedule), else C(dsm_backup).
+        type: str
+      backup_verify_grace:
+        description:
+          - Time that a backup may take from its scheduled time until it is in the store, in seconds.
+          - Defaults to the variable C(dsm_backup_grace).
+        type: int
+      backup_verify_max_lag:
+        description:
+          - Maximum time that a second store may lag behind the first, in seconds. Not checked when 0.
+          - Defaults to the variable C(dsm_max_lag).
+        type: int
+      backup_verify_min_ratio:
+        description:
+          - Minimum size of the newest backup, as a fraction of the previous one. Not checked when 0.
+          - Defaults to the variable C(dsm_backup_min_ratio).
+        type: float
+      backup_verify_provenance:
+        description:
+          - C(by_template) requires proof of which cluster the newest backup belongs to, from your own command or from a restore.
+          - Defaults to the variable C(dsm_backup_provenance).
+        type: str
+      backup_verify_require:
+        description:
+          - Parts that a backup must have besides its data, for example C(config).
+          - Defaults to the variable C(dsm_required_parts).
+        type: list
+        elements: str
+      backup_verify_metrics:
+        description:
+          - OpenMetrics file to write.
+          - Defaults to the variable C(dsm_store_metrics).
+        type: str
       backup_verify_report_only:
         description: Whether to report the results without failing.
         type: bool
         default: false
-      backup_verify_accept: {type: list, elements: str, description: Taken from C(dsm_accept).}
-      backup_verify_run_id: {type: str, description: Taken from C(dsm_run_id).}
+      backup_verify_accept:
+        description:
+          - Reasons to accept, as a refusal prints them.
+          - Defaults to the variable C(dsm_accept).
+        type: list
+        elements: str
+      backup_verify_run_id:
+        description:
+          - Identifier of the run in the journals and in the event log.
+          - Defaults to the variable C(dsm_run_id).
+        type: str

@@ -18,16 +18,33 @@ argument_specs:
       carry_out_store: {type: str, description: Inventory host of the store.}
       carry_out_store_datacenter: {type: str, description: Data centre of the store. Its C(dsm_datacenter) if not set.}
       carry_out_production: {type: list, elements: dict, description: Nodes of production besides those that the hosts and the store name.}
-      carry_out_report_host: {type: str, description: Taken from C(dsm_control_host).}
+      carry_out_report_host:
+        description:
+          - Host that isolates nodes, redirects clients, sends requests to the DSM API, and keeps the files of playbooks.
+          - Defaults to the variable C(dsm_control_host).
+        type: str
       carry_out_sources: {type: list, elements: dict, description: Directories that production delivers its backups to.}
       carry_out_preflight:
         description: >-
           Checks of the request: C(confirm), C(hosts), C(standby), C(datacenters) and C(checks), which role C(preflight) documents.
         type: dict
         default: {}
-      carry_out_confirm: {type: str, description: Taken from C(dsm_confirm).}
-      carry_out_accept: {type: list, elements: str, description: Taken from C(dsm_accept).}
-      carry_out_run_id: {type: str, description: Taken from C(dsm_run_id).}
+      carry_out_confirm:
+        description:
+          - Host that may be wiped in this run.
+          - Defaults to the variable C(dsm_confirm).
+        type: str
+      carry_out_accept:
+        description:
+          - Reasons to accept, as a refusal prints them.
+          - Defaults to the variable C(dsm_accept).
+        type: list
+        elements: str
+      carry_out_run_id:
+        description:
+          - Identifier of the run in the journals and in the event log.
+          - Defaults to the variable C(dsm_run_id).
+        type: str
       carry_out_problem: {type: str, description: "Why the run has failed. With it, even if it is empty, the record of the run ends."}
       carry_out_staging: {type: path, default: /var/lib/kmsops-staging, description: Directory for backups on the node.}
       carry_out_host_key_file: {type: path, default: /etc/ssh/ssh_host_ed25519_key.pub, description: Public SSH host key of the node.}

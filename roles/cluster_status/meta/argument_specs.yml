@@ -24,13 +24,42 @@ argument_specs:
         description: What to do before the next step that the role finds, for example because another cluster runs as well.
         type: str
         default: ''
-      cluster_status_api_host: {type: str, description: Taken from C(dsm_api_host) or C(dsm_control_host).}
-      cluster_status_api_ca: {type: str, description: Taken from C(dsm_api_ca).}
-      cluster_status_api_key: {type: str, description: Taken from C(dsm_api_key).}
-      cluster_status_node_api_ca: {type: str, description: Taken from C(dsm_node_api_ca).}
-      cluster_status_service_name: {type: str, description: Taken from C(dsm_service_name).}
-      cluster_status_kubeconfig: {type: str, description: Taken from C(dsm_kubeconfig).}
-      cluster_status_nodetool_argv: {type: list, elements: str, description: Taken from C(dsm_nodetool_argv).}
+      cluster_status_api_host:
+        description:
+          - Host that sends requests to the DSM API.
+          - Defaults to the variable C(dsm_api_host), else C(dsm_control_host).
+        type: str
+      cluster_status_api_ca:
+        description:
+          - CA file for the certificates of the DSM API, on the controller.
+          - Defaults to the variable C(dsm_api_ca).
+        type: str
+      cluster_status_api_key:
+        description:
+          - The API key of the DSM app that owns the canary keys. Keep it in a vault.
+          - Defaults to the variable C(dsm_api_key).
+        type: str
+      cluster_status_node_api_ca:
+        description:
+          - CA file for the certificates of the DSM API, on the nodes.
+          - Defaults to the variable C(dsm_node_api_ca).
+        type: str
+      cluster_status_service_name:
+        description:
+          - Host name that clients use to reach DSM.
+          - Defaults to the variable C(dsm_service_name).
+        type: str
+      cluster_status_kubeconfig:
+        description:
+          - Path of the kubeconfig on the nodes.
+          - Defaults to the variable C(dsm_kubeconfig).
+        type: str
+      cluster_status_nodetool_argv:
+        description:
+          - Runs C(nodetool) on a node without Kubernetes.
+          - Defaults to the variable C(dsm_nodetool_argv).
+        type: list
+        elements: str
       cluster_status_timeout:
         description: Time to wait for the response of one node, in seconds.
         type: int

@@ -13,10 +13,26 @@ argument_specs:
       - The kmsops.fortanix_dsm contributors
     options:
       <<: &shared
-        discover_kubeconfig: {type: str, description: Taken from C(dsm_kubeconfig).}
-        discover_node_api_ca: {type: str, description: Taken from C(dsm_node_api_ca).}
-        discover_service_name: {type: str, description: Taken from C(dsm_service_name).}
-        discover_config_path: {type: str, description: Taken from C(dsm_config_path).}
+        discover_kubeconfig:
+          description:
+            - Path of the kubeconfig on the nodes.
+            - Defaults to the variable C(dsm_kubeconfig).
+          type: str
+        discover_node_api_ca:
+          description:
+            - CA file for the certificates of the DSM API, on the nodes.
+            - Defaults to the variable C(dsm_node_api_ca).
+          type: str
+        discover_service_name:
+          description:
+            - Host name that clients use to reach DSM.
+            - Defaults to the variable C(dsm_service_name).
+          type: str
+        discover_config_path:
+          description:
+            - Path of the C(config.yaml) that the cluster was created with.
+            - Defaults to the variable C(dsm_config_path).
+          type: str
         discover_articles:
           description: Base URL of the vendor's articles.
           type: str
@@ -26,20 +42,66 @@ argument_specs:
           type: list
           elements: str
           default: []
-        discover_restore_steps: {type: list, elements: dict, description: Taken from C(dsm_restore_steps).}
-        discover_apply_config_argv: {type: list, elements: str, description: Taken from C(dsm_apply_config_argv).}
-        discover_backup_now_argv: {type: list, elements: str, description: Taken from C(dsm_backup_now_argv).}
-        discover_isolate_argv: {type: list, elements: str, description: Taken from C(dsm_isolate_argv).}
-        discover_unisolate_argv: {type: list, elements: str, description: Taken from C(dsm_unisolate_argv).}
-        discover_open_service_steps: {type: list, elements: dict, description: Taken from C(dsm_open_service_steps).}
-        discover_controller_host: {type: str, description: Taken from C(dsm_isolate_host) or C(dsm_control_host).}
-      discover_directory: {type: str, description: Taken from C(dsm_discover_directory).}
-      discover_files_host: {type: str, description: Taken from C(dsm_control_host).}
-      discover_replace: {type: bool, description: Taken from C(dsm_discover_replace).}
+        discover_restore_steps:
+          description:
+            - The vendor's restore procedure.
+            - Defaults to the variable C(dsm_restore_steps).
+          type: list
+          elements: dict
+        discover_apply_config_argv:
+          description:
+            - The vendor's command that applies a changed C(config.yaml).
+            - Defaults to the variable C(dsm_apply_config_argv).
+          type: list
+          elements: str
+        discover_backup_now_argv:
+          description:
+            - The vendor's command that starts a backup on a member.
+            - Defaults to the variable C(dsm_backup_now_argv).
+          type: list
+          elements: str
+        discover_isolate_argv:
+          description:
+            - Your command that isolates the DR node from clients and production.
+            - Defaults to the variable C(dsm_isolate_argv).
+          type: list
+          elements: str
+        discover_unisolate_argv:
+          description:
+            - Your command that lifts the isolation.
+            - Defaults to the variable C(dsm_unisolate_argv).
+          type: list
+          elements: str
+        discover_open_service_steps:
+          description:
+            - "What redirects clients to the restored cluster, such as C([{tasks: by_hand}])."
+            - Defaults to the variable C(dsm_open_service_steps).
+          type: list
+          elements: dict
+        discover_controller_host:
+          description:
+            - Host on which the isolation commands run.
+            - Defaults to the variable C(dsm_isolate_host), else C(dsm_control_host).
+          type: str
+      discover_directory:
+        description:
+          - Directory on C(dsm_control_host) to which C(discover) writes the inventory.
+          - Defaults to the variable C(dsm_discover_directory).
+        type: str
+      discover_files_host:
+        description:
+          - Host that isolates nodes, redirects clients, sends requests to the DSM API, and keeps the files of playbooks.
+          - Defaults to the variable C(dsm_control_host).
+        type: str
+      discover_replace:
+        description:
+          - Whether C(discover) replaces existing files that differ.
+          - Defaults to the variable C(dsm_discover_replace).
+        type: bool
       discover_output:
         description:
           - File to write only the variables to, for example C(dsm_group_vars.yml). No inventory is written then.
-          - Taken from C(dsm_discover_output).
+          - Defaults to the variable C(dsm_discover_output).
         type: str
       discover_groups:
         description: Names of the groups in the existing inventory, by default name.
@@ -65,4 +127,8 @@ argument_specs:
       - The kmsops.fortanix_dsm contributors
     options:
       <<: *shared
-      discover_output: {type: str, description: Taken from C(dsm_discover_output).}
+      discover_output:
+        description:
+          - File to which C(discover) writes only the variables, without hosts.
+          - Defaults to the variable C(dsm_discover_output).
+        type: str

@@ -35,7 +35,11 @@ argument_specs:
         description: Inventory host of the store.
         type: str
         default: ''
-      dr_node_store_path: {type: str, description: Taken from C(dsm_store_path).}
+      dr_node_store_path:
+        description:
+          - Directory of the store.
+          - Defaults to the variable C(dsm_store_path).
+        type: str
       dr_node_store_datacenter:
         description: Data centre of the store, to warn if production has nodes there. Its C(dsm_datacenter) when empty.
         type: str
@@ -80,16 +84,57 @@ argument_specs:
             type: str
             default: /etc/ssh/ssh_host_ed25519_key.pub
         default: []
-      dr_node_confirm: {type: str, description: Taken from C(dsm_confirm).}
-      dr_node_name: {type: str, description: Taken from C(dsm_node_name).}
-      dr_node_address: {type: str, description: Taken from C(dsm_address).}
-      dr_node_serial: {type: str, description: Taken from C(dsm_serial).}
-      dr_node_datacenter: {type: str, description: Taken from C(dsm_datacenter).}
-      dr_node_kubeconfig: {type: str, description: Taken from C(dsm_kubeconfig).}
-      dr_node_config_path: {type: str, description: Taken from C(dsm_config_path).}
-      dr_node_node_api_ca: {type: str, description: Taken from C(dsm_node_api_ca).}
-      dr_node_service_name: {type: str, description: Taken from C(dsm_service_name).}
-      dr_node_backup_now_argv: {type: list, elements: str, description: Taken from C(dsm_backup_now_argv).}
+      dr_node_confirm:
+        description:
+          - Host that may be wiped in this run.
+          - Defaults to the variable C(dsm_confirm).
+        type: str
+      dr_node_name:
+        description:
+          - Name of the node in Kubernetes.
+          - Defaults to the variable C(dsm_node_name).
+        type: str
+      dr_node_address:
+        description:
+          - Address of the node in the cluster network.
+          - Defaults to the variable C(dsm_address).
+        type: str
+      dr_node_serial:
+        description:
+          - Serial number that the host must have. Not checked when empty.
+          - Defaults to the variable C(dsm_serial).
+        type: str
+      dr_node_datacenter:
+        description:
+          - Data centre of the host.
+          - Defaults to the variable C(dsm_datacenter).
+        type: str
+      dr_node_kubeconfig:
+        description:
+          - Path of the kubeconfig on the nodes.
+          - Defaults to the variable C(dsm_kubeconfig).
+        type: str
+      dr_node_config_path:
+        description:
+          - Path of the C(config.yaml) that the cluster was created with.
+          - Defaults to the variable C(dsm_config_path).
+        type: str
+      dr_node_node_api_ca:
+        description:
+          - CA file for the certificates of the DSM API, on the nodes.
+          - Defaults to the variable C(dsm_node_api_ca).
+        type: str
+      dr_node_service_name:
+        description:
+          - Host name that clients use to reach DSM.
+          - Defaults to the variable C(dsm_service_name).
+        type: str
+      dr_node_backup_now_argv:
+        description:
+          - The vendor's command that starts a backup on a member.
+          - Defaults to the variable C(dsm_backup_now_argv).
+        type: list
+        elements: str
       dr_node_backup_wait:
         description: Time to wait until the golden backup arrives, in seconds.
         type: int
@@ -110,8 +155,30 @@ argument_specs:
         description: Whether to prepare a node again that is already prepared.
         type: bool
         default: false
-      dr_node_rotated_at: {type: str, description: Taken from C(dsm_master_key_rotated_at).}
-      dr_node_also_dead: {type: list, elements: str, description: Taken from C(dsm_also_dead).}
-      dr_node_attested_by: {type: str, description: Taken from C(dsm_attested_by).}
-      dr_node_accept: {type: list, elements: str, description: Taken from C(dsm_accept).}
-      dr_node_run_id: {type: str, description: Taken from C(dsm_run_id).}
+      dr_node_rotated_at:
+        description:
+          - Time of the last rotation of the cluster master key, in UTC.
+          - Defaults to the variable C(dsm_master_key_rotated_at).
+        type: str
+      dr_node_also_dead:
+        description:
+          - Names of other nodes that are permanently lost.
+          - Defaults to the variable C(dsm_also_dead).
+        type: list
+        elements: str
+      dr_node_attested_by:
+        description:
+          - Name of the person who confirms that the data of a recovery or of a former production can be wiped.
+          - Defaults to the variable C(dsm_attested_by).
+        type: str
+      dr_node_accept:
+        description:
+          - Reasons to accept, as a refusal prints them.
+          - Defaults to the variable C(dsm_accept).
+        type: list
+        elements: str
+      dr_node_run_id:
+        description:
+          - Identifier of the run in the journals and in the event log.
+          - Defaults to the variable C(dsm_run_id).
+        type: str

@@ -11,14 +11,26 @@ argument_specs:
     author:
       - The kmsops.fortanix_dsm contributors
     options:
-      evidence_key: {type: str, description: Taken from C(dsm_evidence_key).}
+      evidence_key:
+        description:
+          - Path of an SSH private key on the controller, without a passphrase.
+          - Defaults to the variable C(dsm_evidence_key).
+        type: str
       evidence_store:
         description:
           - Inventory host of the store.
           - Defaults to the host that the role runs on.
         type: str
-      evidence_store_path: {type: str, description: Taken from C(dsm_store_path).}
-      evidence_cluster_id: {type: str, description: Taken from C(dsm_cluster_id).}
+      evidence_store_path:
+        description:
+          - Directory of the store.
+          - Defaults to the variable C(dsm_store_path).
+        type: str
+      evidence_cluster_id:
+        description:
+          - ID of the cluster in the store.
+          - Defaults to the variable C(dsm_cluster_id).
+        type: str
       evidence_reports:
         description: Paths of reports on the store that are signed as well.
         type: list

@@ -26,17 +26,42 @@ argument_specs:
         description: Target number of nodes.
         type: int
         default: 3
-      expand_cluster_name: {type: str, description: Taken from C(dsm_node_name).}
-      expand_cluster_datacenter: {type: str, description: Taken from C(dsm_datacenter).}
-      expand_cluster_kubeconfig: {type: str, description: Taken from C(dsm_kubeconfig).}
+      expand_cluster_name:
+        description:
+          - Name of the node in Kubernetes.
+          - Defaults to the variable C(dsm_node_name).
+        type: str
+      expand_cluster_datacenter:
+        description:
+          - Data centre of the host.
+          - Defaults to the variable C(dsm_datacenter).
+        type: str
+      expand_cluster_kubeconfig:
+        description:
+          - Path of the kubeconfig on the nodes.
+          - Defaults to the variable C(dsm_kubeconfig).
+        type: str
       expand_cluster_store:
         description: Inventory host of the store.
         type: str
         default: ''
-      expand_cluster_store_path: {type: str, description: Taken from C(dsm_store_path).}
-      expand_cluster_cluster_id: {type: str, description: Taken from C(dsm_cluster_id).}
+      expand_cluster_store_path:
+        description:
+          - Directory of the store.
+          - Defaults to the variable C(dsm_store_path).
+        type: str
+      expand_cluster_cluster_id:
+        description:
+          - ID of the cluster in the store.
+          - Defaults to the variable C(dsm_cluster_id).
+        type: str
       expand_cluster_join_timeout:
         description: Maximum duration of a join, in seconds, including the time until a person approves it.
         type: int
         default: 3600
-      expand_cluster_accept: {type: list, elements: str, description: Taken from C(dsm_accept).}
+      expand_cluster_accept:
+        description:
+          - Reasons to accept, as a refusal prints them.
+          - Defaults to the variable C(dsm_accept).
+        type: list
+        elements: str

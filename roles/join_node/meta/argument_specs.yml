@@ -30,13 +30,25 @@ argument_specs:
         type: list
         elements: str
         default: []
-      join_node_name: {type: str, description: Taken from C(dsm_node_name).}
+      join_node_name:
+        description:
+          - Name of the node in Kubernetes.
+          - Defaults to the variable C(dsm_node_name).
+        type: str
       join_node_confirm:
         description: Hostname of the machine to act on, exactly as C(hostname) prints it there. Not checked when empty.
         type: str
         default: ''
-      join_node_address: {type: str, description: Taken from C(dsm_address).}
-      join_node_serial: {type: str, description: Taken from C(dsm_serial).}
+      join_node_address:
+        description:
+          - Address of the node in the cluster network.
+          - Defaults to the variable C(dsm_address).
+        type: str
+      join_node_serial:
+        description:
+          - Serial number that the host must have. Not checked when empty.
+          - Defaults to the variable C(dsm_serial).
+        type: str
       join_node_datacenter:
         description: Data centre label of the node. No label is set when empty.
         type: str
@@ -45,9 +57,21 @@ argument_specs:
         description: Data centre labels to set on other nodes, by node name.
         type: dict
         default: {}
-      join_node_kubeconfig: {type: str, description: Taken from C(dsm_kubeconfig).}
-      join_node_node_api_ca: {type: str, description: Taken from C(dsm_node_api_ca).}
-      join_node_service_name: {type: str, description: Taken from C(dsm_service_name).}
+      join_node_kubeconfig:
+        description:
+          - Path of the kubeconfig on the nodes.
+          - Defaults to the variable C(dsm_kubeconfig).
+        type: str
+      join_node_node_api_ca:
+        description:
+          - CA file for the certificates of the DSM API, on the nodes.
+          - Defaults to the variable C(dsm_node_api_ca).
+        type: str
+      join_node_service_name:
+        description:
+          - Host name that clients use to reach DSM.
+          - Defaults to the variable C(dsm_service_name).
+        type: str
       join_node_timeout:
         description: Maximum duration of the join, in seconds, including the time until a person approves it.
         type: int
@@ -64,7 +88,12 @@ argument_specs:
         description: DSM release of the cluster, if known.
         type: str
         default: ''
-      join_node_version_argv: {type: list, elements: str, description: Taken from C(dsm_version_argv).}
+      join_node_version_argv:
+        description:
+          - A command that prints the DSM release of an empty host.
+          - Defaults to the variable C(dsm_version_argv).
+        type: list
+        elements: str
       join_node_down:
         description: Nodes of the cluster that are down. The role does not wait until they respond.
         type: list
@@ -82,9 +111,14 @@ argument_specs:
         description: Minimum remaining validity of an existing token, in seconds.
         type: int
         default: 3600
-      join_node_extra_args: {type: list, elements: str, description: Taken from C(dsm_join_extra_args).}
+      join_node_extra_args:
+        description:
+          - Additional arguments of the join command, for DSM releases that need them.
+          - Defaults to the variable C(dsm_join_extra_args).
+        type: list
+        elements: str
       join_node_accept:
-        description: Codes of soft refusal reasons to accept. Hard reasons cannot be accepted.
+        description: Reasons to accept, as a refusal prints them. Hard reasons cannot be accepted.
         type: list
         elements: str
         default: []

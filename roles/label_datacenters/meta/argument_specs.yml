@@ -27,7 +27,7 @@ argument_specs:
         description:
           - Commands that move the database of one node, in order. They run on a healthy node. C({node}) and
             C({datacenter}) are replaced.
-          - Taken from C(dsm_relabel_steps).
+          - Defaults to the variable C(dsm_relabel_steps).
         type: list
         elements: dict
         options:
@@ -39,11 +39,28 @@ argument_specs:
             type: list
             elements: str
             required: true
-      label_datacenters_kubeconfig: {type: str, description: Taken from C(dsm_kubeconfig).}
-      label_datacenters_node_api_ca: {type: str, description: Taken from C(dsm_node_api_ca).}
-      label_datacenters_service_name: {type: str, description: Taken from C(dsm_service_name).}
+      label_datacenters_kubeconfig:
+        description:
+          - Path of the kubeconfig on the nodes.
+          - Defaults to the variable C(dsm_kubeconfig).
+        type: str
+      label_datacenters_node_api_ca:
+        description:
+          - CA file for the certificates of the DSM API, on the nodes.
+          - Defaults to the variable C(dsm_node_api_ca).
+        type: str
+      label_datacenters_service_name:
+        description:
+          - Host name that clients use to reach DSM.
+          - Defaults to the variable C(dsm_service_name).
+        type: str
       label_datacenters_timeout:
         description: Time to wait until all nodes are healthy, before and after each move, in seconds.
         type: int
         default: 3600
-      label_datacenters_accept: {type: list, elements: str, description: Taken from C(dsm_accept).}
+      label_datacenters_accept:
+        description:
+          - Reasons to accept, as a refusal prints them.
+          - Defaults to the variable C(dsm_accept).
+        type: list
+        elements: str

@@ -11,11 +11,31 @@ argument_specs:
     author:
       - The kmsops.fortanix_dsm contributors
     options:
-      node_state_name: {type: str, description: Taken from C(dsm_node_name).}
-      node_state_address: {type: str, description: Taken from C(dsm_address).}
-      node_state_kubeconfig: {type: str, description: Taken from C(dsm_kubeconfig).}
-      node_state_node_api_ca: {type: str, description: Taken from C(dsm_node_api_ca).}
-      node_state_service_name: {type: str, description: Taken from C(dsm_service_name).}
+      node_state_name:
+        description:
+          - Name of the node in Kubernetes.
+          - Defaults to the variable C(dsm_node_name).
+        type: str
+      node_state_address:
+        description:
+          - Address of the node in the cluster network.
+          - Defaults to the variable C(dsm_address).
+        type: str
+      node_state_kubeconfig:
+        description:
+          - Path of the kubeconfig on the nodes.
+          - Defaults to the variable C(dsm_kubeconfig).
+        type: str
+      node_state_node_api_ca:
+        description:
+          - CA file for the certificates of the DSM API, on the nodes.
+          - Defaults to the variable C(dsm_node_api_ca).
+        type: str
+      node_state_service_name:
+        description:
+          - Host name that clients use to reach DSM.
+          - Defaults to the variable C(dsm_service_name).
+        type: str
       node_state_members:
         description: Inventory hosts of the production members. Members that are down may stay in the list.
         type: list
@@ -25,8 +45,16 @@ argument_specs:
         description: Inventory host of the store. The first host of the group C(dsm_store) when empty.
         type: str
         default: ''
-      node_state_store_path: {type: str, description: Taken from C(dsm_store_path).}
-      node_state_cluster_id: {type: str, description: Taken from C(dsm_cluster_id).}
+      node_state_store_path:
+        description:
+          - Directory of the store.
+          - Defaults to the variable C(dsm_store_path).
+        type: str
+      node_state_cluster_id:
+        description:
+          - ID of the cluster in the store.
+          - Defaults to the variable C(dsm_cluster_id).
+        type: str
       node_state_production_endpoints:
         description: Nodes of production, besides those that the hosts and the store name.
         type: list
@@ -44,11 +72,24 @@ argument_specs:
             type: int
             default: 443
         default: []
-      node_state_api_host: {type: str, description: Taken from C(dsm_api_host) or C(dsm_control_host).}
-      node_state_version_argv: {type: list, elements: str, description: Taken from C(dsm_version_argv).}
+      node_state_api_host:
+        description:
+          - Host that sends requests to the DSM API.
+          - Defaults to the variable C(dsm_api_host), else C(dsm_control_host).
+        type: str
+      node_state_version_argv:
+        description:
+          - A command that prints the DSM release of an empty host.
+          - Defaults to the variable C(dsm_version_argv).
+        type: list
+        elements: str
       node_state_must_respond:
         description:
           - Whether a node that does not respond is a failure. If not, its state is C(unknown).
         type: bool
         default: true
-      node_state_max_age: {type: float, description: Taken from C(dsm_backup_max_age).}
+      node_state_max_age:
+        description:
+          - Maximum age of the newest backup, in seconds. Not checked when 0.
+          - Defaults to the variable C(dsm_backup_max_age).
+        type: float

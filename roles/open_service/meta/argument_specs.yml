@@ -16,7 +16,7 @@ argument_specs:
       open_service_steps:
         description:
           - Steps that redirect clients to the restored cluster, in order. Each has C(argv) or C(tasks).
-          - Taken from C(dsm_open_service_steps).
+          - Defaults to the variable C(dsm_open_service_steps).
         type: list
         elements: dict
         options:
@@ -40,16 +40,41 @@ argument_specs:
             description: Whether to run the command with C(become).
             type: bool
             default: false
-      open_service_host: {type: str, description: Taken from C(dsm_open_service_host) or C(dsm_control_host).}
-      open_service_unisolate_argv: {type: list, elements: str, description: Taken from C(dsm_unisolate_argv).}
-      open_service_isolate_host: {type: str, description: Taken from C(dsm_isolate_host) or C(dsm_control_host).}
+      open_service_host:
+        description:
+          - Host on which the commands in C(dsm_open_service_steps) run.
+          - Defaults to the variable C(dsm_open_service_host), else C(dsm_control_host).
+        type: str
+      open_service_unisolate_argv:
+        description:
+          - Your command that lifts the isolation.
+          - Defaults to the variable C(dsm_unisolate_argv).
+        type: list
+        elements: str
+      open_service_isolate_host:
+        description:
+          - Host on which the isolation commands run.
+          - Defaults to the variable C(dsm_isolate_host), else C(dsm_control_host).
+        type: str
       open_service_isolate_become:
         description: Whether to run the isolation commands with C(become).
         type: bool
         default: false
-      open_service_client_host: {type: str, description: Taken from C(dsm_client_host).}
-      open_service_name: {type: str, description: Taken from C(dsm_service_name).}
-      open_service_address: {type: str, description: Taken from C(dsm_service_address).}
+      open_service_client_host:
+        description:
+          - Host that reaches DSM as clients do.
+          - Defaults to the variable C(dsm_client_host).
+        type: str
+      open_service_name:
+        description:
+          - Host name that clients use to reach DSM.
+          - Defaults to the variable C(dsm_service_name).
+        type: str
+      open_service_address:
+        description:
+          - Address of C(dsm_service_name).
+          - Defaults to the variable C(dsm_service_address).
+        type: str
       open_service_port:
         description: Port of the service.
         type: int
@@ -61,35 +86,75 @@ argument_specs:
         type: list
         elements: dict
         default: []
-      open_service_api_host: {type: str, description: Taken from C(dsm_api_host) or C(dsm_control_host).}
-      open_service_api_ca: {type: str, description: Taken from C(dsm_api_ca).}
+      open_service_api_host:
+        description:
+          - Host that sends requests to the DSM API.
+          - Defaults to the variable C(dsm_api_host), else C(dsm_control_host).
+        type: str
+      open_service_api_ca:
+        description:
+          - CA file for the certificates of the DSM API, on the controller.
+          - Defaults to the variable C(dsm_api_ca).
+        type: str
       open_service_api_key:
         description:
           - API key of the DSM app that owns the canary keys.
-          - Taken from C(dsm_api_key).
+          - Defaults to the variable C(dsm_api_key).
         type: str
         no_log: true
-      open_service_canary: {type: str, description: Taken from C(dsm_canary_name).}
-      open_service_confirm: {type: str, description: Taken from C(dsm_confirm).}
-      open_service_host_name: {type: str, description: Taken from C(dsm_node_name).}
+      open_service_canary:
+        description:
+          - Name of the canary keys.
+          - Defaults to the variable C(dsm_canary_name).
+        type: str
+      open_service_confirm:
+        description:
+          - Host that may be wiped in this run.
+          - Defaults to the variable C(dsm_confirm).
+        type: str
+      open_service_host_name:
+        description:
+          - Name of the node in Kubernetes.
+          - Defaults to the variable C(dsm_node_name).
+        type: str
       open_service_timeout:
         description: Time to wait until the service name points to the restored cluster, in seconds.
         type: int
         default: 120
-      open_service_kubeconfig: {type: str, description: Taken from C(dsm_kubeconfig).}
-      open_service_node_address: {type: str, description: Taken from C(dsm_address).}
-      open_service_node_api_ca: {type: str, description: Taken from C(dsm_node_api_ca).}
+      open_service_kubeconfig:
+        description:
+          - Path of the kubeconfig on the nodes.
+          - Defaults to the variable C(dsm_kubeconfig).
+        type: str
+      open_service_node_address:
+        description:
+          - Address of the node in the cluster network.
+          - Defaults to the variable C(dsm_address).
+        type: str
+      open_service_node_api_ca:
+        description:
+          - CA file for the certificates of the DSM API, on the nodes.
+          - Defaults to the variable C(dsm_node_api_ca).
+        type: str
       open_service_store:
         description: Inventory host of the store.
         type: str
         default: ''
-      open_service_store_path: {type: str, description: Taken from C(dsm_store_path).}
-      open_service_cluster_id: {type: str, description: Taken from C(dsm_cluster_id).}
+      open_service_store_path:
+        description:
+          - Directory of the store.
+          - Defaults to the variable C(dsm_store_path).
+        type: str
+      open_service_cluster_id:
+        description:
+          - ID of the cluster in the store.
+          - Defaults to the variable C(dsm_cluster_id).
+        type: str
       open_service_fence_attested:
         description:
           - Statement by a person that the old production is stopped. Required if no node of it can be probed. It does
             not override a node that responds.
-          - Taken from C(dsm_fence_attested).
+          - Defaults to the variable C(dsm_fence_attested).
         type: dict
         options:
           by:
@@ -98,7 +163,11 @@ argument_specs:
           reason:
             description: How this person knows that production is stopped.
             type: str
-      open_service_accepted_by: {type: str, description: Taken from C(dsm_accepted_by).}
+      open_service_accepted_by:
+        description:
+          - Name of the person who accepts the restored cluster.
+          - Defaults to the variable C(dsm_accepted_by).
+        type: str
       open_service_members:
         description:
           - Inventory hosts that may belong to the restored cluster (DR nodes and spares). The role refuses while one of
@@ -106,11 +175,47 @@ argument_specs:
         type: list
         elements: str
         default: []
-      open_service_config_path: {type: str, description: Taken from C(dsm_config_path).}
-      open_service_backup: {type: dict, description: Taken from C(dsm_recovery_backup) or C(dsm_backup).}
-      open_service_audit_backup: {type: dict, description: Taken from C(dsm_recovery_audit_backup).}
-      open_service_backup_sources: {type: list, elements: dict, description: Taken from C(dsm_recovery_sources).}
-      open_service_apply_config_argv: {type: list, elements: str, description: Taken from C(dsm_apply_config_argv).}
-      open_service_backup_now_argv: {type: list, elements: str, description: Taken from C(dsm_backup_now_argv).}
-      open_service_accept: {type: list, elements: str, description: Taken from C(dsm_accept).}
-      open_service_run_id: {type: str, description: Taken from C(dsm_run_id).}
+      open_service_config_path:
+        description:
+          - Path of the C(config.yaml) that the cluster was created with.
+          - Defaults to the variable C(dsm_config_path).
+        type: str
+      open_service_backup:
+        description:
+          - Backup destination of the restored cluster, in the same format as C(dsm_backup).
+          - Defaults to the variable C(dsm_recovery_backup), else C(dsm_backup).
+        type: dict
+      open_service_audit_backup:
+        description:
+          - Audit log backup of the restored cluster, in the same format as C(dsm_audit_backup).
+          - Defaults to the variable C(dsm_recovery_audit_backup).
+        type: dict
+      open_service_backup_sources:
+        description:
+          - The places where a restored cluster delivers its backups.
+          - Defaults to the variable C(dsm_recovery_sources).
+        type: list
+        elements: dict
+      open_service_apply_config_argv:
+        description:
+          - The vendor's command that applies a changed C(config.yaml).
+          - Defaults to the variable C(dsm_apply_config_argv).
+        type: list
+        elements: str
+      open_service_backup_now_argv:
+        description:
+          - The vendor's command that starts a backup on a member.
+          - Defaults to the variable C(dsm_backup_now_argv).
+        type: list
+        elements: str
+      open_service_accept:
+        description:
+          - Reasons to accept, as a refusal prints them.
+          - Defaults to the variable C(dsm_accept).
+        type: list
+        elements: str
+      open_service_run_id:
+        description:
+          - Identifier of the run in the journals and in the event log.
+          - Defaults to the variable C(dsm_run_id).
+        type: str

@@ -15,7 +15,7 @@ argument_specs:
       preflight_python:
         description:
           - Python interpreter of the host.
-          - Taken from C(ansible_python_interpreter), else C(/usr/bin/python3).
+          - Defaults to the variable C(ansible_python_interpreter), else C(/usr/bin/python3).
         type: str
       preflight_python_minimum:
         description: Minimum Python version.
@@ -24,7 +24,7 @@ argument_specs:
       preflight_ansible_version:
         description:
           - Version of ansible-core on the controller.
-          - Taken from C(ansible_version).
+          - Defaults to the variable C(ansible_version).
         type: str
       preflight_ansible_minimum:
         description: Minimum ansible-core version.
@@ -38,12 +38,20 @@ argument_specs:
         description: DSM version of the cluster. Not checked when empty.
         type: str
         default: ''
-      preflight_confirm: {type: str, description: Taken from C(dsm_confirm).}
+      preflight_confirm:
+        description:
+          - Host that may be wiped in this run.
+          - Defaults to the variable C(dsm_confirm).
+        type: str
       preflight_confirm_required:
         description: Whether a confirmation is required.
         type: bool
         default: false
-      preflight_host_name: {type: str, description: Taken from C(dsm_node_name).}
+      preflight_host_name:
+        description:
+          - Name of the node in Kubernetes.
+          - Defaults to the variable C(dsm_node_name).
+        type: str
       preflight_allowed_hosts:
         description: Inventory hosts that this action is allowed on. Not checked when empty.
         type: list

@@ -28,11 +28,35 @@ argument_specs:
         type: list
         elements: dict
         default: []
-      quorum_watch_host: {type: str, description: Taken from C(dsm_service_name).}
-      quorum_watch_ca: {type: str, description: Taken from C(dsm_api_ca).}
-      quorum_watch_references: {type: list, elements: str, description: Taken from C(dsm_watch_references).}
-      quorum_watch_notify_argv: {type: list, elements: str, description: Taken from C(dsm_watch_notify_argv).}
-      quorum_watch_notify_on: {type: list, elements: str, description: Taken from C(dsm_watch_notify_on).}
+      quorum_watch_host:
+        description:
+          - Host name that clients use to reach DSM.
+          - Defaults to the variable C(dsm_service_name).
+        type: str
+      quorum_watch_ca:
+        description:
+          - CA file for the certificates of the DSM API, on the controller.
+          - Defaults to the variable C(dsm_api_ca).
+        type: str
+      quorum_watch_references:
+        description:
+          - Hosts that are independent of DSM, as C(address:port).
+          - Defaults to the variable C(dsm_watch_references).
+        type: list
+        elements: str
+      quorum_watch_notify_argv:
+        description:
+          - Command with which C(quorum_watch) delivers its reports.
+          - Defaults to the variable C(dsm_watch_notify_argv).
+        type: list
+        elements: str
+      quorum_watch_notify_on:
+        description:
+          - "Reports that this command receives: C(lost) (writes fail), C(regained) (writes work again), C(changed) (every change, including
+            these two), C(heartbeat) (once a day without a change), C(test) (once for new settings)."
+          - Defaults to the variable C(dsm_watch_notify_on).
+        type: list
+        elements: str
       quorum_watch_interval:
         description:
           - Time between two checks, in seconds. A change is reported after two checks with the same result. That writes
@@ -49,7 +73,11 @@ argument_specs:
         description: Time to wait for the response of one node, in seconds.
         type: int
         default: 10
-      quorum_watch_metrics: {type: str, description: Taken from C(dsm_watch_metrics).}
+      quorum_watch_metrics:
+        description:
+          - OpenMetrics file (C(*.prom)) that C(quorum_watch) writes.
+          - Defaults to the variable C(dsm_watch_metrics).
+        type: str
       quorum_watch_directory:
         description: Installation directory on the host.
         type: str

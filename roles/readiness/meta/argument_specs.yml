@@ -41,23 +41,85 @@ argument_specs:
           - Inventory host of the store.
           - By default, the host that the role runs on.
         type: str
-      readiness_store_path: {type: str, description: Taken from C(dsm_store_path).}
+      readiness_store_path:
+        description:
+          - Directory of the store.
+          - Defaults to the variable C(dsm_store_path).
+        type: str
       readiness_second_store:
         description:
           - Inventory host of the second store, which is asked if the first one has no answer.
         type: str
         default: ''
-      readiness_cluster_id: {type: str, description: Taken from C(dsm_cluster_id).}
-      readiness_name: {type: str, description: Taken from C(dsm_service_name).}
-      readiness_kubeconfig: {type: str, description: Taken from C(dsm_kubeconfig).}
-      readiness_cron_schedule: {type: str, description: Taken from C(dsm_backup_schedule).}
-      readiness_grace: {type: int, description: Taken from C(dsm_backup_grace).}
-      readiness_require: {type: list, elements: str, description: Taken from C(dsm_required_parts).}
-      readiness_target_data_loss: {type: int, description: Taken from C(dsm_target_data_loss).}
-      readiness_target_recovery_time: {type: int, description: Taken from C(dsm_target_recovery_time).}
-      readiness_attested: {type: list, elements: dict, description: Taken from C(dsm_attested).}
-      readiness_rotated_at: {type: str, description: Taken from C(dsm_master_key_rotated_at).}
-      readiness_recovery_kit_days: {type: str, description: Taken from C(dsm_recovery_kit_days).}
-      readiness_fail_when: {type: str, description: Taken from C(dsm_fail_when).}
-      readiness_metrics: {type: str, description: Taken from C(dsm_readiness_metrics).}
-      readiness_output: {type: str, description: Taken from C(dsm_readiness_output).}
+      readiness_cluster_id:
+        description:
+          - ID of the cluster in the store.
+          - Defaults to the variable C(dsm_cluster_id).
+        type: str
+      readiness_name:
+        description:
+          - Host name that clients use to reach DSM.
+          - Defaults to the variable C(dsm_service_name).
+        type: str
+      readiness_kubeconfig:
+        description:
+          - Path of the kubeconfig on the nodes.
+          - Defaults to the variable C(dsm_kubeconfig).
+        type: str
+      readiness_cron_schedule:
+        description:
+          - Cron schedule of the backups, in UTC.
+          - Defaults to the variable C(dsm_backup_schedule).
+        type: str
+      readiness_grace:
+        description:
+          - Time that a backup may take from its scheduled time until it is in the store, in seconds.
+          - Defaults to the variable C(dsm_backup_grace).
+        type: int
+      readiness_require:
+        description:
+          - Parts that a backup must have besides its data, for example C(config).
+          - Defaults to the variable C(dsm_required_parts).
+        type: list
+        elements: str
+      readiness_target_data_loss:
+        description:
+          - Recovery point objective (RPO), in seconds.
+          - Defaults to the variable C(dsm_target_data_loss).
+        type: int
+      readiness_target_recovery_time:
+        description:
+          - Recovery time objective (RTO), in seconds.
+          - Defaults to the variable C(dsm_target_recovery_time).
+        type: int
+      readiness_attested:
+        description:
+          - Your answers to the questions of C(report_readiness), each with C(code), C(subject), C(by) and C(at) (in UTC).
+          - Defaults to the variable C(dsm_attested).
+        type: list
+        elements: dict
+      readiness_rotated_at:
+        description:
+          - Time of the last rotation of the cluster master key, in UTC.
+          - Defaults to the variable C(dsm_master_key_rotated_at).
+        type: str
+      readiness_recovery_kit_days:
+        description:
+          - Maximum age of the recovery kit in days. C(0) ignores it.
+          - Defaults to the variable C(dsm_recovery_kit_days).
+        type: str
+      readiness_fail_when:
+        description:
+          - "Least severe verdict at which C(report_readiness) fails: C(not_ready), C(at_risk) or C(never)."
+          - Defaults to the variable C(dsm_fail_when).
+        type: str
+      readiness_metrics:
+        description:
+          - OpenMetrics file (C(*.prom)) that C(report_readiness) writes on the store.
+          - Defaults to the variable C(dsm_readiness_metrics).
+        type: str
+      readiness_output:
+        description:
+          - JSON file that C(report_readiness) writes on the store.
+          - Defaults to the variable C(dsm_readiness_output).
+        type: str

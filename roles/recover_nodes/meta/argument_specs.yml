@@ -21,11 +21,31 @@ argument_specs:
         description: Inventory host of the store, which also probes nodes that do not respond.
         type: str
         default: ''
-      recover_nodes_api_host: {type: str, description: Taken from C(dsm_api_host) or C(dsm_control_host).}
-      recover_nodes_api_ca: {type: str, description: Taken from C(dsm_api_ca).}
-      recover_nodes_service_name: {type: str, description: Taken from C(dsm_service_name).}
-      recover_nodes_kubeconfig: {type: str, description: Taken from C(dsm_kubeconfig).}
-      recover_nodes_timeout: {type: int, description: Taken from C(dsm_rejoin_timeout).}
+      recover_nodes_api_host:
+        description:
+          - Host that sends requests to the DSM API.
+          - Defaults to the variable C(dsm_api_host), else C(dsm_control_host).
+        type: str
+      recover_nodes_api_ca:
+        description:
+          - CA file for the certificates of the DSM API, on the controller.
+          - Defaults to the variable C(dsm_api_ca).
+        type: str
+      recover_nodes_service_name:
+        description:
+          - Host name that clients use to reach DSM.
+          - Defaults to the variable C(dsm_service_name).
+        type: str
+      recover_nodes_kubeconfig:
+        description:
+          - Path of the kubeconfig on the nodes.
+          - Defaults to the variable C(dsm_kubeconfig).
+        type: str
+      recover_nodes_timeout:
+        description:
+          - Time that C(recover_nodes) waits for all nodes to rejoin, in seconds.
+          - Defaults to the variable C(dsm_rejoin_timeout).
+        type: int
       recover_nodes_pod_timeout:
         description: Time to wait for the pods and the database of a node that responds, in seconds.
         type: int

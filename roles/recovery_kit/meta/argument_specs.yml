@@ -47,20 +47,63 @@ argument_specs:
           - Inventory host of the store that keeps the kit.
           - By default, the host that the role runs on.
         type: str
-      recovery_kit_store_path: {type: str, description: Taken from C(dsm_store_path).}
-      recovery_kit_cluster_id: {type: str, description: Taken from C(dsm_cluster_id).}
-      recovery_kit_name: {type: str, description: Taken from C(dsm_service_name).}
+      recovery_kit_store_path:
+        description:
+          - Directory of the store.
+          - Defaults to the variable C(dsm_store_path).
+        type: str
+      recovery_kit_cluster_id:
+        description:
+          - ID of the cluster in the store.
+          - Defaults to the variable C(dsm_cluster_id).
+        type: str
+      recovery_kit_name:
+        description:
+          - Host name that clients use to reach DSM.
+          - Defaults to the variable C(dsm_service_name).
+        type: str
       recovery_kit_keep:
         description: Number of newest kits to keep.
         type: int
         default: 3
-      recovery_kit_control_host: {type: str, description: Taken from C(dsm_control_host).}
-      recovery_kit_directory: {type: str, description: Taken from C(dsm_recovery_kit_directory).}
-      recovery_kit_password_file: {type: str, description: Taken from C(dsm_recovery_kit_password_file).}
-      recovery_kit_holders: {type: list, elements: str, description: Taken from C(dsm_recovery_kit_holders).}
-      recovery_kit_pythons: {type: list, elements: str, description: Taken from C(dsm_recovery_kit_pythons).}
-      recovery_kit_machines: {type: list, elements: str, description: Taken from C(dsm_recovery_kit_machines).}
-      recovery_kit_wheelhouse: {type: str, description: Taken from C(dsm_recovery_kit_wheelhouse).}
+      recovery_kit_control_host:
+        description:
+          - Host that isolates nodes, redirects clients, sends requests to the DSM API, and keeps the files of playbooks.
+          - Defaults to the variable C(dsm_control_host).
+        type: str
+      recovery_kit_directory:
+        description:
+          - Directory on C(dsm_control_host) that gets a copy of the recovery kit.
+          - Defaults to the variable C(dsm_recovery_kit_directory).
+        type: str
+      recovery_kit_password_file:
+        description:
+          - File on the controller with the Ansible vault password that encrypts secrets in the recovery kit.
+          - Defaults to the variable C(dsm_recovery_kit_password_file).
+        type: str
+      recovery_kit_holders:
+        description:
+          - Who knows the vault passwords and where they are kept.
+          - Defaults to the variable C(dsm_recovery_kit_holders).
+        type: list
+        elements: str
+      recovery_kit_pythons:
+        description:
+          - Python versions that the recovery kit runs on.
+          - Defaults to the variable C(dsm_recovery_kit_pythons).
+        type: list
+        elements: str
+      recovery_kit_machines:
+        description:
+          - Processor architectures that the recovery kit runs on, for example C(x86_64) and C(aarch64).
+          - Defaults to the variable C(dsm_recovery_kit_machines).
+        type: list
+        elements: str
+      recovery_kit_wheelhouse:
+        description:
+          - Directory with the Python wheels of the recovery kit, for a controller without a package index.
+          - Defaults to the variable C(dsm_recovery_kit_wheelhouse).
+        type: str
   look:
     short_description: Read how a host is reached
     description:

@@ -34,15 +34,51 @@ argument_specs:
         description: Inventory host of the store.
         type: str
         default: ''
-      rehearsal_store_path: {type: str, description: Taken from C(dsm_store_path).}
-      rehearsal_confirm: {type: str, description: Taken from C(dsm_rehearsal_host) or C(dsm_confirm).}
-      rehearsal_allowed: {type: bool, description: Taken from C(dsm_rehearsal_allowed).}
-      rehearsal_name: {type: str, description: Taken from C(dsm_node_name).}
-      rehearsal_address: {type: str, description: Taken from C(dsm_address).}
-      rehearsal_serial: {type: str, description: Taken from C(dsm_serial).}
-      rehearsal_kubeconfig: {type: str, description: Taken from C(dsm_kubeconfig).}
-      rehearsal_node_api_ca: {type: str, description: Taken from C(dsm_node_api_ca).}
-      rehearsal_service_name: {type: str, description: Taken from C(dsm_service_name).}
+      rehearsal_store_path:
+        description:
+          - Directory of the store.
+          - Defaults to the variable C(dsm_store_path).
+        type: str
+      rehearsal_confirm:
+        description:
+          - Confirms scheduled rehearsals, like C(dsm_confirm).
+          - Defaults to the variable C(dsm_rehearsal_host), else C(dsm_confirm).
+        type: str
+      rehearsal_allowed:
+        description:
+          - C(true), if rehearsals may start a working copy of the production keys on the DR node.
+          - Defaults to the variable C(dsm_rehearsal_allowed).
+        type: bool
+      rehearsal_name:
+        description:
+          - Name of the node in Kubernetes.
+          - Defaults to the variable C(dsm_node_name).
+        type: str
+      rehearsal_address:
+        description:
+          - Address of the node in the cluster network.
+          - Defaults to the variable C(dsm_address).
+        type: str
+      rehearsal_serial:
+        description:
+          - Serial number that the host must have. Not checked when empty.
+          - Defaults to the variable C(dsm_serial).
+        type: str
+      rehearsal_kubeconfig:
+        description:
+          - Path of the kubeconfig on the nodes.
+          - Defaults to the variable C(dsm_kubeconfig).
+        type: str
+      rehearsal_node_api_ca:
+        description:
+          - CA file for the certificates of the DSM API, on the nodes.
+          - Defaults to the variable C(dsm_node_api_ca).
+        type: str
+      rehearsal_service_name:
+        description:
+          - Host name that clients use to reach DSM.
+          - Defaults to the variable C(dsm_service_name).
+        type: str
       rehearsal_production_endpoints:
         description: Nodes of production that the DR node must not reach, besides those that the hosts and the store name.
         type: list
@@ -63,11 +99,29 @@ argument_specs:
         description: Directory on the node that the backup is copied to. The copy is deleted after the rehearsal.
         type: str
         default: /var/lib/kmsops-staging
-      rehearsal_unisolate_argv: {type: list, elements: str, description: Taken from C(dsm_unisolate_argv).}
-      rehearsal_isolate_host: {type: str, description: Taken from C(dsm_isolate_host) or C(dsm_control_host).}
+      rehearsal_unisolate_argv:
+        description:
+          - Your command that lifts the isolation.
+          - Defaults to the variable C(dsm_unisolate_argv).
+        type: list
+        elements: str
+      rehearsal_isolate_host:
+        description:
+          - Host on which the isolation commands run.
+          - Defaults to the variable C(dsm_isolate_host), else C(dsm_control_host).
+        type: str
       rehearsal_isolate_become:
         description: Whether to run the isolation commands with C(become).
         type: bool
         default: false
-      rehearsal_run_id: {type: str, description: Taken from C(dsm_run_id).}
-      rehearsal_accept: {type: list, elements: str, description: Taken from C(dsm_accept).}
+      rehearsal_run_id:
+        description:
+          - Identifier of the run in the journals and in the event log.
+          - Defaults to the variable C(dsm_run_id).
+        type: str
+      rehearsal_accept:
+        description:
+          - Reasons to accept, as a refusal prints them.
+          - Defaults to the variable C(dsm_accept).
+        type: list
+        elements: str

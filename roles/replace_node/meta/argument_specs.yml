@@ -18,12 +18,38 @@ argument_specs:
         type: list
         elements: str
         default: []
-      replace_node_broken: {type: str, description: Taken from C(dsm_broken_node).}
-      replace_node_also_dead: {type: list, elements: str, description: Taken from C(dsm_also_dead).}
-      replace_node_name: {type: str, description: Taken from C(dsm_node_name).}
-      replace_node_datacenter: {type: str, description: Taken from C(dsm_datacenter).}
-      replace_node_version_argv: {type: list, elements: str, description: Taken from C(dsm_version_argv).}
-      replace_node_kubeconfig: {type: str, description: Taken from C(dsm_kubeconfig).}
+      replace_node_broken:
+        description:
+          - Name of the node that C(replace_node) replaces.
+          - Defaults to the variable C(dsm_broken_node).
+        type: str
+      replace_node_also_dead:
+        description:
+          - Names of other nodes that are permanently lost.
+          - Defaults to the variable C(dsm_also_dead).
+        type: list
+        elements: str
+      replace_node_name:
+        description:
+          - Name of the node in Kubernetes.
+          - Defaults to the variable C(dsm_node_name).
+        type: str
+      replace_node_datacenter:
+        description:
+          - Data centre of the host.
+          - Defaults to the variable C(dsm_datacenter).
+        type: str
+      replace_node_version_argv:
+        description:
+          - A command that prints the DSM release of an empty host.
+          - Defaults to the variable C(dsm_version_argv).
+        type: list
+        elements: str
+      replace_node_kubeconfig:
+        description:
+          - Path of the kubeconfig on the nodes.
+          - Defaults to the variable C(dsm_kubeconfig).
+        type: str
       replace_node_remove_timeout:
         description: Maximum duration of the removal, in seconds.
         type: int
@@ -32,4 +58,9 @@ argument_specs:
         description: Maximum duration of the join, in seconds, including the time until a person approves it.
         type: int
         default: 3600
-      replace_node_accept: {type: list, elements: str, description: Taken from C(dsm_accept).}
+      replace_node_accept:
+        description:
+          - Reasons to accept, as a refusal prints them.
+          - Defaults to the variable C(dsm_accept).
+        type: list
+        elements: str

@@ -24,4 +24,9 @@ argument_specs:
       - The kmsops.fortanix_dsm contributors
     options:
       setup_check_groups: *groups
-      setup_check_accept: {type: list, elements: str, description: Taken from C(dsm_accept).}
+      setup_check_accept:
+        description:
+          - Reasons to accept, as a refusal prints them.
+          - Defaults to the variable C(dsm_accept).
+        type: list
+        elements: str

@@ -18,13 +18,33 @@ argument_specs:
           - Inventory host of the store.
           - Defaults to the host that the role runs on.
         type: str
-      source_clean_store_path: {type: str, description: Taken from C(dsm_store_path).}
-      source_clean_cluster_id: {type: str, description: Taken from C(dsm_cluster_id).}
+      source_clean_store_path:
+        description:
+          - Directory of the store.
+          - Defaults to the variable C(dsm_store_path).
+        type: str
+      source_clean_cluster_id:
+        description:
+          - ID of the cluster in the store.
+          - Defaults to the variable C(dsm_cluster_id).
+        type: str
       source_clean_sources:
         description: Directories that production delivers its backups to, in the format of C(backup_ship_sources).
         type: list
         elements: dict
         default: []
-      source_clean_older_than: {type: int, description: Taken from C(dsm_source_clean_older_than).}
-      source_clean_keep: {type: int, description: Taken from C(dsm_source_clean_keep).}
-      source_clean_run_id: {type: str, description: Taken from C(dsm_run_id).}
+      source_clean_older_than:
+        description:
+          - Minimum age of backups that C(clean_sources) deletes, in seconds. Refused when 0.
+          - Defaults to the variable C(dsm_source_clean_older_than).
+        type: int
+      source_clean_keep:
+        description:
+          - Number of newest backups that C(clean_sources) always keeps on a delivery host.
+          - Defaults to the variable C(dsm_source_clean_keep).
+        type: int
+      source_clean_run_id:
+        description:
+          - Identifier of the run in the journals and in the event log.
+          - Defaults to the variable C(dsm_run_id).
+        type: str

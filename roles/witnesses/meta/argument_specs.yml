@@ -28,7 +28,11 @@ argument_specs:
           - Query the members only until one describes a healthy cluster. Recent results of the others are still used.
         type: bool
         default: false
-      witnesses_kubeconfig: {type: str, description: Taken from C(dsm_kubeconfig).}
+      witnesses_kubeconfig:
+        description:
+          - Path of the kubeconfig on the nodes.
+          - Defaults to the variable C(dsm_kubeconfig).
+        type: str
       witnesses_timeout:
         description: Time to wait for the state of one member, in seconds.
         type: int
@@ -38,12 +42,28 @@ argument_specs:
           - SSH connection timeout for an unreachable member, in seconds. Unreachable members are tried one at a time.
         type: int
         default: 5
-      witnesses_node_api_ca: {type: str, description: Taken from C(dsm_node_api_ca).}
-      witnesses_service_name: {type: str, description: Taken from C(dsm_service_name).}
+      witnesses_node_api_ca:
+        description:
+          - CA file for the certificates of the DSM API, on the nodes.
+          - Defaults to the variable C(dsm_node_api_ca).
+        type: str
+      witnesses_service_name:
+        description:
+          - Host name that clients use to reach DSM.
+          - Defaults to the variable C(dsm_service_name).
+        type: str
       witnesses_store:
         description: Inventory host of the store. The event log is not read when empty.
         type: str
         default: ''
-      witnesses_store_path: {type: str, description: Taken from C(dsm_store_path).}
-      witnesses_cluster_id: {type: str, description: Taken from C(dsm_cluster_id).}
+      witnesses_store_path:
+        description:
+          - Directory of the store.
+          - Defaults to the variable C(dsm_store_path).
+        type: str
+      witnesses_cluster_id:
+        description:
+          - ID of the cluster in the store.
+          - Defaults to the variable C(dsm_cluster_id).
+        type: str
       witnesses_run_id: {type: str, description: Deprecated. Has no effect. The role records nothing.}

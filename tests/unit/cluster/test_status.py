@@ -224,9 +224,10 @@ def test_a_node_that_the_inventory_does_not_have_is_told() -> None:
 
 
 def test_the_manual_page_shows_what_is_printed() -> None:
-    names = ["par-dsm1", "par-dsm2", "par-dsm3", "mad-dsm1", "mad-dsm2"]
-    hostvars = {name: {**HOSTVARS[other], "ansible_host": other} for name, other in zip(names, SITES)}
-    seen = {"localhost": place("...RR"), "oor-store": place("...--")}
+    sites = {"fra-dsm1": "frankfurt", "ams-dsm1": "amsterdam", "par-dsm1": "paris"}
+    names = list(sites)
+    hostvars = {name: {"ansible_host": name, "dsm_datacenter": site} for name, site in sites.items()}
+    seen = {"localhost": place("R..--"), "oor-store": place("-..--")}
     for result in seen.values():
         for one in result["endpoints"]:
             one["name"] = names[list(SITES).index(one["name"])]

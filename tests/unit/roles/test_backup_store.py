@@ -26,6 +26,7 @@ DROP = {
     "__backup_store_drop_keys_file": "/etc/ssh/kmsops-drop-box.keys",
 }
 CONFINED = (ROLE / "templates" / "drop_box.conf.j2").read_text(encoding="utf-8")
+CONFINED = CONFINED.replace("{{ ansible_managed | comment }}", "#\n# Ansible managed\n#")
 for name, value in DROP.items():
     CONFINED = CONFINED.replace("{{ " + name + " }}", value)
 

@@ -75,7 +75,8 @@ def test_defaults_are_those_of_the_specification(role: Path) -> None:
     assert differing == {}
     for name, option in specified.items():
         text = " ".join([option["description"]] if isinstance(option["description"], str) else option["description"])
-        for taken in re.findall(r"Taken from C\((dsm_\w+)\)", text):
+        assert not text.startswith("Defaults to"), f"{name} does not say what it means"
+        for taken in re.findall(r"Defaults to the variable C\((dsm_\w+)\)", text):
             read = f"{defaults.get(name)} {elsewhere.get(name)} {passed_on.get(elsewhere.get(name))}"
             assert taken in read, f"{name} is not taken from {taken}"
 

@@ -36,6 +36,9 @@ def tasks_of(module: str) -> list[dict[str, Any]]:
 @pytest.mark.parametrize("module", action_groups()["dsm_node"])
 def test_a_task_on_a_node_passes_the_settings_of_that_node(module: str) -> None:
     needed = {"appliance", "kubeconfig", "expected_serial"} & set(documents()[module]["doc"]["options"])
+    if module in ("generation_label", "join_token"):
+        # They only take it for the sake of module_defaults.
+        needed.remove("appliance")
     if MODULES[module].gets_api_ca:
         needed |= {"api_address", "api_host", "ca_path"}
     assert tasks_of(module)

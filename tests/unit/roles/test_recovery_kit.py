@@ -235,7 +235,7 @@ def test_a_page_of_the_documentation_becomes_a_page_of_the_kit(path: Path) -> No
 
 def test_the_runbook_has_the_commands_of_the_kit() -> None:
     page = kit_pages.documentation((ROOT / "docs/disaster-runbook.md").read_text("utf-8"), "dr1", "..")
-    assert "\n./recover.sh fail_over -e dsm_confirm=dr1 --check<" in page
+    assert ">./recover.sh fail_over -e dsm_confirm=dr1 --check<" in page
     assert "<td><strong>Wait.</strong> Nodes rejoin by themselves. Remove nothing.</td>" in page
     assert "Replace <code>dr1" not in page
 
@@ -366,7 +366,8 @@ def test_the_kit_has_the_control_host_of_the_run_and_says_what_runs_there() -> N
     assert "`/opt/site/firewall` on store" in page
     assert "**If jump is lost**, add `-e dsm_open_service_host=localhost`" in page
     assert "canary-5d" not in page
-    assert "jump has no program lead" in kit_site.program_notes(site["programs"], site["programs"][1:])[-1]
+    missing = [program for program in site["programs"] if program["name"] == "lead"]
+    assert "jump has no program lead" in kit_site.program_notes(site["programs"], missing)[-1]
 
 
 def test_a_host_that_does_not_respond_gets_the_key_that_the_team_keeps(tmp_path: Path) -> None:

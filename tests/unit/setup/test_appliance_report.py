@@ -39,10 +39,6 @@ def production_config(content: dict[str, Any]) -> dict[str, Any]:
     return next(one for one in content["hosts"]["dc1-n1"]["configs"] if one["backups"])
 
 
-def test_the_page_is_current() -> None:
-    assert (ROOT / "docs/guesses.md").read_text("utf-8") == appliance_report.page(), "run make guesses"
-
-
 @pytest.mark.parametrize("path", sorted(RECORDED.glob("*.json")), ids=lambda path: path.stem)
 def test_all_of_a_recording_is_understood(path: Path) -> None:
     recorded = json.loads(path.read_text("utf-8"))
@@ -73,7 +69,7 @@ def test_a_value_that_only_a_person_knows_is_marked_as_unknown(content: dict[str
     content["hosts"]["dr1"]["help"]["create"] = "usage: sdkms-cluster create --self IP --config FILE --site NAME\n"
     found = appliance_report.findings(content)
     assert "--site NAME" in finding(content, "create_args").seen
-    assert "  # create_args: UNKNOWN, see docs/guesses.md" in appliance_report.block(content, found)
+    assert "  # create_args: UNKNOWN, see docs/appliance.md" in appliance_report.block(content, found)
 
 
 def test_a_login_that_was_not_found_leaves_the_container_known(content: dict[str, Any]) -> None:

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import re
 from pathlib import Path
 from typing import Any
 
@@ -129,12 +128,11 @@ def test_a_restored_cluster_delivers_to_the_store_as_the_guide_says() -> None:
     text = written(member, store)
     assert "password" not in yaml.safe_load(text)["dsm_recovery_backup"]["scp"]
 
-    guide = (Path(__file__).resolve().parents[3] / "docs" / "first-day.md").read_text("utf-8")
-    examples = re.findall(r"(?m)^\| `(dsm_recovery_\w+)` \| `(.*?)` \|", guide.replace("10 * * * *", "5 */2 * * *"))
+    example = (Path(__file__).resolve().parents[3] / "examples/inventory/group_vars/all/dsm.yml").read_text("utf-8")
+    shown = yaml.safe_load(example.replace("10 * * * *", "5 */2 * * *"))
     completed = yaml.safe_load(text.replace("# password:", "password:"))
-    assert len(examples) == 2
-    for name, example in examples:
-        assert completed[name] == yaml.safe_load(example)
+    for name in ("dsm_recovery_backup", "dsm_recovery_sources"):
+        assert completed[name] == shown[name]
 
 
 def test_what_is_not_known_about_the_recovery_is_marked() -> None:

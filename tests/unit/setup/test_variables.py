@@ -37,9 +37,10 @@ def test_every_variable_of_the_playbooks_is_known_and_no_other() -> None:
     assert [one.name for one in unused if not one.meaning.startswith("Has no effect")] == []
 
 
-def test_the_page_is_current() -> None:
-    page = (ROOT / "docs" / "variables.md").read_text("utf-8")
-    assert page == variables.page(), "run make variables"
+def test_the_page_begins_with_what_every_site_needs() -> None:
+    heading, required = next(iter(variables.SUBJECTS.items()))
+    needed = {name for names in variables.NEEDED.values() for name in names}
+    assert heading == "Required" and needed <= {variable.name for variable in required}
 
 
 @pytest.mark.parametrize(

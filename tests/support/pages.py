@@ -1,0 +1,74 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Generates the files that repeat a table of the source or another file. `make pages` runs this, which writes them."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import changelog
+import code_table
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import guesses, variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.variables import Derived, SameAs
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup.appliance_report import as_yaml
+
+ROOT = Path(__file__).resolve().parents[2]
+#: In a page, what follows this line is generated.
+MARK = "<!-- `make pages` writes the rest. -->\n"
+
+
+def generated() -> dict[Path, str]:
+    """Return the text that each generated file should have."""
+    return {
+        ROOT / "docs/variables.md": _after_mark("docs/variables.md", _variable_tables()),
+        ROOT / "docs/appliance.md": _after_mark("docs/appliance.md", _guess_tables()),
+        code_table.PAGE: code_table.page(),
+        ROOT / "roles/recovery_kit/files/disaster-runbook.md": (ROOT / "docs/disaster-runbook.md").read_text("utf-8"),
+        ROOT / "changelogs/changelog.yaml": changelog.as_yaml((ROOT / "CHANGELOG.md").read_text("utf-8")),
+    }
+
+
+def _after_mark(page: str, lines: list[str]) -> str:
+    written = (ROOT / page).read_text("utf-8").partition(MARK)[0]
+    return written + MARK + "\n".join(lines) + "\n"
+
+
+def _variable_tables() -> list[str]:
+    lines = []
+    for subject, rows in variables.SUBJECTS.items():
+        lines += ["", f"## {subject}", "", "| variable | type | default | meaning |", "|---|---|---|---|"]
+        for variable in rows:
+            article = f" See [the vendor's article]({variables.ARTICLES}{variable.article})."
+            meaning = variable.meaning + (article if variable.article else "")
+            lines.append(f"| `{variable.name}` | {variable.type} | {_documented(variable.default)} | {meaning} |")
+    return lines
+
+
+def _documented(default: Any) -> str:
+    """Return a default as the page shows it."""
+    if default is None:
+        return ""
+    if isinstance(default, Derived):
+        return default.text
+    if isinstance(default, SameAs):
+        return f"`{default.path}`"
+    if isinstance(default, list):
+        return ", ".join(_documented(item) for item in default)
+    return f"`{str(default).lower()}`" if isinstance(default, bool) else f"`{default}`"
+
+
+def _guess_tables() -> list[str]:
+    lines = ["", "| key | default | meaning |", "|---|---|---|"]
+    for key in guesses.KEYS.values():
+        default = as_yaml(list(key.default) if isinstance(key.default, tuple) else key.default)
+        lines.append(f"| `{key.name}` | `{default}` | {key.setting} |")
+    lines += ["", "## Other guesses", "", "| name | the guess | setting |", "|---|---|---|"]
+    others = [guess for guess in guesses.GUESSES if not guess.kind]
+    return lines + [f"| `{guess.name}` | {guess.assumes} | {guess.setting or 'none'} |" for guess in others]
+
+
+if __name__ == "__main__":
+    for path, text in generated().items():
+        path.write_text(text, "utf-8")
