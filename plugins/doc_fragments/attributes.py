@@ -32,6 +32,8 @@ attributes:
 
     NODE_GROUP = r"""
 options: {}
+requirements:
+  - Python 3.8 or newer on the DSM node
 attributes:
   action_group:
     description: Use C(group/kmsops.fortanix_dsm.dsm_node) in C(module_defaults) to set defaults for this module.

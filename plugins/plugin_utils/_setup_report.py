@@ -163,7 +163,8 @@ def report(
     ]
     standing, _accepted = split(list(dict.fromkeys(reasons)), accept)
     hard = [reason.as_dict() for reason in standing if reason.hard]
-    soft = wording.sentences(reason.as_dict() for reason in standing if not reason.hard)
+    # They block nothing here, so no option is offered: in a job template, a bare code accepts too much.
+    soft = [wording.explained(reason) for reason in standing if not reason.hard]
     if not soft:
         verdict = [] if hard else ["Nothing is wrong with the setup."]
     else:

@@ -16,6 +16,12 @@ Given = t.Mapping[str, t.Any]
 Codes = t.Union[str, t.Iterable[str], None]
 
 
+def explained(reason: Reason) -> str:
+    """Return the line of a reason: its code, its message and what to do."""
+    # The message of a module may already end with a full stop.
+    return f"{reason.code}: {reason.message.rstrip('.')}. {_remedy(reason.remedy)}"
+
+
 def sentences(reasons: t.Iterable[Given], accepted: Codes = ()) -> list[str]:
     """Return a line for each reason, and how to accept those that are soft.
 
@@ -23,8 +29,7 @@ def sentences(reasons: t.Iterable[Given], accepted: Codes = ()) -> list[str]:
     """
     reasons = list(reasons)
     found = [Reason.from_dict(given) for given in reasons]
-    # The message of a module may already end with a full stop.
-    lines = [f"{reason.code}: {reason.message.rstrip('.')}. {_remedy(reason.remedy)}" for reason in found]
+    lines = [explained(reason) for reason in found]
     acceptance = accepting(_with_tokens(reasons), accepted)
     if not acceptance:
         return lines
