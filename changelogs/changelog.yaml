@@ -76,47 +76,25 @@ releases:
   0.3.0:
     changes:
       breaking_changes:
-        - Finish every preparation, failover and move, which ``cluster_status`` names. Then upgrade all controllers and stores
-          together, and run ``ship_backups`` from a controller. It updates the timers and their files.
-        - Run ``check_setup``, ``report_readiness`` and ``fail_over --check``, then rehearse. Print the runbook again, and
-          build a new recovery kit.
-        - 'Delete old recovery kits. They may have, in plain text, a password file or a key that lay beside the inventory
+        - '**First**, finish every preparation, failover and move that ``cluster_status`` names.'
+        - '**Then** upgrade all controllers and stores together, and run ``ship_backups`` from a controller.'
+        - '**Afterwards**, run ``check_setup``, ``report_readiness`` and ``fail_over --check``, and rehearse. Print the runbook
+          again, and build a new recovery kit.'
+        - '**Delete old recovery kits.** They may have, in plain text, a password file or a key that lay beside the inventory
           or that a command named: change those, and the SSH key. Without ``dsm_recovery_kit_password_file``, a kit is encrypted
           with the password of the vault. With neither, it is refused (``PLAIN_SECRETS``).'
-        - 'If one of your commands has a secret among its arguments, change that secret: it may be in the logs of Ansible
+        - 'If one of your commands has a secret among its arguments, **change that secret**: it may be in the logs of Ansible
           and of the hosts.'
         - If a run was ever killed while it copied a backup, delete the line with ``internal-sftp`` from ``authorized_keys``
           of Ansible's user on the DR node.
+        - With AWX, copy ``awx/project/`` into your repository again, because it has new wrappers. Run ``discover``, push
+          ``group_vars/known_hosts``, and run ``awx_setup``. Until then, jobs check no SSH host keys, and warn. Give people
+          *Execute* in the workflows, not in the organization.
+        - If a source is a bucket, that ``ship_backups`` installs boto3 and azure-storage-blob on the store, which reads no
+          bucket for a controller until then (``NO_RCLONE``). For an offline store or kit, first add the wheels of ``buckets.txt``.
+          The store no longer uses ``rclone``, and you may remove it.
         - Without SGX, ``report_readiness`` says *at risk* while the decrypted secrets lie on the DR node. Put them into the
           vault.
-        - 'AWX: copy ``awx/project/`` into your repository again, because it has new wrappers. Run ``discover``, push ``group_vars/known_hosts``,
-          and run ``awx_setup``. Until then, jobs check no SSH host keys, and warn. Give people *Execute* in the workflows,
-          not in the organization.'
-        - The store refuses a delivery host whose SSH host key has changed, until you accept the new one (``HOST_KEY_CHANGED``).
-        - 'Results hide more: ``actions`` the arguments of your commands, ``invocation`` all lists and mappings, and ``backup_config``
-          the values of keys that it has no option for.'
-        - The runbook, the recovery kit and the workflow in AWX serve clients first, and add nodes afterwards. Run ``awx_setup``
-          again.
-        - '``fail_back`` and ``move_production`` refuse a node whose DSM release is unknown (``VERSION_UNKNOWN``), as ``replace_node``
-          does. So does any other lasting join, except that to a recovery. Set ``dsm_version_argv``, or accept the code.'
-        - 'A wipe keeps a copy of the database on the node for 30 days, and is refused if it cannot (``NO_SPACE``, ``NOT_KEPT``).
-          Check ``database_path`` with ``test_dr_node``. If nothing may stay behind, set ``dsm_keep_wiped_days: 0``, or ``keep_days:
-          0`` for module ``cluster_reset``.'
-        - '**A correction of ``dsm_start_over``, ``abort_recovery`` and ``STRANDED_MEMBER``:** they no longer suffice to wipe
-          a recovery that clients can have reached. That takes a token with its fingerprint and the date, and a last backup
-          is tried first. ``abort_recovery`` leaves a recovery on another DR node alone, and only it and ``fail_over`` wipe
-          an empty one.'
-        - A DSM that does not start in time no longer counts as a master key that does not open. Give a step of ``dsm_restore_steps``
-          a ``key_error``, so that runs go on to the next backup by themselves.
-        - A backup is as old as its data, also in existing stores. ``report_readiness`` may report a higher data loss than
-          before, and ``dsm_max_age`` expires backups that were shipped late earlier. The number in an ID does not tell which
-          backup is newer.
-        - A source whose ``path`` makes one backup of several is refused (``STRAY_FILE``), and so is an unquoted file mode
-          in ``dsm_appliance``.
-        - If a source is a bucket, run ``ship_backups`` from a controller right after the upgrade, and build a new recovery
-          kit. It installs boto3 and azure-storage-blob on the store, which reads no bucket for a controller until then (``NO_RCLONE``).
-          For an offline store or kit, first add the wheels of ``buckets.txt``. The store no longer uses ``rclone``, and you
-          may remove it.
       bugfixes:
         - The page of a real failover is headed *Restored*, not *Passed*.
         - A backup in zstd or lz4 that was cut off is refused, and one in the store fails its verification. Install ``zstd``
@@ -180,6 +158,26 @@ releases:
         - 'Buckets: an older object that was restored from Glacier is fetched. Login pages, block pages, Azure''s network
           rules, malformed credentials and the expiry of a SAS token are named. ``sas_token`` may be a whole URL, and ``proxy_password``
           may have any characters.'
+      major_changes:
+        - The runbook, the recovery kit and the workflow in AWX serve clients first, and add nodes afterwards.
+        - The store refuses a delivery host whose SSH host key has changed, until you accept the new one (``HOST_KEY_CHANGED``).
+        - 'Results hide more: ``actions`` the arguments of your commands, ``invocation`` all lists and mappings, and ``backup_config``
+          the values of keys that it has no option for.'
+        - '``fail_back`` and ``move_production`` refuse a node whose DSM release is unknown (``VERSION_UNKNOWN``), as ``replace_node``
+          does. So does any other lasting join, except that to a recovery. Set ``dsm_version_argv``, or accept the code.'
+        - 'A wipe keeps a copy of the database on the node for 30 days, and is refused if it cannot (``NO_SPACE``, ``NOT_KEPT``).
+          Check ``database_path`` with ``test_dr_node``. If nothing may stay behind, set ``dsm_keep_wiped_days: 0``, or ``keep_days:
+          0`` for module ``cluster_reset``.'
+        - '**A correction of ``dsm_start_over``, ``abort_recovery`` and ``STRANDED_MEMBER``:** they no longer suffice to wipe
+          a recovery that clients can have reached. That takes a token with its fingerprint and the date, and a last backup
+          is tried first. ``abort_recovery`` leaves a recovery on another DR node alone, and only it and ``fail_over`` wipe
+          an empty one.'
+        - A DSM that does not start in time no longer counts as a master key that does not open. Give a step of ``dsm_restore_steps``
+          a ``key_error``, so that runs go on to the next backup by themselves.
+        - A backup is as old as its data, also in existing stores. ``report_readiness`` may report a higher data loss than
+          before, and late shipments expire sooner. The number in an ID does not tell which backup is newer.
+        - A source whose ``path`` makes one backup of several is refused (``STRAY_FILE``), and so is an unquoted file mode
+          in ``dsm_appliance``.
       minor_changes:
         - 'Isolation by the DR node''s own firewall, or by a task file: ``dsm_isolation`` and ``dsm_isolation_allow``.'
         - Task files that redirect clients, with ready ones for dynamic DNS, HAProxy and Route 53, and a step that asks your
@@ -198,8 +196,8 @@ releases:
         - The collection works from ``meta/``, ``plugins/``, ``roles/`` and ``playbooks/`` alone. Roles have ``meta/main.yml``,
           and templates ``ansible_managed``.
         - The manual has How it works, Requirements, One whole inventory and Troubleshooting. Codes say what to do.
-      release_summary: Isolation and redirection need no scripts, each wipe keeps a copy of the database, and a failover serves
-        clients before it grows.
+      release_summary: Isolation and redirection need no scripts, a wipe usually keeps a copy of the database, and a failover
+        serves clients before it grows.
       security_fixes:
         - The recovery kit lists its files, encrypts all that are not known to be harmless, and never has a password of its
           own or of a vault.

@@ -45,10 +45,12 @@ Reasons that you can accept:
   LATE: Check that DSM delivers, and run `ship_backups`. In a disaster, carry on with `fail_over`.
   LEDGER_BROKEN: Repair [the event log](troubleshooting.md#the-event-log-is-damaged).
   LEDGER_MISSING: Run module `ledger` on the store in the same play. Accept this if you have no store.
-  LEDGER_ROLLED_BACK: Restore the newest copy of `ledger.jsonl`, for example from the second store.
+  LEDGER_ROLLED_BACK: Keep the present `ledger.jsonl`, and restore its newest copy. That of a second store is another log, so do not use it.
   MEMBERSHIP_CHANGING: Let the other run finish, or repeat it if it was interrupted.
   MEMBER_SILENT: Start that node. If you accept this, run `abort_recovery` again when it is back.
-  NEWER_BACKUP: Ship it and [start over](failover.md#it-was-the-wrong-backup). If you accept this, what only the newer backup has is lost.
+  NEWER_BACKUP: >-
+    If you chose an older backup because data was corrupted, repeat your `dsm_backup_id`. Otherwise ship the newer one, and
+    [start over](failover.md#it-was-the-wrong-backup). If you accept this, what only the newer backup has is lost.
   NEWER_RECOVERY: Redirect clients to the other recovery.
   NODE_NAME_UNKNOWN: Correct the name.
   NODE_UNKNOWN: Find out whose cluster that is, and whether clients use it.
@@ -91,7 +93,7 @@ Reasons that you can accept:
   STORE_FILE_SYSTEM: Put the store on a local file system, or on NFS with locking and without `root_squash`.
   STORE_TOO_SMALL: Enlarge the store, or lower `dsm_max_copies`.
   STORE_UNREADABLE: Use the second store with `-e dsm_store_group=dsm_second_store`. If you accept this, repeat the run when the store is back.
-  STRANDED_MEMBER: Its database may be newer than any backup. Use another DR node if you can, or ask the vendor.
+  STRANDED_MEMBER: Its database may be newer than any backup. Use another DR node if you can, or ask the vendor. Accepting this wipes it.
   STRAY_FILE: Let DSM deliver each backup into one directory, and correct `path` so that each match is one backup.
   SUSPECT: Find out why the backup is unlike the others. If it is good, [clear it](troubleshooting.md#a-backup-is-suspect).
   SUSPECT_NO_ROOM: If the delivery is good, accept this, run `prune_backups`, and ship it again in the same way.
@@ -109,7 +111,7 @@ Reasons that you can accept:
   VERSION: Install the right release on the DR node, or use another DR node. See [Upgrades](upgrades.md).
   VERSION_UNKNOWN: Set `dsm_version_argv` to a command that prints the release of an empty node, or compare the releases yourself.
   WAS_OPENED: Find out whether clients wrote there. Only then run the printed command with [its token](failover.md#the-token).
-  WRITES_MISSING: Start more than half of its nodes, and run `save_former_production`.
+  WRITES_MISSING: Start more than half of its nodes, and run `save_former_production`. For a recovery, accepting this skips its last backup.
   ZERO_LENGTH_PART: Accept this if that file is meant to be empty.
 
 Other refusals and errors:
@@ -132,7 +134,7 @@ Other refusals and errors:
   KEPT_COPY_LOST: Set the key of `dsm_appliance` that the message names. The run has stopped before it wipes another node.
   KEY_ROTATED: Use a DR node that was prepared after the rotation. While production runs, prepare this one again.
   LABELLED_LATE: Move the database with [`dsm_relabel_steps`](read-only-mode.md#label-the-data-centres) before that node restarts.
-  LEFTOVER: Reset the node, if it is the right host.
+  LEFTOVER: Check that it is the right host, then wipe it with module `cluster_reset`. Never reset it by hand.
   LISTED_TWICE: Delete or rename one of the two objects.
   LOCKED: Wait until the other run has ended.
   MASTER_KEY: Run `ship_backups` after a scheduled backup, then `rehearse`. Or [attest it](readiness.md#where-each-fact-comes-from).
@@ -153,7 +155,7 @@ Other refusals and errors:
   REDIRECT_BY_HAND: Have your network team make that change, then run the same command again.
   REHEARSAL_NOT_ALLOWED: Set it to `true`, if a working copy of production's keys may run on the DR node.
   SCP_INCOMPLETE: Add the setting to `dsm_backup` or `dsm_recovery_backup`. Mostly it is the password.
-  SECRETS_EXPOSED: Delete the file, and put the secrets into [the vault](backups.md#sites-without-sgx).
+  SECRETS_EXPOSED: Put the secrets into [the vault](backups.md#sites-without-sgx), rehearse, and then delete the file.
   SERIAL_MISMATCH: Check that this is the right machine. If its hardware was replaced, correct `dsm_serial`.
   SERVICE_UNREACHABLE: Check the redirection. If the store does not reach DSM as clients do, set `dsm_client_host`.
   SOURCE_CHANGED: Repeat the run.

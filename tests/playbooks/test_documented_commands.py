@@ -168,8 +168,9 @@ def test_the_jobs_of_the_first_day_run_with_its_settings(prepared: Site) -> None
     (settings,) = re.findall(r"(?s)```yaml\n(.*?)```", last_step.replace("oor-dsm1", "dr1"))
     prepared.variables.update(yaml.safe_load(settings))
     prepared.deliver_scheduled("scheduled")
-    jobs = re.findall(r"(?m)^[\d *]+ ansible-playbook (\S+)$", last_step)
-    assert len(jobs) == 6
+    prepared.share_wheels()
+    jobs = re.findall(r"(?m)^[\d *]+ chronic ansible-playbook (\S+)$", last_step)
+    assert len(jobs) == 7
     succeeded(prepared, [["ansible-playbook", "-i", "inventory", job] for job in jobs])
 
 

@@ -72,6 +72,7 @@ def test_the_vendors_nine_steps_end_with_three_nodes_that_have_the_keys(site: Gu
     assert re.findall(r"name: (\d)\. ", example) == list("123456789") and "accept" not in example
     site.isolate_by_commands()
     site.deliver_scheduled("from before the join")
+    site.file("dr1", "/etc/dsm/config.yaml").unlink()
     site.variables["dsm_appliance"] = appliance = {"umask": "0022"}
     played = play(site, example)
     assert played.code == 0, played.output

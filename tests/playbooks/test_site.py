@@ -32,6 +32,7 @@ OPTIONAL = {
     "dsm_audit_backup",
     "dsm_backup_max_age",
     "dsm_backup_source",
+    "dsm_confirm",
     "dsm_datacenter",
     "dsm_escrow_recipients",
     "dsm_report_directory",

@@ -12,8 +12,8 @@ import yaml
 #: heading in CHANGELOG.md -> section of antsibull-changelog
 SECTIONS = {
     "Before you upgrade": "breaking_changes",
+    "Changed": "major_changes",
     "Added": "minor_changes",
-    "Deprecated": "deprecated_features",
     "Security": "security_fixes",
     "Fixed": "bugfixes",
 }
