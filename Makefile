@@ -222,7 +222,7 @@ payload: venv ## Print the files that run as root on DSM nodes, with their lines
 pages: venv ## Write the tables of variables, codes and guesses, changelogs/changelog.yaml, and the runbook of the recovery kit
 	@PYTHONPATH=build/collections $(BIN)/python tests/support/pages.py
 
-outputs: venv ## Write what playbooks print to tests/playbooks/outputs, to look at the difference (5 minutes)
+outputs: venv ## Write what playbooks print to tests/playbooks/outputs, to look at the difference (10 minutes)
 	@WRITE_OUTPUTS=1 PYTHONPATH=build/collections $(BIN)/python -m pytest -q -n 2 tests/playbooks/test_outputs.py
 
 lock: venv ## Regenerate the locks requirements/*.txt from requirements/*.in

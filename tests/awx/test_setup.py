@@ -162,6 +162,7 @@ def applied(awx: Awx, place: Path) -> Awx:
     return awx
 
 
+@pytest.mark.nightly
 def test_awx_has_what_the_kit_says_and_a_second_run_changes_nothing(applied: Awx, place: Path) -> None:
     """This is one test, because parallel test processes would each set up an AWX."""
     if applied.simulated:
@@ -275,6 +276,7 @@ def test_people_keep_their_roles_in_a_workflow_that_is_replaced(applied: Awx, pl
     ("fault", "told"),
     [({"hosts_in_git": []}, "in Git has no host"), ({"git_responds": False}, 'of the inventory" was not updated')],
 )
+@pytest.mark.nightly
 def test_it_does_not_succeed_without_git_or_without_hosts(
     applied: Awx, place: Path, monkeypatch: pytest.MonkeyPatch, fault: dict[str, Any], told: str
 ) -> None:

@@ -32,6 +32,7 @@ class Followed:
         return self.played[-1].code == 0
 
 
+@pytest.mark.nightly
 def test_a_denied_restore_changes_nothing_and_the_workflow_fails(prepared: Site) -> None:
     prepared.lose_production()
     followed = Followed(prepared, DENIED)

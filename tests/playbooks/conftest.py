@@ -11,6 +11,14 @@ from guide_site import GuideSite, UndiscoveredSite
 from playbook_site import Played
 
 
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """Leave the tests of this folder to ``make nightly``, unless they are marked ``core``. A run takes many seconds."""
+    for item in items:
+        if item.path.parent == Path(__file__).parent and not item.get_closest_marker("core"):
+            item.add_marker(pytest.mark.nightly)
+
+
 @pytest.fixture
 def undiscovered(tmp_path: Path) -> UndiscoveredSite:
     """The hosts of a site that has no inventory yet."""

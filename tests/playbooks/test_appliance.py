@@ -63,7 +63,6 @@ def test_reading_prints_every_setting_and_changes_nothing(undiscovered: Site) ->
     assert [secret for secret in (SECRET, "hunter2") if secret in written + played.output] == []
 
 
-@pytest.mark.nightly
 def test_nothing_differs_once_the_settings_are_pasted(site: Site) -> None:
     played = contrary(site).play("check_appliance")
     assert played.code == 0, played.output
@@ -71,7 +70,6 @@ def test_nothing_differs_once_the_settings_are_pasted(site: Site) -> None:
     assert "Paste this" not in played.summary
 
 
-@pytest.mark.nightly
 def test_reading_fails_if_no_appliance_answers(site: Site) -> None:
     site.inventory = "dc1-n1,store1,"
     site.lose_production()
@@ -114,7 +112,6 @@ def test_the_vendor_s_commands_run_on_the_dr_node_alone(site: Site) -> None:
     assert SECRET not in (site.top / "appliance-test.json").read_text() + played.output
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize(("options", "confirmed"), [((), ""), (("--check",), "dr1")])
 def test_a_test_changes_nothing_without_confirmation_or_in_check_mode(site: Site, options: Any, confirmed: str) -> None:
     played = site.play("test_dr_node", *options, dsm_confirm=confirmed)
@@ -123,7 +120,6 @@ def test_a_test_changes_nothing_without_confirmation_or_in_check_mode(site: Site
     assert played.ran(*CHANGING, "isolate") == []
 
 
-@pytest.mark.nightly
 def test_an_interrupted_test_is_cleaned_up_and_repeated(site: Site) -> None:
     site.kill_before("cluster_reset", "dr1")
     site.play("test_dr_node", dsm_confirm="dr1")
@@ -133,7 +129,6 @@ def test_an_interrupted_test_is_cleaned_up_and_repeated(site: Site) -> None:
     assert [name for name, _host in played.ran(*CHANGING)] == ["cluster_reset", "cluster_create", "cluster_reset"]
 
 
-@pytest.mark.nightly
 def test_with_the_settings_the_way_leads_to_a_rehearsal_and_a_failover(site: Site) -> None:
     contrary(site)
     for playbook in ("prepare_dr_node", "rehearse"):
@@ -150,7 +145,6 @@ def test_with_the_settings_the_way_leads_to_a_rehearsal_and_a_failover(site: Sit
     "key",
     [key for key in SETTINGS if key != "remove_dead_args"],
 )
-@pytest.mark.nightly
 def test_without_a_setting_the_first_day_stops_before_production_changes(site: Site, key: str) -> None:
     contrary(site, key)
     played = site.play("test_dr_node", dsm_confirm="dr1")
@@ -163,7 +157,6 @@ def test_without_a_setting_the_first_day_stops_before_production_changes(site: S
     assert not site.world.hosts["dr1"].isolated
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize("key", ["nodetool_login", "api_port", "reset_args"])
 def test_what_the_removal_needs_is_tried_before_the_join(site: Site, key: str) -> None:
     played = contrary(site, key).play("prepare_dr_node", dsm_confirm="dr1")
@@ -179,7 +172,6 @@ def test_a_virtual_address_behind_a_proxy_does_not_reach_the_dr_node(site: Site)
     assert not site.world.hosts["dr1"].operations
 
 
-@pytest.mark.nightly
 def test_a_node_that_was_left_isolated_checks_its_join_once_that_is_lifted(site: Site) -> None:
     site.isolate_by_commands()
     site.world.hosts["dr1"].isolated = True
@@ -190,7 +182,6 @@ def test_a_node_that_was_left_isolated_checks_its_join_once_that_is_lifted(site:
     assert not site.world.hosts["dr1"].isolated
 
 
-@pytest.mark.nightly
 def test_a_removal_of_a_dead_node_names_its_setting(site: Site) -> None:
     contrary(site, "remove_dead_args").world.hosts["dc3-n1"].alive = False
     site.groups["dsm_nodes"].append(site.groups["dsm_spare_nodes"].pop(0))
@@ -202,7 +193,6 @@ def test_a_removal_of_a_dead_node_names_its_setting(site: Site) -> None:
     assert list(site.world.clusters[site.production].nodes) == list(NODES)
 
 
-@pytest.mark.nightly
 def test_a_back_end_that_needs_data_has_a_setting(site: Site) -> None:
     site.world.appliance.backend_needs_data = True
     refused = site.play("test_dr_node", dsm_confirm="dr1")
@@ -212,7 +202,6 @@ def test_a_back_end_that_needs_data_has_a_setting(site: Site) -> None:
     assert played.code == 0, played.output
 
 
-@pytest.mark.nightly
 def test_a_join_that_fails_at_once_is_reported_at_once_with_its_words(site: Site) -> None:
     site.world.appliance.join_error = "error: attestation service not reachable"
     played = site.play("prepare_dr_node", dsm_confirm="dr1")
@@ -233,7 +222,6 @@ def test_audit_backups_get_no_place_among_the_backups(site: Site) -> None:
     assert played.code == 0, played.output
 
 
-@pytest.mark.nightly
 def test_a_mistyped_key_is_refused_before_any_host_is_asked(site: Site) -> None:
     played = site.play("test_dr_node", dsm_confirm="dr1", dsm_appliance={"api_prot": 8443})
     assert "Did you mean api_port?" in played.summary

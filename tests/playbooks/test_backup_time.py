@@ -36,9 +36,7 @@ def id_of(site: GuideSite, delivery: str) -> str:
     return file.parents[1].name
 
 
-@pytest.mark.parametrize(
-    "hours_ahead", [-30, pytest.param(0, marks=pytest.mark.nightly), pytest.param(5, marks=pytest.mark.nightly)]
-)
+@pytest.mark.parametrize("hours_ahead", [-30, 0, 5])
 def test_the_last_good_backup_is_restored_although_it_is_shipped_late(prepared: GuideSite, hours_ahead: int) -> None:
     prepared.shift_delivery_clock(hours_ahead * HOUR)
     wait_until_minute(prepared, 12)
@@ -60,7 +58,6 @@ def test_the_last_good_backup_is_restored_although_it_is_shipped_late(prepared: 
     assert for_people[1] == in_the_plan[1]
 
 
-@pytest.mark.nightly
 def test_a_clock_that_is_set_while_backups_wait_lets_no_damage_through(prepared: GuideSite) -> None:
     wait_until_minute(prepared, 12)
     prepared.deliver_scheduled("good key")
@@ -73,7 +70,6 @@ def test_a_clock_that_is_set_while_backups_wait_lets_no_damage_through(prepared:
     assert restored(prepared) & {"good key", "corruption"} == {"good key"}, played.output
 
 
-@pytest.mark.nightly
 def test_a_backup_that_waited_at_the_lost_site_is_saved_although_its_nodes_are_gone(prepared: GuideSite) -> None:
     prepared.deliver_scheduled("last key")
     prepared.lose_production()
@@ -105,7 +101,6 @@ def test_a_backup_that_may_be_good_is_named(prepared: GuideSite) -> None:
     assert f"Backup {id_of(prepared, 'scheduled slow')} may be good" in played.summary, played.output
 
 
-@pytest.mark.nightly
 def test_data_loss_counts_from_the_backup_and_an_old_one_that_returns_is_not_the_newest(prepared: GuideSite) -> None:
     wait_until_minute(prepared, 12)
     prepared.deliver_scheduled("old")
@@ -136,7 +131,6 @@ def sharing(prepared: GuideSite) -> GuideSite:
     return prepared
 
 
-@pytest.mark.nightly
 def test_a_backup_of_the_former_production_never_becomes_the_newest(sharing: GuideSite) -> None:
     sharing.world.clusters[sharing.production].keys["only there"] = {"kid": "only there"}
     assert sharing.back_up("dc1-n1", "seen running")

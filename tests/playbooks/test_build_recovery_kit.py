@@ -93,6 +93,7 @@ def plain(kit: Path) -> dict[str, bytes]:
     return {str(path.relative_to(kit)): path.read_bytes() for path in kit.rglob("*") if path.is_file()}
 
 
+@pytest.mark.core
 def test_no_secret_is_in_it_in_plain_text(kit: Kit) -> None:
     found = plain(kit.path)
     secrets = [CANARY, PASSWORD, VAULT_PASSWORD, API_KEY, RECOVERY_PASSWORD]
@@ -141,6 +142,7 @@ def recover(kit: Kit, *words: str, passwords: tuple[str, ...] = (PASSWORD, VAULT
     return done.returncode, done.stdout
 
 
+@pytest.mark.core
 def test_a_fresh_host_recovers_production_with_it(kit: Kit) -> None:
     code, output = recover(kit)
     assert code == 0 and "  ./recover.sh fail_over -e dsm_confirm=dr1 --check" in output, output
@@ -163,6 +165,7 @@ def test_a_fresh_host_recovers_production_with_it(kit: Kit) -> None:
     assert not any(CANARY.encode() in data for data in plain(kit.path).values())
 
 
+@pytest.mark.core
 def test_a_kit_that_was_changed_or_whose_password_is_wrong_runs_nothing(kit: Kit) -> None:
     code, output = recover(kit, "cluster_status", passwords=("wrong",))
     assert code == 1 and "What to do: ask one of the people" in output and "PLAY" not in output, output
@@ -174,7 +177,6 @@ def test_a_kit_that_was_changed_or_whose_password_is_wrong_runs_nothing(kit: Kit
     assert code == 1 and "known_hosts: FAILED" in output and "What to do: " in output, output
 
 
-@pytest.mark.nightly
 def test_the_same_content_is_one_kit_and_the_last_three_are_kept(
     preparation: tuple[Site, Played], tmp_path: Path
 ) -> None:
@@ -207,7 +209,6 @@ def test_secrets_in_plain_text_are_refused_by_name(prepared: Site) -> None:
     assert API_KEY not in played.output and archives(prepared) == []
 
 
-@pytest.mark.nightly
 def test_a_kit_has_the_control_host_of_its_job_and_another_one_wins(prepared: Site) -> None:
     """It has no password of its own, so that of the vault encrypts it."""
     site = prepared
@@ -256,7 +257,6 @@ OWN_TASKS = {
 }
 
 
-@pytest.mark.nightly
 def test_a_fresh_host_isolates_with_the_tasks_and_the_collections_of_the_site(prepared: Site) -> None:
     site = prepared
     site.share_wheels()

@@ -23,6 +23,7 @@ def prepare(site: Site) -> None:
     site.hostvars = {"dr1": {"dsm_datacenter": "oor"}}
 
 
+@pytest.mark.core
 def test_a_good_setup_is_good_and_nothing_is_changed(site: Site) -> None:
     prepare(site)
     played = site.play("check_setup")
@@ -30,7 +31,6 @@ def test_a_good_setup_is_good_and_nothing_is_changed(site: Site) -> None:
     assert {call.module for call in played.calls if not call.check} <= READING
 
 
-@pytest.mark.nightly
 def test_thin_spots_are_told_before_a_disaster_finds_them(site: Site) -> None:
     prepare(site)
     production = site.world.clusters[site.production]
@@ -41,7 +41,6 @@ def test_thin_spots_are_told_before_a_disaster_finds_them(site: Site) -> None:
     assert played.codes == {"FEWER_THAN_THREE_DATACENTERS", "LABELLED_LATE", "SAME_DATACENTER"}
 
 
-@pytest.mark.nightly
 def test_a_dr_node_that_could_not_join_a_labelled_production_is_told(site: Site) -> None:
     prepare(site)
     site.hostvars = {}
@@ -49,7 +48,6 @@ def test_a_dr_node_that_could_not_join_a_labelled_production_is_told(site: Site)
     assert played.code == 0 and played.codes == {"DATACENTER_MISSING"}, played.output
 
 
-@pytest.mark.nightly
 def test_a_site_without_sgx_needs_its_secrets(site: Site) -> None:
     prepare(site)
     site.world.clusters[site.production].server_mode = "Software"
@@ -87,13 +85,11 @@ def test_everything_is_told_at_once(site: Site) -> None:
     assert "dsm_unisolate_argv is not set" in played.output.partition("\nSUMMARY ")[2]
 
 
-@pytest.mark.nightly
 def test_a_prepared_node_must_keep_its_config_yaml(prepared: Site) -> None:
     prepared.file("dr1", "/etc/dsm/config.yaml").unlink()
     assert "CONFIG_MISSING" in prepared.play("check_setup").codes
 
 
-@pytest.mark.nightly
 def test_an_inventory_in_ini_form_with_a_vault(tmp_path: Path) -> None:
     """This inventory is not that of ``discover``."""
     site = Site(tmp_path)

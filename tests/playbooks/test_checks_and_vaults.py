@@ -67,7 +67,6 @@ def test_a_recovery_that_delivers_past_its_source_is_at_risk(guide: GuideSite) -
     assert checked.code == 0 and {"SOURCE_MISSING", "SOURCE_UNREADABLE"} <= checked.codes, checked.output
 
 
-@pytest.mark.nightly
 def test_a_failed_first_backup_does_not_hide_that_clients_are_served(guide: GuideSite) -> None:
     opening = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada"}
     guide.file("store1", RECOVERED).rmdir()
@@ -109,7 +108,6 @@ def test_clients_are_served_without_backups_if_a_person_says_so_and_backups_foll
     assert "dsm_recovery_backup has the destination of production" in guide.play("report_readiness").summary
 
 
-@pytest.mark.nightly
 def test_a_recovery_without_audit_backups_goes_through_once_that_is_accepted(guide: GuideSite) -> None:
     guide.variables["dsm_recovery_backup"] = {**guide.setting("dsm_recovery_backup"), "exclude_auditlog": True}
     guide.lose_production()
@@ -130,10 +128,10 @@ def test_a_password_that_the_vault_lacks_is_named_before_a_disaster(guide: Guide
     [
         ("fail_over", {"dsm_confirm": "dr1"}),
         ("cluster_status", {}),
-        pytest.param("prepare_dr_node", {"dsm_confirm": "dr2"}, marks=pytest.mark.nightly),
-        pytest.param("rehearse", {"dsm_rehearsal_host": "dr1"}, marks=pytest.mark.nightly),
-        pytest.param("report_readiness", {}, marks=pytest.mark.nightly),
-        pytest.param("check_setup", {}, marks=pytest.mark.nightly),
+        ("prepare_dr_node", {"dsm_confirm": "dr2"}),
+        ("rehearse", {"dsm_rehearsal_host": "dr1"}),
+        ("report_readiness", {}),
+        ("check_setup", {}),
     ],
 )
 def test_a_closed_vault_is_named_with_the_command_that_opens_it(

@@ -18,7 +18,6 @@ def test_every_node_out_of_region_is_told_and_none_is_touched(cut_off: Site) -> 
     assert "drill" in told and "At risk: " in told.split("Show the verdict")[1]
 
 
-@pytest.mark.nightly
 def test_what_works_in_production_is_told_while_most_nodes_are_down(site: Site) -> None:
     site.groups.update(dsm_dr_nodes=[], dsm_spare_nodes=[])
     production = site.world.clusters[site.production]
@@ -35,7 +34,6 @@ def test_what_works_in_production_is_told_while_most_nodes_are_down(site: Site) 
 
 
 @pytest.mark.parametrize("labels", [{}, dict.fromkeys(NODES, "madrid")])
-@pytest.mark.nightly
 def test_the_node_that_responds_is_not_down_and_missing_or_late_labels_are_named(
     site: Site, labels: dict[str, str]
 ) -> None:
@@ -50,6 +48,7 @@ def test_the_node_that_responds_is_not_down_and_missing_or_late_labels_are_named
     assert "likely" not in played.output and "label_datacenters" in played.summary
 
 
+@pytest.mark.core
 def test_the_status_is_shown_when_nothing_responds_but_the_dr_node(prepared: Site) -> None:
     prepared.lose_production()
     prepared.world.hosts["store1"].alive = False
@@ -76,7 +75,6 @@ def test_what_the_service_name_leads_to_is_not_switched_off(replaced: Site) -> N
     assert "abort_recovery -e dsm_confirm=dr1" in told and "dsm_confirm=dr1 -e dsm_open_service=true" in told
 
 
-@pytest.mark.nightly
 def test_a_spare_that_missed_the_opening_is_connected_by_the_printed_command(expanded: Site) -> None:
     opening = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada"}
     expanded.world.hosts["spare2"].alive = False
@@ -87,7 +85,6 @@ def test_a_spare_that_missed_the_opening_is_connected_by_the_printed_command(exp
     assert expanded.play("fail_over", **opening).code == 0 and not expanded.world.hosts["spare2"].isolated
 
 
-@pytest.mark.nightly
 def test_the_status_is_shown_even_if_no_plan_can_be_made(prepared: Site) -> None:
     played = prepared.play("cluster_status", dsm_backup_id="00000099-20260101T000000Z")
     assert played.code != 0 and "Reads and writes work" in played.summary, played.output
@@ -101,7 +98,6 @@ def test_production_works_while_only_the_controller_is_cut_off(prepared: Site) -
     assert not any(wrong in told for wrong in ("are down", "does not respond", "fail_over", "Start ")), told
 
 
-@pytest.mark.nightly
 def test_the_own_connection_comes_first_if_no_host_responds(prepared: Site) -> None:
     for host in prepared.world.hosts.values():
         host.alive = host.name == "localhost"
@@ -109,7 +105,6 @@ def test_the_own_connection_comes_first_if_no_host_responds(prepared: Site) -> N
     assert "Next: Check your own connection" in told, told
 
 
-@pytest.mark.nightly
 def test_a_crashed_database_is_named(site: Site) -> None:
     site.world.hosts["dc1-n1"].database = False
     told = site.play("cluster_status").summary

@@ -25,6 +25,7 @@ def lead_by_hand(site: GuideSite) -> None:
     assert site.write(KEY)
 
 
+@pytest.mark.core
 def test_only_the_printed_token_wipes_what_clients_have_used_and_a_backup_comes_first(replaced: GuideSite) -> None:
     recovery = replaced.cluster_on("dr1")
     assert replaced.write(KEY)
@@ -42,7 +43,6 @@ def test_only_the_printed_token_wipes_what_clients_have_used_and_a_backup_comes_
     assert any(KEY in keys for keys in replaced.kept("dr1").values())
 
 
-@pytest.mark.nightly
 def test_a_recovery_that_was_opened_by_hand_delivers_its_last_backup_to_its_own_place(recovered: GuideSite) -> None:
     lead_by_hand(recovered)
     recovered.world.service = recovered.production
@@ -56,7 +56,6 @@ def test_a_recovery_that_was_opened_by_hand_delivers_its_last_backup_to_its_own_
     assert recovered.world.hosts["dr1"].isolated
 
 
-@pytest.mark.nightly
 def test_a_cancellation_without_a_writable_store_says_so_and_is_recorded_later(replaced: GuideSite) -> None:
     replaced.bring_production_back()
     replaced.world.service, replaced.world.store_read_only = replaced.production, True
@@ -71,7 +70,6 @@ def test_a_cancellation_without_a_writable_store_says_so_and_is_recorded_later(r
     assert (shipped.code, is_in_the_store(replaced, "at home again")) == (0, True), shipped.output
 
 
-@pytest.mark.nightly
 def test_a_name_starts_an_isolated_recovery_over_while_the_virtual_address_is_dead(recovered: GuideSite) -> None:
     recovered.world.virtual_address = True
     played = recovered.play("fail_over", dsm_start_over=True, **NAMED)
@@ -79,7 +77,6 @@ def test_a_name_starts_an_isolated_recovery_over_while_the_virtual_address_is_de
     assert played.ran("backup_run") == []
 
 
-@pytest.mark.nightly
 def test_a_restore_that_was_finished_by_hand_is_kept_and_becomes_production(prepared: GuideSite) -> None:
     prepared.lose_production()
     prepared.world.restore_fails = True
@@ -97,7 +94,6 @@ def test_a_restore_that_was_finished_by_hand_is_kept_and_becomes_production(prep
     assert (grown.code, prepared.cluster_on("spare1")) == (0, recovery), grown.output
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize("by_hand", [False, True])
 def test_a_run_goes_on_with_an_empty_cluster_unless_it_has_data_by_now(prepared: GuideSite, by_hand: bool) -> None:
     prepared.lose_production()
@@ -111,7 +107,6 @@ def test_a_run_goes_on_with_an_empty_cluster_unless_it_has_data_by_now(prepared:
     assert bool(played.ran("restore")) is not by_hand
 
 
-@pytest.mark.nightly
 def test_a_start_that_outlasts_the_wait_is_waited_for_again(prepared: GuideSite) -> None:
     prepared.lose_production()
     prepared.world.start_seconds = 2400
@@ -125,7 +120,6 @@ def test_a_start_that_outlasts_the_wait_is_waited_for_again(prepared: GuideSite)
     assert prepared.events("restored", "proved") == [("restored", "dr1"), ("proved", "dr1")]
 
 
-@pytest.mark.nightly
 def test_a_person_says_that_the_key_is_closed_and_the_golden_backup_follows(prepared: GuideSite) -> None:
     prepared.world.checks_key = False
     prepared.world.clusters[prepared.production].sealed_for.remove("dr1")
@@ -141,7 +135,6 @@ def test_a_person_says_that_the_key_is_closed_and_the_golden_backup_follows(prep
     assert prepared.world.works(prepared.cluster_on("dr1"))
 
 
-@pytest.mark.nightly
 def test_a_backup_of_the_old_site_from_after_a_failed_redirection_is_restored(recovered: GuideSite) -> None:
     recovered.let_delivery_host_survive()
     recovered.fail("lead", "localhost", "DNS_REFUSES")
@@ -161,7 +154,6 @@ def test_a_backup_of_the_old_site_from_after_a_failed_redirection_is_restored(re
     assert "made in that hour" in recovered.world.clusters[recovered.served_by()].keys
 
 
-@pytest.mark.nightly
 def test_each_request_takes_a_new_last_backup(replaced: GuideSite) -> None:
     replaced.bring_production_back()
     for key in ("first", "", "second"):
@@ -174,7 +166,6 @@ def test_each_request_takes_a_new_last_backup(replaced: GuideSite) -> None:
     assert is_in_the_store(replaced, "second")
 
 
-@pytest.mark.nightly
 def test_the_option_for_one_wipe_names_its_cluster(prepared: GuideSite) -> None:
     stranger = prepared.world.found()
     prepared.world.join(prepared.world.hosts["dr1"], stranger, prepared.file("dr1", "/"))

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import pytest
 from playbook_site import STORE, TLS, Site
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
@@ -39,7 +38,6 @@ def test_a_recovery_from_awx_uses_the_control_host_and_names_its_job(prepared: S
     assert [run.rpartition("-")[0] for run in runs] == ["awx-7-Ada_L."]
 
 
-@pytest.mark.nightly
 def test_discover_writes_where_files_are_kept(site: Site) -> None:
     target = site.top / "found"
     played = site.play("discover", dsm_control_host="store1", dsm_discover_directory=str(target))
@@ -50,7 +48,6 @@ def test_discover_writes_where_files_are_kept(site: Site) -> None:
     assert again.code == 0 and not [call for call in again.calls if call.module == "copy"], again.output
 
 
-@pytest.mark.nightly
 def test_clients_are_redirected_from_another_host_when_the_control_host_is_lost(recovered: Site) -> None:
     recovered.isolate_by_commands()
     recovered.world.controllers = ["localhost", "store1", "spare1"]

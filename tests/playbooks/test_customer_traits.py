@@ -93,7 +93,6 @@ def test_all_traits_that_go_together(shipped: Site) -> None:
     fail_over(shipped, *(trait for trait in TRAITS if trait != "load balancer that was pointed to the DR node"))
 
 
-@pytest.mark.nightly
 def test_a_load_balancer_that_leads_to_a_recovery_which_cannot_be_identified(shipped: Site) -> None:
     """Nobody is told to switch off the nodes behind the service name, which are those of the recovery."""
     shipped.lose_production()
@@ -101,14 +100,12 @@ def test_a_load_balancer_that_leads_to_a_recovery_which_cannot_be_identified(shi
     assert "switch them off" not in shift.transcript
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize("trait", TRAITS)
 def test_each_trait_alone(shipped: Site, trait: str) -> None:
     shipped.lose_production()
     fail_over(shipped, trait)
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize("trait", DELIVERY)
 def test_each_way_of_delivery(prepared: GuideSite, trait: str) -> None:
     """The first backup of the recovery reaches the store, too."""
@@ -119,7 +116,6 @@ def test_each_way_of_delivery(prepared: GuideSite, trait: str) -> None:
     assert prepared.served_by() in {one.of for one in look(prepared).stored.values()}, shift.transcript
 
 
-@pytest.mark.nightly
 def test_corrupted_data_is_not_served_again(shipped: Site) -> None:
     """Production serves until the operator is told to switch it off."""
     good = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(shipped.world.now()))
@@ -144,7 +140,6 @@ def test_a_refusal_repeats_the_command_line_without_its_secrets(site: Site) -> N
     assert "canary" not in played.summary and played.summary.endswith("may be secret: dsm_api_key.")
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize("playbook", ["cluster_status", "report_readiness", "ship_backups"])
 def test_nodes_stay_known_while_a_slow_store_is_waited_for(shipped: Site, playbook: str) -> None:
     shipped.world.listing_seconds = 150
@@ -153,7 +148,6 @@ def test_nodes_stay_known_while_a_slow_store_is_waited_for(shipped: Site, playbo
     assert played.code == 0 and "does not respond" not in played.output, played.output
 
 
-@pytest.mark.nightly
 def test_a_failover_works_with_a_slow_store(shipped: Site) -> None:
     shipped.world.listing_seconds = 150
     shipped.lose_production()

@@ -23,7 +23,6 @@ def build() -> Iterator[Path]:
         yield Path(directory)
 
 
-@pytest.mark.nightly
 def test_the_demo_ends_with_served_clients_and_pages_that_say_they_are_simulated(build: Path) -> None:
     done = subprocess.run([sys.executable, DEMO, f"--build={build}"], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr

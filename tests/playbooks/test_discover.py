@@ -15,6 +15,7 @@ from playbook_site import NODES, Host, Site
 UNNAMED = Host(f"landing-{LANDING_ADDRESS}", LANDING_ADDRESS, production=True, alive=False)
 
 
+@pytest.mark.core
 def test_one_node_is_enough_for_an_inventory(undiscovered: Site) -> None:
     site = undiscovered
     site.inventory = "dc1-n1,dr1,spare1,"
@@ -46,7 +47,6 @@ def test_one_node_is_enough_for_an_inventory(undiscovered: Site) -> None:
     assert changed.read_text() == f"# mine\n{mine}"
 
 
-@pytest.mark.nightly
 def test_host_keys_are_kept_beside_the_inventory_and_only_replaced_on_request(undiscovered: Site) -> None:
     site = undiscovered
     site.inventory = "dc1-n1,dr1,"
@@ -85,7 +85,6 @@ def completed(replaced: Site) -> Site:
     return replaced
 
 
-@pytest.mark.nightly
 def test_the_inventory_follows_a_recovery(completed: Site) -> None:
     played = completed.play("discover", "-v", "--diff")
     assert played.code == 0 and "Do not start: dc1-n1, dc2-n1, dc3-n1" in played.output, played.output
@@ -112,7 +111,6 @@ def test_the_inventory_follows_a_recovery(completed: Site) -> None:
     assert "Reads and writes work" in told and "outdated" not in told, told
 
 
-@pytest.mark.nightly
 def test_the_inventory_follows_production_home(completed: Site) -> None:
     hosts = completed.top / "inventory" / "hosts.yml"
     at_first = yaml.safe_load(hosts.read_text())["all"]["children"]["dsm_nodes"]
@@ -142,7 +140,6 @@ def test_the_inventory_follows_production_home(completed: Site) -> None:
     assert set(groups["dsm_dr_nodes"]["hosts"]) == {"dr1", "spare1", "spare2"}
 
 
-@pytest.mark.nightly
 def test_the_groups_are_printed_for_an_inventory_of_another_kind(replaced: Site) -> None:
     hosts = replaced.top / "inventory" / "hosts.yml"
     own = yaml.safe_dump(yaml.safe_load(hosts.read_text()))

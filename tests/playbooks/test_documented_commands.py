@@ -66,7 +66,6 @@ def succeeded(site: Site, found: list[list[str]]) -> str:
     return summary
 
 
-@pytest.mark.nightly
 def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(undiscovered: UndiscoveredSite) -> None:
     site, page = undiscovered, (ROOT / "docs/first-day.md").read_text("utf-8")
     appliance, discover, check, *others = commands("docs/first-day.md")
@@ -97,7 +96,6 @@ def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(undiscovered:
         assert shlex.split(following.replace("dr1", "oor-dsm1")) in others
 
 
-@pytest.mark.nightly
 def test_the_commands_of_summaries_lead_through_a_rehearsal_and_a_disaster(prepared: Site) -> None:
     told = succeeded(prepared, commands("docs/readiness.md")[:1])
     assert succeeded(prepared, printed(told)).startswith("Passed on dr1")
@@ -114,7 +112,6 @@ def test_the_commands_of_summaries_lead_through_a_rehearsal_and_a_disaster(prepa
     assert "now has the new production" in " ".join(succeeded(prepared, discover).split())
 
 
-@pytest.mark.nightly
 def test_after_ctrl_c_the_same_command_continues(site: Site) -> None:
     words = ["-i", site.inventory, "kmsops.fortanix_dsm.prepare_dr_node", "-e", "dsm_confirm=dr1"]
     site.prepare()
@@ -139,7 +136,6 @@ def test_after_ctrl_c_the_same_command_continues(site: Site) -> None:
     assert not site.cluster_on("dr1")
 
 
-@pytest.mark.nightly
 def test_the_runbook_recovers_from_a_disaster(prepared: Site) -> None:
     """The delivery host is lost, too, with a backup that the store has not pulled."""
     prepared.deliver_scheduled("pulled")
@@ -155,14 +151,12 @@ def test_the_runbook_recovers_from_a_disaster(prepared: Site) -> None:
     assert [kind for kind, _subject in prepared.events("restored", "accepted")] == ["restored", "accepted"]
 
 
-@pytest.mark.nightly
 def test_the_runbook_ends_a_false_alarm(recovered: Site) -> None:
     recovered.bring_production_back()
     succeeded(recovered, commands("docs/failover.md", "It was a false alarm"))
     assert recovered.cluster_on("dr1") == ""
 
 
-@pytest.mark.nightly
 def test_the_jobs_of_the_first_day_run_with_its_settings(prepared: Site) -> None:
     last_step = (ROOT / "docs/first-day.md").read_text("utf-8").partition("\n## 8. ")[2]
     (settings,) = re.findall(r"(?s)```yaml\n(.*?)```", last_step.replace("oor-dsm1", "dr1"))
@@ -174,6 +168,7 @@ def test_the_jobs_of_the_first_day_run_with_its_settings(prepared: Site) -> None
     succeeded(prepared, [["ansible-playbook", "-i", "inventory", job] for job in jobs])
 
 
+@pytest.mark.core
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
 def test_every_printed_playbook_exists(page: Path) -> None:
     named = set(
@@ -187,6 +182,7 @@ def test_every_printed_playbook_exists(page: Path) -> None:
     assert set(re.findall(r"-e (dsm_\w+)=", page.read_text("utf-8"))) <= set(variables.BY_NAME)
 
 
+@pytest.mark.core
 def test_every_link_leads_to_a_page_and_its_heading() -> None:
     broken = []
     for page in {*PAGES, *ROOT.glob("*.md"), *ROOT.glob("roles/*/README.md")}:
@@ -199,6 +195,7 @@ def test_every_link_leads_to_a_page_and_its_heading() -> None:
     assert broken == []
 
 
+@pytest.mark.core
 def test_the_sidebar_of_the_site_has_every_guide() -> None:
     guides = {page.stem for page in (ROOT / "docs").glob("*.md")} - {"architecture", "lab"}
     contents = (ROOT / ".ci/docs").read_text("utf-8").partition("\nCONTENTS = {")[2].partition("}")[0]

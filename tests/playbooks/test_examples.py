@@ -67,6 +67,7 @@ def test_a_node_joins_leaves_is_wiped_and_gets_a_new_cluster(prepared: Site) -> 
     assert created.code == 0 and prepared.cluster_on("dr1") not in ("", prepared.production), created.output
 
 
+@pytest.mark.core
 def test_the_vendors_nine_steps_end_with_three_nodes_that_have_the_keys(site: GuideSite) -> None:
     (example,) = re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / "docs" / "interface.md").read_text("utf-8"))
     assert re.findall(r"name: (\d)\. ", example) == list("123456789") and "accept" not in example
@@ -193,12 +194,12 @@ EXAMPLES = {
 }
 
 
+@pytest.mark.core
 def test_every_role_has_its_example_played() -> None:
     assert {path.name for path in (ROOT / "roles").iterdir()} == {*EXAMPLES, *NOT_PLAYED}
 
 
 @pytest.mark.parametrize("role", EXAMPLES)
-@pytest.mark.nightly
 def test_the_example_of_a_role_does_its_work(role: str, request: pytest.FixtureRequest) -> None:
     example = EXAMPLES[role]
     site = request.getfixturevalue(example.site)

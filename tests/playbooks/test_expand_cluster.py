@@ -8,6 +8,7 @@ import pytest
 from playbook_site import NODES, Site
 
 
+@pytest.mark.core
 def test_spare_nodes_join_until_the_recovery_has_three(recovered: Site) -> None:
     played = recovered.play("expand_cluster")
     assert played.code == 0, played.output
@@ -20,7 +21,6 @@ def test_spare_nodes_join_until_the_recovery_has_three(recovered: Site) -> None:
     assert len(recovered.events("expanded")) == 2
 
 
-@pytest.mark.nightly
 def test_nodes_that_join_a_serving_recovery_are_not_isolated_although_nobody_has_accepted_it(recovered: Site) -> None:
     opened = recovered.play("fail_over", dsm_confirm="dr1", dsm_open_service=True)
     assert opened.code == 0, opened.output
@@ -29,7 +29,6 @@ def test_nodes_that_join_a_serving_recovery_are_not_isolated_although_nobody_has
     assert recovered.cluster_on("spare2") == recovered.served_by()
 
 
-@pytest.mark.nightly
 def test_a_member_that_stays_isolated_fails_the_run_and_the_next_one_connects_it(expanded: Site) -> None:
     expanded.isolate_by_commands()
     expanded.world.hosts["spare1"].alive = False
@@ -43,7 +42,6 @@ def test_a_member_that_stays_isolated_fails_the_run_and_the_next_one_connects_it
     assert (played.code, expanded.world.hosts["spare1"].isolated) == (0, False), played.output
 
 
-@pytest.mark.nightly
 def test_nobody_is_told_to_switch_off_a_production_that_is_back(recovered: Site) -> None:
     for name in NODES:
         recovered.world.hosts[name].alive = True
@@ -52,7 +50,6 @@ def test_nobody_is_told_to_switch_off_a_production_that_is_back(recovered: Site)
     assert "cluster_status" in played.summary and "dsm_open_service" not in played.summary
 
 
-@pytest.mark.nightly
 def test_the_next_command_does_not_name_a_dr_node_that_is_down(expanded: Site) -> None:
     expanded.groups["dsm_spare_nodes"] = ["spare1", "spare2", "dr2"]
     expanded.world.hosts["dr1"].alive = False
@@ -61,7 +58,6 @@ def test_the_next_command_does_not_name_a_dr_node_that_is_down(expanded: Site) -
     assert "cluster_status" in played.summary and "dsm_confirm=dr1" not in played.summary
 
 
-@pytest.mark.nightly
 def test_another_dr_node_joins_where_spares_are_too_few(recovered: Site) -> None:
     recovered.groups.update(dsm_dr_nodes=["dr1", "dr2"], dsm_spare_nodes=["spare1"])
     played = recovered.play("expand_cluster")
@@ -69,7 +65,6 @@ def test_another_dr_node_joins_where_spares_are_too_few(recovered: Site) -> None
     assert {recovered.cluster_on(name) for name in ("spare1", "dr2")} == {recovered.cluster_on("dr1")}
 
 
-@pytest.mark.nightly
 def test_spare_nodes_join_the_recovery_and_no_old_drill(cut_off: Site) -> None:
     drill = cut_off.cluster_on("dr1")
     cut_off.groups["dsm_dr_nodes"] = ["dr1", "dr2"]
@@ -83,7 +78,6 @@ def test_spare_nodes_join_the_recovery_and_no_old_drill(cut_off: Site) -> None:
     assert drill and cut_off.cluster_on("dr1") == drill
 
 
-@pytest.mark.nightly
 def test_a_node_that_cannot_join_does_not_keep_the_others_from_it(recovered: Site) -> None:
     recovered.groups["dsm_dr_nodes"] = ["dr1", "dr2"]
     recovered.world.hosts["spare1"].alive = False
@@ -92,7 +86,6 @@ def test_a_node_that_cannot_join_does_not_keep_the_others_from_it(recovered: Sit
     assert {recovered.cluster_on(name) for name in ("spare2", "dr2")} == {recovered.cluster_on("dr1")}
 
 
-@pytest.mark.nightly
 def test_a_lost_node_of_the_recovery_does_not_count(recovered: Site) -> None:
     assert recovered.play("expand_cluster").code == 0
     recovered.groups["dsm_dr_nodes"] = ["dr1", "dr2"]
@@ -108,7 +101,6 @@ def test_a_lost_node_of_the_recovery_does_not_count(recovered: Site) -> None:
     assert played.code == 0 and recovered.cluster_on("dr2") == recovered.cluster_on("dr1"), played.output
 
 
-@pytest.mark.nightly
 def test_the_recovery_that_was_accepted_grows(prepared: Site) -> None:
     """The recovery on dr1 was given up, and the one on dr2 was accepted."""
     prepared.groups["dsm_dr_nodes"] = ["dr1", "dr2"]
@@ -125,7 +117,6 @@ def test_the_recovery_that_was_accepted_grows(prepared: Site) -> None:
     assert prepared.cluster_on("dr1") != prepared.cluster_on("dr2")
 
 
-@pytest.mark.nightly
 def test_a_spare_node_that_had_joined_production_is_passed_over(recovered: Site) -> None:
     """The spare node replaced a broken node of production, and holds data that is in no backup."""
     recovered.world.join(recovered.world.hosts["spare1"], recovered.production, recovered.file("spare1", "/"))

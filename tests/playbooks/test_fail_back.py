@@ -24,6 +24,7 @@ def members(site: Site) -> list[str]:
     return list(site.world.clusters[site.world.service].nodes)
 
 
+@pytest.mark.core
 def test_the_way_home_keeps_what_both_productions_had(replaced: Site) -> None:
     replaced.bring_production_back()
     replaced.world.clusters[replaced.production].keys["after the backup"] = {"kid": "after the backup"}
@@ -49,7 +50,6 @@ def test_the_way_home_keeps_what_both_productions_had(replaced: Site) -> None:
     assert played.summary_lines[-1].endswith(".report_readiness")
 
 
-@pytest.mark.nightly
 def test_the_printed_commands_lead_from_the_last_stage_to_ready(replaced: Site) -> None:
     site = replaced
     site.bring_production_back()
@@ -69,14 +69,12 @@ def test_the_printed_commands_lead_from_the_last_stage_to_ready(replaced: Site) 
     assert any("apply-config" in site.world.hosts[name].operations for name in NODES)
 
 
-@pytest.mark.nightly
 def test_a_run_that_fails_while_both_sites_are_equal_says_so_first(prepared: Site) -> None:
     prepared.fail("lead", "localhost", "DNS_REFUSED")
     played = prepared.play("move_production", **AWAY, dsm_open_service=True)
     assert played.code != 0 and "failed. BOTH SITES ARE EQUAL" in played.summary, played.output
 
 
-@pytest.mark.nightly
 def test_a_failback_that_is_killed_at_the_redirection_goes_on_behind_a_load_balancer(replaced: Site) -> None:
     replaced.world.balancer = True
     replaced.bring_production_back()
@@ -87,7 +85,6 @@ def test_a_failback_that_is_killed_at_the_redirection_goes_on_behind_a_load_bala
     assert played.code == 0 and members(replaced) == list(NODES), played.output
 
 
-@pytest.mark.nightly
 def test_a_planned_move_has_three_stages_and_is_continued_after_a_crash(prepared: Site) -> None:
     checked = prepared.play("move_production", "--check", dsm_move_to=AWAY["dsm_move_to"], **RELEASES)
     assert checked.code == 0 and "later: wipe dc1-n1" in checked.output and not checked.ran(*CHANGES), checked.output
@@ -113,7 +110,6 @@ def test_a_planned_move_has_three_stages_and_is_continued_after_a_crash(prepared
     assert played.code == 0, played.output
 
 
-@pytest.mark.nightly
 def test_the_copies_follow_if_dsm_does_not_adapt_them(replaced: GuideSite) -> None:
     """Home has new machines, clients use a virtual address, and no node leaves while its copy counts."""
     for name in NODES:
@@ -133,7 +129,6 @@ def test_the_copies_follow_if_dsm_does_not_adapt_them(replaced: GuideSite) -> No
     assert replaced.world.clusters[replaced.world.service].copies == {"dc1": 0, "home": 3}
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("code", "change"),
     [

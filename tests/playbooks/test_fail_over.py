@@ -20,6 +20,7 @@ def modules(played: Played) -> list[str]:
     return [module for module, _host in played.ran(*CHANGES)]
 
 
+@pytest.mark.core
 def test_the_newest_backup_is_restored_in_isolation_and_proved(recovery: tuple[Site, Played]) -> None:
     site, played = recovery
     assert played.code == 0, played.output
@@ -33,6 +34,7 @@ def test_the_newest_backup_is_restored_in_isolation_and_proved(recovery: tuple[S
     assert (record["scenario"], record["result"]) == ("failover", "passed") and record["sentence"] in played.output
 
 
+@pytest.mark.core
 def test_an_interrupted_recovery_goes_on_with_its_record(prepared: Site) -> None:
     prepared.lose_production()
     prepared.kill_before("restore", "dr1")
@@ -60,7 +62,6 @@ def test_the_record_reaches_over_all_runs_to_served_clients(recovered: Site) -> 
     assert "clients reach the recovery" in record["proved"]
 
 
-@pytest.mark.nightly
 def test_a_run_that_finds_clients_served_ends_the_record(recovered: Site) -> None:
     recovered.kill_before("drill", "store1")
     assert recovered.play("fail_over", **OPENING).code != 0
@@ -68,7 +69,6 @@ def test_a_run_that_finds_clients_served_ends_the_record(recovered: Site) -> Non
     assert (played.code, recorded(recovered)["served"]["complete"]) == (0, False), played.output
 
 
-@pytest.mark.nightly
 def test_clients_are_served_although_no_page_can_be_written(prepared: Site) -> None:
     prepared.lose_production()
     for _each_page in range(2):
@@ -79,7 +79,6 @@ def test_clients_are_served_although_no_page_can_be_written(prepared: Site) -> N
     assert "The report could not be written" in played.summary
 
 
-@pytest.mark.nightly
 def test_secrets_that_a_restore_step_needs_are_looked_for_before_anything_changes(prepared: Site) -> None:
     prepared.variables["dsm_restore_steps"] = [{"name": "restore", "argv": ["restore", "{archive}", "{secrets}"]}]
     prepared.lose_production()
@@ -97,7 +96,6 @@ def test_secrets_that_a_restore_step_needs_are_looked_for_before_anything_change
     assert played.code == 0, played.output
 
 
-@pytest.mark.nightly
 def test_clients_are_led_to_the_recovery_once_and_backups_begin_again(recovered: Site) -> None:
     here = recovered.cluster_on("dr1")
     played = recovered.play("fail_over", **OPENING)
@@ -113,7 +111,6 @@ def test_clients_are_led_to_the_recovery_once_and_backups_begin_again(recovered:
     assert (again.code, again.ran(*CHANGES, "lead", "backup_run")) == (0, []), again.output
 
 
-@pytest.mark.nightly
 def test_backups_begin_again_although_the_lost_production_delivered_one_more(recovered: GuideSite) -> None:
     """The delivery host had it, and the inventory already calls the recovery production."""
     recovered.let_delivery_host_survive()
@@ -126,7 +123,6 @@ def test_backups_begin_again_although_the_lost_production_delivered_one_more(rec
     assert "apply-config" in recovered.world.hosts["dr1"].operations
 
 
-@pytest.mark.nightly
 def test_the_first_backup_is_that_of_the_opened_recovery(recovered: Site) -> None:
     """The recovery on dr1 was given up, and is still there. It was never opened to clients, so it does not matter."""
     recovered.groups["dsm_dr_nodes"] = ["dr1", "dr2"]
@@ -135,7 +131,6 @@ def test_the_first_backup_is_that_of_the_opened_recovery(recovered: Site) -> Non
     assert played.ran("backup_run") == [("backup_run", "dr2")]
 
 
-@pytest.mark.nightly
 def test_production_that_only_the_controller_cannot_reach_is_alive(recovered: Site) -> None:
     recovered.bring_production_back()
     recovered.world.cut_off = True
@@ -145,6 +140,7 @@ def test_production_that_only_the_controller_cannot_reach_is_alive(recovered: Si
     assert played.ran("lead", "unisolate") == [] == recovered.events("fenced", "accepted")
 
 
+@pytest.mark.core
 def test_production_is_found_although_its_service_name_leads_nowhere(recovered: Site) -> None:
     """Only its API responds, and only to the store."""
     recovered.bring_production_back()
@@ -155,7 +151,6 @@ def test_production_is_found_although_its_service_name_leads_nowhere(recovered: 
     assert played.ran("lead", "unisolate") == [] == recovered.events("accepted")
 
 
-@pytest.mark.nightly
 def test_a_redirection_fails_while_clients_cannot_reach_the_recovery(recovered: Site) -> None:
     """Only the controller can pass the isolation."""
     recovered.isolate_by_commands()
@@ -176,7 +171,6 @@ def test_clients_are_not_led_to_a_cluster_that_cannot_be_checked(recovered: Site
     assert played.code != 0 and "API_CERTIFICATE" in played.codes and played.ran("lead") == []
 
 
-@pytest.mark.nightly
 def test_a_drill_that_was_cut_off_gives_way_to_the_newest_backup(cut_off: Site) -> None:
     drill = cut_off.cluster_on("dr1")
     assert cut_off.play("ship_backups", dsm_backup_now=True).code == 0
@@ -193,7 +187,6 @@ def test_a_drill_that_was_cut_off_gives_way_to_the_newest_backup(cut_off: Site) 
     assert restored == [cut_off.events("shipped")[-1][1]]
 
 
-@pytest.mark.nightly
 def test_a_recovery_is_started_over_on_the_word_of_a_person(recovered: Site) -> None:
     before = recovered.cluster_on("dr1")
     refused = recovered.play("fail_over", dsm_confirm="dr1", dsm_start_over=True)
@@ -205,7 +198,6 @@ def test_a_recovery_is_started_over_on_the_word_of_a_person(recovered: Site) -> 
     assert recovered.cluster_on("dr1") not in ("", before)
 
 
-@pytest.mark.nightly
 def test_a_recovery_of_three_nodes_is_started_over_as_a_whole(expanded: Site) -> None:
     over = {"dsm_confirm": "dr1", "dsm_start_over": True, "dsm_attested_by": "Ada"}
     expanded.variables.update(dsm_service_name="spare1", dsm_service_address=OUT_OF_REGION["spare1"])
@@ -233,6 +225,7 @@ def test_a_command_with_a_fixed_name_does_not_isolate_another_node(prepared: Sit
     assert played.code != 0 and "COMMAND_NAMES_OTHER_HOST" in played.codes and modules(played) == [], played.output
 
 
+@pytest.mark.core
 def test_accepted_is_what_a_new_value_proved_through_the_service_name(recovered: Site) -> None:
     """The old production has the same keys, and may still respond behind its load balancer."""
     recovered.bring_production_back()
@@ -266,7 +259,6 @@ def test_the_time_of_a_backup_has_a_zone(prepared: Site, wish: str, code: str, s
     assert code in played.codes and shown in played.output
 
 
-@pytest.mark.nightly
 def test_a_backup_that_cannot_be_opened_is_stepped_back_from(prepared: Site) -> None:
     (golden,) = prepared.events("shipped")
     prepared.world.clusters[prepared.production].sealed_for.remove("dr1")
@@ -298,7 +290,6 @@ def test_without_an_api_key_a_person_vouches_for_the_recovery(prepared: Site) ->
     assert prepared.world.service == prepared.cluster_on("dr1") and prepared.events("accepted")
 
 
-@pytest.mark.nightly
 def test_a_node_that_was_removed_and_not_reset_is_used(site: Site) -> None:
     site.kill_before("cluster_reset", "dr1")
     assert site.play("prepare_dr_node", dsm_confirm="dr1").code != 0
@@ -321,7 +312,6 @@ def test_the_dr_node_and_the_store_are_inventory_enough(prepared: Site) -> None:
     assert {one["address"] for one in probed["production_endpoints"]} == set(NODES.values())
 
 
-@pytest.mark.nightly
 def test_an_isolation_that_refuses_can_be_accepted(prepared: Site) -> None:
     prepared.isolate_by_commands()
     prepared.lose_production()
@@ -347,6 +337,7 @@ def test_the_plan_begins_with_what_is_still_alive(prepared: Site) -> None:
     assert plan.index("dc1-n1") < plan.index("restore")
 
 
+@pytest.mark.core
 def test_check_mode_tells_that_clients_would_be_led_to_the_recovery(prepared: Site) -> None:
     prepared.lose_production()
     played = prepared.play("fail_over", "--check", dsm_confirm="dr1", dsm_open_service=True)
@@ -363,13 +354,13 @@ def test_a_host_that_falls_silent_between_two_steps_fails_the_run(cut_off: Site)
     assert played.code != 0 and "NODE_UNREADABLE" in played.codes, played.output
 
 
+@pytest.mark.core
 def test_the_event_log_is_read_again_after_the_copy_which_may_take_long(recovery: tuple[Site, Played]) -> None:
     """Modules get no old one, and without it the new cluster would not note which production it replaces."""
     order = [call.module for call in recovery[1].calls]
     assert "ledger" in order[order.index("isolate") : order.index("cluster_create")]
 
 
-@pytest.mark.nightly
 def test_the_service_may_have_the_address_of_the_dr_node(recovered: Site) -> None:
     played = recovered.play("fail_over", dsm_service_address=recovered.world.hosts["dr1"].address, **OPENING)
     assert played.code == 0 and recovered.events("accepted"), played.output

@@ -18,6 +18,7 @@ BIN = Path(sys.executable).parent
 DEVELOPMENT = {"tests", "lab", "bench", "molecule", "requirements", "build", ".venv", ".ci"}
 
 
+@pytest.mark.core
 def test_playbooks_reach_nothing_outside_of_their_four_folders() -> None:
     """Packages of distributions keep only meta, plugins, roles and playbooks."""
     files = [*ROOT.glob("playbooks/**/*.yml"), *ROOT.glob("roles/*/[tvd]*/**/*.yml")]
@@ -61,7 +62,8 @@ def checkout(tmp_path: Path) -> Path:
     return target
 
 
-@pytest.mark.parametrize("way", ["checkout", pytest.param("tarball", marks=pytest.mark.nightly), "git"])
+@pytest.mark.core
+@pytest.mark.parametrize("way", ["checkout", "tarball", "git"])
 def test_an_installed_collection_is_complete_and_has_nothing_of_development(
     checkout: Path, tmp_path: Path, way: str
 ) -> None:

@@ -59,11 +59,11 @@ def test_without_room_the_printed_command_wipes_without_a_copy(cut_off: Site) ->
     assert "No copy of the database of dr1 is kept" in played.summary
 
 
+@pytest.mark.core
 def test_a_guest_that_was_removed_leaves_no_copy(prepared: Site) -> None:
     assert prepared.kept("dr1") == {}
 
 
-@pytest.mark.nightly
 def test_a_rehearsal_keeps_that_of_an_earlier_run_and_not_its_own(cut_off: Site) -> None:
     site = with_a_key(cut_off)
     played = site.play("rehearse", dsm_rehearsal_host="dr1")
@@ -72,7 +72,6 @@ def test_a_rehearsal_keeps_that_of_an_earlier_run_and_not_its_own(cut_off: Site)
     assert [KEY in keys for keys in site.kept("dr1").values()] == [True]
 
 
-@pytest.mark.nightly
 def test_a_restore_without_room_names_the_copies(cut_off: Site) -> None:
     assert clean_up(cut_off).code == 0
     (path,) = cut_off.kept("dr1")
@@ -87,7 +86,7 @@ def test_a_restore_without_room_names_the_copies(cut_off: Site) -> None:
     ("trait", "value", "key", "setting"),
     [
         ("also_deletes", ("/var/lib/kmsops-kept",), "kept_path", "/srv/kept"),
-        pytest.param("shreds", True, "reset_unlinks", False, marks=pytest.mark.nightly),
+        ("shreds", True, "reset_unlinks", False),
     ],
 )
 def test_the_test_of_a_node_finds_a_reset_that_harms_a_copy(site: Site, trait, value, key, setting) -> None:

@@ -11,8 +11,6 @@ import pytest
 from guide_site import GuideSite
 from playbook_site import NODES, Played
 
-pytestmark = pytest.mark.nightly
-
 OUT = ["dr1", "spare1", "spare2"]
 #: More than any story has steps
 MOST_RUNS = 60

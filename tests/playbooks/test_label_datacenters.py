@@ -43,7 +43,6 @@ def test_wrong_use_labels_are_refused_all_at_once_and_before_anything_changes(si
 
 
 @pytest.mark.parametrize("label", [None, "dc1"])
-@pytest.mark.nightly
 def test_a_label_without_the_move_is_refused_or_the_database_does_not_start_again(
     site: Site, label: str | None
 ) -> None:
@@ -64,7 +63,6 @@ def test_a_label_without_the_move_is_refused_or_the_database_does_not_start_agai
     assert "kubectl label node dc2-n1 datacenter=dc1 --overwrite" in status.summary
 
 
-@pytest.mark.nightly
 def test_a_move_that_was_cut_off_goes_on_although_the_database_does_not_start(site: Site) -> None:
     labelled(site, dc1_n1="paris", dc2_n1="madrid", dc3_n1="oslo")
     site.variables["dsm_relabel_steps"] = [STEP]
@@ -80,7 +78,6 @@ def test_a_move_that_was_cut_off_goes_on_although_the_database_does_not_start(si
     assert site.world.clusters[site.production].datacenters == {"dc1-n1": "paris", "dc2-n1": "madrid", "dc3-n1": "oslo"}
 
 
-@pytest.mark.nightly
 def test_a_node_that_the_inventory_does_not_have_gets_no_label(site: Site) -> None:
     site.groups["dsm_nodes"] = ["dc1-n1", "dc2-n1"]
     labelled(site)

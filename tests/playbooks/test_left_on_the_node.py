@@ -20,7 +20,7 @@ def authorized(site: GuideSite) -> list[str]:
     return file.read_text().splitlines()
 
 
-@pytest.mark.parametrize("following", ["abort_recovery", pytest.param("prepare_dr_node", marks=pytest.mark.nightly)])
+@pytest.mark.parametrize("following", ["abort_recovery", "prepare_dr_node"])
 def test_the_key_of_the_store_expires_and_the_next_run_removes_it(prepared: GuideSite, following: str) -> None:
     prepared.file("dr1", "/home/0/.ssh").mkdir(parents=True, exist_ok=True)
     prepared.file("dr1", "/home/0/.ssh/authorized_keys").write_text(f"{OWN_KEY}\n")
@@ -58,7 +58,6 @@ def test_readiness_names_secrets_that_lie_on_the_node_until_a_vault_lends_them(p
     assert [path for path in files if b"c2VjcmV0" in path.read_bytes() or "runs" in path.parts] == []
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize("name", ["März;touch ran", "`touch ran`", "a touch ran"])
 def test_a_backup_of_any_name_is_restored_and_its_name_is_no_command(prepared: GuideSite, name: str) -> None:
     prepared.deliver_scheduled(name)

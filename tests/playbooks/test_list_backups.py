@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import re
 
-import pytest
 from playbook_site import Played, Site
 
 
@@ -28,14 +27,12 @@ def test_it_asks_the_store_alone_while_all_nodes_are_down(prepared: Site) -> Non
     assert [(call.module, call.host) for call in played.calls] == [("backup_table", "store1")]
 
 
-@pytest.mark.nightly
 def test_after_a_failover_it_tells_the_clusters_apart(replaced: Site) -> None:
     newest, golden = cells(replaced.play("list_backups"))
     assert newest[0] == replaced.cluster_on("dr1")[:16]
     assert golden[:3] == [f"{replaced.production[:16]} (replaced)", "not checked", "dr1 (proved)"]
 
 
-@pytest.mark.nightly
 def test_a_store_that_is_empty_or_missing_is_explained(site: Site) -> None:
     empty = site.play("list_backups")
     assert empty.code == 0 and empty.summary.startswith("The store has no backup. What to do:"), empty.output

@@ -102,14 +102,12 @@ def test_a_rehearsal_passes_all_checks_of_the_page(rehearsal: tuple[Site, Run]) 
     assert {name.partition("[")[0] for name in run.checks} == set(documented)
 
 
-@pytest.mark.nightly
 def test_the_result_of_an_older_run_does_not_count(rehearsed: Site) -> None:
     assert molecule(rehearsed, "converge", "--", "--check").checks == UNFINISHED
     run = molecule(rehearsed, "verify")
     assert run.code != 0 and run.failed == {"test_the_result_is_from_this_run"}, run.output
 
 
-@pytest.mark.nightly
 def test_a_changed_production_and_a_missed_target_fail_their_checks(rehearsed: Site) -> None:
     (path,) = rehearsed.file("store1", "/srv").rglob("drill-*.json")
     record = json.loads(path.read_text())
@@ -120,7 +118,6 @@ def test_a_changed_production_and_a_missed_target_fail_their_checks(rehearsed: S
     assert "recovery_time is 61 s, and the target is 60 s" in run.output
 
 
-@pytest.mark.nightly
 def test_a_node_that_does_not_respond_is_not_called_clean(rehearsed: Site) -> None:
     rehearsed.world.hosts["dr1"].alive = False
     run = molecule(rehearsed, "verify")
@@ -128,7 +125,6 @@ def test_a_node_that_does_not_respond_is_not_called_clean(rehearsed: Site) -> No
     assert run.failed == of_the_node and "failed on dr1" in run.output, run.output
 
 
-@pytest.mark.nightly
 def test_an_interrupted_rehearsal_fails_and_leaves_a_node_that_is_not_clean(prepared: Site) -> None:
     set_up_project(prepared)
     prepared.kill_before("restore", "dr1")
@@ -163,7 +159,6 @@ def without_vault_password(site: Site) -> None:
     (site.top / "ansible.cfg").unlink()
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("arrange", "message"),
     [
@@ -183,6 +178,7 @@ def test_wrong_input_is_explained_and_no_earlier_success_is_left(rehearsed: Site
     assert rehearsed.events("trial_created") == [("trial_created", "dr1")]
 
 
+@pytest.mark.core
 @pytest.mark.parametrize(
     ("program", "message"),
     [
@@ -207,6 +203,7 @@ def test_a_molecule_that_cannot_start_leaves_no_earlier_success(program: str, me
     assert [len(case.findall("failure")) for case in ElementTree.parse(junit).iter("testcase")] == [1]
 
 
+@pytest.mark.core
 def test_the_side_effects_that_stories_name_exist() -> None:
     """The syntax check of molecule only reads converge.yml."""
     named = [

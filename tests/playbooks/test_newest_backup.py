@@ -41,7 +41,6 @@ def test_backups_that_dsm_made_on_its_schedule_are_restored(prepared: Site) -> N
     assert attempts(played) == [newest] and f"Selected backup {newest}" in played.output
 
 
-@pytest.mark.nightly
 def test_a_backup_that_was_never_verified_is_verified_now(prepared: Site) -> None:
     prepared.deliver_scheduled("today")
     prepared.kill_before("backup_verify", "store1")
@@ -53,7 +52,6 @@ def test_a_backup_that_was_never_verified_is_verified_now(prepared: Site) -> Non
     assert changes == ["backup_verify", "isolate", "cluster_create"]
 
 
-@pytest.mark.nightly
 def test_a_damaged_backup_is_passed_over_before_anything_changes(prepared: Site) -> None:
     prepared.deliver_scheduled("today")
     prepared.kill_before("backup_verify", "store1")
@@ -69,7 +67,6 @@ def test_a_damaged_backup_is_passed_over_before_anything_changes(prepared: Site)
     assert f"It has backup {damaged}" not in played.summary
 
 
-@pytest.mark.nightly
 def test_a_slow_start_is_waited_for(prepared: Site) -> None:
     newest = ship(prepared, "today")[-1]
     prepared.lose_production()
@@ -78,7 +75,7 @@ def test_a_slow_start_is_waited_for(prepared: Site) -> None:
     assert played.code == 0 and attempts(played) == [newest] and "today" in restored(prepared), played.output
 
 
-@pytest.mark.parametrize("code", ["NOT_SERVING", pytest.param("NO_CANDIDATE", marks=pytest.mark.nightly)])
+@pytest.mark.parametrize("code", ["NOT_SERVING", "NO_CANDIDATE"])
 def test_whatever_else_goes_wrong_wipes_nothing_and_is_continued(prepared: Site, code: str) -> None:
     """DSM has not started in time, or the disk is too small."""
     newest = ship(prepared, "today")[-1]
@@ -92,7 +89,6 @@ def test_whatever_else_goes_wrong_wipes_nothing_and_is_continued(prepared: Site,
     assert prepared.cluster_on("dr1") == here and "today" in restored(prepared)
 
 
-@pytest.mark.nightly
 def test_where_removal_deletes_the_key_the_golden_backup_follows_and_then_comes_first(site: Site) -> None:
     site.world.purges = True
     assert site.play("prepare_dr_node", dsm_confirm="dr1").code == 0
@@ -115,7 +111,6 @@ def test_where_removal_deletes_the_key_the_golden_backup_follows_and_then_comes_
     assert site.events("restored")[-1] == ("restored", "dr1")
 
 
-@pytest.mark.nightly
 def test_a_rotation_that_is_recorded_after_a_fallback_brings_back_the_backups_before_it(prepared: Site) -> None:
     prepared.deliver_scheduled("monday")
     prepared.wait(3600)
@@ -138,7 +133,6 @@ def test_a_rotation_that_is_recorded_after_a_fallback_brings_back_the_backups_be
     assert attempts(played) == [before] and "monday" in restored(prepared), played.output
 
 
-@pytest.mark.nightly
 def test_nobody_is_told_to_start_over_on_a_spare_node(expanded: GuideSite) -> None:
     expanded.let_delivery_host_survive()
     expanded.wait(3600)
@@ -157,7 +151,6 @@ def test_nobody_is_told_to_start_over_on_a_spare_node(expanded: GuideSite) -> No
     assert "wiping it may lose all keys" in refused.summary and not refused.ran("cluster_reset"), refused.output
 
 
-@pytest.mark.nightly
 def test_a_node_that_opens_only_golden_backups_is_prepared_again_in_time(site: Site) -> None:
     site.world.purges = True
     assert site.play("prepare_dr_node", dsm_confirm="dr1").code == 0
@@ -171,7 +164,6 @@ def test_a_node_that_opens_only_golden_backups_is_prepared_again_in_time(site: S
     assert played.code == 0 and played.ran("cluster_join"), played.output
 
 
-@pytest.mark.nightly
 def test_what_the_delivery_host_still_has_is_shipped_without_production(prepared: GuideSite) -> None:
     prepared.let_delivery_host_survive()
     prepared.deliver_scheduled("last minute")
@@ -181,7 +173,6 @@ def test_what_the_delivery_host_still_has_is_shipped_without_production(prepared
     assert played.code == 0 and "last minute" in restored(prepared), played.output
 
 
-@pytest.mark.nightly
 def test_only_production_was_upgraded(prepared: Site) -> None:
     """Backups that dr1 cannot open are skipped without an attempt. The output says why, and what is lost.
 
@@ -200,7 +191,6 @@ def test_only_production_was_upgraded(prepared: Site) -> None:
     assert NEWER in played.output and RELEASE in played.output and f"written after {good} is lost" in played.output
 
 
-@pytest.mark.nightly
 def test_a_dr_node_that_was_upgraded_with_production_is_prepared_again(prepared: Site) -> None:
     prepared.variables["dsm_version_argv"] = ["dsm-release"]
     prepared.upgrade(NEWER, "dr1", *NODES)
@@ -215,7 +205,6 @@ def test_a_dr_node_that_was_upgraded_with_production_is_prepared_again(prepared:
     assert played.code == 0 and played.ran("cluster_join"), played.output
 
 
-@pytest.mark.nightly
 def test_only_the_dr_node_was_upgraded(prepared: Site) -> None:
     """Without dsm_version_argv, its release is known only once dr1 has a cluster. Then nothing is wiped or restored."""
     prepared.upgrade(NEWER, "dr1")
@@ -228,7 +217,6 @@ def test_only_the_dr_node_was_upgraded(prepared: Site) -> None:
     assert played.code != 0 and attempts(played) == [] and "dr1 now runs 5.6.1000" in played.output, played.output
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize("wish", ["before:2026-01-01T00:00:00Z", "the golden one"])
 def test_another_backup_than_the_one_that_is_restored(prepared: Site, wish: str) -> None:
     golden, newest = ship(prepared, "corrupted")
@@ -245,7 +233,6 @@ def test_another_backup_than_the_one_that_is_restored(prepared: Site, wish: str)
         assert played.code == 0 and "corrupted" not in restored(prepared), played.output
 
 
-@pytest.mark.nightly
 def test_a_dr_node_that_was_reinstalled_does_not_pass_over_what_it_has_delivered(replaced: GuideSite) -> None:
     replaced.wait(1800)
     assert replaced.write("since the failover") and replaced.back_up("dr1", "scheduled on dr1")

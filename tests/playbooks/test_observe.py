@@ -69,8 +69,6 @@ STATES = {
         ("reset! NODE_HOLDS_RECOVERY", "", "lift_isolation redirect! IS_IT_OFF NOT_FENCED"),
     ),
 }
-#: Others are between these, and their facts are tested with the same results in ``tests/unit/plan``.
-ALWAYS = ("fresh", "production lost", "recovered", "accepted")
 
 
 def told(names: list[str], refused: list[str]) -> str:
@@ -79,9 +77,7 @@ def told(names: list[str], refused: list[str]) -> str:
     return f"{steps}! {codes}" if codes else steps
 
 
-@pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=() if name in ALWAYS else pytest.mark.nightly) for name in STATES]
-)
+@pytest.mark.parametrize("name", STATES)
 def test_every_state_is_observed_and_leads_to_its_plans(name: str, request: pytest.FixtureRequest) -> None:
     state = STATES[name]
     site: Site = request.getfixturevalue(state.fixture)

@@ -56,9 +56,6 @@ PLAYBOOKS: dict[str, dict[str, Any]] = {
     "test_dr_node": CONFIRMED,
     "verify_backups": {},
 }
-#: What people run in a disaster. With the others, only the healthy site is part of ``make test``.
-OF_THE_RUNBOOK = ("cluster_status", "ship_backups", "fail_over", "expand_cluster")
-RUNBOOK_ALWAYS = [pytest.param(name, marks=() if name in OF_THE_RUNBOOK else pytest.mark.nightly) for name in PLAYBOOKS]
 #: Patterns of text that differs in each run, with a fixed replacement.
 VARYING = (
     (r"recovery-kit-[\d-]{11}[0-9a-f]{8}", "recovery-kit-2030-01-01-01234567"),
@@ -128,7 +125,7 @@ def compare(site: Site, name: str, playbook: str, **variables: Any) -> None:
     assert text == file.read_text("utf-8"), "look at the difference; make outputs writes the file again"
 
 
-@pytest.mark.parametrize("playbook", RUNBOOK_ALWAYS)
+@pytest.mark.parametrize("playbook", PLAYBOOKS)
 def test_where_nothing_responds(printing: Site, playbook: str) -> None:
     for name, host in printing.world.hosts.items():
         host.alive = name == "localhost"
@@ -146,6 +143,6 @@ def test_on_a_healthy_site(printing: Site, playbook: str) -> None:
     compare(printing, "healthy", playbook)
 
 
-@pytest.mark.parametrize("playbook", RUNBOOK_ALWAYS)
+@pytest.mark.parametrize("playbook", PLAYBOOKS)
 def test_with_a_wrong_value(printing: Site, playbook: str) -> None:
     compare(printing, "wrong_value", playbook, dsm_confirm="dr-1", dsm_datacenter=True)

@@ -15,6 +15,7 @@ def leftovers(site: Site, host: str) -> list[str]:
     return [path for path in paths if site.file(host, path).exists()] + site.world.hosts[host].rules
 
 
+@pytest.mark.core
 def test_a_test_says_what_was_blocked_but_not_its_own_probes_and_leaves_nothing(site: Site) -> None:
     site.world.hosts["dr1"].blocked.append(("192.0.2.99", 8081))
     played = site.play("test_dr_node", dsm_confirm="dr1")
@@ -23,7 +24,6 @@ def test_a_test_says_what_was_blocked_but_not_its_own_probes_and_leaves_nothing(
     assert leftovers(site, "dr1") == []
 
 
-@pytest.mark.nightly
 def test_a_failed_test_says_what_was_blocked(site: Site) -> None:
     site.world.hosts["dr1"].blocked.append(("192.0.2.99", 8081))
     site.fail("cluster_create", "dr1", "CREATE_INCOMPLETE")
@@ -45,7 +45,6 @@ def test_another_host_for_requests_is_let_through_and_the_store_is_not(recovered
     assert leftovers(recovered, "dr1") == []
 
 
-@pytest.mark.nightly
 def test_rules_that_people_have_removed_are_not_put_back_and_the_service_is_removed(recovered: Site) -> None:
     recovered.world.hosts["dr1"].isolated = False
     played = recovered.play("fail_over", **OPEN)

@@ -13,6 +13,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.document
 CHANGES = ("cluster_join", "backup_run", "cluster_remove", "cluster_reset")
 
 
+@pytest.mark.core
 def test_a_node_joins_is_backed_up_for_and_leaves(preparation: tuple[Site, Played]) -> None:
     site, played = preparation
     assert played.code == 0, played.output
@@ -24,6 +25,7 @@ def test_a_node_joins_is_backed_up_for_and_leaves(preparation: tuple[Site, Playe
     assert site.world.clusters[site.production].marks == {name: {"kmsops-generation": "1"} for name in NODES}
 
 
+@pytest.mark.core
 def test_a_prepared_node_is_left_alone_and_too_few_of_them_are_told(prepared: Site) -> None:
     prepared.groups["dsm_spare_nodes"] = ["spare1"]
     played = prepared.play("prepare_dr_node", dsm_confirm="dr1")
@@ -31,7 +33,6 @@ def test_a_prepared_node_is_left_alone_and_too_few_of_them_are_told(prepared: Si
     assert "dsm_spare_nodes" in played.output
 
 
-@pytest.mark.nightly
 def test_a_preparation_that_was_cut_off_goes_on_where_it_stopped(site: Site) -> None:
     """A rehearsal in between is refused, because it would isolate a member of production."""
     site.kill_before("backup_run", "dc1-n1")
@@ -48,7 +49,6 @@ def test_a_preparation_that_was_cut_off_goes_on_where_it_stopped(site: Site) -> 
     assert [module for module, _host in played.ran(*CHANGES)] == ["backup_run", "cluster_remove", "cluster_reset"]
 
 
-@pytest.mark.nightly
 def test_a_join_whose_controller_was_lost_is_finished(site: Site) -> None:
     """The node gets its label, and the event log its join."""
     production = site.world.clusters[site.production]
@@ -71,7 +71,6 @@ def test_a_certificate_that_cannot_be_verified_is_no_disaster(site: Site) -> Non
     assert "dsm_node_api_ca" in played.output and "fail_over" not in played.output
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize("labelled", [0, 3])
 def test_a_dr_node_gets_a_label_only_where_production_has_labels(site: Site, labelled: int) -> None:
     site.world.clusters[site.production].labels = dict.fromkeys(site.groups["dsm_nodes"][:labelled], "dc1")
@@ -89,7 +88,6 @@ def test_a_label_that_cannot_be_given_is_refused_before_the_join(site: Site) -> 
     assert played.ran(*CHANGES) == [] and site.cluster_on("dr1") == ""
 
 
-@pytest.mark.nightly
 def test_no_node_joins_a_production_that_would_depend_on_it(site: Site) -> None:
     site.world.hosts["dc3-n1"].alive = False
     for options in ("--check",), ():
@@ -98,7 +96,6 @@ def test_no_node_joins_a_production_that_would_depend_on_it(site: Site) -> None:
         assert played.ran("cluster_join") == []
 
 
-@pytest.mark.nightly
 def test_a_larger_production_may_have_lost_a_node_for_good(site: Site) -> None:
     for name in ("spare1", "spare2"):
         site.world.join(site.world.hosts[name], site.production, site.file(name, "/"))
@@ -111,7 +108,6 @@ def test_a_larger_production_may_have_lost_a_node_for_good(site: Site) -> None:
     assert site.events("set_aside") == [("set_aside", "dr1")] * 2
 
 
-@pytest.mark.nightly
 def test_a_production_node_that_is_lost_meanwhile_is_replaced_first(site: Site) -> None:
     site.kill_before("backup_run", "dc1-n1")
     site.play("prepare_dr_node", dsm_confirm="dr1")
@@ -130,7 +126,6 @@ def test_a_production_node_that_is_lost_meanwhile_is_replaced_first(site: Site) 
     assert site.events("set_aside") == [("set_aside", "dr1")] * 2
 
 
-@pytest.mark.nightly
 def test_a_removed_node_that_has_to_join_again_is_wiped_first(site: Site) -> None:
     """The preparation was interrupted before the wipe, and all nodes have been upgraded since."""
     site.kill_before("cluster_reset", "dr1")
@@ -162,7 +157,6 @@ def joined_and_left(played: Played) -> list[str]:
     return list(dict.fromkeys(found))
 
 
-@pytest.mark.nightly
 def test_after_a_rotation_of_the_master_key_all_nodes_are_prepared_again_one_at_a_time(prepared: Site) -> None:
     """The other nodes stay ready while one of them joins production. After a failure, the next ones are not changed."""
     prepared.groups["dsm_dr_nodes"] = ["dr1", "dr2"]
@@ -187,7 +181,6 @@ def test_after_a_rotation_of_the_master_key_all_nodes_are_prepared_again_one_at_
     assert joined_and_left(prepared.play("prepare_dr_node", **rotated)) == []
 
 
-@pytest.mark.nightly
 def test_a_new_machine_with_the_name_of_a_former_member_gets_its_own_golden_backup(prepared: GuideSite) -> None:
     prepared.variables["dsm_version_argv"] = ["dsm-release"]
     prepared.world.hosts["dc3-n1"].alive = False

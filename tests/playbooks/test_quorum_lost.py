@@ -30,7 +30,6 @@ cd '%(top)s' && exec '%(python)s' '%(support)s/site_playbook.py' "$@"
 """
 
 
-@pytest.mark.nightly
 @pytest.mark.skipif(not PROGRAM.exists(), reason="ansible-rulebook is not installed")
 def test_each_loss_of_quorum_starts_cluster_status_once(tmp_path: Path) -> None:
     # ansible-rulebook copies the inventory to a directory outside of the site, so it has to be one file.

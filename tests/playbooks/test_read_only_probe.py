@@ -52,7 +52,6 @@ def play(place: Path, process: Process, phase: str, *more: str) -> str:
     return told
 
 
-@pytest.mark.nightly
 def test_a_probe_from_preparation_to_cleaning(tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> None:
     process = Process(tmp_path_factory.mktemp("process"))
     try:

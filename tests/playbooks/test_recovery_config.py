@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import stat
 
-import pytest
 from playbook_site import NODES, SERVICE_ADDRESS, Site
 from site_appliance import SECRET
 
@@ -28,7 +27,6 @@ def with_virtual_address(site: Site, *hosts: str, interface: str = "eth0") -> by
     return text.replace('"@/', f'"{ADDRESS}/').encode()
 
 
-@pytest.mark.nightly
 def test_a_preparation_makes_the_file_and_readiness_notices_when_it_is_outdated(prepared: Site) -> None:
     site = prepared
     wanted = with_virtual_address(site, *NODES)
@@ -52,7 +50,6 @@ def test_a_preparation_makes_the_file_and_readiness_notices_when_it_is_outdated(
     assert site.file("dr1", CONFIG).read_bytes() == wanted
 
 
-@pytest.mark.nightly
 def test_a_rehearsal_makes_the_file_with_the_address_of_its_host(prepared: Site) -> None:
     site = prepared
     wanted = with_virtual_address(site, *NODES)
@@ -72,7 +69,6 @@ def test_a_failover_makes_a_missing_file_without_production(prepared: Site) -> N
     assert site.file("dr1", CONFIG).read_bytes() == wanted
 
 
-@pytest.mark.nightly
 def test_the_address_of_the_delivery_host_is_refused_before_anything_changes(site: Site) -> None:
     with_virtual_address(site, *NODES)
     site.variables["dsm_appliance"] = {"recovery_address": site.world.hosts["landing"].address}

@@ -13,6 +13,7 @@ from playbook_site import RELEASE, ROOT, STORE, Site
 CHANGES = ("isolate", "cluster_reset", "cluster_create", "restore", "unisolate")
 
 
+@pytest.mark.core
 def test_a_rehearsal_restores_in_isolation_and_leaves_the_node_as_it_was(prepared: Site) -> None:
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1")
     assert played.code == 0, played.output
@@ -35,7 +36,6 @@ def test_a_drill_that_was_cut_off_before_its_proof_is_not_continued(prepared: Si
     assert "1. wipe dr1 2. isolate dr1 3. create a cluster on dr1 for a rehearsal" in planned.summary, planned.output
 
 
-@pytest.mark.nightly
 def test_after_a_drill_that_was_cut_off_the_next_one_is_whole(cut_off: Site) -> None:
     drill = cut_off.cluster_on("dr1")
     played = cut_off.play("rehearse", dsm_rehearsal_host="dr1")
@@ -62,7 +62,6 @@ def test_a_recovery_is_neither_cut_off_nor_wiped(prepared: Site) -> None:
     assert recovery and prepared.cluster_on("dr1") == recovery
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize("module", ["cluster_create", "cluster_reset"])
 def test_the_host_is_clean_after_a_step_that_failed(prepared: Site, module: str) -> None:
     prepared.fail(module, "dr1", "OUT_OF_ORDER")
@@ -104,7 +103,6 @@ def test_a_drill_is_recorded_with_its_times_and_what_it_proved(prepared: Site) -
     assert drill["ended"] and prepared.cluster_on("dr1") == ""
 
 
-@pytest.mark.nightly
 def test_the_scenarios_of_the_examples(prepared: Site) -> None:
     for path in sorted((ROOT / "examples" / "scenarios").iterdir()):
         more = {"dsm_backup_id": "before:2999-01-01T00:00:00Z"} if path.stem == "corrupted" else {}
@@ -124,7 +122,6 @@ def test_a_drill_that_dies_and_one_that_is_refused_are_recorded_too(cut_off: Sit
     assert drill["result"] == "failed" and "VERSION" in drill["not_proved"][0], drill
 
 
-@pytest.mark.nightly
 def test_a_drill_that_may_not_begin_is_recorded_with_all_reasons(prepared: Site) -> None:
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1", dsm_rehearsal_allowed=False)
     assert played.code != 0 and drills(prepared) == [], "it was none"
@@ -139,7 +136,6 @@ def test_a_drill_that_may_not_begin_is_recorded_with_all_reasons(prepared: Site)
     assert played.code != 0 and "PRODUCTION_SILENT" in played.codes, played.output
 
 
-@pytest.mark.nightly
 def test_a_rehearsal_that_cannot_be_recorded_says_so_and_fails(prepared: Site) -> None:
     prepared.fail("drill", "store1", "DISK_FULL")
     played = prepared.play("rehearse", dsm_rehearsal_host="dr1")
@@ -147,7 +143,6 @@ def test_a_rehearsal_that_cannot_be_recorded_says_so_and_fails(prepared: Site) -
     assert prepared.events("proved") and prepared.cluster_on("dr1") == ""
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize("module", ["cluster_create", "restore", "cluster_reset"])
 def test_a_rehearsal_cleans_up_if_the_store_is_lost_meanwhile(prepared: Site, module: str) -> None:
     prepared.world.lost_at[module] = "store1"
@@ -156,7 +151,6 @@ def test_a_rehearsal_cleans_up_if_the_store_is_lost_meanwhile(prepared: Site, mo
     assert prepared.cluster_on("dr1") == "" and not prepared.world.hosts["dr1"].isolated, played.output
 
 
-@pytest.mark.nightly
 def test_a_clean_up_that_is_refused_says_that_the_node_stays_isolated(prepared: Site) -> None:
     prepared.world.hosts["dr1"].operations.clear()
     prepared.world.fragile = ["dr1"]

@@ -28,7 +28,6 @@ def test_the_broken_node_stays_until_the_new_one_may_join(broken: Site) -> None:
     assert played.ran("cluster_remove", "cluster_join") == []
 
 
-@pytest.mark.nightly
 def test_a_host_that_replaced_a_node_is_no_longer_being_prepared(site: Site) -> None:
     """The preparation of dr2 is cut off, and dr2 replaces a broken node. Then a schedule continues the preparation."""
     before = {group: list(hosts) for group, hosts in site.groups.items()} | {"dsm_dr_nodes": ["dr1", "dr2"]}
@@ -50,7 +49,6 @@ def test_a_host_that_replaced_a_node_is_no_longer_being_prepared(site: Site) -> 
     assert site.cluster_on("dr2") == site.production
 
 
-@pytest.mark.nightly
 def test_new_hardware_takes_the_place_of_the_old_under_its_name(site: GuideSite) -> None:
     """The inventory still has the serial number of the old machine, as discover wrote it."""
     site.variables["dsm_version_argv"] = ["dsm-release"]
@@ -64,7 +62,6 @@ def test_new_hardware_takes_the_place_of_the_old_under_its_name(site: GuideSite)
     assert played.code == 0 and site.cluster_on("dc2-n1") == site.production, played.output
 
 
-@pytest.mark.nightly
 def test_nodes_that_burnt_together_are_replaced_one_after_the_other(broken: Site) -> None:
     """Five nodes, and both of one data centre are lost. The other three have the quorum."""
     for name in ("dr1", "dr2"):
@@ -83,7 +80,6 @@ def test_nodes_that_burnt_together_are_replaced_one_after_the_other(broken: Site
     assert set(broken.world.clusters[broken.production].nodes) == {"dc1-n1", "dc3-n1", "dr1", "spare1", "spare2"}
 
 
-@pytest.mark.nightly
 def test_a_run_that_was_interrupted_after_the_removal_is_finished_by_the_next(broken: Site) -> None:
     broken.kill_before("join_token", "dc1-n1")
     broken.play("replace_node", dsm_broken_node="dc2-n1", dsm_new_node="spare2")
@@ -97,6 +93,7 @@ def test_a_run_that_was_interrupted_after_the_removal_is_finished_by_the_next(br
     assert (again.code, again.ran("cluster_join", "cluster_remove")) == (0, []), again.output
 
 
+@pytest.mark.core
 def test_no_node_is_replaced_while_quorum_is_lost(broken: Site) -> None:
     broken.world.hosts["dc1-n1"].alive = False
     played = broken.play("replace_node", dsm_broken_node="dc2-n1", dsm_new_node="spare2")
@@ -106,7 +103,6 @@ def test_no_node_is_replaced_while_quorum_is_lost(broken: Site) -> None:
     assert played.ran("cluster_remove", "cluster_join") == []
 
 
-@pytest.mark.nightly
 def test_a_dr_node_that_was_taken_into_production_is_not_wiped(prepared: Site) -> None:
     """The controller that prepares DR nodes still has the old inventory."""
     before = {group: list(hosts) for group, hosts in prepared.groups.items()}

@@ -24,10 +24,10 @@ def test_the_groups_of_the_new_inventory_are_printed(replacement: tuple[Site, Pl
     [
         ("prepare_dr_node", {"dsm_confirm": "dr2"}),
         ("prune_backups", {"dsm_max_copies": 1, "dsm_keep": 1}),
-        pytest.param("rehearse", {"dsm_confirm": "dr2"}, marks=pytest.mark.nightly),
-        pytest.param("configure_backup", {}, marks=pytest.mark.nightly),
-        pytest.param("replace_node", {"dsm_broken_node": "dc1-n1"}, marks=pytest.mark.nightly),
-        pytest.param("clean_sources", {}, marks=pytest.mark.nightly),
+        ("rehearse", {"dsm_confirm": "dr2"}),
+        ("configure_backup", {}),
+        ("replace_node", {"dsm_broken_node": "dc1-n1"}),
+        ("clean_sources", {}),
     ],
 )
 def test_what_changes_production_is_refused(replaced: Site, playbook: str, variables: dict[str, object]) -> None:
@@ -38,7 +38,6 @@ def test_what_changes_production_is_refused(replaced: Site, playbook: str, varia
     assert {call.module for call in played.calls} == {"ledger"}
 
 
-@pytest.mark.nightly
 def test_the_status_is_that_of_the_accepted_cluster(replaced: Site) -> None:
     told = replaced.play("cluster_status").output
     assert "Production is dr1" in told and "Reads and writes work" in told
@@ -99,7 +98,6 @@ def test_an_old_copy_of_the_store_does_not_take_clients_from_the_first(
     assert played.code == 0 and replaced.world.service == replaced.cluster_on("dr2"), played.output
 
 
-@pytest.mark.nightly
 def test_a_second_disaster_is_survived_with_the_old_inventory(replaced: Site) -> None:
     """Backups of the accepted cluster are shipped, and the newest of them is restored."""
     replaced.groups["dsm_dr_nodes"] = ["dr1", "dr2"]
@@ -116,7 +114,6 @@ def test_a_second_disaster_is_survived_with_the_old_inventory(replaced: Site) ->
     assert "written since" in replaced.world.clusters[replaced.cluster_on("dr2")].keys
 
 
-@pytest.mark.nightly
 def test_a_node_that_has_left_production_is_used_when_production_is_lost_again(replaced: Site) -> None:
     """Repaired machines at home took over from dr1 by hand, and home is lost again."""
     production = replaced.world.clusters[replaced.cluster_on("dr1")]
@@ -134,6 +131,7 @@ def test_a_node_that_has_left_production_is_used_when_production_is_lost_again(r
     assert played.code == 0 and replaced.cluster_on("dr1"), played.output
 
 
+@pytest.mark.core
 def test_no_host_is_wiped_that_clients_are_using(replaced: Site) -> None:
     """Clients were led back to the old production by hand. The event log does not know it."""
     replaced.bring_production_back()
@@ -155,7 +153,6 @@ def test_a_limit_that_leaves_nothing_to_do_is_refused(site: Site) -> None:
     assert (played.code, played.codes) == (2, {"HOST_NOT_IN_LIMIT"}), played.output
 
 
-@pytest.mark.nightly
 def test_hosts_of_the_old_production_become_dr_nodes_when_a_person_decides_it(replaced: Site) -> None:
     assert replaced.play("expand_cluster").code == 0
     replaced.groups.update(
@@ -174,7 +171,6 @@ def test_hosts_of_the_old_production_become_dr_nodes_when_a_person_decides_it(re
     assert replaced.events("joined", "set_aside")[-1] == ("set_aside", "dc1-n1")
 
 
-@pytest.mark.nightly
 def test_check_setup_names_the_outdated_inventory(replaced: Site) -> None:
     played = replaced.play("check_setup")
     assert played.code != 0 and "INVENTORY_OUTDATED" in played.codes, played.output
@@ -195,7 +191,6 @@ def test_a_person_corrects_which_cluster_is_production(replaced: Site) -> None:
     assert "INVENTORY_OUTDATED" not in replaced.play("label_datacenters", dsm_datacenter="dc1").codes
 
 
-@pytest.mark.nightly
 def test_a_node_that_was_production_for_a_day_becomes_a_dr_node_again(replaced: Site) -> None:
     replaced.bring_production_back()
     replaced.world.service, replaced.world.hosts["dr1"].alive = replaced.production, False
@@ -207,7 +202,6 @@ def test_a_node_that_was_production_for_a_day_becomes_a_dr_node_again(replaced: 
     assert replaced.events("joined", "set_aside")[-1] == ("set_aside", "dr1")
 
 
-@pytest.mark.nightly
 def test_what_the_redirection_needs_is_missed_before_the_disaster(prepared: Site) -> None:
     prepared.variables["dsm_recovery_sources"] = None
     played = prepared.play("report_readiness")

@@ -24,6 +24,7 @@ def states(found: dict[str, Any]) -> dict[str, str]:
     return {one["code"]: one["state"] for one in found["facts"] if one["state"] != "good"}
 
 
+@pytest.mark.core
 def test_a_node_that_was_prepared_can_take_over_until_production_is_upgraded(just_prepared: Site) -> None:
     played, found = report(just_prepared)
     assert played.code == 0 and found["verdict"] == "at_risk", played.output
@@ -40,7 +41,6 @@ def test_a_node_that_was_prepared_can_take_over_until_production_is_upgraded(jus
     assert states(found)["STALE"] == "bad" and "5.6.2919" in played.output
 
 
-@pytest.mark.nightly
 def test_without_production_and_without_the_node_the_event_log_tells(prepared: Site) -> None:
     prepared.lose_production()
     prepared.world.hosts["dr1"].alive = False
@@ -51,7 +51,6 @@ def test_without_production_and_without_the_node_the_event_log_tells(prepared: S
     assert report(prepared, dsm_fail_when="at_risk")[0].code != 0
 
 
-@pytest.mark.nightly
 def test_what_would_refuse_a_failover_is_reported(prepared: Site) -> None:
     prepared.hostvars["dr1"] = {"dsm_serial": "SN-other"}
     prepared.world.hosts["spare1"].alive = prepared.world.hosts["spare2"].alive = False
@@ -60,7 +59,6 @@ def test_what_would_refuse_a_failover_is_reported(prepared: Site) -> None:
     assert states(found)["SERIAL_MISMATCH"] == "bad" and states(found)["TOO_FEW_SPARES"] == "at_risk"
 
 
-@pytest.mark.nightly
 def test_an_api_key_that_production_rejects_is_reported(prepared: Site) -> None:
     prepared.variables["dsm_api_key"] = "YXBwOndyb25n"
     played, found = report(prepared)
@@ -74,7 +72,6 @@ def test_a_store_that_does_not_respond_is_never_a_green_job(prepared: Site) -> N
     assert played.code != 0 and "nothing to restore is known on store1: no response" in played.output, played.output
 
 
-@pytest.mark.nightly
 def test_after_a_failover_the_new_production_needs_a_dr_node_of_its_own(replaced: Site) -> None:
     """The inventory still has the old production."""
     played, found = report(replaced)
@@ -83,7 +80,6 @@ def test_after_a_failover_the_new_production_needs_a_dr_node_of_its_own(replaced
     assert (roles["dr1"], roles["dc1-n1"], roles["spare1"]) == ("production", "former", "spare")
 
 
-@pytest.mark.nightly
 def test_the_pages_are_written_where_people_read_them(prepared: Site) -> None:
     pages = prepared.top / "pages"
     assert prepared.play("rehearse", dsm_rehearsal_host="dr1", dsm_report_directory=str(pages)).code == 0

@@ -7,11 +7,8 @@ from __future__ import annotations
 import json
 from typing import Any
 
-import pytest
 from guide_site import SOURCE, GuideSite
 from playbook_site import API_KEY, NODES, STORE, Played, Site
-
-NIGHTLY = pytest.mark.nightly
 
 
 def role(name: str, options: dict[str, Any], **play: Any) -> dict[str, Any]:
@@ -30,7 +27,6 @@ def arguments(played: Played, module: str, name: str) -> list[Any]:
     return [call.args.get(name) for call in played.calls if call.module == module and not call.check]
 
 
-@pytest.mark.nightly
 def test_a_drill_is_a_rehearsal_that_stays_for_own_checks(prepared: Site) -> None:
     played = own(prepared, role("dr_restore", {"drill": True}))
     assert played.code == 0 and arguments(played, "cluster_create", "purpose") == ["drill"], played.output
@@ -63,7 +59,6 @@ def test_an_option_wins_over_its_variable_and_does_not_set_it(prepared: Site) ->
     assert [one["address"] for one in isolation["production_endpoints"]] == [*NODES.values(), "192.0.2.250"]
 
 
-@NIGHTLY
 def test_options_reach_the_roles_that_a_role_calls(site: Site) -> None:
     site.variables.update(dsm_store_path="/srv/other", dsm_backup_now_argv=["other"], dsm_kubeconfig="/etc/other")
     options = {
@@ -90,7 +85,6 @@ def test_variables_of_a_play_count_like_those_of_the_inventory(prepared: GuideSi
     assert played.code == 0 and "1. isolate dr1" in played.output, played.output
 
 
-@NIGHTLY
 def test_fail_over_twice_in_one_playbook(prepared: Site) -> None:
     prepared.lose_production()
     fail_over = {"ansible.builtin.import_playbook": "kmsops.fortanix_dsm.fail_over"}
@@ -107,7 +101,6 @@ def test_clients_are_not_redirected_while_a_listed_node_responds(recovered: Site
     assert played.code != 0 and "NOT_FENCED: forgotten: " in played.output and not played.ran("lead"), played.output
 
 
-@NIGHTLY
 def test_no_backup_is_restored_beside_the_cluster_that_has_replaced_production(replaced: Site) -> None:
     replaced.groups["dsm_dr_nodes"].append("dr2")
     play = role("dr_restore", {"inventory_outdated": True, "confirm": "dr2", "accept": ["NO_BACKUP"]}, hosts="dr2")
@@ -128,7 +121,6 @@ def test_a_preparation_checks_its_options_before_the_join(site: Site) -> None:
     assert "BELOW_MINIMUM: production has 3 of at least 4 nodes" in played.output and not played.ran("cluster_join")
 
 
-@NIGHTLY
 def test_a_run_tries_no_more_backups_than_it_may(prepared: GuideSite) -> None:
     """No backup opens, because the hardware is new."""
     for value in ("monday", "tuesday"):
@@ -141,7 +133,6 @@ def test_a_run_tries_no_more_backups_than_it_may(prepared: GuideSite) -> None:
     assert "TOO_MANY_TRIES" in played.codes and len(played.ran("restore")) == 1, played.output
 
 
-@pytest.mark.nightly
 def test_open_service_opens_the_recovery_that_there_is_and_makes_none(prepared: Site) -> None:
     ((_kind, good),) = prepared.events("shipped")
     prepared.deliver_scheduled("corrupted")
@@ -159,7 +150,6 @@ def test_open_service_opens_the_recovery_that_there_is_and_makes_none(prepared: 
     )
 
 
-@pytest.mark.nightly
 def test_a_drill_keeps_to_the_rules_of_rehearsals_and_a_rehearsal_to_the_options_of_a_restore(prepared: Site) -> None:
     forbidden = own(prepared, role("dr_restore", {"drill": True}), check=True, dsm_rehearsal_allowed=False)
     assert "REHEARSAL_NOT_ALLOWED" in forbidden.codes, forbidden.output

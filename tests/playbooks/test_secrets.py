@@ -9,7 +9,6 @@ import tarfile
 from collections.abc import Iterator
 from pathlib import Path
 
-import pytest
 import yaml
 from guide_site import SCP_PASSWORD, SIMULATION, VAULT_PASSWORD, GuideSite
 from playbook_site import API_KEY, NODES, Played
@@ -87,7 +86,6 @@ def left_behind(top: Path) -> Iterator[tuple[str, bytes]]:
                 yield from ((f"{name}:{one.name}", archive.extractfile(one).read()) for one in files)
 
 
-@pytest.mark.nightly
 def test_a_first_day_a_kit_and_a_failover_leave_no_secret_behind(site: GuideSite) -> None:
     site.share_wheels()
     plant(site)

@@ -9,8 +9,6 @@ from typing import Any
 import pytest
 from playbook_site import OWN_GROUPS, Played, Site
 
-NIGHTLY = pytest.mark.nightly
-
 
 def work(played: Played) -> set[tuple[str, str]]:
     """The modules of a run with their hosts."""
@@ -21,22 +19,17 @@ def work(played: Played) -> set[tuple[str, str]]:
     ("playbook", "variables"),
     [
         ("verify_backups", {}),
-        *(
-            pytest.param(*one, marks=NIGHTLY)
-            for one in (
-                ("check_setup", {}),
-                ("ship_backups", {}),
-                ("report_readiness", {}),
-                ("cluster_status", {}),
-                ("check_templates", {}),
-                ("configure_backup", {}),
-                ("prune_backups", {}),
-                ("recover_nodes", {}),
-                ("observe", {}),
-                ("declare_production", {"dsm_attested_by": "Ada"}),
-                ("move_production", {"dsm_move_to": "dr1:spare1:spare2"}),
-            )
-        ),
+        ("check_setup", {}),
+        ("ship_backups", {}),
+        ("report_readiness", {}),
+        ("cluster_status", {}),
+        ("check_templates", {}),
+        ("configure_backup", {}),
+        ("prune_backups", {}),
+        ("recover_nodes", {}),
+        ("observe", {}),
+        ("declare_production", {"dsm_attested_by": "Ada"}),
+        ("move_production", {"dsm_move_to": "dr1:spare1:spare2"}),
     ],
 )
 def test_own_names_of_groups_change_nothing_of_the_work(prepared: Site, playbook: str, variables: Any) -> None:
@@ -54,7 +47,7 @@ def test_own_names_of_groups_change_nothing_of_the_work(prepared: Site, playbook
     ("playbook", "variables"),
     [
         ("rehearse", {"dsm_rehearsal_host": "dr1"}),
-        pytest.param("fail_over", {"dsm_dr_host": "dr1", "dsm_confirm": "dr1"}, marks=NIGHTLY),
+        ("fail_over", {"dsm_dr_host": "dr1", "dsm_confirm": "dr1"}),
     ],
 )
 def test_the_inventory_may_name_the_dr_node(prepared: Site, playbook: str, variables: Any) -> None:

@@ -9,6 +9,7 @@ from guide_site import LANDING, LANDING_ADDRESS
 from playbook_site import Site
 
 
+@pytest.mark.core
 def test_a_backup_is_taken_shipped_and_verified_and_not_shipped_again(site: Site) -> None:
     played = site.play("ship_backups", dsm_backup_now=True)
     assert played.code == 0, played.output
@@ -30,7 +31,6 @@ def test_check_mode_shows_the_steps_of_the_planner(prepared: Site) -> None:
     assert len(prepared.events("shipped")) == 1
 
 
-@pytest.mark.nightly
 def test_a_delivery_host_in_fips_mode_has_no_ed25519_key(site: Site) -> None:
     usual = site.file(LANDING, "/etc/ssh/ssh_host_ed25519_key.pub")
     usual.unlink()
@@ -43,7 +43,6 @@ def test_a_delivery_host_in_fips_mode_has_no_ed25519_key(site: Site) -> None:
     assert "HOST_KEY_MISSING" in played.codes and "host_key_file" in played.output
 
 
-@pytest.mark.nightly
 def test_a_delivery_host_with_another_key_is_refused_until_a_person_accepts_it(prepared: Site) -> None:
     pins = prepared.file("store1", "/etc/kmsops/known_hosts")
     before = pins.read_text()
@@ -64,7 +63,6 @@ def test_a_new_store_does_not_record_a_production_without_a_majority(site: Site)
     assert played.code != 0 and "NO_HEALTHY_MEMBER" in played.summary, played.output
 
 
-@pytest.mark.nightly
 def test_a_second_store_finds_a_first_one_that_the_inventory_only_names(prepared: Site) -> None:
     prepared.groups["dsm_second_store"] = ["dr2"]
     prepared.hostvars["dr2"] = {"dsm_address": None}

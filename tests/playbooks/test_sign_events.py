@@ -68,7 +68,6 @@ def test_a_rehearsal_signs_its_events_and_its_report(prepared: Site) -> None:
     assert code == 4 and f"{readiness}: not signed" in told and "NOT SIGNED" in told, told
 
 
-@pytest.mark.nightly
 def test_readiness_is_signed_each_time(prepared: Site) -> None:
     kept = prepared.top / "sent.html"
     for _run in range(2):
@@ -81,7 +80,6 @@ def test_readiness_is_signed_each_time(prepared: Site) -> None:
     assert kept.read_bytes() != report.read_bytes() and f"{kept}: signed 20" in audit(prepared, kept)[1]
 
 
-@pytest.mark.nightly
 def test_readiness_is_told_although_the_key_is_missing(prepared: Site) -> None:
     played = prepared.play("report_readiness", dsm_evidence_key="/no/key", **unsigned(prepared))
     assert played.code != 0 and "EVIDENCE_KEY_MISSING" in played.output
@@ -89,7 +87,6 @@ def test_readiness_is_told_although_the_key_is_missing(prepared: Site) -> None:
 
 
 @pytest.mark.parametrize("playbook", ["rehearse", "fail_over"])
-@pytest.mark.nightly
 def test_a_run_that_failed_is_signed_as_well(prepared: Site, playbook: str) -> None:
     if playbook == "fail_over":
         prepared.lose_production()
@@ -113,7 +110,6 @@ def test_a_key_that_is_not_there_is_told(prepared: Site) -> None:
     assert played.code != 0 and "EVIDENCE_KEY_MISSING" in played.output
 
 
-@pytest.mark.nightly
 def test_a_recovery_signs_its_report_where_files_are_kept(prepared: Site) -> None:
     prepared.lose_production()
     prepared.world.controllers = ["localhost", "store1"]
@@ -133,7 +129,6 @@ def test_a_recovery_does_not_fail_for_want_of_a_key(prepared: Site) -> None:
     assert played.code == 0 and "EVIDENCE_KEY_MISSING" in played.output
 
 
-@pytest.mark.nightly
 def test_a_recovery_continues_although_the_store_dies_before_it_signs(prepared: Site) -> None:
     prepared.lose_production()
     # Only the task that signs asks this host.

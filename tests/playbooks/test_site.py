@@ -40,6 +40,7 @@ OPTIONAL = {
 }
 
 
+@pytest.mark.core
 def test_nothing_is_changed_outside_of_the_site(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     watch("open", (str(tmp_path / "inside"), "w", os.O_WRONLY))
@@ -49,6 +50,7 @@ def test_nothing_is_changed_outside_of_the_site(tmp_path: Path, monkeypatch: pyt
             watch(event[0], event[1:])
 
 
+@pytest.mark.core
 def test_a_site_goes_back_to_what_it_was(site: Site) -> None:
     saved = site.save()
     ledger = site.file("store1", STORE) / "new"
@@ -94,6 +96,7 @@ def test_an_exchanged_machine_opens_no_backup_of_the_one_before(prepared: GuideS
     assert cluster is None or not cluster.opens
 
 
+@pytest.mark.core
 def test_clients_write_and_the_schedule_delivers_while_a_quorum_lives(site: Site) -> None:
     site.world.hosts["dc3-n1"].alive = False
     assert site.write("today")
@@ -155,6 +158,7 @@ def test_secrets_are_in_a_vault_that_can_be_closed(site: GuideSite) -> None:
     assert "no vault secrets" in site.play("own.yml").output
 
 
+@pytest.mark.core
 def test_the_site_fills_in_what_the_guide_asks_for_and_nothing_else(site: GuideSite) -> None:
     """A variable that is always set here hides the faults of its default."""
     page = (ROOT / "docs/first-day.md").read_text("utf-8")

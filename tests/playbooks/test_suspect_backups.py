@@ -4,11 +4,9 @@
 
 from __future__ import annotations
 
-import pytest
 from guide_site import SOURCE, GuideSite
 
 
-@pytest.mark.nightly
 def test_a_failover_passes_over_a_suspect_backup_and_names_it(prepared: GuideSite) -> None:
     prepared.variables["dsm_backup_source"] = {**SOURCE, "audit_log": True}
     prepared.let_delivery_host_survive()

@@ -7,7 +7,6 @@ from __future__ import annotations
 import json
 from typing import Any
 
-import pytest
 from playbook_site import SERVICE, Site
 
 OPEN = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Operator"}
@@ -68,7 +67,6 @@ def test_a_file_gets_the_nodes_runs_on_the_controller_and_adds_later_members(rec
     assert SECRET not in played.output + grown.output
 
 
-@pytest.mark.nightly
 def test_a_rehearsal_tries_the_file_and_readiness_says_when_it_worked(prepared: Site) -> None:
     (prepared.top / "isolate.yml").write_text(ISOLATE)
     prepared.variables["dsm_isolation"] = "isolate.yml"
@@ -116,7 +114,6 @@ def test_a_missing_collection_refuses_the_run_before_the_isolation_is_lifted(rec
     assert played.code != 0 and recovered.world.hosts["dr1"].isolated and not recovered.events("accepted")
 
 
-@pytest.mark.nightly
 def test_a_failed_step_is_repeated_although_an_earlier_one_has_moved_the_service_name(recovered: Site) -> None:
     redirect_by_tasks(recovered, expired=True)
     command = {"name": "switch DNS", "argv": ["lead", "dr1"]}
@@ -132,7 +129,6 @@ def test_a_failed_step_is_repeated_although_an_earlier_one_has_moved_the_service
     assert len(got(repeated)) == 1
 
 
-@pytest.mark.nightly
 def test_a_handler_runs_before_the_checks_and_moves_no_client_in_a_rehearsal(prepared: Site) -> None:
     role = prepared.top / "balancer"
     files = {

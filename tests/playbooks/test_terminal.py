@@ -14,6 +14,7 @@ def steps_of(played: Played) -> list[str]:
     return re.findall(r"(?m)^TASK \[\S+ : (Step \d+ of \d+: \w+)", played.output)
 
 
+@pytest.mark.core
 def test_steps_are_numbered_as_in_the_plan_which_is_text(recovery: tuple[Site, Played]) -> None:
     played = recovery[1]
     assert steps_of(played) == [
@@ -26,12 +27,14 @@ def test_steps_are_numbered_as_in_the_plan_which_is_text(recovery: tuple[Site, P
     assert '"msg"' not in played.output
 
 
+@pytest.mark.core
 def test_a_recovery_is_restored_and_names_the_lost_hosts_once(recovery: tuple[Site, Played]) -> None:
     assert recovery[1].summary.startswith("No cluster is seen to serve clients.")
     assert "Restored on dr1" in recovery[1].summary
     assert recovery[1].summary.count("No response from dc1-n1, dc2-n1, dc3-n1") == 1
 
 
+@pytest.mark.core
 def test_long_tasks_name_their_time_limit_and_a_good_run_has_no_warning(preparation: tuple[Site, Played]) -> None:
     played = preparation[1]
     assert "Wait until the node reports that it has joined (at most 1 h)]" in played.output
@@ -39,6 +42,7 @@ def test_long_tasks_name_their_time_limit_and_a_good_run_has_no_warning(preparat
     assert "[WARNING]" not in played.output
 
 
+@pytest.mark.core
 def test_every_member_is_only_asked_at_first_and_before_the_removal_and_the_wipe(
     preparation: tuple[Site, Played],
 ) -> None:
@@ -48,7 +52,6 @@ def test_every_member_is_only_asked_at_first_and_before_the_removal_and_the_wipe
     assert order == ["cluster_info", "cluster_info", "cluster_remove", "cluster_info", "cluster_reset"]
 
 
-@pytest.mark.nightly
 def test_the_quiet_settings_keep_the_plan_the_steps_and_the_path_of_the_report(prepared: Site) -> None:
     (prepared.top / "ansible.cfg").write_text("[defaults]\ndisplay_ok_hosts = false\ndisplay_skipped_hosts = false\n")
     prepared.lose_production()
@@ -59,7 +62,6 @@ def test_the_quiet_settings_keep_the_plan_the_steps_and_the_path_of_the_report(p
     assert f"Report: {page}" in played.summary
 
 
-@pytest.mark.nightly
 def test_a_running_member_that_has_missed_its_first_question_is_asked_again(site: Site) -> None:
     for _question in range(2):
         site.fail("cluster_info", "dc3-n1", "BUSY")

@@ -18,7 +18,7 @@ def left_empty(site: Site, value: Any) -> dict[str, Any]:
     return {one.name: value for one in variables.VARIABLES if one.name not in given and "Set by" not in one.meaning}
 
 
-@pytest.mark.parametrize("value", [None, pytest.param("", marks=pytest.mark.nightly)])
+@pytest.mark.parametrize("value", [None, ""])
 def test_a_variable_without_a_value_is_not_set(site: Site, value: Any) -> None:
     empty = left_empty(site, value)
     assert len(empty) > 80
@@ -79,7 +79,7 @@ def test_a_scenario_is_understood_or_refused(prepared: Site, word: str, code: st
     [
         'dsm_accepted_by="YOUR-NAME"',
         "dsm_accepted_by=YOUR NAME",
-        pytest.param('{"dsm_fence_attested": {"by": "your name"}}', marks=pytest.mark.nightly),
+        '{"dsm_fence_attested": {"by": "your name"}}',
     ],
 )
 def test_a_placeholder_is_no_person(recovered: Site, typed: str) -> None:

@@ -4,9 +4,11 @@
 
 from __future__ import annotations
 
+import pytest
 from playbook_site import Site
 
 
+@pytest.mark.core
 def test_without_a_schedule_the_newest_backup_may_be_three_days_old(prepared: Site) -> None:
     prepared.variables["dsm_backup"] = None
     played = prepared.play("verify_backups")

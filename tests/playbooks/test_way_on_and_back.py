@@ -21,7 +21,6 @@ def production(site: Site) -> tuple[str, set[str]]:
     return state.accepted_fingerprint, {one["name"] for one in state.accepted_members}
 
 
-@pytest.mark.nightly
 def test_what_a_read_only_store_has_missed_is_recorded_later(prepared: Site) -> None:
     prepared.lose_production()
     prepared.world.store_read_only = True
@@ -36,7 +35,6 @@ def test_what_a_read_only_store_has_missed_is_recorded_later(prepared: Site) -> 
     assert production(prepared) == (prepared.cluster_on("dr1"), {"dr1", "spare1", "spare2"})
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize("balancer", [False, True])
 def test_a_failed_redirection_is_called_off(recovered: Site, balancer: bool) -> None:
     recovered.world.balancer = balancer
@@ -53,7 +51,6 @@ def test_a_failed_redirection_is_called_off(recovered: Site, balancer: bool) -> 
     assert prepared.code == 0, prepared.output
 
 
-@pytest.mark.nightly
 def test_an_opened_recovery_is_started_over_behind_a_load_balancer(replaced: Site) -> None:
     first, golden = replaced.cluster_on("dr1"), replaced.events("shipped")[0][1]
     replaced.world.balancer = True
@@ -72,6 +69,7 @@ def test_an_opened_recovery_is_started_over_behind_a_load_balancer(replaced: Sit
     assert production(replaced) == (replaced.cluster_on("dr1"), {"dr1"})
 
 
+@pytest.mark.core
 def test_a_recovery_stays_when_the_store_gets_a_newer_backup(recovered: GuideSite) -> None:
     recovered.let_delivery_host_survive()
     recovered.wait(7200)
@@ -82,7 +80,6 @@ def test_a_recovery_stays_when_the_store_gets_a_newer_backup(recovered: GuideSit
     assert refused.ran("cluster_reset", "lead") == []
 
 
-@pytest.mark.nightly
 def test_the_choice_of_an_interrupted_run_is_not_forgotten(prepared: Site) -> None:
     ((_kind, golden),) = prepared.events("shipped")
     prepared.lose_production()
@@ -94,7 +91,6 @@ def test_the_choice_of_an_interrupted_run_is_not_forgotten(prepared: Site) -> No
     assert played.code == 0 and not prepared.file("dr1", "/var/lib/kmsops/requested").exists(), played.output
 
 
-@pytest.mark.nightly
 def test_clients_are_redirected_in_one_run_while_the_store_is_silent(recovered: Site) -> None:
     recovered.world.balancer, recovered.world.hosts["store1"].alive = True, False
     played = recovered.play("fail_over", **OPENING, dsm_accept="STORE_UNREADABLE")
@@ -102,7 +98,6 @@ def test_clients_are_redirected_in_one_run_while_the_store_is_silent(recovered: 
     assert "Clients reach dr1" in played.summary and "NO BACKUPS ARE MADE" in played.summary
 
 
-@pytest.mark.nightly
 def test_a_failover_outlives_its_store_which_catches_up_later(prepared: Site) -> None:
     prepared.lose_production()
     prepared.world.lost_at["cluster_create"] = "store1"
@@ -118,7 +113,6 @@ def test_a_failover_outlives_its_store_which_catches_up_later(prepared: Site) ->
     assert [kind for kind, _subject in prepared.events("restored", "accepted")] == ["restored", "accepted"]
 
 
-@pytest.mark.nightly
 def test_an_operator_whose_vpn_is_down_is_led_back(prepared: Site) -> None:
     prepared.world.cut_off = True
     restored = prepared.play("fail_over", dsm_confirm="dr1")
