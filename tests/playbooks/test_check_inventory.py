@@ -8,7 +8,6 @@ import pytest
 from playbook_site import Site
 
 
-@pytest.mark.core
 @pytest.mark.parametrize(
     ("playbook", "group"), [("prepare_dr_node", "dsm_dr_nodes"), ("expand_cluster", "dsm_spare_nodes")]
 )

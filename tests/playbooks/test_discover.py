@@ -15,7 +15,6 @@ from playbook_site import NODES, Host, Site
 UNNAMED = Host(f"landing-{LANDING_ADDRESS}", LANDING_ADDRESS, production=True, alive=False)
 
 
-@pytest.mark.core
 def test_one_node_is_enough_for_an_inventory(undiscovered: Site) -> None:
     site = undiscovered
     site.inventory = "dc1-n1,dr1,spare1,"

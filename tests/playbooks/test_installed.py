@@ -62,7 +62,6 @@ def checkout(tmp_path: Path) -> Path:
     return target
 
 
-@pytest.mark.core
 @pytest.mark.parametrize("way", ["checkout", "tarball", "git"])
 def test_an_installed_collection_is_complete_and_has_nothing_of_development(
     checkout: Path, tmp_path: Path, way: str

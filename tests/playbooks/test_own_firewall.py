@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import pytest
 from playbook_site import Site
 
 OPEN = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Operator"}
@@ -15,7 +14,6 @@ def leftovers(site: Site, host: str) -> list[str]:
     return [path for path in paths if site.file(host, path).exists()] + site.world.hosts[host].rules
 
 
-@pytest.mark.core
 def test_a_test_says_what_was_blocked_but_not_its_own_probes_and_leaves_nothing(site: Site) -> None:
     site.world.hosts["dr1"].blocked.append(("192.0.2.99", 8081))
     played = site.play("test_dr_node", dsm_confirm="dr1")

@@ -69,7 +69,6 @@ def test_an_opened_recovery_is_started_over_behind_a_load_balancer(replaced: Sit
     assert production(replaced) == (replaced.cluster_on("dr1"), {"dr1"})
 
 
-@pytest.mark.core
 def test_a_recovery_stays_when_the_store_gets_a_newer_backup(recovered: GuideSite) -> None:
     recovered.let_delivery_host_survive()
     recovered.wait(7200)
