@@ -44,6 +44,8 @@ def test_only_the_printed_token_wipes_what_clients_have_used_and_a_backup_comes_
 
 
 def test_a_recovery_that_was_opened_by_hand_delivers_its_last_backup_to_its_own_place(recovered: GuideSite) -> None:
+    # The node would tell that the rules of its own firewall are gone.
+    recovered.isolate_by_commands()
     lead_by_hand(recovered)
     recovered.world.service = recovered.production
     refused = recovered.play("fail_over", dsm_start_over=True, **NAMED)

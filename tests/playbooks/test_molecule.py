@@ -167,7 +167,7 @@ def without_vault_password(site: Site) -> None:
         (with_an_unknown_node, "the inventory has no host dr9"),
         (without_inventory, "correct --inventory in molecule.yml"),
         (without_a_store, "GROUP_EMPTY"),
-        (without_vault_password, "no vault secrets"),
+        (without_vault_password, "VARIABLE_UNREADABLE"),
     ],
 )
 def test_wrong_input_is_explained_and_no_earlier_success_is_left(rehearsed: Site, arrange, message: str) -> None:
