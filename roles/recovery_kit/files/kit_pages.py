@@ -15,7 +15,7 @@ body { font: 16px/1.5 system-ui, sans-serif; margin: 2rem auto; max-width: 60rem
 table { border-collapse: collapse; margin: 1rem 0; }
 td, th { border: 1px solid #bbb; padding: .3rem .6rem; text-align: left; }
 pre { background: #f3f3f3; padding: .7rem; overflow-x: auto; } code { background: #f3f3f3; }
-@media print { body { margin: 0; max-width: none; font: 11pt/1.3 sans-serif; } pre { white-space: pre-wrap; }
+@media print { body { margin: 0; max-width: none; font: 10pt/1.25 sans-serif; } pre { white-space: pre-wrap; }
   h1, h2, p, pre, table { margin: .4em 0; } h2 { font-size: 13pt; } pre { padding: .3em; font-size: 9pt; } }
 """.strip()
 #: The start of playbook commands in the documentation. The kit has ``./recover.sh`` instead.
