@@ -76,25 +76,26 @@ releases:
   0.3.0:
     changes:
       breaking_changes:
-        - '**First**, finish every preparation, failover and move that ``cluster_status`` names.'
+        - '**First**, finish every preparation, failover and move that ``cluster_status`` names, and pause pruning.'
         - '**Then** upgrade all controllers and stores together, and run ``ship_backups`` from a controller.'
-        - '**Afterwards**, run ``check_setup``, ``report_readiness`` and ``fail_over --check``, and rehearse. Print the runbook
-          again, and build a new recovery kit.'
-        - '**Delete old recovery kits.** They may have, in plain text, a password file or a key that lay beside the inventory
-          or that a command named: change those, and the SSH key. Without ``dsm_recovery_kit_password_file``, a kit is encrypted
-          with the password of the vault. With neither, it is refused (``PLAIN_SECRETS``).'
-        - 'If one of your commands has a secret among its arguments, **change that secret**: it may be in the logs of Ansible
+        - '**Afterwards**, run ``check_setup``, ``report_readiness`` and ``fail_over --check``, and rehearse. Read ``prune_backups
+          --check`` before you resume pruning: backups that were shipped late now expire sooner.'
+        - Print the runbook again, build a new recovery kit, and **delete the old kits**.
+        - '**If you have built a recovery kit**, it may have, in plain text, a password file or a key that lay beside the
+          inventory or that a command named: change those, and the SSH key. Without ``dsm_recovery_kit_password_file``, a
+          new kit is encrypted with the password of the vault. With neither, it is refused (``PLAIN_SECRETS``).'
+        - '**If one of your commands has a secret among its arguments**, change that secret: it may be in the logs of Ansible
           and of the hosts.'
-        - If a run was ever killed while it copied a backup, delete the line with ``internal-sftp`` from ``authorized_keys``
-          of Ansible's user on the DR node.
-        - With AWX, copy ``awx/project/`` into your repository again, because it has new wrappers. Run ``discover``, push
-          ``group_vars/known_hosts``, and run ``awx_setup``. Until then, jobs check no SSH host keys, and warn. Give people
-          *Execute* in the workflows, not in the organization.
-        - If a source is a bucket, that ``ship_backups`` installs boto3 and azure-storage-blob on the store, which reads no
-          bucket for a controller until then (``NO_RCLONE``). For an offline store or kit, first add the wheels of ``buckets.txt``.
-          The store no longer uses ``rclone``, and you may remove it.
-        - Without SGX, ``report_readiness`` says *at risk* while the decrypted secrets lie on the DR node. Put them into the
-          vault.
+        - '**If a run was ever killed while it copied a backup**, delete the line with ``internal-sftp`` from ``authorized_keys``
+          of Ansible''s user on the DR node.'
+        - '**With AWX**, copy ``awx/project/`` into your repository again, because it has new wrappers. Run ``discover``,
+          push ``group_vars/known_hosts``, and run ``awx_setup``. Until then, jobs check no SSH host keys, and warn. Give
+          people *Execute* in the workflows, not in the organization.'
+        - '**If a source is a bucket**, the first ``ship_backups`` installs boto3 and azure-storage-blob on the store, which
+          reads no bucket for a controller until then (``NO_RCLONE``). For an offline store or kit, first add the wheels of
+          ``buckets.txt``. The store no longer uses ``rclone``, and you may remove it.'
+        - '**Without SGX**, ``report_readiness`` says *at risk* while the decrypted secrets lie on the DR node. Put them into
+          the vault.'
       bugfixes:
         - The page of a real failover is headed *Restored*, not *Passed*.
         - A backup in zstd or lz4 that was cut off is refused, and one in the store fails its verification. Install ``zstd``

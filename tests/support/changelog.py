@@ -12,6 +12,7 @@ import yaml
 #: heading in CHANGELOG.md -> section of antsibull-changelog
 SECTIONS = {
     "Before you upgrade": "breaking_changes",
+    "If this applies to your site": "breaking_changes",
     "Changed": "major_changes",
     "Added": "minor_changes",
     "Security": "security_fixes",
@@ -39,7 +40,8 @@ def _changes(release: str) -> dict[str, Any]:
     summary, *parts = re.split(r"(?m)^### (.+)$", release)
     changes: dict[str, Any] = {"release_summary": _as_rst(summary)}
     for heading, text in zip(parts[::2], parts[1::2]):
-        changes[SECTIONS[heading]] = [_as_rst(item) for item in re.split(r"(?m)^- ", text)[1:]]
+        items = re.split(r"(?m)^- ", text)[1:]
+        changes.setdefault(SECTIONS[heading], []).extend(_as_rst(item) for item in items)
     return changes
 
 
