@@ -47,7 +47,8 @@ def why_it_needs_a_token(goal: Goal, host: str, site: Site) -> str:
     cluster = site.cluster_on(host)
     if not cluster or not cluster.purpose or cluster.name in goal.wiped:
         return ""
-    if cluster.is_own and use_by_clients(cluster, site) is not Use.YES:
+    has_met_clients = cluster.was_opened or use_by_clients(cluster, site) is Use.YES
+    if cluster.is_own and not has_met_clients:
         return ""
     if cluster.stage is Stage.REHEARSAL:
         # Scheduled jobs clean up rehearsals, and cannot ask for a token without a reason.

@@ -159,6 +159,11 @@ PREPARE = Goal("prepare", "d1")
         "not its second host": (ABORT._replace(wiped=names("rec")), site(recovery()), False),
         "not the cluster of this run": (FAIL_OVER, site(empty_recovery(is_own=True)), False),
         "unless clients use it": (FAIL_OVER, site(empty_recovery(is_own=True), service="d1"), True),
+        "or have used it, in a playbook that goes on": (
+            ABORT,
+            site(recovery(is_own=True, was_opened=True), service="p1"),
+            True,
+        ),
         "a rehearsal that clients may use": (PREPARE, site(rehearsal()), True),
         "also after a failed restore": (PREPARE, site(rehearsal(restored="", has_failed=True)), True),
         "not one that never got a backup": (PREPARE, site(rehearsal(restored="")), False),
