@@ -25,11 +25,18 @@
 - name: Make the token of the recovery
   ansible.builtin.import_playbook: ../token.yml
 
+# A run needs no token for a cluster that it has created itself and has kept isolated, and takes no last backup of it.
 - name: Cancel the recovery
-  ansible.builtin.import_playbook: kmsops.fortanix_dsm.abort_recovery
-  vars:
-    dsm_attested_by: the story
-    dsm_accept: "{{ hostvars.localhost.token }}"
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Cancel the recovery in a run of its own
+      ansible.builtin.command:
+        argv:
+          - "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}/molecule/play"
+          - kmsops.fortanix_dsm.abort_recovery
+          - --extra-vars=dsm_attested_by='the story' dsm_accept={{ token }}
+      changed_when: true
 
 - name: Prepare the DR node again
   ansible.builtin.import_playbook: kmsops.fortanix_dsm.prepare_dr_node

@@ -144,6 +144,6 @@ def test_the_groups_are_printed_for_an_inventory_of_another_kind(replaced: Site)
     own = yaml.safe_dump(yaml.safe_load(hosts.read_text()))
     hosts.write_text(own)
     played = replaced.play("discover")
-    assert played.code == 0 and "was not written by discover" in played.summary, played.output
+    assert played.code == 0 and "discover did not write it" in played.summary, played.output
     assert "\ndsm_nodes: dr1\n" in played.output and "hunter2" not in played.output
     assert hosts.read_text() == own
