@@ -108,7 +108,9 @@ def test_the_commands_of_summaries_lead_through_a_rehearsal_and_a_disaster(prepa
     assert len(told.splitlines()) <= 12, told
     (expand,) = printed(told)
     (what_is_left,) = printed(succeeded(prepared, [expand]))
-    discover = [words for words in printed(succeeded(prepared, [what_is_left])) if words[-1].endswith(".discover")]
+    left = prepared.paste(shlex.join(what_is_left))
+    assert left.code != 0 and "NOT READY" in left.summary and "with no DR node" in left.summary, left.output
+    discover = [words for words in printed(left.output.partition("\nSUMMARY ")[2]) if words[-1].endswith(".discover")]
     assert "now has the new production" in " ".join(succeeded(prepared, discover).split())
 
 
