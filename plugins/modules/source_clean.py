@@ -58,7 +58,7 @@ EXAMPLES = r"""
 - name: List the backups in the store
   kmsops.fortanix_dsm.backup_info:
     store: /srv/dsm-store
-  delegate_to: store1
+  delegate_to: oor-store
   register: catalogue
 
 - name: Delete shipped backups from the delivery host
