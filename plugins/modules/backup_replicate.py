@@ -95,8 +95,8 @@ EXAMPLES = r"""
   kmsops.fortanix_dsm.backup_replicate:
     store: /srv/dsm-store
     other:
-      name: oor
-      host: 192.0.2.50
+      name: oor-store
+      host: 203.0.113.50
       user: root
       path: /srv/dsm-store
       key_file: /srv/dsm-store/.ssh/id_ed25519

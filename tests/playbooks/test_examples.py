@@ -121,6 +121,10 @@ def with_a_broken_node(site: Site) -> None:
     site.variables["dsm_version_argv"] = ["dsm-release"]
 
 
+def with_no_inventory_written_yet(site: Site) -> None:
+    site.variables["dsm_discover_directory"] = str(site.top / "new-inventory")
+
+
 def with_officers(site: Site) -> None:
     (site.top / "keys").mkdir()
     for name in ("first", "second"):
@@ -173,7 +177,7 @@ EXAMPLES = {
     "backup_store": Example("site", "lineinfile"),
     "backup_verify": Example("prepared", "backup_verify"),
     "cluster_status": Example("site", "health_info"),
-    "discover": Example("site", "copy"),
+    "discover": Example("site", "copy", with_no_inventory_written_yet),
     "dr_node": Example("site", "cluster_reset"),
     "dr_restore": Example("prepared", "restore", with_own_restore_steps),
     "evidence": Example("prepared", "evidence", with_a_drill_and_a_key),
