@@ -138,7 +138,7 @@ def test_the_copies_follow_if_dsm_does_not_adapt_them(replaced: GuideSite) -> No
         ("NAME_TAKEN", lambda site: site.hostvars.update({"dc3-n1": {"dsm_node_name": "dr1"}})),
         (
             "COMMAND_NAMES_OTHER_HOST",
-            lambda site: site.variables.update(dsm_open_service_steps=[{"name": "lead", "argv": ["lead", "dr1"]}]),
+            lambda site: site.variables.update(dsm_home_service_steps=[{"name": "lead", "argv": ["lead", "dr1"]}]),
         ),
     ],
 )
