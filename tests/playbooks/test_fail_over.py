@@ -118,7 +118,9 @@ def test_backups_begin_again_although_the_lost_production_delivered_one_more(rec
     recovered.groups["dsm_nodes"], recovered.groups["dsm_dr_nodes"] = ["dr1"], ["dr2"]
     assert recovered.play("ship_backups").code == 0 and len(recovered.events("shipped")) == 2
     recovered.groups["dsm_nodes"], recovered.groups["dsm_dr_nodes"] = list(NODES), ["dr1"]
-    played = recovered.play("fail_over", **OPENING)
+    refused = recovered.play("fail_over", **OPENING)
+    assert refused.codes == {"NEWER_BACKUP"}, refused.output
+    played = recovered.paste(refused.command_with("dsm_accept=NEWER_BACKUP"))
     assert played.code == 0 and played.ran("backup_run") == [("backup_run", "dr1")], played.output
     assert "apply-config" in recovered.world.hosts["dr1"].operations
 
