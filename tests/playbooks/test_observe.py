@@ -46,7 +46,7 @@ STATES = {
         ("record_members join_as_guest back_up ship verify remove reset", *["restore! NO_BACKUP"] * 2),
     ),
     "prepared": State(
-        "prepared", nothing, PRODUCTION, NONE, ("", RESTORE, f"{RESTORE} lift_isolation redirect! IS_IT_OFF NOT_FENCED")
+        "prepared", nothing, PRODUCTION, NONE, ("", RESTORE, f"{RESTORE} lift_isolation! IS_IT_OFF NOT_FENCED")
     ),
     "preparation cut off": State(
         "site", cut_off, PRODUCTION, NONE, ("remove reset", *["reset! NODE_IN_PRODUCTION NODE_SERVES"] * 2)
@@ -66,7 +66,7 @@ STATES = {
         Site.bring_production_back,
         PRODUCTION,
         DR1,
-        ("reset! NODE_HOLDS_RECOVERY", "", "lift_isolation redirect! IS_IT_OFF NOT_FENCED"),
+        ("reset! NODE_HOLDS_RECOVERY", "", "lift_isolation! IS_IT_OFF NOT_FENCED"),
     ),
 }
 
