@@ -155,9 +155,8 @@ def test_a_limit_that_leaves_nothing_to_do_is_refused(site: Site) -> None:
 
 def test_hosts_of_the_old_production_become_dr_nodes_when_a_person_decides_it(replaced: Site) -> None:
     assert replaced.play("expand_cluster").code == 0
-    replaced.groups.update(
-        dsm_nodes=["dr1", "spare1", "spare2"], dsm_dr_nodes=["dc1-n1"], dsm_spare_nodes=["dc2-n1", "dc3-n1"]
-    )
+    assert replaced.play("discover").code == 0
+    replaced.groups["dsm_dr_nodes"] = ["dc1-n1"]
     replaced.world.hosts["dc1-n1"].alive = True
     refused = replaced.play("prepare_dr_node", dsm_confirm="dc1-n1")
     assert refused.code != 0 and "RETIRED_MEMBER" in refused.codes and refused.ran("cluster_reset") == []
