@@ -161,6 +161,7 @@ releases:
         - 'Buckets: an older object that was restored from Glacier is fetched. Login pages, block pages, Azure''s network
           rules, malformed credentials and the expiry of a SAS token are named. ``sas_token`` may be a whole URL, and ``proxy_password``
           may have any characters.'
+        - '``prepare_dr_node`` finds the last backup of a former production that was a recovery, in ``dsm_recovery_sources``.'
       major_changes:
         - The runbook, the recovery kit and the workflow in AWX serve clients first, and add nodes afterwards.
         - The store refuses a delivery host whose SSH host key has changed, until you accept the new one (``HOST_KEY_CHANGED``).

@@ -198,6 +198,7 @@ def test_a_node_that_was_production_for_a_day_becomes_a_dr_node_again(replaced: 
     replaced.world.hosts["dr1"].alive = True
     played = replaced.play("prepare_dr_node", dsm_confirm="dr1", dsm_attested_by="Ada")
     assert played.code == 0 and replaced.cluster_on("dr1") == "", played.output
+    assert played.ran("backup_run")[0] == ("backup_run", "dr1") and "NO LAST BACKUP" not in played.output
     assert replaced.events("joined", "set_aside")[-1] == ("set_aside", "dr1")
 
 
