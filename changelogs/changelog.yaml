@@ -80,8 +80,8 @@ releases:
         - '**Then** upgrade all controllers and stores together, and run ``ship_backups`` from a controller.'
         - '**Afterwards**, run ``check_setup``, ``report_readiness`` and ``fail_over --check``, and rehearse. Read ``prune_backups
           --check`` before you resume pruning: backups that were shipped late now expire sooner.'
-        - Print the runbook again, build a new recovery kit, and **delete the old kits**.
         - '**Change** the SSH key and the passwords that old kits may have, and any secret among the arguments of your commands.'
+        - Print the runbook again, build a new recovery kit, and **delete the old kits**.
         - With AWX, with a bucket, without SGX, or if a run was killed while it copied a backup, read the next section, too.
         - '**If you have built a recovery kit**, it may have, in plain text, a password file or a key that lay beside the
           inventory or that a command named: change those, and the SSH key. Without ``dsm_recovery_kit_password_file``, a
