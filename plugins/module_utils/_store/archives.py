@@ -20,6 +20,8 @@ HEAD = tarfile.BLOCKSIZE
 UNKNOWN_FORMAT = "the format is unknown, or encrypted"
 OTHER_BYTES = "other bytes follow the end of an archive"
 _MAGIC = {**unpacking.MAGIC, "zip": b"PK\x03\x04"}
+#: Where the header of a tar member has its mark and its checksum
+_TAR_MARK, _TAR_CHECKSUM = slice(257, 262), slice(148, 156)
 #: How often a file may have been compressed
 _MOST_LAYERS = 3
 #: Flags of zip members that cannot be read: encrypted ones and patches.
@@ -96,8 +98,12 @@ def _compressed(kind: str, stream: Stream, budget: Budget, layers: int) -> str:
 
 def _is_tar(head: bytes) -> bool:
     """Return whether this is the header of a member. The oldest kind has no mark, only a checksum."""
-    if head[257:262] == b"ustar":
+    if head[_TAR_MARK] == b"ustar":
         return True
+    # ``tarfile`` reads an empty field as 0, and other data can add up to that by chance.
+    states_checksum = head[_TAR_CHECKSUM].strip(b" \0").isdigit()
+    if not states_checksum:
+        return False
     try:
         tarfile.TarInfo.frombuf(head[:HEAD], "utf-8", "surrogateescape")
     except tarfile.HeaderError:

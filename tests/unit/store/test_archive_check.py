@@ -228,6 +228,19 @@ def test_a_tar_of_the_oldest_kind_is_known_by_its_checksum(tmp_path: Path) -> No
     assert outcome(tmp_path, whole[:20_000]) == "TRUNCATED"
 
 
+@pytest.mark.parametrize("field", [bytes(8), b" " * 8], ids=["zeros", "blanks"])
+def test_data_that_adds_up_to_an_empty_checksum_is_no_tar(field: bytes) -> None:
+    head = b"\x80\x80".ljust(148, b"\0") + field.ljust(364, b"\0")
+    assert 0 in tarfile.calc_chksums(head)
+    assert archives.format_of(head) == ""
+
+
+def test_a_gzip_file_is_no_tar_whenever_it_was_written() -> None:
+    rest = gzip.compress(bytes(1 << 20))[8:]
+    files = [b"\x1f\x8b\x08\x00" + second.to_bytes(4, "little") + rest for second in range(1 << 16)]
+    assert {archives.format_of(file[: archives.HEAD]) for file in files} == {"gzip"}
+
+
 def test_a_zip_that_is_cut_after_a_zip_in_it_is_not_complete(tmp_path: Path) -> None:
     data = io.BytesIO()
     with zipfile.ZipFile(data, "w") as archive:
