@@ -8,6 +8,7 @@ With --timers: include ansible-core and pip, for a store with timers and for rec
 from __future__ import annotations
 
 import argparse
+import fcntl
 import hashlib
 import os
 import pathlib
@@ -36,21 +37,32 @@ def directory(wanted: tuple[pathlib.Path, ...]) -> pathlib.Path:
 def provide(wanted: tuple[pathlib.Path, ...] = WANTED) -> pathlib.Path:
     """Return the directory with the wheels. They are downloaded only once, with their hashes checked."""
     target = directory(wanted)
-    if not target.is_dir():
-        partial = target.with_suffix(".partial")
-        shutil.rmtree(partial, ignore_errors=True)
-        argv = [sys.executable, "-m", "pip", "download", "--quiet", "--disable-pip-version-check", "--require-hashes"]
-        argv += ["--no-deps", "--only-binary", ":all:", "--implementation", "cp", "--python-version", PYTHON]
-        argv += [word for platform in PLATFORMS for word in ("--platform", platform)]
-        argv += [word for path in wanted for word in ("--requirement", str(path))] + ["--dest", str(partial)]
-        if subprocess.run(argv, check=False, stdin=subprocess.DEVNULL).returncode != 0:
-            names = " and ".join(path.name for path in wanted)
-            raise NoWheels(
-                f"the wheels of {names} could not be downloaded (see the output of pip above). What to do: "
-                "connect this machine to a package index and run this again; later runs need no network"
-            )
-        partial.rename(target)
+    if target.is_dir():
+        return target
+    target.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+    with open(target.parent / "wheels.lock", "w", encoding="ascii") as lock:
+        # Another run would delete the wheels that this one has downloaded so far.
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not target.is_dir():
+            download(wanted, target)
     return target
+
+
+def download(wanted: tuple[pathlib.Path, ...], target: pathlib.Path) -> None:
+    """Download the wheels. The directory appears only when it has all of them."""
+    partial = target.with_suffix(".partial")
+    shutil.rmtree(partial, ignore_errors=True)
+    argv = [sys.executable, "-m", "pip", "download", "--quiet", "--disable-pip-version-check", "--require-hashes"]
+    argv += ["--no-deps", "--only-binary", ":all:", "--implementation", "cp", "--python-version", PYTHON]
+    argv += [word for platform in PLATFORMS for word in ("--platform", platform)]
+    argv += [word for path in wanted for word in ("--requirement", str(path))] + ["--dest", str(partial)]
+    if subprocess.run(argv, check=False, stdin=subprocess.DEVNULL).returncode != 0:
+        names = " and ".join(path.name for path in wanted)
+        raise NoWheels(
+            f"the wheels of {names} could not be downloaded (see the output of pip above). What to do: "
+            "connect this machine to a package index and run this again; later runs need no network"
+        )
+    partial.rename(target)
 
 
 if __name__ == "__main__":
