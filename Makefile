@@ -139,6 +139,7 @@ redirection: venv $(COLLECTIONS) $(REDIRECTION) ## Part of integration: the read
 	build/redirection/venv/bin/python -m pytest -q -n 2 --dist worksteal $(TESTS) tests/integration/redirection
 
 compat: venv ## The tests without the lab, under each other supported ansible-core whose Python is installed
+	@requirements/system $(FOR_UNITS)
 	@tests/compat/run $(RELEASE)
 
 compat-ends: venv ## A whole disaster on a simulated site, under the oldest ansible-core and the newest that this Python supports
