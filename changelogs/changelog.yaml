@@ -82,7 +82,8 @@ releases:
           --check`` before you resume pruning: backups that were shipped late now expire sooner.'
         - '**Change** the SSH key and the passwords that old kits may have, and any secret among the arguments of your commands.'
         - Print the runbook again, build a new recovery kit, and **delete the old kits**.
-        - With AWX, with a bucket, without SGX, or if a run was killed while it copied a backup, read the next section, too.
+        - 'Check ``database_path`` with ``test_dr_node``: a wipe that cannot keep a copy is now refused.'
+        - If anything in bold in the next section applies to you, do that, too.
         - '**If you have built a recovery kit**, it may have, in plain text, a password file or a key that lay beside the
           inventory or that a command named: change those, and the SSH key. Without ``dsm_recovery_kit_password_file``, a
           new kit is encrypted with the password of the vault. With neither, it is refused (``PLAIN_SECRETS``).'
@@ -96,17 +97,17 @@ releases:
         - '**If a source is a bucket**, the first ``ship_backups`` installs boto3 and azure-storage-blob on the store, which
           reads no bucket for a controller until then (``NO_RCLONE``). For an offline store or kit, first add the wheels of
           ``buckets.txt``. The store no longer uses ``rclone``, and you may remove it.'
+        - '**With Prometheus**, copy ``examples/metrics/alerts.yml`` again.'
+        - '**If your backups are in zstd or lz4**, install that program on the store.'
         - '**Without SGX**, ``report_readiness`` says *at risk* while the decrypted secrets lie on the DR node. Put them into
           the vault.'
       bugfixes:
         - The page of a real failover is headed *Restored*, not *Passed*.
-        - A backup in zstd or lz4 that was cut off is refused, and one in the store fails its verification. Install ``zstd``
-          or ``lz4`` on the store if yours have that format. Split archives and all streams of a file are read. A backup that
-          cannot be read to its end is shown as *not checked*.
+        - A backup in zstd or lz4 that was cut off is refused, and one in the store fails its verification. Split archives
+          and all streams of a file are read. A backup that cannot be read to its end is shown as *not checked*.
         - Requests to DSM and AWX have the ``User-Agent`` ``kmsops.fortanix_dsm``. The refusal of a firewall or a proxy is
           not blamed on the credential, or on a missing key.
-        - The alerts for silence fire for each store, watcher and readiness report, also while others go on. Copy ``examples/metrics/alerts.yml``
-          again.
+        - The alerts for silence fire for each store, watcher and readiness report, also while others go on.
         - The molecule scenario names the release that it needs, 25.9. Its ``run.sh`` leaves no passed JUnit file behind if
           molecule cannot start.
         - '``latest``, ``before:``, data loss and retention go by the time at which a backup was taken, not by its arrival.
@@ -170,8 +171,7 @@ releases:
         - '``fail_back`` and ``move_production`` refuse a node whose DSM release is unknown (``VERSION_UNKNOWN``), as ``replace_node``
           does. So does any other lasting join, except that to a recovery. Set ``dsm_version_argv``, or accept the code.'
         - 'A wipe keeps a copy of the database on the node for 30 days, and is refused if it cannot (``NO_SPACE``, ``NOT_KEPT``).
-          Check ``database_path`` with ``test_dr_node``. If nothing may stay behind, set ``dsm_keep_wiped_days: 0``, or ``keep_days:
-          0`` for module ``cluster_reset``.'
+          If nothing may stay behind, set ``dsm_keep_wiped_days: 0``, or ``keep_days: 0`` for module ``cluster_reset``.'
         - '**A correction of ``dsm_start_over``, ``abort_recovery`` and ``STRANDED_MEMBER``:** they no longer suffice to wipe
           a recovery that clients can have reached. That takes a token with its fingerprint and the date, and a last backup
           is tried first. ``abort_recovery`` leaves a recovery on another DR node alone, and only it and ``fail_over`` wipe
