@@ -76,14 +76,14 @@ releases:
   0.3.0:
     changes:
       breaking_changes:
-        - '**First**, finish every preparation, failover and move that ``cluster_status`` names, and pause pruning.'
+        - '**First**, see which cases of the next section apply to you. Finish every preparation, failover and move that ``cluster_status``
+          names. Pause pruning in cron, AWX and ``dsm_store_timers``.'
         - '**Then** upgrade all controllers and stores together, and run ``ship_backups`` from a controller.'
         - '**Afterwards**, run ``check_setup``, ``report_readiness`` and ``fail_over --check``, and rehearse. Read ``prune_backups
           --check`` before you resume pruning: backups that were shipped late now expire sooner.'
         - '**Change** the SSH key and the passwords that old kits may have, and any secret among the arguments of your commands.'
         - Print the runbook again, build a new recovery kit, and **delete the old kits**.
         - 'Check ``database_path`` with ``test_dr_node``: a wipe that cannot keep a copy is now refused.'
-        - If anything in bold in the next section applies to you, do that, too.
         - '**If you have built a recovery kit**, it may have, in plain text, a password file or a key that lay beside the
           inventory or that a command named: change those, and the SSH key. Without ``dsm_recovery_kit_password_file``, a
           new kit is encrypted with the password of the vault. With neither, it is refused (``PLAIN_SECRETS``).'
@@ -97,6 +97,8 @@ releases:
         - '**If a source is a bucket**, the first ``ship_backups`` installs boto3 and azure-storage-blob on the store, which
           reads no bucket for a controller until then (``NO_RCLONE``). For an offline store or kit, first add the wheels of
           ``buckets.txt``. The store no longer uses ``rclone``, and you may remove it.'
+        - '**If no step of ``dsm_restore_steps`` has a ``key_error``**, add one, so that runs still go on to the next backup
+          by themselves.'
         - '**With Prometheus**, copy ``examples/metrics/alerts.yml`` again.'
         - '**If your backups are in zstd or lz4**, install that program on the store.'
         - '**Without SGX**, ``report_readiness`` says *at risk* while the decrypted secrets lie on the DR node. Put them into
@@ -176,8 +178,7 @@ releases:
           a recovery that clients can have reached. That takes a token with its fingerprint and the date, and a last backup
           is tried first. ``abort_recovery`` leaves a recovery on another DR node alone, and only it and ``fail_over`` wipe
           an empty one.'
-        - A DSM that does not start in time no longer counts as a master key that does not open. Give a step of ``dsm_restore_steps``
-          a ``key_error``, so that runs go on to the next backup by themselves.
+        - A DSM that does not start in time no longer counts as a master key that does not open.
         - A backup is as old as its data, also in existing stores. ``report_readiness`` may report a higher data loss than
           before, and late shipments expire sooner. The number in an ID does not tell which backup is newer.
         - A source whose ``path`` makes one backup of several is refused (``STRAY_FILE``), and so is an unquoted file mode
