@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import itertools
 import re
 import socket
 import ssl
@@ -12,11 +13,13 @@ import threading
 from collections.abc import Callable, Iterator
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
 from dsm_api import HOST, make_certificates
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api import client
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.client import Api, ApiError, Endpoint
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._api.health import Answer, classify, through_balancer
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
@@ -410,11 +413,13 @@ def test_a_log_in_that_fails_half_way_leaves_no_session_open(server: Scripted, r
     assert server.seen[-1].startswith(b"POST /sys/v1/session/terminate") and b"Bearer bearer-1" in server.seen[-1]
 
 
-def test_an_account_that_never_comes_into_use_is_an_error(server: Scripted) -> None:
+def test_an_account_that_never_comes_into_use_is_an_error(server: Scripted, monkeypatch: pytest.MonkeyPatch) -> None:
+    clock = SimpleNamespace(monotonic=itertools.count(step=25).__next__, sleep=lambda _seconds: None)
+    monkeypatch.setattr(client, "time", clock)
     server.answers = [http(200, SESSION), http(200, b"{}")]
     server.answer = http(403)
     with pytest.raises(ApiError) as caught:
-        server.api(timeout=1).log_in(user="ops@example.test", password=SECRET, account_id="mine")
+        server.api().log_in(user="ops@example.test", password=SECRET, account_id="mine")
     assert "The account mine was selected" in caught.value.message
 
 

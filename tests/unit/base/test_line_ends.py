@@ -7,7 +7,6 @@ from __future__ import annotations
 from unittest import mock
 
 import module_run
-from ansible.module_utils import basic
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import line_ends, module, runner
 
@@ -43,9 +42,7 @@ def test_a_secret_with_a_line_break_stays_out_of_the_system_log() -> None:
             {"scp": {"type": "dict", "options": {"password": SECRET}}}, lambda _shell: module.Outcome(False)
         )
 
-    with mock.patch.object(module.RefusingModule, "_log_to_syslog") as logged, mock.patch.object(
-        basic, "has_journal", False
-    ):
+    with mock.patch("syslog.syslog") as logged:
         module_run.call(main, {"scp": {"password": "hunter22\n"}})
     assert "Invoked with" in str(logged.call_args_list)
     assert "hunter22" not in str(logged.call_args_list)
