@@ -79,11 +79,11 @@ releases:
         - '**First**, see which cases of the next section apply to you. Finish every preparation, failover and move that ``cluster_status``
           names. Pause pruning in cron, AWX and ``dsm_store_timers``.'
         - '**Then** upgrade all controllers and stores together, and run ``ship_backups`` from a controller.'
-        - '**Afterwards**, run ``check_setup``, ``report_readiness`` and ``fail_over --check``, and rehearse. Read ``prune_backups
-          --check`` before you resume pruning: backups that were shipped late now expire sooner.'
-        - '**Change** the SSH key and the passwords that old kits may have, and any secret among the arguments of your commands.'
-        - Print the runbook again, build a new recovery kit, and **delete the old kits**.
-        - 'Check ``database_path`` with ``test_dr_node``: a wipe that cannot keep a copy is now refused.'
+        - '**Afterwards**, check ``database_path`` with ``test_dr_node``: a wipe that cannot keep a copy is now refused. Run
+          ``check_setup``, ``report_readiness`` and ``fail_over --check``, and rehearse. Read ``prune_backups --check`` before
+          you resume pruning: backups that were shipped late now expire sooner.'
+        - '**Last**, change the SSH key and the passwords that old kits may have, and any secret among the arguments of your
+          commands. Print the runbook again. Build a new recovery kit, try it, and then **delete the old kits**.'
         - '**If you have built a recovery kit**, it may have, in plain text, a password file or a key that lay beside the
           inventory or that a command named: change those, and the SSH key. Without ``dsm_recovery_kit_password_file``, a
           new kit is encrypted with the password of the vault. With neither, it is refused (``PLAIN_SECRETS``).'
