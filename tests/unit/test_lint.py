@@ -1,14 +1,17 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""ruff finds files by their ending, so pyproject.toml has to name each Python program without one."""
+"""ruff and mypy only read what pyproject.toml leads them to, and pass in silence over the rest."""
 
 from __future__ import annotations
 
+import fnmatch
 import subprocess
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
 FOLDERS = (".ci", "awx", "bench", "lab", "molecule", "playbooks", "plugins", "requirements", "roles", "tests")
@@ -31,3 +34,25 @@ def test_ruff_reads_every_python_program() -> None:
     read = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout.splitlines()
     assert str(ROOT / "lab" / "lab") in programs
     assert sorted(programs - set(read)) == [], "add them to extend-include in pyproject.toml"
+
+
+def find_shipped_python(folder: Path, build_ignore: list[str]) -> Iterator[Path]:
+    """Find the Python files that ansible-galaxy puts into the tarball."""
+    for path in folder.iterdir():
+        if any(fnmatch.fnmatch(str(path.relative_to(ROOT)), pattern) for pattern in (".git", *build_ignore)):
+            continue
+        if path.is_dir():
+            yield from find_shipped_python(path, build_ignore)
+        elif path.suffix == ".py" or is_python_program(path):
+            yield path
+
+
+def test_mypy_reads_all_python_that_is_shipped(monkeypatch: pytest.MonkeyPatch) -> None:
+    mypy = pytest.importorskip("mypy.main", reason="the environments of make compat have no linters")
+    build_ignore = yaml.safe_load((ROOT / "galaxy.yml").read_text(encoding="utf-8"))["build_ignore"]
+    shipped = set(find_shipped_python(ROOT, build_ignore))
+    monkeypatch.chdir(ROOT)
+    sources, _options = mypy.process_options([])
+    read = {Path(source.path).resolve() for source in sources}
+    assert ROOT / "roles/recovery_kit/files/kit/recover.py" in shipped
+    assert sorted(shipped - read) == [], "add them to files under [tool.mypy] in pyproject.toml"

@@ -7,6 +7,8 @@ has the form that the module stat, command, slurp or find would return. With --t
 what the store needs from the file system of the first directory, and leaves nothing behind.
 """
 
+from __future__ import annotations
+
 import base64
 import contextlib
 import errno
@@ -19,13 +21,14 @@ import subprocess
 import sys
 import tempfile
 import time
+import typing as t
 
 TRIAL = ".kmsops-trial-"
 # Other checks report a store that is full or read-only.
 NO_FAULT_OF_ITS_TYPE = (errno.ENOSPC, errno.EDQUOT, errno.EROFS)
 
 
-def stat(path):
+def stat(path: str) -> dict[str, t.Any]:
     try:
         found = os.lstat(path)
     except OSError:
@@ -33,7 +36,7 @@ def stat(path):
     return {"stat": {"exists": True, "mode": f"{found.st_mode & 0o7777:04o}", "uid": found.st_uid}}
 
 
-def read(path):
+def read(path: str) -> dict[str, str]:
     try:
         with open(path, "rb") as file:
             return {"content": base64.b64encode(file.read()).decode()}
@@ -41,7 +44,7 @@ def read(path):
         return {}
 
 
-def run(*argv):
+def run(*argv: str) -> dict[str, t.Any]:
     try:
         done = subprocess.run(
             argv, check=False, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace"
@@ -51,10 +54,10 @@ def run(*argv):
     return {"rc": done.returncode, "stdout": done.stdout.strip(), "stderr": done.stderr.strip()}
 
 
-def operations(place, held):
+def operations(place: str, held: contextlib.ExitStack) -> t.Iterator[str]:
     """Yield the name of each operation that a store needs, and then do it."""
 
-    def opened(path, flags):
+    def opened(path: str, flags: int) -> int:
         descriptor = os.open(path, flags, 0o600)
         held.callback(os.close, descriptor)
         return descriptor
@@ -85,7 +88,7 @@ def operations(place, held):
     os.rename(inner, inner + "2")
 
 
-def tried(store):
+def tried(store: str) -> dict[str, str | None]:
     """Return the first operation that fails where the store is, or will be. Empty if none does."""
     while not os.path.isdir(store) and store != os.path.dirname(store):
         store = os.path.dirname(store)

@@ -12,6 +12,8 @@ Exit code: 0 all is signed, 3 all is intact, but some events are not signed, 4 t
 1 something is wrong, 2 wrong use.
 """
 
+from __future__ import annotations
+
 import base64
 import hashlib
 import json
@@ -20,14 +22,17 @@ import re
 import subprocess
 import sys
 import tempfile
+import typing as t
+
+Statement = t.Dict[str, t.Any]
 
 
-def canonical(value):
+def canonical(value: object) -> bytes:
     """Return the only valid serialization of a value."""
     return json.dumps(value, sort_keys=True, separators=(",", ":"), allow_nan=False).encode("ascii")
 
 
-def read_log(path, problems):
+def read_log(path: str, problems: list[str]) -> list[tuple[str, str]]:
     """Return the hash and description of each event, up to the first break in the hash chain."""
     events, previous = [], "0" * 64
     with open(path, "rb") as log:
@@ -49,7 +54,7 @@ def read_log(path, problems):
     return events
 
 
-def is_signed(data, signature, keys, place):
+def is_signed(data: bytes, signature: str, keys: list[str], place: str) -> bool:
     """Whether one of the keys signed the data."""
     if base64.b64encode(base64.b64decode(signature, validate=True)).decode() != signature:
         return False
@@ -65,7 +70,9 @@ def is_signed(data, signature, keys, place):
     return subprocess.run(command, cwd=place, input=data, capture_output=True, check=False).returncode == 0
 
 
-def read_signatures(directory, keys, events, problems):
+def read_signatures(
+    directory: str, keys: list[str], events: list[tuple[str, str]], problems: list[str]
+) -> list[Statement]:
     """Return all statements with a valid signature that agree with the event log."""
     good, previous, files = [], {}, {""}
     names = os.listdir(directory) if os.path.isdir(directory) else []
@@ -87,7 +94,7 @@ def read_signatures(directory, keys, events, problems):
                 problems.append(f"{name}: not signed with one of the keys, or changed")
                 continue
             previous[name] = said["previous"]
-            if said["events"] and (events[said["events"] - 1 :] or [("",)])[0][0] != said["head"]:
+            if said["events"] and (events[said["events"] - 1 :] or [("", "")])[0][0] != said["head"]:
                 problems.append(f"{name}: the log does not have event {said['events']} as it was signed")
                 continue
             good.append(said)
@@ -95,7 +102,7 @@ def read_signatures(directory, keys, events, problems):
     return good
 
 
-def read_report(path, good, problems):
+def read_report(path: str, good: list[Statement], problems: list[str]) -> bool:
     """Compare a report with the signed ones. Returns whether it is one that no run was to sign."""
     with open(path, "rb") as file:
         page = file.read()
@@ -117,8 +124,8 @@ def read_report(path, good, problems):
     return False
 
 
-def main(directory, key_file, *reports):
-    problems = []
+def main(directory: str, key_file: str, *reports: str) -> int:
+    problems: list[str] = []
     with open(key_file) as file:
         keys = [line.strip() for line in file if line.strip()]
     events = read_log(os.path.join(directory, "ledger.jsonl"), problems)

@@ -20,7 +20,8 @@ Result = t.Dict[str, t.Any]
 def run_module(host: testinfra.host.Host, module: str, **options: t.Any) -> Result:
     """Return the result of a module in check mode. If it fails, so does the check, with Ansible's message alone."""
     try:
-        return host.ansible(module, json.dumps(options))
+        result: Result = host.ansible(module, json.dumps(options))
+        return result
     except host.ansible.AnsibleException as error:
         why = error.result.get("msg", "no message")
     except (AssertionError, RuntimeError):
@@ -43,7 +44,7 @@ def fixture_run() -> Result:
     note = Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"], "rehearsal.json")
     if not note.exists():
         pytest.fail("No rehearsal has begun. What to do: run molecule test.", pytrace=False)
-    run = json.loads(note.read_text(encoding="utf-8"))
+    run: Result = json.loads(note.read_text(encoding="utf-8"))
     os.environ["ANSIBLE_INVENTORY"] = ",".join(run["inventory"])
     return run
 
@@ -71,7 +72,7 @@ def fixture_record_of_this_run(run: Result, store: testinfra.host.Host) -> Resul
             by_time[name[1]] = path
     for began in sorted(by_time, reverse=True):
         content = run_module(store, "ansible.builtin.slurp", src=by_time[began])["content"]
-        record = json.loads(base64.b64decode(content))
+        record: Result = json.loads(base64.b64decode(content))
         if record["node"].lower() in (run["node"].lower(), run["node_name"].lower()):
             return record
     return None

@@ -4,28 +4,32 @@
 
 from __future__ import annotations
 
+import typing as t
+
 import pytest
 
+Result = t.Dict[str, t.Any]
 
-def test_the_result_is_from_this_run(run, record_of_this_run):
+
+def test_the_result_is_from_this_run(run: Result, record_of_this_run: Result | None) -> None:
     assert record_of_this_run, f"{run['store']} has no record of a rehearsal on {run['node']} since {run['began']}"
 
 
-def test_the_rehearsal_passed(record):
+def test_the_rehearsal_passed(record: Result) -> None:
     assert record["result"] == "passed", record["sentence"]
 
 
-def test_the_restored_keys_work(record):
+def test_the_restored_keys_work(record: Result) -> None:
     assert record["proved"], "no canary key was checked on the restored cluster"
 
 
-def test_production_is_unchanged(record):
+def test_production_is_unchanged(record: Result) -> None:
     assert record["nodes_after"], "production could not be compared after the rehearsal"
     assert not record["differences"], "; ".join(record["differences"])
 
 
 @pytest.mark.parametrize("figure", ["data_loss", "recovery_time"])
-def test_the_target_is_met(record, figure):
+def test_the_target_is_met(record: Result, figure: str) -> None:
     measured = record[figure]
     if measured["target"] is None:
         pytest.skip(f"dsm_target_{figure} is not set")
