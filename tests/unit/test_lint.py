@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import fnmatch
+import os
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -56,3 +57,24 @@ def test_mypy_reads_all_python_that_is_shipped(monkeypatch: pytest.MonkeyPatch) 
     read = {Path(source.path).resolve() for source in sources}
     assert ROOT / "roles/recovery_kit/files/kit/recover.py" in shipped
     assert sorted(shipped - read) == [], "add them to files under [tool.mypy] in pyproject.toml"
+
+
+READER_WITH_A_TYPO = """
+from typing import TypedDict
+
+class Record(TypedDict, total=False):
+    fenced: bool
+
+def is_fenced(record: Record) -> bool:
+    return record.get("fenced", False) or bool(record.get("fencde"))
+"""
+
+
+def test_mypy_reports_a_misspelt_key_that_is_read_with_a_default(tmp_path: Path) -> None:
+    pytest.importorskip("mypy", reason="the environments of make compat have no linters")
+    reader = tmp_path / "reader.py"
+    reader.write_text(READER_WITH_A_TYPO, encoding="utf-8")
+    command = [sys.executable, "-m", "mypy", "--cache-dir", os.devnull, str(reader)]
+    output = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False).stdout
+    errors = [line.partition(" error: ")[2] for line in output.splitlines() if " error: " in line]
+    assert errors == ['TypedDict "Record" has no key "fencde"  [typeddict-item]']
