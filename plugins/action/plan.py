@@ -18,7 +18,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.modules import plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation import (
     accepted_by_name,
     accepted_now,
-    seen,
+    collect_planner_input,
     today,
     window_of,
 )
@@ -52,7 +52,7 @@ class ActionModule(ActionBase):
             known = task_vars or {}
             settings = Settings(known, self._templar.template)
             window = window_of(params, known)
-            observations = seen(known, settings, params, window)
+            observations = collect_planner_input(known, settings, params, window)
             accepted = accepted_now(codes(params["accept"]), today()) + accepted_by_name(settings)
             params.update(accept=accepted, seen=observations)
             shell = Shell(params, self._task.check_mode)

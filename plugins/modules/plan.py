@@ -321,6 +321,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module i
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.goals.goal_table import GOALS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_result import result_of_plan
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner_input import PlannerInput
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import request_problems
 
 _ENDPOINT = {
@@ -361,8 +362,8 @@ REQUIRED_IF = [
 
 def body(shell: Shell) -> Outcome:
     """Return the plan for what the hosts have reported."""
-    seen = shell.params["seen"] or {}
-    _refuse_unknown(shell.params, [host["name"] for host in seen.get("hosts") or ()])
+    seen: PlannerInput | None = shell.params["seen"]
+    _refuse_unknown(shell.params, [host["name"] for host in seen["hosts"]] if seen else [])
     return Outcome(False, **result_of_plan(shell.params, shell.check_mode))
 
 

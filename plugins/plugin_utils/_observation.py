@@ -34,6 +34,14 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_typ
     ACCEPTED_BY_NAME,
     ACCEPTED_BY_TOKEN,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner_input import (
+    HostInput,
+    InventoryGroups,
+    People,
+    PlannerInput,
+    VariableProblem,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.reports import NodeReport, Reports
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.rules.setup_rules import BACKUP_VARIABLES
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.runners import CONTROL_HOST, RUNS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import CANARY
@@ -49,8 +57,6 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_c
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import Settings
 
 Variables = t.Mapping[str, t.Any]
-#: The name of a variable, and a reason against its value
-Problem = t.Tuple[str, t.Dict[str, t.Any]]
 #: Task variable: the plan directly follows an observation, so all results of that observation count.
 _JUST_OBSERVED = "__dsm_just_observed"
 _ROTATED = "dsm_master_key_rotated_at"
@@ -91,7 +97,7 @@ def window_of(params: Variables, task_vars: Variables) -> Window:
     return ObservationCache().window(expires=not params["move"], just_observed=bool(task_vars.get(_JUST_OBSERVED)))
 
 
-def seen(task_vars: Variables, settings: Settings, params: Variables, window: Window) -> dict[str, t.Any]:
+def collect_planner_input(task_vars: Variables, settings: Settings, params: Variables, window: Window) -> PlannerInput:
     """Return the option ``seen`` of module ``plan``. Without an observation, it has no hosts.
 
     :param params: its other options
@@ -116,12 +122,11 @@ def seen(task_vars: Variables, settings: Settings, params: Variables, window: Wi
 
     # A move takes the commands for all hosts from the one that it runs on.
     command_sources = [known.get(task_vars["inventory_hostname"], {})] if is_move else list(known.values())
-    described = [
-        _host(host, known[host], reports["cluster_info"].get(host) or {}, command_problems[host]) for host in hosts
-    ]
-    for host in described:
-        report = reports["cluster_info"].get(host["name"]) or {}
-        host["recovery_address_owner"] = _recovery_address_owner(report, task_vars, settings)
+    described = []
+    for host in hosts:
+        report = reports["cluster_info"].get(host) or {}
+        address_owner = _recovery_address_owner(report, task_vars, settings)
+        described.append(_host(host, known[host], report, command_problems[host], address_owner))
     unset = [name for name in _NEEDED if not _is_set(name, command_sources)]
     recovery = _recovery_backups.of_plan(task_vars, settings, params["host"] or "", store, reports["cluster_info"])
     restore_needs_secrets = any("{secrets}" in str(given.get("dsm_restore_steps")) for given in known.values())
@@ -139,7 +144,7 @@ def seen(task_vars: Variables, settings: Settings, params: Variables, window: Wi
         "recovery_backup_notes": list(recovery.notes),
         "today": str(today()),
         "api_port": appliance.read(settings.of_play(["dsm_appliance"]).get("dsm_appliance")).api_port,
-        "people": {**_people(settings), "at_home": at_home, "home_commands": leads_home},
+        "people": _people(settings, at_home, leads_home),
         "inventory": {
             **inventory,
             "destination_problems": [reason.as_dict() for reason in recovery.risks],
@@ -162,7 +167,7 @@ def _runners(settings: Settings, hosts: t.Collection[Variables]) -> dict[str, st
     return runners
 
 
-def _unreadable(unset: list[str], hosts: t.Iterable[str], settings: Settings) -> list[Problem]:
+def _unreadable(unset: list[str], hosts: t.Iterable[str], settings: Settings) -> list[VariableProblem]:
     """Return why variables that count as not set cannot be read, if a host has them."""
     errors: dict[str, str] = {}
     for host in hosts:
@@ -170,14 +175,14 @@ def _unreadable(unset: list[str], hosts: t.Iterable[str], settings: Settings) ->
     return [(name, unreadable.reason(name, error).as_dict()) for name, error in errors.items()]
 
 
-def _reports(window: Window) -> dict[str, t.Any]:
+def _reports(window: Window) -> Reports:
     """Return the results of this run by module and host, with the catalogue of the store unpacked."""
     reports = ObservationCache().for_plans(window)
     reports["backup_info"] = {host: unpacked(result) for host, result in reports["backup_info"].items()}
     return reports
 
 
-def _this_run(reports: t.Mapping[str, Variables]) -> tuple[str, list[str]]:
+def _this_run(reports: t.Mapping[str, NodeReport]) -> tuple[str, list[str]]:
     """Return what names this process, and the cluster that each host had when a plan first saw it."""
     cache = ObservationCache()
     for host, report in reports.items():
@@ -194,7 +199,9 @@ def _times(known: t.Mapping[str, Variables], is_move: bool) -> tuple[str, str, f
     return rotated_at, now, float(max_age)
 
 
-def _host(name: str, given: Variables, report: Variables, command_problems: list[Problem]) -> dict[str, t.Any]:
+def _host(
+    name: str, given: Variables, report: NodeReport, command_problems: list[VariableProblem], address_owner: str
+) -> HostInput:
     """Return what the inventory says about a host, and what is wrong with that."""
     return {
         "name": name,
@@ -206,10 +213,11 @@ def _host(name: str, given: Variables, report: Variables, command_problems: list
         "uses_firewall": site_tasks.uses_firewall(given),
         "identity_problems": _identity_problems(report, given),
         "command_problems": command_problems,
+        "recovery_address_owner": address_owner,
     }
 
 
-def _recovery_address_owner(report: Variables, task_vars: Variables, settings: Settings) -> str:
+def _recovery_address_owner(report: NodeReport, task_vars: Variables, settings: Settings) -> str:
     """Return the store or delivery host that has the address for a recovery on a node. Plans only know the nodes."""
     if not observed_appliance.recovery_address(report):
         return ""
@@ -235,13 +243,13 @@ def _with_home_steps(given: Variables) -> dict[str, t.Any]:
     return {**given, AWAY_STEPS: given.get(HOME_STEPS) or given.get(AWAY_STEPS)}
 
 
-def _command_problems(host: str, known: t.Mapping[str, Variables], leads_home: bool) -> list[Problem]:
+def _command_problems(host: str, known: t.Mapping[str, Variables], leads_home: bool) -> list[VariableProblem]:
     """Return why commands of a host would act on another one.
 
     :param known: the variables of all observed hosts
     """
     given = known[host]
-    problems: list[Problem] = []
+    problems: list[VariableProblem] = []
     if leads_home and not given.get(HOME_STEPS):
         away_steps = {other: found.get(AWAY_STEPS) for other, found in known.items()}
         problems += [(AWAY_STEPS, reason.as_dict()) for reason in against_away_steps(host, away_steps)]
@@ -258,7 +266,7 @@ def _command_problems(host: str, known: t.Mapping[str, Variables], leads_home: b
 
 
 def _add_problems_of_task_files(
-    problems: dict[str, list[Problem]], known: t.Mapping[str, Variables], inventories: t.Sequence[str]
+    problems: dict[str, list[VariableProblem]], known: t.Mapping[str, Variables], inventories: t.Sequence[str]
 ) -> None:
     """Add why the task files or the firewall of each host could not work, under the names that steps need."""
     for host, given in known.items():
@@ -277,8 +285,8 @@ def _first_value(name: str, known: t.Mapping[str, Variables]) -> t.Any:
     return next((given[name] for given in known.values() if given.get(name)), None)
 
 
-def _inventory(task_vars: Variables, settings: Settings) -> dict[str, t.Any]:
-    """Return the fields of :class:`surroundings.Inventory`."""
+def _inventory(task_vars: Variables, settings: Settings) -> InventoryGroups:
+    """Return the hosts of the groups that plans know."""
 
     def hosts(variable: str) -> list[str]:
         return _hosts_of(variable, task_vars, settings)
@@ -306,7 +314,7 @@ def _second_store(task_vars: Variables, settings: Settings) -> str:
     return group if is_named or task_vars["groups"].get(group) else ""
 
 
-def _identity_problems(report: Variables, given: Variables) -> list[dict[str, t.Any]]:
+def _identity_problems(report: NodeReport, given: Variables) -> list[dict[str, t.Any]]:
     """Return why the host that responds may be another one than the inventory describes."""
     if not report.get("host"):
         return []
@@ -324,12 +332,14 @@ def accepted_by_name(settings: Settings) -> list[str]:
     return [*found, "IS_IT_OFF"] if silent else found
 
 
-def _people(settings: Settings) -> dict[str, t.Any]:
+def _people(settings: Settings, at_home: bool, leads_home: bool) -> People:
     named = settings.of_play(("dsm_attested_by", "dsm_accepted_by", "dsm_fence_attested"))
     return {
         "attested": str(named.get("dsm_attested_by") or ""),
         "accepted": str(named.get("dsm_accepted_by") or ""),
         "fenced": named.get("dsm_fence_attested") or {},
+        "at_home": at_home,
+        "home_commands": leads_home,
     }
 
 

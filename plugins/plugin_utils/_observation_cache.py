@@ -22,22 +22,12 @@ import typing as t
 
 from ansible import constants as C
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.reports import Reports
+
 #: Seconds for which a collected state is valid.
 MAX_AGE = 120.0
 #: Results of ``cluster_info`` that need an option. A later run without the option does not forget them.
 _OPTIONAL = ("release", "schedule", "create_config")
-#: Modules whose results a plan is based on
-_FOR_PLANS = (
-    "backup_info",
-    "backup_ship",
-    "canary",
-    "cluster_copies",
-    "cluster_info",
-    "cluster_join",
-    "health_info",
-    "ledger",
-    "restore",
-)
 
 
 def _ends_with_a_change(entry: t.Mapping[str, t.Any]) -> bool:
@@ -165,12 +155,12 @@ class ObservationCache:
         # No change of a cluster starts a host.
         return Window(results=max(oldest, self._changed()), silences=oldest)
 
-    def for_plans(self, window: Window) -> dict[str, dict[str, t.Any]]:
+    def for_plans(self, window: Window) -> Reports:
         """Return the last results by module and host.
 
         ``silent`` has the hosts that did not respond or could not run ``cluster_info``, each with the ``msg`` if known.
         """
-        found: dict[str, dict[str, t.Any]] = {kind: {} for kind in (*_FOR_PLANS, "silent")}
+        found: dict[str, dict[str, t.Any]] = {kind: {} for kind in Reports.__annotations__}
         for entry in self._entries():
             if entry["at"] <= (window.silences if entry["kind"] == "silent" else window.results):
                 # A host that has responded since is not silent any more.
@@ -184,7 +174,8 @@ class ObservationCache:
                 found["cluster_info"].pop(host, None)
             if kind in found and (not _ends_with_a_change(entry) or entry["at"] > self._changed()):
                 found[kind][host] = entry.get("result", {})
-        return found
+        # The keys are taken from the type, and the results are JSON that modules wrote.
+        return t.cast(Reports, found)
 
     def _entries(self) -> list[dict[str, t.Any]]:
         """Return all entries, the oldest first."""

@@ -10,55 +10,17 @@ import typing as t
 
 from . import planner
 from .plan_types import Goal, Plan, Step
-from .reports import Reports, Result
+from .planner_input import PlannerInput
+from .reports import Result
 from .requests import choice_of
 from .site import Site
 from .steps.step_table import STEP_KINDS
 from .steps.store_steps import BACK_UP
 
 
-class People(t.TypedDict):
-    """Who stands for the decisions of a run, and where its hosts are. See :class:`run_facts.Given`."""
-
-    attested: str
-    accepted: str
-    fenced: Result
-    at_home: bool
-    home_commands: bool
-
-
-class _Problems(t.TypedDict, total=False):
-    """What the controller has found in the variables. See :class:`site.Site`."""
-
-    unreadable: list[tuple[str, Result]]
-    recovery_backup_problems: list[Result]
-    recovery_backup_notes: list[str]
-    redirects_by_tasks: bool
-    redirection_has_parts: bool
-    runners: dict[str, str]  # the variables that name hosts for commands and requests, as far as they are set
-
-
-class Seen(_Problems):
-    """The option ``seen``, which the action plugin collects on the controller."""
-
-    hosts: list[Result]  # with the fields of :class:`identities.Host`
-    reports: Reports
-    store: str
-    second_store: str
-    unset: list[str]
-    today: str
-    times: tuple[str, str, float]  # see :class:`observed_backups.Times`
-    api_port: int
-    people: People
-    inventory: Result  # with the fields of :class:`surroundings.Inventory`
-    has_key: bool
-    has_secrets: bool
-    this_run: tuple[str, list[str]]  # see :class:`observed_cluster.ThisRun`
-
-
 def goal_of(params: Result, site: Site, check_mode: bool) -> Goal:
     """Return the goal that the options ask for, with the steps that the run has carried out."""
-    seen: Seen = params["seen"]
+    seen: PlannerInput = params["seen"]
     catalogue = seen["reports"]["backup_info"].get(seen["store"], {}).get("backups") or ()
     goal = Goal(
         kind=params["goal"],

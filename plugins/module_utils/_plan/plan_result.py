@@ -16,10 +16,10 @@ from .observed import observed
 from .observed_backups import Times
 from .observed_cluster import ThisRun
 from .overview import overview
-from .plan_options import Seen
 from .plan_summary import for_the_summary
 from .plan_types import Goal, Plan, Refusal, Step
 from .planner import expected_after, plan
+from .planner_input import HostInput, PlannerInput
 from .released_steps import as_released, released_name
 from .reports import Result
 from .requests import asked_for
@@ -37,18 +37,18 @@ Data = t.Dict[str, t.Any]
 
 def result_of_plan(params: Result, check_mode: bool) -> Data:
     """Observe and plan. Returns the values that the ``RETURN`` of the module describes."""
-    seen: Seen = params["seen"]
+    seen: PlannerInput = params["seen"]
     hosts = [_host(fields) for fields in seen["hosts"]]
     times = Times(*seen["times"])
     this_run = ThisRun(*seen["this_run"])
     site = observed(hosts, seen["reports"], seen["store"], seen["unset"], times, params["production"], this_run)
     site = site._replace(
         second_store=seen["second_store"],
-        redirection_has_parts=seen.get("redirection_has_parts", False),
-        redirects_by_tasks=seen.get("redirects_by_tasks", False),
-        silent_runners=silent_runners(seen.get("runners", {}), seen["reports"], seen["inventory"].get("stores", ())),
-        unreadable=tuple((name, Reason.from_dict(reason)) for name, reason in seen.get("unreadable", ())),
-        recovery_backup_problems=tuple(Reason.from_dict(reason) for reason in seen.get("recovery_backup_problems", ())),
+        redirection_has_parts=seen["redirection_has_parts"],
+        redirects_by_tasks=seen["redirects_by_tasks"],
+        silent_runners=silent_runners(seen["runners"], seen["reports"], seen["inventory"]["stores"]),
+        unreadable=tuple((name, Reason.from_dict(reason)) for name, reason in seen["unreadable"]),
+        recovery_backup_problems=tuple(Reason.from_dict(reason) for reason in seen["recovery_backup_problems"]),
     )
     goal = plan_options.goal_of(params, site, check_mode)
     planned = plan(goal, site)
@@ -56,7 +56,7 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
     failures = [f"{host}: {result['msg']}" for host, result in seen["reports"]["silent"].items() if result.get("msg")]
     planned = planned._replace(notes=(*planned.notes, *failures, *asked_for(params["backup"])))
     if goal.is_failover and planned.steps:
-        planned = planned._replace(notes=(*planned.notes, *seen.get("recovery_backup_notes", ())))
+        planned = planned._replace(notes=(*planned.notes, *seen["recovery_backup_notes"]))
     run = Run(goal, site, hosts, seen["reports"], _given(params, check_mode))
     planned = next_look.with_impossible_tries(run, planned)
     shown = params["after"].get("shown") or []
@@ -192,17 +192,23 @@ def _refusal(refusal: Refusal, today: str) -> Data:
     }
 
 
-def _host(fields: Result) -> Host:
-    typed: Data = {
-        **fields,
-        "identity_problems": tuple(Reason.from_dict(reason) for reason in fields["identity_problems"]),
-        "command_problems": tuple((name, Reason.from_dict(reason)) for name, reason in fields["command_problems"]),
-    }
-    return Host(**typed)
+def _host(fields: HostInput) -> Host:
+    return Host(
+        name=fields["name"],
+        node=fields["node"],
+        address=fields["address"],
+        datacenter=fields["datacenter"],
+        identity_problems=tuple(Reason.from_dict(reason) for reason in fields["identity_problems"]),
+        command_problems=tuple((name, Reason.from_dict(reason)) for name, reason in fields["command_problems"]),
+        config_path=fields["config_path"],
+        service_address=fields["service_address"],
+        uses_firewall=fields["uses_firewall"],
+        recovery_address_owner=fields["recovery_address_owner"],
+    )
 
 
 def _given(params: Result, check_mode: bool) -> Given:
-    seen: Seen = params["seen"]
+    seen: PlannerInput = params["seen"]
     people = seen["people"]
     return Given(
         store=seen["store"],

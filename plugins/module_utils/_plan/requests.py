@@ -16,6 +16,7 @@ from .._base.playbooks import YOUR_NAME, is_placeholder, option
 from .._base.reasons import Reason, Reasons
 from .._store.manifest import BACKUP_ID
 from .plan_types import NEWEST, BackupChoice
+from .planner_input import PlannerInput
 from .reports import Result
 from .site import Backup, Site
 
@@ -91,7 +92,7 @@ def wish_problems(wanted: str) -> list[Reason]:
     )
 
 
-def request_problems(goal: str, seen: Result) -> list[Reason]:
+def request_problems(goal: str, seen: PlannerInput) -> list[Reason]:
     """Return what is wrong with the names and times that a goal relies on.
 
     :param seen: the option of module ``plan``
