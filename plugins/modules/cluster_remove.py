@@ -93,6 +93,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.names im
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader as _cluster
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import peers
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.log_records import NodeRecord
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.model import Cluster, Member, Party
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import guards, vendor
 
@@ -124,15 +125,14 @@ def decide(shell: module.Shell, cluster: Cluster, target: Member, host: module.H
 def former_nodes(shell: module.Shell) -> list[frozenset[str]]:
     """Return the names and addresses of each known former member, from this host, its peers and the event log."""
     observations = peers.read(shell.params["testimony"]) or peers.Observations()
-    ledger = observations.ledger or {}
-    recorded = [*(ledger.get("members") or ())]
-    for kind in ("joins", "removed"):
-        recorded += [dict(entry, name=name) for name, entry in (ledger.get(kind) or {}).items()]
+    log = observations.log
+    recorded: list[tuple[str, NodeRecord]] = [(member["name"], member) for member in log.newest_members]
+    recorded += [*log.joins.items(), *log.removals.items()]
     former = _cluster.removed_here(shell.operations)
     for report in observations.reports:
         former += [party.names for party in report.listed]
-    for entry in recorded:
-        aliases = (entry["name"], *entry.get("addresses", ()), entry.get("host_id"))
+    for name, entry in recorded:
+        aliases = (name, *(entry.get("addresses") or ()), entry.get("host_id"))
         former.append(spellings(filter(None, aliases)))
     return former
 

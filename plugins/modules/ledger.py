@@ -293,6 +293,9 @@ import typing as t
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.disk import unwritable
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.playbooks import command
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.log_records import (
+    FoldedLog,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.brief import shortened
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.events import KINDS, STATE_KINDS, Chain
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import fold
@@ -399,7 +402,8 @@ def _read(shell: Shell) -> Outcome:
     if params["events"]:
         return Outcome(False, events=[event.as_dict() for event in chain.events], **_common(store, chain, shell))
     common = _common(store, chain, shell)
-    common["folded"]["pruned"] = {}
+    folded: FoldedLog = common["folded"]
+    folded["pruned"] = {}
     return Outcome(False, events=[], **common)
 
 

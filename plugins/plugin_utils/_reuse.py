@@ -12,6 +12,7 @@ import json
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import variables
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import responses
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import WHOLE_RUN, ObservationCache
 
@@ -45,7 +46,7 @@ def is_about(log: t.Mapping[str, t.Any], arguments: t.Mapping[str, t.Any]) -> bo
     if not log.get("known") or arguments.get("cluster_id") not in (None, log["cluster_id"]):
         return False
     wanted = arguments.get("fingerprint")
-    return not wanted or any(generation["fingerprint"] == wanted for generation in log["folded"]["generations"])
+    return not wanted or bool(EventLog(log["folded"]).generation(wanted))
 
 
 def healthy_member(cache: ObservationCache, hosts: t.Iterable[str], max_age: float) -> str | None:

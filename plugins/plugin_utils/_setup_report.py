@@ -18,6 +18,9 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.variables import VARIABLES, default_of
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import versions
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.log_records import (
+    FoldedLog,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import targets, wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import observed_appliance
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
@@ -93,7 +96,7 @@ class _Setup:
         self.store_host = next(iter(self.members["dsm_store"]), "")
         self.store = self.results[self.store_host] if self.store_host else _results({})
         self.backups: t.Sequence[Known] = self.store["backups"].get("backups") or []
-        self.folded_log: Known = self.store["events"].get("folded") or {}
+        self.folded_log: FoldedLog = self.store["events"].get("folded") or FoldedLog()
 
     def hosts_of(self, *groups: str) -> list[str]:
         """Return the hosts of some groups, which are given by their default names."""

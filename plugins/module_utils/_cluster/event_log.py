@@ -9,15 +9,27 @@ from __future__ import annotations
 import typing as t
 
 from .._base.names import spelling, spellings
+from .log_records import (
+    AttemptRecord,
+    BackupRecord,
+    BackupStartRecord,
+    ClusterRecord,
+    FoldedLog,
+    GenerationRecord,
+    JoinRecord,
+    MemberRecord,
+    MoveRecord,
+    RemovalRecord,
+)
 
-Entry = t.Mapping[str, t.Any]
+_Record = t.TypeVar("_Record")
 
 
 class EventLog:
     """The event log of one cluster. Without a log, all answers are empty, None or False."""
 
-    def __init__(self, folded: Entry | None) -> None:
-        self.folded: Entry = folded if isinstance(folded, t.Mapping) else {}
+    def __init__(self, folded: FoldedLog | None) -> None:
+        self.folded: FoldedLog = folded if isinstance(folded, t.Mapping) else {}
 
     # -- production ---------------------------------------------------------------------------------------------------
     @property
@@ -30,18 +42,53 @@ class EventLog:
         """Fingerprint of the newest generation, which may be a recovery that is not accepted yet."""
         return _text(self.folded.get("production_fingerprint"))
 
-    def members(self, fingerprint: str | None = None) -> list[Entry]:
+    @property
+    def version(self) -> str:
+        """The DSM release that was recorded last, or ""."""
+        return self.folded.get("version") or ""
+
+    @property
+    def observed_at(self) -> str | None:
+        """When the members were recorded last (UTC)."""
+        return self.folded.get("observed_at")
+
+    @property
+    def accepted_members(self) -> list[MemberRecord]:
+        """The last recorded nodes of production."""
+        return _read_list(self.folded.get("accepted_members"))
+
+    @property
+    def newest_members(self) -> list[MemberRecord]:
+        """The last recorded nodes of the newest generation."""
+        return _read_list(self.folded.get("members"))
+
+    def members(self, fingerprint: str | None = None) -> list[MemberRecord]:
         """Return the last recorded nodes of production, or of the newest generation if it has this fingerprint."""
         is_newest = fingerprint is not None and fingerprint == self.newest
         newest_members = self.folded.get("members")
         if newest_members is not None and (is_newest or "accepted_members" not in self.folded):
-            return self._entries(newest_members)
-        return self._entries(self.folded.get("accepted_members"))
+            return _read_list(newest_members)
+        return self.accepted_members
 
     @property
-    def move(self) -> Entry:
+    def move(self) -> MoveRecord:
         """The record of the move of production that has begun and not ended."""
         return self.folded.get("move") or {}
+
+    @property
+    def guests(self) -> list[str]:
+        """The nodes that joined production only to be prepared, or are about to."""
+        return [str(guest) for guest in self.folded.get("guests") or ()]
+
+    @property
+    def joins(self) -> dict[str, JoinRecord]:
+        """The last join of each node."""
+        return _read_table(self.folded.get("joins"))
+
+    @property
+    def removals(self) -> dict[str, RemovalRecord]:
+        """The last removal of each node that did not join again."""
+        return _read_table(self.folded.get("removed"))
 
     def has_left(self, names: frozenset[str]) -> bool:
         """Whether a node was removed from production, and was neither reset nor seen in production since then.
@@ -53,35 +100,39 @@ class EventLog:
             and bool(entry.get("out"))
             and entry.get("kind", "removed") == "removed"
             and not entry.get("seen_since")
-            for name, entry in self._table("removed").items()
+            for name, entry in self.removals.items()
         )
 
     def left_before(self, time: str) -> list[str]:
         """Return the nodes that had left production at a time (UTC), even if they have joined a recovery since."""
-        return [name for name, entry in self._table("removed").items() if str(entry["recorded_at"]) < time]
+        return [name for name, entry in self.removals.items() if str(entry["recorded_at"]) < time]
 
     def left_since(self, time: str) -> list[str]:
         """Return the nodes that last left production at a time (UTC) or later."""
-        return [name for name, entry in self._table("removed").items() if str(entry["recorded_at"]) >= time]
+        return [name for name, entry in self.removals.items() if str(entry["recorded_at"]) >= time]
 
-    def left(self, name: str) -> Entry:
+    def left(self, name: str) -> RemovalRecord:
         """Return the record of the last time that a node left production. ``out``: it has not come back."""
-        return self._table("removed").get(name, {})
+        return self.removals.get(name, {})
 
-    def joined(self, name: str) -> Entry:
+    def joined(self, name: str) -> JoinRecord:
         """Return the record of the last time that a node joined production."""
-        return self._table("joins").get(name, {})
+        return self.joins.get(name, {})
 
     def exchanged_after(self, time: str) -> list[str]:
         """Return the nodes that may have been another machine at a time (UTC)."""
-        return [name for name, entry in self._table("exchanged").items() if str(entry["recorded_at"]) > time]
+        exchanged = _read_table(self.folded.get("exchanged"))
+        return [name for name, entry in exchanged.items() if str(entry["recorded_at"]) > time]
 
     # -- generations and rehearsals -----------------------------------------------------------------------------------
-    def generation(self, fingerprint: str | None) -> Entry:
+    @property
+    def generations(self) -> list[GenerationRecord]:
+        """All generations, in the order in which they were recorded."""
+        return _read_list(self.folded.get("generations"))
+
+    def generation(self, fingerprint: str | None) -> GenerationRecord:
         """Return the record of a generation: a production cluster, or a recovery of it, even if never accepted."""
-        found = [
-            entry for entry in self._entries(self.folded.get("generations")) if entry.get("fingerprint") == fingerprint
-        ]
+        found = [entry for entry in self.generations if entry.get("fingerprint") == fingerprint]
         return found[0] if fingerprint and found else {}
 
     def is_accepted(self, fingerprint: str | None) -> bool:
@@ -93,14 +144,14 @@ class EventLog:
             bool(fingerprint) and fingerprint != self.production and bool(self.generation(fingerprint).get("accepted"))
         )
 
-    def others(self) -> list[tuple[str, list[Entry]]]:
+    def others(self) -> list[tuple[str, list[MemberRecord]]]:
         """Return fingerprint and nodes of the clusters that may run beside production.
 
         They are those that it replaced, and a recovery that was not accepted yet. Rehearsals are isolated.
         """
         found = [
-            (str(entry["fingerprint"]), self._entries(entry.get("members")))
-            for entry in self._entries(self.folded.get("generations"))
+            (str(entry["fingerprint"]), _read_list(entry.get("members")))
+            for entry in self.generations
             if self.is_retired(str(entry.get("fingerprint")))
         ]
         if recovery := self.open_recovery:
@@ -132,23 +183,57 @@ class EventLog:
     def is_proved(self, fingerprint: str | None) -> bool:
         return bool(self._cluster(fingerprint).get("proved"))
 
+    # -- backups -------------------------------------------------------------------------------------------------------
+    @property
+    def backups(self) -> t.Mapping[str, BackupRecord]:
+        """The backups that were shipped and not pruned, by ID. There may be thousands, so this is no copy."""
+        backups = self.folded.get("backups")
+        return backups if isinstance(backups, t.Mapping) else {}
+
+    @property
+    def last_backup_start(self) -> BackupStartRecord:
+        """The record of the last backup that a run started."""
+        return self.folded.get("started") or {}
+
+    @property
+    def proofs(self) -> t.Sequence[AttemptRecord]:
+        """Each time that a node has opened a backup."""
+        return self.folded.get("proved") or ()
+
+    @property
+    def failed_attempts(self) -> t.Sequence[AttemptRecord]:
+        """Each time that a backup did not open on a node."""
+        return self.folded.get("unopened") or ()
+
+    def list_backups(self) -> list[BackupRecord]:
+        """Return the records of the backups, oldest first."""
+        return [record for _id, record in sorted(self.backups.items())]
+
+    def find_golden_backups(self, node: str) -> set[str]:
+        """Return the IDs of the backups whose snapshot started while a node was a member."""
+        return {str(pair.get("id")) for pair in self.folded.get("golden") or () if pair.get("node") == node}
+
+    def find_backups_opened_since_join(self, node: str) -> list[str]:
+        """Return the IDs of the backups that a node has opened since it last joined production."""
+        return _read_table(self.folded.get("since_join")).get(node, {}).get("opened") or []
+
     # -- helpers ------------------------------------------------------------------------------------------------------
-    def _cluster(self, fingerprint: str | None) -> Entry:
-        return self._table("clusters").get(fingerprint or "", {})
-
-    def _table(self, name: str) -> dict[str, Entry]:
-        table = self.folded.get(name)
-        return {str(key): entry for key, entry in (table or {}).items() if isinstance(entry, t.Mapping)}
-
-    @staticmethod
-    def _entries(value: t.Any) -> list[Entry]:
-        return [entry for entry in value or () if isinstance(entry, t.Mapping)]
+    def _cluster(self, fingerprint: str | None) -> ClusterRecord:
+        return _read_table(self.folded.get("clusters")).get(fingerprint or "", {})
 
 
-def names_of(entry: Entry) -> frozenset[str]:
+def names_of(entry: t.Mapping[str, t.Any]) -> frozenset[str]:
     """Return the name and the addresses of a recorded node in normalised spelling."""
     addresses = [str(address).partition("/")[0] for address in entry.get("addresses") or ()]
     return spellings(part for part in (str(entry.get("name") or ""), *addresses) if part)
+
+
+def _read_table(table: t.Mapping[str, _Record] | None) -> dict[str, _Record]:
+    return {str(key): entry for key, entry in (table or {}).items() if isinstance(entry, t.Mapping)}
+
+
+def _read_list(entries: t.Iterable[_Record] | None) -> list[_Record]:
+    return [entry for entry in entries or () if isinstance(entry, t.Mapping)]
 
 
 def _text(value: t.Any) -> str | None:

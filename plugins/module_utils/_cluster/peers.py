@@ -13,6 +13,9 @@ from dataclasses import dataclass, field, replace
 from .._base.errors import Refused
 from .._base.names import spelling, spellings
 from .event_log import EventLog
+from .log_records import (
+    FoldedLog,
+)
 from .model import Party
 
 
@@ -51,7 +54,7 @@ class Observations:
     """Results of all queried members, and the event log. ``ledger`` is None if it was not read in this run."""
 
     reports: tuple[HostReport, ...] = ()
-    ledger: dict[str, t.Any] | None = None
+    ledger: FoldedLog | None = None
     unusable: tuple[str, ...] = ()
     #: host that sent requests -> API addresses that it could not connect to
     silent: t.Mapping[str, frozenset[str]] = field(default_factory=dict)
@@ -112,7 +115,7 @@ def read(raw: t.Mapping[str, t.Any] | None) -> Observations | None:
         except (KeyError, TypeError, AttributeError):
             unusable.append(str(host))
     ledger = raw.get("ledger")
-    folded = ledger.get("folded") if isinstance(ledger, dict) else None
+    folded: FoldedLog | None = ledger.get("folded") if isinstance(ledger, dict) else None
     silent = {str(host): _unreachable(result) for host, result in (raw.get("health") or {}).items()}
     folded = folded if isinstance(folded, dict) else None
     planned = _planned(raw.get("planned") or {})

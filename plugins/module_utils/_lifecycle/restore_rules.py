@@ -13,6 +13,10 @@ from typing import Any, Mapping, Sequence
 from .._base import names, texts
 from .._base.reasons import Reason, Reasons
 from .._base.site_commands import PLACEHOLDER
+from .._cluster.log_records import (
+    BackupRecord,
+    SealRecord,
+)
 from .._cluster.peers import Observations
 from .._store.compatibility import classify, copy_of_record, made_by_other_release
 from .._store.opening import Against, Evidence, opens
@@ -89,7 +93,7 @@ class Candidate:
     snapshot_started: str | None
     verified: bool
     cluster_id: str | None
-    sealed_for: tuple[Mapping[str, Any], ...]
+    sealed_for: tuple[SealRecord, ...]
 
 
 @dataclass(frozen=True)
@@ -182,7 +186,7 @@ def candidate_reasons(
         reasons.append(_soft("UNVERIFIED", f"{candidate.id} was never verified on the store"))
     if host.distrusted:
         reasons.append(_soft("VERSION", "the version of this host is not known"))
-    record = {
+    record: BackupRecord = {
         "snapshot_started": _utc(candidate.snapshot_started),
         "sealed_for": [
             {**entry, "joined_at": _utc(entry.get("joined_at"))}

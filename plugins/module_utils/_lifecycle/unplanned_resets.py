@@ -332,7 +332,5 @@ def _successor_reasons(case: ResetCase) -> list[Reason]:
 
 def _has_verified_backup(log: EventLog, fingerprint: str | None) -> bool:
     """Whether the event log records a verified backup of this cluster."""
-    backups = log.folded.get("backups")
-    if not isinstance(backups, dict):
-        return False
-    return any(entry.get("verdict") == "ok" and entry.get("fingerprint") == fingerprint for entry in backups.values())
+    backups = log.backups.values()
+    return any(entry.get("verdict") == "ok" and entry.get("fingerprint") == fingerprint for entry in backups)

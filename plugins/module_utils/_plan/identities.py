@@ -15,6 +15,9 @@ from collections import Counter
 from .._base.names import spelling, spellings
 from .._base.reasons import Reason
 from .._cluster.event_log import EventLog
+from .._cluster.log_records import (
+    MemberRecord,
+)
 from .reports import HostIdentity, NodeReport, Result, members_in, view_of
 from .site import CONFIG_PATH, SealTarget
 
@@ -58,7 +61,7 @@ class Identities:
         for host in hosts:
             self._learn_host(host, reports.get(host.name) or NodeReport())
 
-    def _learn_recorded(self, nodes: t.Iterable[Result], shared: frozenset[str]) -> None:
+    def _learn_recorded(self, nodes: t.Iterable[MemberRecord], shared: frozenset[str]) -> None:
         """Learn nodes from the event log. Old entries have all addresses of a host, also those of its bridges."""
         listed = set(self._by_alias.values())
         for node in nodes:

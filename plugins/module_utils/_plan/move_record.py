@@ -6,9 +6,10 @@
 
 from __future__ import annotations
 
-import typing as t
-
 from .._cluster.event_log import EventLog
+from .._cluster.log_records import (
+    MoveRecord,
+)
 from .goal_facts import sides
 from .plan_types import Goal
 from .site import Move, SealTarget, Site
@@ -27,7 +28,7 @@ def wanted(goal: Goal, site: Site) -> Move:
     )
 
 
-def written(move: Move | None) -> dict[str, t.Any]:
+def written(move: Move | None) -> MoveRecord:
     """Return the value ``move`` of an event. It is empty if the move is over."""
     if not move:
         return {}

@@ -14,6 +14,9 @@ import typing as t
 
 from .._base.reasons import Reason, passed_on
 from .._cluster.event_log import EventLog
+from .._cluster.log_records import (
+    FoldedLog,
+)
 from .._store.backup_time import Taken
 from . import move_record, observed_appliance
 from .identities import Host, Identities, reported_release
@@ -44,7 +47,7 @@ def observed(
     return _Observer(tuple(hosts), reports, store, times, this_run).site(frozenset(unset), production)
 
 
-def remembered(folded: Result, backups: t.Iterable[Result], times: Times = NO_TIMES) -> Site:
+def remembered(folded: FoldedLog, backups: t.Iterable[Result], times: Times = NO_TIMES) -> Site:
     """Return what the store knows while no host is asked.
 
     :param folded: the state of its event log
@@ -74,7 +77,7 @@ class _Observer:
         self._log = EventLog(ledger.get("folded"))
         self._known = Identities(hosts, of_nodes, self._log)
         self._cluster_on = {host: _cluster_on(host, report) for host, report in of_nodes.items()}
-        accepted = [record for record in self._log.folded.get("generations") or () if record["accepted"]]
+        accepted = [record for record in self._log.generations if record["accepted"]]
         self._sources = Sources(
             reports=of_nodes,
             known=self._known,
@@ -175,7 +178,7 @@ class _Observer:
         if not self._sources.ledger:
             return None
         recovery = self._log.open_recovery
-        has_backups = bool(self._log.folded.get("backups"))
+        has_backups = bool(self._log.backups)
         return Store(
             backups=tuple(self._sources.backups),
             accepted=tuple(sorted(self._accepted(name, clusters.get(name)) for name in self._sources.generations)),

@@ -13,6 +13,10 @@ import typing as t
 from .._base.playbooks import command
 from .._base.reasons import Reason, passed_on
 from .._cluster.event_log import EventLog
+from .._cluster.log_records import (
+    AttemptRecord,
+    SealRecord,
+)
 from .._store import backup_time
 from .._store.backup_time import Taken
 from .._store.suspects import IN_DOUBT
@@ -59,8 +63,8 @@ def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, time
             release=_release(entry),
             sealed_for=sealed_for,
             may_open_on=may_open_on,
-            opened_on=_tried_on(entry, log.folded.get("proved") or (), known),
-            failed_on=_tried_on(entry, log.folded.get("unopened") or (), known),
+            opened_on=_tried_on(entry, log.proofs, known),
+            failed_on=_tried_on(entry, log.failed_attempts, known),
             verified=VERDICTS.get(entry["verdict"]),
             content=str(entry["digest"]),
             key_rotations=key_rotations,
@@ -87,7 +91,7 @@ def unshipped(result: Result, log: EventLog, known: Identities) -> tuple[Backup,
     if not listing.get("at_sources"):
         # The host has responded if the store doubts whose backups it has.
         return () if result.get("error_code") == "SHARED_DIRECTORY" else None
-    started = log.folded.get("started") or {}
+    started = log.last_backup_start
     since = utc(str(started.get("snapshot_started") or ""))
     members = frozenset(map(known.seal_target, known.names(started.get("members") or ())))
     found = []
@@ -128,7 +132,7 @@ def key_rotations_at(cluster: str, taken: Taken | None, log: EventLog, rotated: 
     source = str(record.get("backup") or "")
     if not source or accepted is None or accepted < rotated:
         return 1
-    shipped: Result = (log.folded.get("backups") or {}).get(source) or {}
+    shipped = log.backups.get(source) or {}
     return int(not backup_time.of_record(source, shipped).is_before(rotated.timestamp()))
 
 
@@ -262,12 +266,12 @@ def _certainty(pair: Result, release: str) -> str:
     return str(pair["kind"])
 
 
-def _tried_on(entry: Result, records: t.Iterable[Result], known: Identities) -> Targets:
+def _tried_on(entry: Result, records: t.Iterable[AttemptRecord], known: Identities) -> Targets:
     """Return the nodes that records of the event log name for a backup: where it opened, or where it did not."""
     return frozenset(_target(record, entry, known) for record in records if record["backup"] in entry["ids"])
 
 
-def _target(record: Result, entry: Result, known: Identities) -> SealTarget:
+def _target(record: AttemptRecord | SealRecord, entry: Result, known: Identities) -> SealTarget:
     """Return the node of a record. Without a release of its own, it had that of the backup."""
     machine = str(record.get("platform_id") or "")
     return known.seal_target(str(record["node"]), machine, str(record.get("version") or _release(entry)))

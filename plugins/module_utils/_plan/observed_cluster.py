@@ -71,8 +71,7 @@ class Sources(t.NamedTuple):
         generation = self.log.generation(cluster)
         is_successor = generation.get("backup") or generation.get("since", 0) == generation.get("sequence")
         since = generation["sequence"] if is_successor else 0
-        guests = [str(guest) for guest in self.log.folded.get("guests") or ()]
-        recent = [guest for guest in guests if self.log.joined(guest).get("sequence", since) >= since]
+        recent = [guest for guest in self.log.guests if self.log.joined(guest).get("sequence", since) >= since]
         return frozenset(map(self.known.name, recent))
 
 

@@ -16,6 +16,9 @@ from .._base.names import spelling, spellings
 from .._base.playbooks import YOUR_NAME, command
 from .._base.reasons import Reason
 from .._cluster.event_log import EventLog, names_of
+from .._cluster.log_records import (
+    GenerationRecord,
+)
 from .observed import remembered
 from .reports import Result, first_address
 
@@ -64,9 +67,7 @@ class _Comparison:
         self._record = log.generation(production.cluster)
         #: A recovery or a declaration has made it production.
         self._is_successor = bool(self._endpoints and (self._record.get("backup") or self._record.get("since")))
-        self._removals = [
-            {**entry, "name": name} for name, entry in log.folded.get("removed", {}).items() if entry.get("out")
-        ]
+        self._removals = {name: entry for name, entry in log.removals.items() if entry.get("out")}
 
     def is_outdated(self) -> bool:
         """Return whether production was replaced or has moved, and the group has none of its members."""
@@ -86,7 +87,7 @@ class _Comparison:
     def _gone(self) -> set[str]:
         """Return the hosts that were removed, or belong to a former production. People may leave them in the group."""
         # A node may have joined again without this collection.
-        removed = [entry for entry in self._removals if not entry.get("seen_since")]
+        removed = [{**entry, "name": name} for name, entry in self._removals.items() if not entry.get("seen_since")]
         gone = self._hosts(removed) - set(self._in_inventory)
         if self._is_successor:
             for _cluster, members in self._log.others():
@@ -95,7 +96,8 @@ class _Comparison:
 
     def _wiped(self) -> list[str]:
         """Return the hosts of the group that have left a living cluster. They were wiped, and stand by."""
-        wiped = self._hosts([entry for entry in self._removals if entry["kind"] == "set_aside"])
+        set_aside = [{**entry, "name": name} for name, entry in self._removals.items() if entry["kind"] == "set_aside"]
+        wiped = self._hosts(set_aside)
         return [host for host in self._listed if host in wiped]
 
     def _hosts(self, nodes: t.Sequence[Result]) -> set[str]:
@@ -194,7 +196,7 @@ def endpoints_of(members: t.Sequence[Result], names: Names) -> list[Answer]:
     return found
 
 
-def _since(record: Result) -> str:
+def _since(record: GenerationRecord) -> str:
     when = f" since {record['accepted_at']}" if record.get("accepted_at") else ""
     return when + (f" (accepted by {record['accepted_by']})" if record.get("accepted_by") else "")
 

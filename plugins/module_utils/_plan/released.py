@@ -16,6 +16,9 @@ from .._base.names import several, spellings
 from .._base.playbooks import command
 from .._base.reasons import Reason, Reasons, passed_on, split
 from .._cluster import versions
+from .._cluster.log_records import (
+    FoldedLog,
+)
 from .._lifecycle import responses
 from .._lifecycle.wording import sentences
 from . import plan_wording, planner, states
@@ -126,7 +129,7 @@ def _candidates(goal: Goal, site: Site, planned: Plan) -> list[str]:
 
 
 def preparation_steps(
-    state: Result, _cluster: Result, folded: Result, _name: str, rejoin: bool = False, rotated_at: str = ""
+    state: Result, _cluster: Result, folded: FoldedLog, _name: str, rejoin: bool = False, rotated_at: str = ""
 ) -> list[str]:
     """Return the steps that are left until a node is a DR node. ``state`` has the cluster and the name, too."""
     log = {"": {"known": True, "folded": folded}} if folded else {}

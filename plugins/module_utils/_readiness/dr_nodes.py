@@ -14,7 +14,6 @@ from .._base.cron import CronError
 from .._base.cron import parse as parse_schedule
 from .._base.documents import utc_seconds, utc_text
 from .._base.playbooks import command, is_placeholder, prepare, rehearse
-from .._cluster.event_log import EventLog
 from .._plan import states
 from .._plan.backups import PassedOver, best, passed_over, surely_opens
 from .._plan.requests import utc
@@ -81,9 +80,7 @@ def candidate(known: Situation, host: StandBy, site: Site) -> Candidate:
     If the host does not report its machine or release, those of its last sealed copy of the master key count.
     """
     copies = (sealed for backup in reversed(known.backups) for sealed in backup.get("sealed_for") or ())
-    last: Result = next(
-        (sealed for sealed in copies if sealed["node"] == host.name), EventLog(known.folded).left(host.name)
-    )
+    last: Result = next((sealed for sealed in copies if sealed["node"] == host.name), known.event_log.left(host.name))
     machine, release = (str(host.state.get(key) or last.get(key) or "") for key in ("platform_id", "version"))
     node = Node(host.name, machine or host.name, release)
     backup = best(site, node)
@@ -201,7 +198,7 @@ def _key_fact(known: Situation, dr_node: Candidate, backup: Backup) -> Fact:
     """
     name = dr_node.host.name
     joined = _joined(known, dr_node.host.name)
-    golden = {str(pair.get("id")) for pair in known.folded.get("golden") or () if pair.get("node") == name}
+    golden = known.event_log.find_golden_backups(name)
     proofs = _proofs(known, name, golden)
     sure = _confirmed(known, "MASTER_KEY", name, f"{name} can decrypt scheduled backups", proofs)
     if sure is not None:
@@ -221,7 +218,7 @@ def _identity_facts(known: Situation, dr_node: Candidate) -> list[Fact]:
     """
     name = dr_node.host.name
     state = dr_node.host.state
-    record = EventLog(known.folded).joined(name)
+    record = known.event_log.joined(name)
     found = []
     for code, key, what, remedy in (
         ("NODE_RELEASE", "version", "runs DSM", "Set dsm_version_argv to a command that prints the release."),
@@ -241,15 +238,15 @@ def _identity_facts(known: Situation, dr_node: Candidate) -> list[Fact]:
 
 
 def _joined(known: Situation, name: str) -> str:
-    return str(EventLog(known.folded).joined(name).get("joined_at") or "")
+    return str(known.event_log.joined(name).get("joined_at") or "")
 
 
 def _proofs(known: Situation, name: str, but: t.Container[str]) -> list[str]:
     """Return when the node has opened a backup since it joined last, except for the backups in ``but``."""
-    opened = ((known.folded.get("since_join") or {}).get(name) or {}).get("opened") or ()
+    opened = known.event_log.find_backups_opened_since_join(name)
     return [
         str(proof["recorded_at"])
-        for proof in known.folded.get("proved") or ()
+        for proof in known.event_log.proofs
         if proof.get("node") == name and proof.get("backup") in opened and proof.get("backup") not in but
     ]
 

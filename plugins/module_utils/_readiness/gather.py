@@ -14,12 +14,13 @@ from dataclasses import replace
 from .._base import cron, disk
 from .._base.errors import Refused
 from .._base.playbooks import prepare
+from .._cluster.event_log import EventLog
 from .._store import freshness, ledger
 from .._store.info import info
 from .._store.store import ClusterStore, identities
 from . import drills, kits
 from .judgement import judge
-from .situation import VERDICTS, Result, Situation, StandBy
+from .situation import VERDICTS, Situation, StandBy
 
 
 def reports(
@@ -43,10 +44,11 @@ def reports(
     for store in stores:
         chain = store.ledger.chain()
         folded = ledger.fold(chain.events).as_dict()
+        log = EventLog(folded)
         looked = bool(seen.production or seen.standby)
-        own = looked and (len(stores) == 1 or _is_about(store, folded, seen))
+        own = looked and (len(stores) == 1 or _is_about(store, log, seen))
         known = replace(
-            seen if own else _not_queried(folded, seen),
+            seen if own else _not_queried(log, seen),
             now=now + behind,
             behind=behind,
             cluster_id=store.identity.cluster_id,
@@ -73,20 +75,20 @@ def reports(
     )
 
 
-def _is_about(store: ClusterStore, folded: Result, seen: Situation) -> bool:
+def _is_about(store: ClusterStore, log: EventLog, seen: Situation) -> bool:
     """Return whether this run queried this cluster, if the store has several."""
     fingerprint = seen.production.get("fingerprint")
     if fingerprint:
         return store.identity.generation_of(fingerprint) is not None
-    return any(host.name in folded["joins"] for host in seen.standby)
+    return any(host.name in log.joins for host in seen.standby)
 
 
-def _not_queried(folded: Result, seen: Situation) -> Situation:
+def _not_queried(log: EventLog, seen: Situation) -> Situation:
     """Return what is known about a cluster that this run did not query: the targets, and the DR nodes in the event
     log."""
     silence = "this inventory does not have it"
-    members = {str(member.get("name")) for member in folded.get("accepted_members") or ()}
-    prepared = [name for name, removal in folded["removed"].items() if removal.get("kind") == "set_aside"]
+    members = {str(member.get("name")) for member in log.accepted_members}
+    prepared = [name for name, removal in log.removals.items() if removal.get("kind") == "set_aside"]
     nodes = [StandBy(name, "dr", silence=silence) for name in prepared if name not in members]
     targets = Situation(data_loss_target=seen.data_loss_target, recovery_time_target=seen.recovery_time_target)
     return replace(targets, standby=nodes, silence=silence, inventory=False)

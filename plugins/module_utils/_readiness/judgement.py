@@ -14,7 +14,6 @@ import typing as t
 
 from .._base.documents import utc_seconds, utc_text
 from .._base.playbooks import YOUR_NAME, command, option, prepare, rehearse
-from .._cluster.event_log import EventLog
 from .._plan.backups import certainty, newest_first, why_not_on
 from .._plan.observed import remembered
 from .._plan.observed_backups import Times
@@ -241,7 +240,7 @@ def _no_recovery(known: Situation) -> Fact:
         return Fact("NO_RECOVERY", known.cluster_id, BAD, OBSERVED, "no DR node can restore a backup", prepare(node))
     message = "no DR node: if this site is lost, no other host can open its backups"
     remedy = f"Add an empty host to dsm_dr_nodes, then: {prepare()}"
-    log = EventLog(known.folded)
+    log = known.event_log
     current = log.generation(log.production)
     former = sorted(
         (standby for standby in known.standby if standby.role == "former"), key=lambda standby: not standby.state
@@ -283,10 +282,10 @@ def _nodes(known: Situation) -> list[dict[str, t.Any]]:
             "name": str(member.get("name")),
             "role": "production",
             "datacenter": str(member.get("datacenter") or ""),
-            "version": str(known.production.get("version") or known.folded.get("version") or ""),
+            "version": str(known.production.get("version") or known.event_log.version),
             "alive": bool(member.get("ready")) and str(member.get("ring") or "U")[0] == "U" if live else None,
         }
-        for member in live or known.folded.get("accepted_members") or ()
+        for member in live or known.event_log.accepted_members
     ]
     names = {member["name"] for member in members}
     return members + [
@@ -352,7 +351,7 @@ def _site_facts(known: Situation) -> list[Fact]:
         message = f"production responds and runs DSM {known.production.get('version') or '(unknown)'}"
         found.append(Fact("PRODUCTION", known.cluster_id, GOOD, OBSERVED, message, "", utc_text(known.now)))
     else:
-        seen = known.folded.get("observed_at")
+        seen = known.event_log.observed_at
         why = known.silence or "no member was asked"
         message = f"production could not be checked from here: {why}. This report relies on the event log"
         found.append(Fact("PRODUCTION", known.cluster_id, AT_RISK, UNKNOWN, message, command("cluster_status"), seen))
@@ -406,7 +405,7 @@ def _kit_facts(known: Situation) -> list[Fact]:
     if not built:
         message = "there is no recovery kit, and without one a recovery needs AWX or this controller"
         return [Fact("NO_RECOVERY_KIT", known.cluster_id, AT_RISK, OBSERVED, message, remedy)]
-    changed = changed_at(EventLog(known.folded))
+    changed = changed_at(known.event_log)
     outdated = changed and utc_seconds(changed) > built
     if outdated or known.now > until:
         why = "from before production changed" if outdated else late

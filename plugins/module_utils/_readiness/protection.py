@@ -31,7 +31,7 @@ class Protection:
     def __init__(self, known: Situation) -> None:
         self._known = known
         self._around = known.surroundings
-        self._log = EventLog(known.folded)
+        self._log = known.event_log
         self._since = changed_at(self._log)
 
     def facts(self, dr_node: str, about_dr_nodes: t.Sequence[Fact], about_kit: t.Sequence[Fact]) -> list[Fact]:
@@ -89,7 +89,7 @@ class Protection:
         return self._left("BACKUP_DESTINATION", message, remedy)
 
     def _shipping(self) -> Fact:
-        shipped = (backup for backup in self._known.folded["backups"].values() if backup["verdict"] == "ok")
+        shipped = (backup for backup in self._log.backups.values() if backup["verdict"] == "ok")
         own = (backup for backup in shipped if backup.get("fingerprint") == self._log.production)
         if any(backup["recorded_at"] >= self._since for backup in own):
             return self._done("SHIPPING", "backups of production reach the store")

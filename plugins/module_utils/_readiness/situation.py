@@ -10,6 +10,10 @@ import typing as t
 from dataclasses import dataclass, field
 
 from .._base.documents import Problem
+from .._cluster.event_log import EventLog
+from .._cluster.log_records import (
+    FoldedLog,
+)
 from .._report.heading import DEFAULT_DATA_LOSS
 
 Result = t.Mapping[str, t.Any]
@@ -55,7 +59,7 @@ class Situation:
     now: float = 0.0
     cluster_id: str = ""
     name: str = ""
-    folded: Result = field(default_factory=dict)
+    folded: FoldedLog = field(default_factory=FoldedLog)
     log: Result = field(default_factory=dict)
     backups: t.Sequence[Result] = ()
     standby: t.Sequence[StandBy] = ()
@@ -78,6 +82,11 @@ class Situation:
     missing_directories: t.Sequence[str] = ()
     store_path: str = ""
     unwritable: str = ""
+
+    @property
+    def event_log(self) -> EventLog:
+        """The event log, for queries."""
+        return EventLog(self.folded)
 
     @property
     def allowed_loss(self) -> int:

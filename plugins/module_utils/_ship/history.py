@@ -89,7 +89,7 @@ class History:
 
     def look_up(self, paths: t.Container[str]) -> None:
         """Read the manifests of the backups that had these paths at their source."""
-        wanted = [name for name, record in self._unread.items() if record["source"].get("path") in paths]
+        wanted = [name for name, record in self._unread.items() if (record["source"] or {}).get("path") in paths]
         if wanted:
             self._read(wanted)
 

@@ -16,6 +16,10 @@ from .._base.names import host_pattern, spellings
 from .._base.offers import adding
 from .._base.reasons import Reason, Reasons
 from .._cluster.event_log import EventLog, names_of
+from .._cluster.log_records import (
+    FoldedLog,
+    JoinRecord,
+)
 from .._store.suspects import IN_DOUBT
 from . import bucket_settings
 from .owners import Place
@@ -32,7 +36,7 @@ _OPENS = {
 
 
 def cluster(
-    folded: Result, seen: Result | None = None, only: Result | None = None, endpoints: t.Iterable[Result] = ()
+    folded: FoldedLog, seen: Result | None = None, only: FoldedLog | None = None, endpoints: t.Iterable[Result] = ()
 ) -> dict[str, t.Any]:
     """Return the cluster whose backups are shipped, and the nodes that can open them.
 
@@ -42,37 +46,36 @@ def cluster(
     :returns: ``cluster`` and ``sealed_for``, options of ``backup_ship``, and ``reasons`` why a run must query members
     """
     seen = seen or {}
-    if not folded and only and _has_one_of(only, endpoints):
+    if not folded and only and _has_one_of(EventLog(only), endpoints):
         folded = only
-    joins = folded.get("joins") or {}
     # The newest generation may be a recovery that is not accepted yet, which has no backups of its own.
     log = EventLog(folded)
     return {
         "cluster": {
             "fingerprint": seen.get("fingerprint", log.production) or "",
-            "version": seen.get("version", folded.get("version")) or "",
+            "version": seen.get("version", log.version) or "",
             "uid": seen.get("uid") or "",
             "generation": seen.get("generation") or log.generation(log.production).get("generation") or 1,
             "members": seen.get("nodes", log.members()) or [],
         },
-        "sealed_for": _sealed_for(joins, seen),
-        "reasons": [reason.as_dict() for reason in _alone_reasons(folded, joins)],
+        "sealed_for": _sealed_for(log.joins, seen),
+        "reasons": [reason.as_dict() for reason in _alone_reasons(log)],
     }
 
 
-def former_cluster(folded: Result) -> dict[str, t.Any]:
+def former_cluster(folded: FoldedLog) -> dict[str, t.Any]:
     """Return the production that was replaced last, as :func:`cluster` takes it in ``seen``; empty if there is none."""
     log = EventLog(folded)
-    retired = [record for record in folded.get("generations") or () if log.is_retired(record["fingerprint"])]
+    retired = [record for record in log.generations if log.is_retired(record["fingerprint"])]
     if not retired:
         return {}
     former = max(retired, key=lambda record: int(record["generation"]))
-    backups = [record for _id, record in sorted(folded["backups"].items())]
+    backups = log.list_backups()
     releases = [record.get("version") for record in backups if record.get("fingerprint") == former["fingerprint"]]
     return {"fingerprint": former["fingerprint"], "version": releases[-1] if releases else "", "nodes": []}
 
 
-def rival_of(folded: Result, on_the_host: str) -> str:
+def rival_of(folded: FoldedLog, on_the_host: str) -> str:
     """Return the cluster whose waiting deliveries may be newer than the recovery on a host.
 
     That is production, or the one before it if the host has production itself. A member that was wiped since has not.
@@ -85,17 +88,17 @@ def rival_of(folded: Result, on_the_host: str) -> str:
     return str(former.get("fingerprint") or log.production or "")
 
 
-def _has_one_of(folded: Result, endpoints: t.Iterable[Result]) -> bool:
+def _has_one_of(log: EventLog, endpoints: t.Iterable[Result]) -> bool:
     """Return whether the event log knows a member by the name or the address of one of the endpoints."""
     names: list[str] = []
     for endpoint in endpoints:
         names += [str(endpoint[key]) for key in ("name", "address") if endpoint.get(key)]
     wanted = spellings(names)
-    members = [*EventLog(folded).members(), *folded.get("members", ())]
+    members = [*log.members(), *log.newest_members]
     return any(wanted & names_of(member) for member in members)
 
 
-def _sealed_for(joins: t.Mapping[str, Result], seen: Result) -> list[dict[str, t.Any]]:
+def _sealed_for(joins: t.Mapping[str, JoinRecord], seen: Result) -> list[dict[str, t.Any]]:
     """Return the option ``sealed_for`` of ``backup_ship``: each DR node that has joined the cluster."""
     members = {node["name"] for node in seen.get("nodes") or ()}
     return [
@@ -110,7 +113,7 @@ def _sealed_for(joins: t.Mapping[str, Result], seen: Result) -> list[dict[str, t
     ]
 
 
-def _sealed_release(join: Result, seen: Result, member: bool) -> str:
+def _sealed_release(join: JoinRecord, seen: Result, member: bool) -> str:
     """Return the DSM release for which the node's copy of the master key is sealed.
 
     It is "" if a member may have been upgraded since it joined, because it then has another copy.
@@ -120,15 +123,15 @@ def _sealed_release(join: Result, seen: Result, member: bool) -> str:
     return "" if member and now and now != sealed else sealed
 
 
-def _alone_reasons(folded: Result, joins: t.Iterable[str]) -> list[Reason]:
+def _alone_reasons(log: EventLog) -> list[Reason]:
     """Return the reasons why a run must query the members: the event log does not show who is a member when a snapshot
     starts.
     """
     found = Reasons()
-    if not folded.get("production_fingerprint"):
+    if not log.newest:
         what = "no run that queries the members has shipped to this store yet, so the cluster of the backups is unknown"
         found.add("CLUSTER_UNKNOWN", what, "run ship_backups once from a controller")
-    if moving := ", ".join(sorted(set(joins) - set(folded.get("removed") or ()))):
+    if moving := ", ".join(sorted(set(log.joins) - set(log.removals))):
         what = f"{moving} joined the cluster and did not leave yet, so only a run that queries the members may ship"
         found.add("MEMBERSHIP_CHANGING", what, "let prepare_dr_node finish, or run ship_backups from a controller")
     return found
@@ -140,7 +143,7 @@ def sources(
     login: Result | None = None,
     hashes: Result | None = None,
     skews: Result | None = None,
-    folded: Result | None = None,
+    folded: FoldedLog | None = None,
     fingerprint: str = "",
     accept: t.Container[str] = (),
     former: t.Iterable[Result] = (),
@@ -161,7 +164,7 @@ def sources(
     log = EventLog(folded)
     fingerprint = fingerprint or log.production or ""
     login = login or {}
-    shipped = [record for _id, record in sorted(log.folded.get("backups", {}).items())]
+    shipped = log.list_backups()
     options: list[Result] = []
     places: list[str] = []
     foreign_places: list[str] = []

@@ -21,6 +21,9 @@ from .._base.disk import aside_of, landed_bytes, make_directory, remove_tree, wr
 from .._base.documents import Invalid, utc_text
 from .._base.errors import Refused, Unreadable, refuse_unless_accepted
 from .._base.reasons import Reason
+from .._cluster.log_records import (
+    BackupRecord,
+)
 from .._readiness import drills
 from .._sftp.endpoint import Link
 from .._sftp.ssh import TRANSIENT
@@ -190,7 +193,7 @@ class Replication(Intake):
             self._leave(name, code, f"the copy of the other store cannot be used: {distrust}")
         return offered
 
-    def _wanted_for_repair(self, name: str, mine: Manifest | None, record: State) -> Manifest | None:
+    def _wanted_for_repair(self, name: str, mine: Manifest | None, record: BackupRecord) -> Manifest | None:
         """Return the manifest for a backup that is damaged or lost here, if the other store has a good copy of it.
 
         :param mine: its manifest in this store, if that can be read
@@ -211,7 +214,7 @@ class Replication(Intake):
             return mine if manifest_is_intact else offered
         return None
 
-    def _offered(self, name: str, record: State) -> tuple[Manifest | None, str]:
+    def _offered(self, name: str, record: BackupRecord) -> tuple[Manifest | None, str]:
         """Return the manifest of the other copy, if there is one, or why it is not trusted."""
         if self.there.get(name, {}).get("verdict") == "failed":
             return None, "its verification failed there"

@@ -14,6 +14,9 @@ import typing as t
 from dataclasses import dataclass, field
 
 from .._base.documents import Problem
+from .._cluster.log_records import (
+    BackupRecord,
+)
 from . import backup_time
 from .backup_time import Arrival, Position, Taken
 from .compatibility import Pair, copy_of, copy_of_record, pairs_of
@@ -37,7 +40,7 @@ class Entry:
     problems: list[Problem]
     notes: Notes = NO_NOTES
     verdict: str = "failed"  # or ok, or unverified
-    record: t.Mapping[str, t.Any] = field(default_factory=dict)  # in the event log
+    record: BackupRecord = field(default_factory=BackupRecord)  # in the event log
     pairs: t.Sequence[Pair] = ()  # how sure it is that each node opens it
     content: str = ""  # the same for equal backups; "" without a manifest that can be trusted
     rank: int = 0  # of its cluster, see :meth:`ledger.Folded.rank`

@@ -15,6 +15,9 @@ import re
 import typing as t
 
 from .._base.documents import utc_seconds, utc_text
+from .._cluster.log_records import (
+    BackupRecord,
+)
 from . import sstable
 from .manifest import Manifest
 
@@ -92,7 +95,7 @@ def of_described(backup: Described) -> Taken | None:
     return found if found.latest < math.inf else None
 
 
-def of_record(backup_id: str, record: t.Mapping[str, t.Any]) -> Taken:
+def of_record(backup_id: str, record: BackupRecord) -> Taken:
     """Return the same from the event log, for a backup whose manifest is gone. Its ID has the time of its last file."""
     stamp = _TIME_IN_ID.fullmatch(backup_id)
     try:

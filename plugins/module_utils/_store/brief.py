@@ -15,6 +15,10 @@ import json
 import posixpath
 import typing as t
 
+from .._cluster.log_records import (
+    BackupRecord,
+    FoldedLog,
+)
 from .backup_status import Entry
 from .compatibility import Pair
 from .manifest import Manifest
@@ -94,7 +98,7 @@ def unpacked(result: Result) -> Result:
     return {**result, "backups": backups, "packed": ""}
 
 
-def shortened(folded: Result) -> dict[str, t.Any]:
+def shortened(folded: FoldedLog) -> FoldedLog:
     """Return the state of an event log without deleted backups, and without those that tell nothing new.
 
     Of backups in a row with the same cluster, directory and verdict, the first and the last stay. So do those that
@@ -110,7 +114,7 @@ def shortened(folded: Result) -> dict[str, t.Any]:
     return {**folded, "backups": backups, "pruned": {}}
 
 
-def _origin(record: Result) -> tuple[object, ...]:
+def _origin(record: BackupRecord) -> tuple[object, ...]:
     source = record.get("source") or {}
     directory = posixpath.dirname(str(source.get("path")))
     return record.get("fingerprint"), source.get("host"), directory, record.get("verdict"), record.get("suspect")

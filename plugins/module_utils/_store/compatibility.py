@@ -6,10 +6,13 @@
 
 from __future__ import annotations
 
-from typing import Any, Container, Iterator, Mapping, NamedTuple, Sequence
+from typing import Any, Container, Iterator, NamedTuple, Sequence
 
 from .._base.documents import Problem, utc_seconds
 from .._cluster import versions
+from .._cluster.log_records import (
+    BackupRecord,
+)
 from .backup_time import of_files
 from .manifest import Manifest, Sealed
 from .opening import Against, Evidence, opens
@@ -52,7 +55,7 @@ def copy_of(manifest: Manifest) -> Copy:
     return Copy(manifest.id, manifest.snapshot_started, oldest, manifest.sealed_for, manifest.version or "", attested)
 
 
-def copy_of_record(backup_id: str, backup: Mapping[str, Any]) -> Copy:
+def copy_of_record(backup_id: str, backup: BackupRecord) -> Copy:
     """Return the same facts from the event log's record of a backup."""
     sealed_for = tuple(
         Sealed(

@@ -10,12 +10,29 @@ be older than the events before it. If they contradict each other, the interpret
 
 from __future__ import annotations
 
-from typing import Any, Container, Dict, Iterable, Sequence
+from typing import Any, Container, Iterable, Sequence, TypeVar, cast
 
 from .._cluster import versions
+from .._cluster.log_records import (
+    AttemptRecord,
+    AttemptsSinceJoin,
+    BackupRecord,
+    BackupStartRecord,
+    ClusterRecord,
+    EventRecord,
+    FoldedLog,
+    GenerationRecord,
+    GoldenPair,
+    JoinRecord,
+    MemberRecord,
+    MoveRecord,
+    PruneRecord,
+    RemovalRecord,
+    TrialRecord,
+)
 from .compatibility import classify, copy_of_record
 from .events import Event, adds_generation, is_recovery, make, read, understood
-from .manifest import BACKUP_ID
+from .manifest import BACKUP_ID, Sealed
 from .space import Room
 from .suspects import IN_DOUBT, is_cleared_with
 
@@ -25,10 +42,8 @@ __all__ = ("STRAY", "Event", "Folded", "fold", "make", "passed_over", "read", "w
 OWN, EARLIER, STRAY = 1, 0, -1
 #: Failures that reading single files does not show, so that it cannot clear them. "" stands for an unknown one.
 _STRUCTURAL = frozenset(("", "BAD_CONTENTS", "COMPONENT_MISSING", "LEDGER_BROKEN", "TRUNCATED"))
-_RETURNED = """members version observed_at production_fingerprint generations accepted_fingerprint accepted_members
-    guests joins removed exchanged trials backups pruned proved unopened clusters since_join started golden move"""
 
-Table = Dict[str, Dict[str, Any]]
+_Record = TypeVar("_Record", bound=EventRecord)
 
 
 def fold(events: Iterable[Event]) -> Folded:
@@ -45,29 +60,29 @@ class Folded:
         self.observed_at: str | None = None
         self.production_fingerprint: str | None = None  # of the cluster that was observed or recovered last
         self.accepted_fingerprint: str | None = None
-        self.joins: Table = {}
-        self.removed: Table = {}
-        self.exchanged: Table = {}
-        self.trials: Table = {}
-        self.backups: Table = {}
-        self.pruned: Table = {}
-        self.clusters: Table = {}
-        self.since_join: Table = {}
-        self.proved: list[dict[str, Any]] = []
-        self.unopened: list[dict[str, Any]] = []
-        self.started: dict[str, Any] | None = None
-        self.move: dict[str, Any] | None = None  # of production, from before its first step until after its last
+        self.joins: dict[str, JoinRecord] = {}
+        self.removed: dict[str, RemovalRecord] = {}
+        self.exchanged: dict[str, JoinRecord] = {}
+        self.trials: dict[str, TrialRecord] = {}
+        self.backups: dict[str, BackupRecord] = {}
+        self.pruned: dict[str, PruneRecord] = {}
+        self.clusters: dict[str, ClusterRecord] = {}
+        self.since_join: dict[str, AttemptsSinceJoin] = {}
+        self.proved: list[AttemptRecord] = []
+        self.unopened: list[AttemptRecord] = []
+        self.started: BackupStartRecord | None = None
+        self.move: MoveRecord | None = None  # of production, from before its first step until after its last
         self.opened: set[tuple[str, str]] = set()  # backup and node of each proof
         self.first_shipped: dict[str, tuple[int, str]] = {}  # digest -> number and time, even if it was pruned
-        self._generations: Table = {}
+        self._generations: dict[str, GenerationRecord] = {}
         self._serving: str | None = None  # fingerprint of the newest generation
-        self._members: Table = {}  # of production_fingerprint
-        self._home: Table = {}  # members of accepted_fingerprint
-        self._restored_on: Table = {}  # fingerprint of a recovery -> its first node
+        self._members: dict[str, MemberRecord] = {}  # of production_fingerprint
+        self._home: dict[str, MemberRecord] = {}  # members of accepted_fingerprint
+        self._restored_on: dict[str, MemberRecord] = {}  # fingerprint of a recovery -> its first node
         self._guests: set[str] = set()
         self._out_here: set[str] = set()  # nodes whose removal this store recorded itself
         self._slices: dict[str, list[Any] | None] = {}
-        self._suspects: Table = {}  # backups that arrived as suspect, even if they were pruned
+        self._suspects: dict[str, dict[str, Any]] = {}  # backups that arrived as suspect, even if they were pruned
         self._vouched: dict[str, str] = {}  # backup that was cleared or proved -> the newest backup at that time
         self._newest = ""
 
@@ -83,11 +98,33 @@ class Folded:
         self.accepted_members = list(self._home.values())
         return self
 
-    def as_dict(self) -> dict[str, Any]:
-        return {name: getattr(self, name) for name in _RETURNED.split()}
+    def as_dict(self) -> FoldedLog:
+        return {
+            "members": self.members,
+            "version": self.version,
+            "observed_at": self.observed_at,
+            "production_fingerprint": self.production_fingerprint,
+            "generations": self.generations,
+            "accepted_fingerprint": self.accepted_fingerprint,
+            "accepted_members": self.accepted_members,
+            "guests": self.guests,
+            "joins": self.joins,
+            "removed": self.removed,
+            "exchanged": self.exchanged,
+            "trials": self.trials,
+            "backups": self.backups,
+            "pruned": self.pruned,
+            "proved": self.proved,
+            "unopened": self.unopened,
+            "clusters": self.clusters,
+            "since_join": self.since_join,
+            "started": self.started,
+            "golden": self.golden,
+            "move": self.move,
+        }
 
     @property
-    def golden(self) -> list[dict[str, Any]]:
+    def golden(self) -> list[GoldenPair]:
         """Every pair (backup, node) whose snapshot started while the node was a verified member, oldest first."""
         found = []
         # Sort by id, because a second store records the newest backup first.
@@ -95,11 +132,9 @@ class Folded:
             if not any(node.get("member") for node in backup.get("sealed_for") or ()):
                 continue
             copy = copy_of_record(name, backup)
-            facts = {key: backup.get(key) for key in ("snapshot_started", "verdict", "sequence")}
             for sealed in copy.sealed_for:
                 if classify(copy._replace(sealed_for=(sealed,)), sealed.node).kind == "golden":
-                    sealed_for = {key: value for key, value in vars(sealed).items() if key != "member"}
-                    found.append({"id": name, **sealed_for, **facts})
+                    found.append(_make_golden_pair(name, backup, sealed))
         return found
 
     def is_cleared(self, backup: str) -> bool:
@@ -133,9 +168,10 @@ class Folded:
     # -- nodes of production ----------------------------------------------------------------------------------------
     def _on_observed_members(self, event: Event) -> None:
         fingerprint = event.data["fingerprint"]
+        listed: list[MemberRecord] = event.data["members"]
         seen = {
-            item["name"]: dict(item)
-            for item in event.data["members"]
+            item["name"]: item.copy()
+            for item in listed
             if not (event.replicated and self.removed.get(item["name"], {}).get("out"))
         }
         if fingerprint == self.accepted_fingerprint:
@@ -158,17 +194,17 @@ class Folded:
         for name in seen:
             self._upgraded(name, event)
             # The node joined production again, or the members were queried before it was removed.
-            self.removed.get(name, {}).update(seen_since=True)
+            self.removed.get(name, {}).update({"seen_since": True})
 
     def _note_move(self, event: Event) -> None:
         """Only a run that moves production tells of the move. Other lists of members leave it as it is."""
-        move = event.data.get("move")
+        move: MoveRecord | None = event.data.get("move")
         if move is not None:
-            self.move = dict(move) if move.get("hosts") else None
+            self.move = move.copy() if move.get("hosts") else None
 
     def _on_joined(self, event: Event) -> None:
         name = event.subject
-        self.joins[name] = _stamped(event)
+        self.joins[name] = _make_record(event, JoinRecord())
         self.since_join.pop(name, None)
         if event.replicated and name in self._out_here:
             return
@@ -183,7 +219,8 @@ class Folded:
         name = event.subject
         if event.kind == "removed":
             self._upgraded(name, event)
-        self.removed.setdefault(name, {}).update(_stamped(event), kind=event.kind, out=True, seen_since=False)
+        removal = _make_record(event, RemovalRecord(kind=event.kind, out=True, seen_since=False))
+        self.removed.setdefault(name, {}).update(removal)
         self._members.pop(name, None)
         self._home.pop(name, None)
         self._guests.discard(name)
@@ -197,17 +234,17 @@ class Folded:
         self._on_removed(event)
         if event.data.get("moved"):
             production = self._generations.get(self.accepted_fingerprint or "", {})
-            production.update(moved_at=event.time, home=bool(event.data.get("home")))
+            production.update({"moved_at": event.time, "home": bool(event.data.get("home"))})
 
     def _on_expanded(self, event: Event) -> None:
         name = event.subject
         if event.replicated and name in self._out_here:
             return
         self._note_exchange(event)
-        self.removed.get(name, {}).update(out=False)
+        self.removed.get(name, {}).update({"out": False})
         if name in self.joins and event.data.get("joined_at"):
             # The machine or its release may be another one than when it was prepared.
-            self.joins[name] = _stamped(event)
+            self.joins[name] = _make_record(event, JoinRecord())
         self._guests.discard(name)
         self._members.setdefault(name, _member(event))
         if self._serving == self.accepted_fingerprint:
@@ -229,7 +266,7 @@ class Folded:
             removal["out"] = removal["out"] and event.replicated and node in self._out_here
 
     def _on_fenced(self, event: Event) -> None:
-        self._generations.get(event.data["fingerprint"], {}).update(fenced=True)
+        self._generations.get(event.data["fingerprint"], {}).update({"fenced": True})
 
     def _on_accepted(self, event: Event) -> None:
         """Make a cluster production: a recovery, or one that a person has declared to be it."""
@@ -249,14 +286,14 @@ class Folded:
             # Of several recoveries, a person has chosen an earlier one. Its other nodes are recorded later.
             first_node = self._restored_on[fingerprint]
             self._serving = self.production_fingerprint = fingerprint
-            self._members = {first_node["name"]: dict(first_node)}
-        generation.update(accepted=True, accepted_at=event.time, accepted_by=str(event.data.get("by") or ""))
+            self._members = {first_node["name"]: first_node.copy()}
+        generation.update({"accepted": True, "accepted_at": event.time, "accepted_by": str(event.data.get("by") or "")})
         if event.data.get("home"):
             generation["home"] = True
         generation["generation"] = self._number_when_accepted(event, generation, was_production=generation is former)
         if takes_over and is_declared:
             # Its nodes are recorded by the next event.
-            generation.update(fenced=False, called_off=False, since=event.sequence)
+            generation.update({"fenced": False, "called_off": False, "since": event.sequence})
             self._serving = self.production_fingerprint = fingerprint
             self._members = {}
 
@@ -268,12 +305,12 @@ class Folded:
             self.accepted_fingerprint = fingerprint
             self._home = dict(self._members)
 
-    def _number_when_accepted(self, event: Event, generation: dict[str, Any], was_production: bool) -> int:
+    def _number_when_accepted(self, event: Event, generation: GenerationRecord, was_production: bool) -> int:
         """Return the number that a generation has after an event ``accepted``."""
         stated: int = event.data.get("generation") or 0
-        current: int = generation["generation"]
+        current = generation["generation"]
         if not was_production:
-            highest: int = max(other["generation"] for other in self._generations.values())
+            highest = max(other["generation"] for other in self._generations.values())
             return stated or highest + 1
         if event.data.get("declared"):
             # The nodes of another cluster may have got a higher number while this store was silent.
@@ -282,25 +319,25 @@ class Folded:
 
     def _on_trial_created(self, event: Event) -> None:
         self._note_drill(event)
-        self.trials[event.subject] = _stamped(event, open=True)
+        self.trials[event.subject] = _make_record(event, TrialRecord(open=True))
 
     def _on_trial_reset(self, event: Event) -> None:
         fingerprint = event.data.get("fingerprint")
         refused = event.data.get("did_not_open")
-        self.trials.setdefault(event.subject, {}).update(_stamped(event), open=False)
+        self.trials.setdefault(event.subject, {}).update(_make_record(event, TrialRecord(open=False)))
         if fingerprint:
             self._cluster(str(fingerprint))["called_off"] = bool(event.data.get("called_off"))
         if refused:
             self._since_join(event.subject)["did_not_open"].append(str(refused))
-            self.unopened.append(_stamped(event, node=event.subject, backup=str(refused)))
+            self.unopened.append(_make_record(event, AttemptRecord(node=event.subject, backup=str(refused))))
         if event.data.get("called_off") and fingerprint not in (None, self.accepted_fingerprint):
-            self._generations.get(str(fingerprint), {}).update(called_off=True)
+            self._generations.get(str(fingerprint), {}).update({"called_off": True})
             if self._serving == fingerprint and self.accepted_fingerprint is not None:
                 self._serving = self.production_fingerprint = self.accepted_fingerprint
                 self._members = dict(self._home)
 
     def _on_proved(self, event: Event) -> None:
-        self.proved.append(_stamped(event, node=event.subject))
+        self.proved.append(_make_record(event, AttemptRecord(node=event.subject)))
         self.opened.add((event.data["backup"], event.subject))
         # Keys that work do not show which of two clusters has made a backup.
         if IN_DOUBT not in self._suspects.get(event.data["backup"], {}).get("suspect", ()):
@@ -311,10 +348,10 @@ class Folded:
 
     # -- backups ----------------------------------------------------------------------------------------------------
     def _on_backup_started(self, event: Event) -> None:
-        self.started = _stamped(event)
+        self.started = _make_record(event, BackupStartRecord())
 
     def _on_shipped(self, event: Event) -> None:
-        self.backups[event.subject] = _stamped(event, verdict="unverified")
+        self.backups[event.subject] = _make_record(event, BackupRecord(verdict="unverified"))
         self._slices.pop(event.subject, None)
         if event.data.get("suspect"):
             self._suspects[event.subject] = dict(event.data)
@@ -347,12 +384,12 @@ class Folded:
                 return
         blind = not good and (slices is None or not _STRUCTURAL.isdisjoint(data.get("codes") or [""]))
         self._slices[name] = None if blind else []
-        self.backups.get(name, {}).update(verdict="ok" if good else "failed", verified_at=event.time)
+        self.backups.get(name, {}).update({"verdict": "ok" if good else "failed", "verified_at": event.time})
         if data.get("not_checked") is not None:
-            self.backups.get(name, {}).update(not_checked=data["not_checked"])
+            self.backups.get(name, {}).update({"not_checked": data["not_checked"]})
 
     def _on_pruned(self, event: Event) -> None:
-        self.pruned[event.subject] = _stamped(event)
+        self.pruned[event.subject] = _make_record(event, PruneRecord())
         self.backups.pop(event.subject, None)
 
     # -- helpers ----------------------------------------------------------------------------------------------------
@@ -372,16 +409,16 @@ class Folded:
         machine = join.data.get("platform_id")
         known_machines = [records.get(name, {}).get("platform_id") for records in (self.removed, self.exchanged)]
         if name in self.removed and machine and machine not in known_machines:
-            self.exchanged[name] = _stamped(join)
+            self.exchanged[name] = _make_record(join, JoinRecord())
 
     def _vouch(self, backup: str, newest: str) -> None:
         self._vouched[backup] = max(backup, newest, self._vouched.get(backup, ""))
 
-    def _cluster(self, fingerprint: str) -> dict[str, Any]:
-        empty = {"accepted": False, "called_off": False, "drill": None, "restored": "", "proved": False}
+    def _cluster(self, fingerprint: str) -> ClusterRecord:
+        empty: ClusterRecord = {"accepted": False, "called_off": False, "drill": None, "restored": "", "proved": False}
         return self.clusters.setdefault(fingerprint, empty)
 
-    def _since_join(self, node: str) -> dict[str, list[str]]:
+    def _since_join(self, node: str) -> AttemptsSinceJoin:
         return self.since_join.setdefault(node, {"opened": [], "did_not_open": []})
 
     def _note_drill(self, event: Event) -> None:
@@ -399,10 +436,15 @@ class Folded:
     def _add_generation(self, event: Event, backup: str | None) -> None:
         # The first production is observed, and the others get their numbers when they are accepted.
         number = (event.data.get("generation") or 1) if event.kind == "observed_members" else 0
-        new = {"fingerprint": event.data["fingerprint"], "sequence": event.sequence, "backup": backup}
-        self._generations.setdefault(
-            new["fingerprint"], dict(new, fenced=False, accepted=not backup, generation=number)
-        )
+        new: GenerationRecord = {
+            "fingerprint": event.data["fingerprint"],
+            "sequence": event.sequence,
+            "backup": backup,
+            "fenced": False,
+            "accepted": not backup,
+            "generation": number,
+        }
+        self._generations.setdefault(new["fingerprint"], new)
 
 
 def passed_over(events: Iterable[Event], here: Container[str]) -> set[str]:
@@ -427,10 +469,26 @@ def wanted_room(events: Sequence[Event]) -> Room:
     return Room()
 
 
-def _stamped(event: Event, **more: Any) -> dict[str, Any]:
-    return dict(event.data, sequence=event.sequence, recorded_at=event.time, run_id=event.run_id, **more)
+def _make_record(event: Event, added: _Record) -> _Record:
+    """Return the data of an event with more values, as a record of their type."""
+    stamp = EventRecord(sequence=event.sequence, recorded_at=event.time, run_id=event.run_id)
+    # The data is JSON from the store, which understood() has checked against the form of its kind.
+    return cast(_Record, {**event.data, **stamp, **added})
 
 
-def _member(event: Event) -> dict[str, Any]:
+def _make_golden_pair(backup_id: str, backup: BackupRecord, sealed: Sealed) -> GoldenPair:
+    return {
+        "id": backup_id,
+        "node": sealed.node,
+        "platform_id": sealed.platform_id,
+        "version": sealed.version,
+        "joined_at": sealed.joined_at,
+        "snapshot_started": backup.get("snapshot_started"),
+        "verdict": backup["verdict"],
+        "sequence": backup["sequence"],
+    }
+
+
+def _member(event: Event) -> MemberRecord:
     data = event.data
     return {"name": event.subject, "addresses": list(data.get("addresses") or []), "host_id": data.get("host_id") or ""}

@@ -1,0 +1,178 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The shapes of the folded event log and of its records. The ``RETURN`` of module ``ledger`` explains them. Pure.
+
+No key is required: events of older releases lack some, released filters take parts of a log, and an empty record
+stands for an unknown one. Of the data of an event, only the values that are read are listed.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+
+class EventRecord(t.TypedDict, total=False):
+    """What is added to the data of each event."""
+
+    sequence: int
+    recorded_at: str
+    run_id: str
+
+
+class MachineRecord(t.TypedDict, total=False):
+    """What a copy of the master key is sealed for."""
+
+    platform_id: str | None
+    version: str | None
+
+
+class NodeRecord(t.TypedDict, total=False):
+    """How a node is recognised, apart from its name."""
+
+    addresses: list[str] | None
+    host_id: str | None
+
+
+class MemberRecord(NodeRecord, total=False):
+    name: str
+    datacenter: str | None
+    ready: bool | None
+    ring: str | None
+
+
+class JoinRecord(EventRecord, MachineRecord, NodeRecord, total=False):
+    joined_at: str | None
+
+
+class RemovalRecord(EventRecord, MachineRecord, NodeRecord, total=False):
+    kind: str  # of the event: removed or set_aside
+    out: bool  # the node has not come back
+    seen_since: bool  # a later list of members has it
+
+
+class MoveRecord(t.TypedDict, total=False):
+    hosts: list[str]
+    target: str | None
+    leaving: list[str] | None
+    dead: list[str] | None
+    machines: list[MachineRecord] | None
+    redirected: bool | None
+
+
+class GenerationRecord(t.TypedDict, total=False):
+    """A production cluster, or a recovery of it."""
+
+    fingerprint: str
+    sequence: int
+    generation: int
+    backup: str | None  # that it was restored from
+    since: int  # the event that declared it to be production
+    fenced: bool
+    called_off: bool
+    accepted: bool
+    accepted_at: str
+    accepted_by: str
+    moved_at: str
+    home: bool
+    members: list[MemberRecord]  # when it was replaced
+
+
+class ClusterRecord(t.TypedDict, total=False):
+    accepted: bool
+    called_off: bool
+    drill: bool | None
+    restored: str
+    proved: bool
+
+
+class TrialRecord(EventRecord, total=False):
+    open: bool
+
+
+class AttemptRecord(EventRecord, MachineRecord, total=False):
+    """A node has tried to open a backup."""
+
+    node: str
+    backup: str
+
+
+class AttemptsSinceJoin(t.TypedDict, total=False):
+    opened: list[str]
+    did_not_open: list[str]
+
+
+class BackupStartRecord(EventRecord, total=False):
+    snapshot_started: str | None
+    members: list[MemberRecord] | None
+
+
+class SealRecord(MachineRecord, total=False):
+    node: str
+    joined_at: str | None
+    member: bool | None
+
+
+class SourceRecord(t.TypedDict, total=False):
+    host: str
+    path: str
+
+
+class BackupRecord(EventRecord, total=False):
+    fingerprint: str | None
+    version: str | None
+    digest: str | None
+    manifest: str | None
+    source: SourceRecord | None
+    sealed_for: list[SealRecord] | None
+    snapshot_started: str | None
+    snapshot_source: str | None
+    oldest_mtime: int | None
+    clock_skew: int | None
+    suspect: list[str]
+    verdict: str
+    verified_at: str
+    not_checked: str
+
+
+class PruneRecord(EventRecord, total=False):
+    verdict: str | None
+    key: str | None
+
+
+class GoldenPair(MachineRecord, total=False):
+    """A backup, and a node that was a member when its snapshot started."""
+
+    id: str
+    node: str
+    joined_at: str | None
+    snapshot_started: str | None
+    verdict: str
+    sequence: int
+
+
+class FoldedLog(t.TypedDict, total=False):
+    """The result ``folded``. Read it through :class:`event_log.EventLog`."""
+
+    members: list[MemberRecord]
+    version: str
+    observed_at: str | None
+    production_fingerprint: str | None
+    generations: list[GenerationRecord]
+    accepted_fingerprint: str | None
+    accepted_members: list[MemberRecord]
+    guests: list[str]
+    joins: dict[str, JoinRecord]
+    removed: dict[str, RemovalRecord]
+    exchanged: dict[str, JoinRecord]
+    trials: dict[str, TrialRecord]
+    backups: dict[str, BackupRecord]
+    pruned: dict[str, PruneRecord]
+    proved: list[AttemptRecord]
+    unopened: list[AttemptRecord]
+    clusters: dict[str, ClusterRecord]
+    since_join: dict[str, AttemptsSinceJoin]
+    started: BackupStartRecord | None
+    golden: list[GoldenPair]
+    move: MoveRecord | None
