@@ -11,6 +11,7 @@ import pytest
 from module_run import run
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.info import info
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
@@ -56,3 +57,44 @@ def test_backups_of_a_release_have_the_times_of_their_data(tmp_path: Path) -> No
     entries = ClusterStore.require(str(tmp_path / "dsm-store")).entries()
     times = [[utc_text(moment)[11:19] for moment in entry.taken] for entry in entries]
     assert times == [["11:29:24", "11:29:24"], ["12:10:00", "12:30:13"], ["12:49:01", "12:49:01"]]
+
+
+#: Of release 4433f63: taken while dr1 was a member; scheduled, and restored on dr1 twice; taken after the failover
+PREPARED, RESTORED, AFTER = "00000001-20261230T232418Z", "00000002-20261230T232421Z", "00000003-20261230T234953Z"
+
+
+@pytest.fixture
+def store_after_a_failover(tmp_path: Path) -> str:
+    with tarfile.open(Path(__file__).parent / "stores" / "4433f63.tar.gz") as archive:
+        archive.extractall(tmp_path, filter="data")
+    return str(tmp_path / "dsm-store")
+
+
+def test_a_store_of_release_4433f63_has_the_same_backups(store_after_a_failover: str) -> None:
+    backups = info(store_after_a_failover, "", "")["backups"]
+    assert [
+        (one["id"], one["digest"][:16], {pair["node"]: pair["kind"] for pair in one["pairs"]}) for one in backups
+    ] == [
+        (PREPARED, "02cc8e4039aceafb", {"dr1": "golden"}),
+        (RESTORED, "5a680aa420b6b97c", {"dr1": "proved"}),
+        (AFTER, "731588cf77405224", {"dr1": "golden"}),
+    ]
+    assert all((one["state"], one["verdict"], one["reasons"]) == ("published", "ok", []) for one in backups)
+
+
+def test_the_event_log_of_release_4433f63_tells_of_the_same_failover(store_after_a_failover: str) -> None:
+    result = run("ledger", {"store": store_after_a_failover, "state": "verified"}).result
+    assert len(result["events"]) == 27
+    log = EventLog(result["folded"])
+    former, recovery = log.generations
+    assert former["fingerprint"].startswith("e5e4fa8a8cddd2f5") and former["fenced"]
+    assert log.is_retired(former["fingerprint"])
+    assert [member["name"] for member in former["members"]] == ["dc1-n1", "dc2-n1", "dc3-n1"]
+    assert recovery["fingerprint"].startswith("0d298f7bb3f07769") and log.production == recovery["fingerprint"]
+    assert (recovery["generation"], recovery["backup"], recovery["accepted_by"]) == (2, RESTORED, "Demo")
+    assert [member["name"] for member in log.members()] == ["dr1", "spare1", "spare2"]
+    assert [backup["fingerprint"] == log.production for backup in log.list_backups()] == [False, False, True]
+    assert log.find_golden_backups("dr1") == {PREPARED, AFTER}
+    assert log.find_backups_opened_since_join("dr1") == [RESTORED, RESTORED]
+    assert [log.is_drill(proof["fingerprint"]) for proof in log.proofs] == [True, False]
+    assert not log.guests and not log.open_recovery and not log.left("dr1")["out"]
