@@ -36,6 +36,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle imp
     join,
     survey_disk,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.surroundings import Inventory
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.bundles import put
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
 
@@ -808,7 +810,7 @@ class Plan(World):
             "goal": "prepare",
             "host": "dr1",
             "seen": {
-                "hosts": [{"name": name, "identity_problems": [], "command_problems": []} for name in (*MEMBERS, *DR)],
+                "hosts": [Host(name)._asdict() for name in (*MEMBERS, *DR)],
                 "reports": {**told, "cluster_info": infos},
                 "store": "store",
                 "second_store": "dsm_second_store",
@@ -816,7 +818,13 @@ class Plan(World):
                 "times": ["", "", 0],
                 "today": "2026-01-01",
                 "people": {"attested": "", "accepted": "", "fenced": {}, "at_home": False, "home_commands": False},
-                "inventory": {},
+                "inventory": Inventory()._asdict(),
+                "runners": {},
+                "redirection_has_parts": False,
+                "redirects_by_tasks": False,
+                "unreadable": [],
+                "recovery_backup_problems": [],
+                "recovery_backup_notes": [],
                 "has_key": False,
                 "has_secrets": False,
                 "this_run": ["", []],
