@@ -11,7 +11,7 @@ import site_playbook
 
 def main() -> None:
     """Run the module from the command line."""
-    site_playbook.simulate()
+    site_playbook.simulate(shortcuts=True)
     from ansible.cli.adhoc import main as run_module
     from ansible.executor.task_queue_manager import TaskQueueManager
 

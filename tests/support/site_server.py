@@ -19,8 +19,10 @@ OUTPUT = "output"
 def main() -> None:
     """Play each line of the standard input (arguments of ``ansible-playbook``), and answer with its exit code."""
     import site_clock
+    import site_shortcuts
 
     site_clock.install()
+    site_shortcuts.install()
     import ansible.cli.playbook  # noqa: F401
     from ansible.plugins import loader
 
