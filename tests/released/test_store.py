@@ -4,11 +4,11 @@
 
 from __future__ import annotations
 
-import tarfile
 from pathlib import Path
 
 import pytest
 from module_run import run
+from tarballs import unpack_tarball
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
@@ -24,8 +24,7 @@ EVENTS = "shipped observed_members joined shipped removed verified verified rest
 
 
 def test_a_store_of_release_0_2_0_has_the_same_backups_and_events(tmp_path: Path) -> None:
-    with tarfile.open(Path(__file__).parent / "stores" / "0.2.0.tar.gz") as archive:
-        archive.extractall(tmp_path, filter="data")
+    unpack_tarball(Path(__file__).parent / "stores" / "0.2.0.tar.gz", tmp_path)
     root = str(tmp_path / "dsm-store")
     backups = info(root, "", "")["backups"]
     assert [
@@ -38,8 +37,7 @@ def test_a_store_of_release_0_2_0_has_the_same_backups_and_events(tmp_path: Path
 
 @pytest.mark.parametrize("packed", sorted(Path(__file__).parent.rglob("*.tar.gz")), ids=lambda path: path.name)
 def test_a_released_store_is_verified_and_pruned_without_loss(packed: Path, tmp_path: Path) -> None:
-    with tarfile.open(packed) as archive:
-        archive.extractall(tmp_path, filter="data")
+    unpack_tarball(packed, tmp_path)
     (identity,) = tmp_path.rglob("store.json")
     store, names = {"store": str(identity.parents[1])}, sorted(one.name for one in identity.parent.glob("backups/*"))
     suspects = int("suspect" in packed.name)
@@ -52,8 +50,7 @@ def test_a_released_store_is_verified_and_pruned_without_loss(packed: Path, tmp_
 
 def test_backups_of_a_release_have_the_times_of_their_data(tmp_path: Path) -> None:
     """The second was made by the schedule, and shipped later."""
-    with tarfile.open(Path(__file__).parent / "stores" / "add5450.tar.gz") as archive:
-        archive.extractall(tmp_path, filter="data")
+    unpack_tarball(Path(__file__).parent / "stores" / "add5450.tar.gz", tmp_path)
     entries = ClusterStore.require(str(tmp_path / "dsm-store")).entries()
     times = [[utc_text(moment)[11:19] for moment in entry.taken] for entry in entries]
     assert times == [["11:29:24", "11:29:24"], ["12:10:00", "12:30:13"], ["12:49:01", "12:49:01"]]
@@ -65,8 +62,7 @@ PREPARED, RESTORED, AFTER = "00000001-20261230T232418Z", "00000002-20261230T2324
 
 @pytest.fixture
 def store_after_a_failover(tmp_path: Path) -> str:
-    with tarfile.open(Path(__file__).parent / "stores" / "4433f63.tar.gz") as archive:
-        archive.extractall(tmp_path, filter="data")
+    unpack_tarball(Path(__file__).parent / "stores" / "4433f63.tar.gz", tmp_path)
     return str(tmp_path / "dsm-store")
 
 

@@ -4,10 +4,10 @@
 
 from __future__ import annotations
 
-import tarfile
 from pathlib import Path
 
 import pytest
+from tarballs import unpack_tarball
 
 from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers import Sshd, run_module, tree
 
@@ -18,8 +18,7 @@ GOLDEN, PINNED, PLAIN, PER_NODE = (f"0000000{n}-202611{n + 19}T103100Z" for n in
 
 @pytest.fixture(params=STORES, ids=lambda path: path.stem)
 def store(request: pytest.FixtureRequest, tmp_path: Path) -> Path:
-    with tarfile.open(request.param) as archive:
-        archive.extractall(tmp_path, filter="data")
+    unpack_tarball(request.param, tmp_path)
     return tmp_path / "dsm-store"
 
 

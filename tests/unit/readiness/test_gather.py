@@ -5,12 +5,12 @@
 from __future__ import annotations
 
 import hashlib
-import tarfile
 import time
 from pathlib import Path
 
 import pytest
 from many_backups import Filler, golden
+from tarballs import unpack_tarball
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_seconds, utc_text
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
@@ -72,8 +72,7 @@ def test_an_empty_store_is_told_from_one_with_other_clusters(tmp_path: Path) -> 
 
 def test_the_store_of_an_earlier_release_has_an_answer_and_keeps_drills(tmp_path: Path) -> None:
     for archive in RELEASED.glob("store-*.tar.gz"):
-        with tarfile.open(archive) as packed:
-            packed.extractall(tmp_path, filter="data")
+        unpack_tarball(archive, tmp_path)
     (log,) = tmp_path.rglob("ledger.jsonl")
     (found,) = gather.reports(str(log.parents[1]), "", "", [], gather.Situation())
     assert found["recovery"]["backup"] and found["verdict"] != "ready"
