@@ -592,7 +592,7 @@ class BackupShip(World):
             "sources": [{"path": f"{drop}/*"}],
             "sealed_for": [dict(SEALED, member=True)],
             "run_id": "run-1",
-            "quiet": 1,
+            "quiet": 0,
             "patience": 0,
         }
 

@@ -25,7 +25,8 @@ from standin.sealing import RowCipher
 SESSION_S = 600
 SYSTEM_ACCOUNT = "System Administration"
 ALL = "all"
-_SCRYPT = {"n": 2**13, "r": 8, "p": 1}
+# The passwords are those of tests, so a login need not be slow.
+_SCRYPT = {"n": 2**4, "r": 8, "p": 1}
 _ADMIN = ["ACCOUNTADMINISTRATOR", "STATEENABLED"]
 _MEMBER_OPS = ("EXPORT", "ENCRYPT", "DECRYPT", "SIGN", "VERIFY", "MACGENERATE", "MACVERIFY", "MANAGE")
 

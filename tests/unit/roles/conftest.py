@@ -14,6 +14,7 @@ import sys
 
 import pytest
 import yaml
+from local_playbook import ANSIBLE_PLAYBOOK
 
 ROLES = pathlib.Path(__file__).resolve().parents[3] / "roles"
 
@@ -41,9 +42,8 @@ def decide_all(tmp_path):
         if not place.exists():
             place.mkdir(parents=True)
             (place / "fortanix_dsm").symlink_to(ROLES.parent)
-        command = pathlib.Path(sys.executable).parent / "ansible-playbook"
         done = subprocess.run(
-            [str(command), "--inventory", "landing,", str(path)],
+            [*ANSIBLE_PLAYBOOK, "--inventory", "landing,", str(path)],
             capture_output=True,
             text=True,
             env={
@@ -87,7 +87,7 @@ def play_store(tmp_path):
             "ANSIBLE_NOCOLOR": "1",
             "LC_ALL": "C.UTF-8",
         }
-        command = [str(pathlib.Path(sys.executable).parent / "ansible-playbook"), "-i", str(inventory), *more]
+        command = [*ANSIBLE_PLAYBOOK, "-i", str(inventory), *more]
         done = subprocess.run(
             [*command, f"kmsops.fortanix_dsm.{playbook}"], capture_output=True, text=True, env=environ, check=False
         )

@@ -10,6 +10,7 @@ import sys
 from pathlib import Path
 
 import yaml
+from local_playbook import ANSIBLE_PLAYBOOK
 from many_backups import Filler
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -45,7 +46,7 @@ def test_the_role_fills_the_second_store_and_is_quiet_then(tmp_path: Path) -> No
     (tmp_path / "play.yml").write_text(yaml.safe_dump([play]))
     done = subprocess.run(
         [
-            str(Path(sys.executable).parent / "ansible-playbook"),
+            *ANSIBLE_PLAYBOOK,
             "-i", "store2,", "-e", "ansible_connection=local", str(tmp_path / "play.yml"),
         ],
         capture_output=True,

@@ -6,8 +6,6 @@ from __future__ import annotations
 
 import pathlib
 
-import pytest
-
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.wording import sentences
 
 ROLES = pathlib.Path(__file__).resolve().parents[3] / "roles"
@@ -75,23 +73,25 @@ def test_preflight_knows_which_python_the_controller_needs_on_the_nodes(decide):
     }
 
 
-@pytest.mark.parametrize(
-    ("ansible", "minimum", "found", "remedy"),
-    [
-        ("2.20.1", "3.8", "3.8", "Python 3.9 or newer, or run this with an ansible-core before 2.20"),
-        ("2.20.1", "3.8", "3.7", "Python 3.9 or newer"),
-        ("2.20.1", "3.9", "3.8", "Python 3.9 or newer"),
-        ("2.19.0", "3.11", "3.10", "Python 3.11 or newer"),
-    ],
-)
-def test_preflight_suggests_an_older_ansible_only_where_that_helps(decide, ansible, minimum, found, remedy):
-    given = {
-        "preflight_ansible_version": ansible,
-        "preflight_python_minimum": minimum,
-        "__preflight_python": {"rc": 0, "stdout": found},
+def test_preflight_suggests_an_older_ansible_only_where_that_helps(decide_all):
+    remedies = {
+        ("2.20.1", "3.8", "3.8"): "Python 3.9 or newer, or run this with an ansible-core before 2.20",
+        ("2.20.1", "3.8", "3.7"): "Python 3.9 or newer",
+        ("2.20.1", "3.9", "3.8"): "Python 3.9 or newer",
+        ("2.19.0", "3.11", "3.10"): "Python 3.11 or newer",
     }
-    (reason,) = decide("preflight", {**GOOD, **given}, "__preflight_reasons")["__preflight_reasons"]
-    assert reason["remedy"].rstrip(".").endswith(remedy)
+    cases = [
+        {
+            **GOOD,
+            "preflight_ansible_version": ansible,
+            "preflight_python_minimum": minimum,
+            "__preflight_python": {"rc": 0, "stdout": found},
+        }
+        for ansible, minimum, found in remedies
+    ]
+    for case, decided in zip(remedies, decide_all("preflight", cases, "__preflight_reasons")):
+        (reason,) = decided["__preflight_reasons"]
+        assert reason["remedy"].rstrip(".").endswith(remedies[case]), case
 
 
 def test_preflight_misses_a_confirmation_an_interpreter_and_a_configuration(decide):

@@ -13,6 +13,7 @@ from typing import Any, Callable
 
 import pytest
 import yaml
+from local_playbook import ANSIBLE_PLAYBOOK
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -77,7 +78,7 @@ def test_the_first_run_tells_whether_it_works(tmp_path: Path, works: bool, log: 
     (tmp_path / "play.yml").write_text(yaml.safe_dump([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
     done = subprocess.run(
         [
-            str(Path(sys.executable).parent / "ansible-playbook"),
+            *ANSIBLE_PLAYBOOK,
             "-i",
             "store1,",
             "-c",

@@ -14,6 +14,7 @@ from typing import Any
 
 import pytest
 import yaml
+from local_playbook import ANSIBLE_PLAYBOOK
 
 ROOT = Path(__file__).resolve().parents[3]
 FIRST = "check_inventory.yml"
@@ -35,7 +36,6 @@ OPTIONAL = {
     "recover_nodes": {"store"},
     "report_readiness": {"dr_nodes"},
 }
-BIN = Path(sys.executable).parent
 
 
 def ansible(tmp_path: Path, *argv: object) -> subprocess.CompletedProcess[str]:
@@ -45,7 +45,7 @@ def ansible(tmp_path: Path, *argv: object) -> subprocess.CompletedProcess[str]:
         (place / "fortanix_dsm").symlink_to(ROOT)
     environ = {**os.environ, "ANSIBLE_HOME": str(tmp_path), "ANSIBLE_COLLECTIONS_PATH": str(tmp_path)}
     done = subprocess.run(
-        [str(BIN / "ansible-playbook"), *map(str, argv)], capture_output=True, text=True, check=False, env=environ
+        [*ANSIBLE_PLAYBOOK, *map(str, argv)], capture_output=True, text=True, check=False, env=environ
     )
     assert "Traceback" not in done.stdout + done.stderr
     return done

@@ -20,7 +20,8 @@ KINDS = {"rsa": "2048", "ecdsa": "384", "ed25519": "256"}
 
 
 def keygen(path: Path, *options: str, phrase: str = "") -> Path:
-    subprocess.run(["ssh-keygen", "-q", "-N", phrase, "-f", str(path), *options], check=True)
+    # One round of the key derivation is read in the same way as the usual 16.
+    subprocess.run(["ssh-keygen", "-q", "-a", "1", "-N", phrase, "-f", str(path), *options], check=True)
     return path
 
 
