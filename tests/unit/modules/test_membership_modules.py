@@ -758,6 +758,8 @@ def test_only_a_node_that_is_known_can_have_been_removed(make):
     assert (result["state"], [one["code"] for one in result["accepted"]]) == ("absent", ["NODE_NAME_UNKNOWN"])
     world.params["testimony"]["ledger"]["folded"]["joins"] = {"dr2": {"addresses": ["203.0.113.12"]}}
     assert world.call(node="dr2").result["state"] == "absent"
+    world.params["testimony"]["ledger"]["folded"]["joins"] = {"dr2": {"addresses": None}}
+    assert world.call(node="dr2").result["state"] == "absent"
     assert world.operations.started == []
 
 
