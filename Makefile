@@ -8,7 +8,8 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
 
-PYTHON ?= python3
+# By default, requirements/make-venv chooses one.
+PYTHON ?=
 BIN := .venv/bin
 # macOS may only have shasum.
 DIGEST := { sha256sum 2>/dev/null || shasum -a 256; } | cut -c1-16
@@ -33,25 +34,27 @@ REDIRECTION := build/redirection/venv/.installed-$(shell { cat requirements/redi
 LINK := build/collections/ansible_collections/kmsops/fortanix_dsm
 LAB := lab/lab
 # Debian packages
-FOR_UNITS := openssh-client openssl gnupg iproute2 chromium promtool zstd lz4
+FOR_TEST := git openssh-client openssl
+FOR_UNITS := git openssh-client openssl gnupg iproute2 chromium promtool zstd lz4
 FOR_SANITY := git shellcheck
 FOR_INTEGRATION := openssh-server iproute2 iptables nftables procps gcc libc6-dev rclone
 FOR_REDIRECTION := bind9 haproxy openssh-client
-FOR_RULEBOOK := default-jre-headless
-# Two at a time, the longest first
-CHECKS := 'sanity lab-build compat-ends lint types reuse search contract'
+FOR_PLAYBOOKS := curl default-jre-headless openssh-client openssl
+ALL_PACKAGES := $(sort $(FOR_UNITS) $(FOR_SANITY) $(FOR_INTEGRATION) $(FOR_REDIRECTION) $(FOR_PLAYBOOKS))
 STORIES := $(patsubst molecule/%/molecule.yml,story-%,$(wildcard molecule/*/molecule.yml))
 # make nightly
-PARTS ?= lint types reuse docs-test sanity contract units integration compat bench-test lab-selftest truth $(STORIES) \
-  rehearsal rehearsal-read-only rehearsal-way-home search explore conform
-# make nightly runs all tests.
-TESTS ?= -m "not nightly"
+PARTS ?= ruff types lint docs-test sanity units system-units core playbooks integration compat bench-test lab-selftest truth \
+  $(STORIES) rehearsal rehearsal-read-only rehearsal-way-home search explore conform
+# SLOW=1 adds the tests that are marked as slow, as make nightly does.
+CHOSEN := $(if $(SLOW),(slow or not slow),not slow)
+PYTEST := $(BIN)/python -m pytest -q -n $(or $(JOBS),2) --dist worksteal
+RUN := $(BIN)/python tests/run --since $(shell date +%s)
 # make search
 SEARCH_MINUTES ?= 1
 # make explore and make conform
 MINUTES ?= 60
 SEED ?= $(shell date -u +%Y%m%d)
-# make test plays the same stories every day, so that its result depends on the commit. make nightly tries new ones.
+# make test-system plays the same stories every day, so that its result depends on the commit. make nightly tries new ones.
 TEST_SEED := 20261226
 
 export PATH := $(CURDIR)/$(BIN):$(PATH)
@@ -61,16 +64,16 @@ export PYTHONDONTWRITEBYTECODE := 1
 # Ansible refuses to run without UTF-8, and tools are parsed: in this locale their output is always the same.
 export LC_ALL := C.UTF-8
 
-.PHONY: help demo docs docs-test venv machine rehearsal test nightly check lint types units contract reuse sanity integration compat compat-ends
-.PHONY: redirection redirection-parts
-.PHONY: search explore conform mutations outputs payload pages bench-test short-stories stories lab lab-build lab-down lab-selftest truth bench bench-playbooks bench-store release awx-test lock clean
+.PHONY: help demo docs docs-test venv machine rehearsal check test test-system nightly
+.PHONY: ruff types quick-units units core playbooks lint sanity system-units integration redirection compat compat-ends
+.PHONY: search explore conform mutations outputs payload pages bench-test stories lab lab-build lab-down lab-selftest truth bench bench-playbooks bench-store release awx-test lock clean
 
 ##@ Start here
 
 demo: $(DEMO) ## A whole disaster with the real playbooks on a simulated site: no root, no containers
 	@build/demo-venv/bin/python tests/demo
 
-rehearsal: machine venv lab-build redirection-parts ## The same in containers, with a stand-in for DSM: root, Debian (SCENARIO=read-only or way-home; V=1 for details)
+rehearsal: machine venv lab-build $(COLLECTIONS) ## The same in containers, with a stand-in for DSM: root, Debian (SCENARIO=read-only or way-home; V=1 for details)
 	@$(BIN)/python lab/rehearse
 
 rehearsal-%: machine venv lab-build
@@ -88,55 +91,72 @@ help: ## Show this list
 
 ##@ Test everything
 
-check: lint types units contract reuse ## Linters, types and unit tests: no root, no lab
+check: venv ## Before a commit: ruff, mypy, and the unit tests but those of roles
+	@requirements/system $(FOR_TEST)
+	@$(RUN) 'quick-units types ruff'
 
-test: machine venv ## Everything that CI runs
-	@requirements/system $(sort $(FOR_UNITS) $(FOR_SANITY) $(FOR_INTEGRATION) $(FOR_REDIRECTION))
-	@SEED=$(TEST_SEED) tests/all $(CHECKS) short-stories units integration
+test: venv ## The first half of CI: no root, no containers, no browser
+	@requirements/system $(FOR_TEST)
+	@$(RUN) 'types ruff' units core
 
-nightly: machine venv $(RULEBOOK) ## All tests, stories and searches, with a table; run again, it repeats only what has not passed on this commit (PARTS="lint truth": only these)
-	@requirements/system $(sort $(FOR_UNITS) $(FOR_SANITY) $(FOR_INTEGRATION) $(FOR_REDIRECTION) $(FOR_RULEBOOK))
+test-system: machine venv ## The second half of CI: root, Debian
+	@requirements/system $(ALL_PACKAGES)
+	@SEED=$(TEST_SEED) $(RUN) 'lab-build sanity lint compat-ends search' story-prepare 'playbooks integration system-units'
+
+nightly: machine venv ## All tests, stories and searches, with a table; run again, it repeats only what has not passed on this commit (PARTS="lint truth": only these)
+	@requirements/system $(ALL_PACKAGES)
 	@molecule/run --forget
-	@trap 'molecule/run --forget' EXIT; KEEP_SITES=1 NEW_EXAMPLES=1 TESTS= SEARCH_MINUTES=60 tests/nightly $(PARTS)
+	@trap 'molecule/run --forget' EXIT; KEEP_SITES=1 NEW_EXAMPLES=1 SLOW=1 SEARCH_MINUTES=60 $(RUN) --results build/nightly-results.json $(PARTS)
 
 ##@ Tests without the lab
 
-lint: venv ## ruff, yamllint, ansible-lint (production)
+ruff: venv ## Lint all Python, and check its format
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
-	$(BIN)/yamllint --strict .
-	$(BIN)/ansible-lint --offline
 
-types: venv ## mypy --strict on the source
+types: venv ## mypy --strict on all Python that is shipped
 	$(BIN)/mypy
 
-reuse: venv ## Check that every file states its licence
+quick-units: venv
+	$(PYTEST) -m 'not system and not slow' tests/unit --ignore tests/unit/roles
+
+units: venv ## Unit, contract, released and model tests
+	$(PYTEST) -m 'not system and $(CHOSEN)' tests/unit tests/contract tests/released tests/model
+
+core: venv ## On a simulated site: the whole disaster, the guards of a wipe, and the shipped molecule scenario
+	$(PYTEST) -m core tests/playbooks
+
+playbooks: venv $(RULEBOOK) ## The other playbook tests (SLOW=1: also the slow ones; PLAIN_ANSIBLE=1: without shortcuts)
+	@requirements/system $(FOR_PLAYBOOKS)
+	$(PYTEST) -m 'not core and $(CHOSEN)' tests/playbooks
+
+system-units: venv $(CLIENT) ## The unit tests that need Debian packages, and those of AWX, the lab and its stand-in
+	@requirements/system $(FOR_UNITS)
+	$(PYTEST) -m 'system and $(CHOSEN)' tests/unit
+	$(PYTEST) -m '$(CHOSEN)' tests/awx tests/lab tests/standin
+
+lint: venv ## yamllint, ansible-lint (production), the licence of each file, and the schema of the workflow
+	$(BIN)/yamllint --strict .
+	$(BIN)/ansible-lint --offline
 	$(BIN)/reuse --suppress-deprecation lint --quiet || $(BIN)/reuse lint
-
-units: venv $(CLIENT) ## Unit tests, and whole playbooks on a simulated site: no lab
-	@requirements/system $(FOR_UNITS)
-	$(BIN)/python -m pytest -q -n 2 --dist worksteal $(TESTS) tests/unit tests/model tests/released tests/standin tests/lab tests/playbooks tests/awx
-
-contract: venv ## Check all modules against their documentation
-	@requirements/system $(FOR_UNITS)
-	$(BIN)/python -m pytest -q -n 2 --dist worksteal tests/contract
+	$(BIN)/check-jsonschema --builtin-schema vendor.github-workflows .github/workflows/*.yml
 
 sanity: venv ## ansible-test sanity, without ignores
 	@requirements/system $(FOR_SANITY)
 	@tests/sanity/run
 
-integration: venv ## Transfers against a real sshd and a real S3 server on this machine; with TESTS= also against Azurite
+integration: venv ## Transfers against a real sshd and a real S3 server on this machine; with SLOW=1 also against Azurite
 	@requirements/system $(FOR_INTEGRATION)
 	@requirements/bucket-server s3
-	@$(if $(TESTS),true,requirements/bucket-server azure)
-	$(BIN)/python -m pytest -q -n 4 --dist worksteal $(TESTS) tests/integration/transfer
-	$(BIN)/python -m pytest -q -n 4 $(TESTS) tests/integration/firewall
-	$(BIN)/python -m pytest -q $(TESTS) tests/integration/buckets
+	@$(if $(SLOW),requirements/bucket-server azure)
+	$(BIN)/python -m pytest -q -n 4 --dist worksteal -m '$(CHOSEN)' tests/integration/transfer
+	$(BIN)/python -m pytest -q -n 4 -m '$(CHOSEN)' tests/integration/firewall
+	$(BIN)/python -m pytest -q -m '$(CHOSEN)' tests/integration/buckets
 	@$(MAKE) redirection
 
 redirection: venv $(COLLECTIONS) $(REDIRECTION) ## Part of integration: the ready task files against BIND, HAProxy and moto on this machine
 	@requirements/system $(FOR_REDIRECTION)
-	build/redirection/venv/bin/python -m pytest -q -n 2 --dist worksteal $(TESTS) tests/integration/redirection
+	build/redirection/venv/bin/python -m pytest -q -n 2 --dist worksteal -m '$(CHOSEN)' tests/integration/redirection
 
 compat: venv ## The tests without the lab, under each other supported ansible-core whose Python is installed
 	@requirements/system $(FOR_UNITS)
@@ -190,9 +210,6 @@ lab-down: venv ## Take the lab down; leaves nothing behind
 lab-selftest: machine venv lab-build ## Test the lab itself
 	@$(LAB) selftest
 
-short-stories: machine venv lab-build ## molecule: a DR node is prepared on the lab
-	@molecule/run prepare
-
 stories: machine venv lab-build ## molecule: all stories (make story-NAME for one)
 	@molecule/run
 
@@ -223,24 +240,22 @@ payload: venv ## Print the files that run as root on DSM nodes, with their lines
 pages: venv ## Write the tables of variables, codes and guesses, changelogs/changelog.yaml, and the runbook of the recovery kit
 	@PYTHONPATH=build/collections $(BIN)/python tests/support/pages.py
 
-outputs: venv ## Write what playbooks print to tests/playbooks/outputs, to look at the difference (10 minutes)
+outputs: venv ## Write what playbooks print to tests/playbooks/outputs, to look at the difference
 	@WRITE_OUTPUTS=1 PYTHONPATH=build/collections $(BIN)/python -m pytest -q -n 2 tests/playbooks/test_outputs.py
 
 lock: venv ## Regenerate the locks requirements/*.txt from requirements/*.in
 	$(BIN)/python -m pip install --quiet 'pip==24.2' pip-tools
-	for name in dev demo docs vendor-client ansible-rulebook importer mutations redirection; do \
+	for name in dev demo docs vendor-client ansible-rulebook importer mutations redirection conda-client; do \
 	  $(BIN)/pip-compile --quiet --upgrade --generate-hashes --allow-unsafe --strip-extras --no-emit-index-url \
 	    --no-emit-trusted-host --no-emit-find-links --output-file requirements/$$name.txt requirements/$$name.in; \
 	done
 
 ##@ Maintenance
 
-release: lint $(IMPORTER) ## Write the tarball of the last commit, its notes, dependencies and signatures to build/release (KEY=a gpg key)
+release: ruff lint $(IMPORTER) ## Write the tarball of the last commit, its notes, dependencies and signatures to build/release (KEY=a gpg key)
 	@$(BIN)/python .ci/release --importer build/galaxy-importer/bin/python --key "$(KEY)"
 
 venv: $(STAMP) $(LINK) ## Create the locked virtual environment (.venv)
-
-redirection-parts: $(COLLECTIONS)
 
 clean: ## Remove build results and the virtual environment (the lab's cache stays)
 	rm -rf build .venv .mypy_cache .ruff_cache .pytest_cache

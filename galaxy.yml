@@ -27,6 +27,7 @@ build_ignore:
   - .cache
   - .ci
   - .config
+  - .github
   - .gitignore
   - .hypothesis
   - .mypy_cache

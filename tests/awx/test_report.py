@@ -18,7 +18,7 @@ ROOT = Path(__file__).resolve().parents[2]
 NOWHERE = {"ansible_host": "127.0.0.1", "ansible_port": 1, "dsm_address": "127.0.0.1"}
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="runs Ansible against a simulated AWX")
 @pytest.mark.parametrize("answers", [True, False])
 def test_the_report_has_the_status_of_each_approval(tmp_path: Path, answers: bool) -> None:
     awx = awx_api.Awx(set())

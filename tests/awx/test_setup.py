@@ -162,7 +162,7 @@ def applied(awx: Awx, place: Path) -> Awx:
     return awx
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="applies the whole kit with the modules of awx.awx")
 def test_awx_has_what_the_kit_says_and_a_second_run_changes_nothing(applied: Awx, place: Path) -> None:
     """This is one test, because parallel test processes would each set up an AWX."""
     if applied.simulated:
@@ -221,7 +221,7 @@ def only_steps_that_wipe_a_host_get_its_name(applied: Awx) -> None:
     assert all(one["survey_enabled"] and not one["ask_variables_on_launch"] for one in workflows.values())
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="applies the whole kit with the modules of awx.awx")
 def test_a_workflow_that_differs_is_replaced_as_a_whole(applied: Awx, place: Path) -> None:
     """A person has removed an approval. The new workflow can only be launched with all approvals."""
     name = f"{applied.prefix} fail over"
@@ -239,7 +239,7 @@ def test_a_workflow_that_differs_is_replaced_as_a_whole(applied: Awx, place: Pat
         assert max(applied.simulated.beginnings[name + kit.UNFINISHED]) > 3
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="applies the whole kit with the modules of awx.awx")
 def test_people_keep_their_roles_in_a_workflow_that_is_replaced(applied: Awx, place: Path) -> None:
     simulated = applied.simulated
     if not simulated:
@@ -271,12 +271,12 @@ def test_people_keep_their_roles_in_a_workflow_that_is_replaced(applied: Awx, pl
     assert not holders("workflow_job_templates", name, "execute").get("users")
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="applies the whole kit with the modules of awx.awx")
 @pytest.mark.parametrize(
     ("fault", "told"),
     [({"hosts_in_git": []}, "in Git has no host"), ({"git_responds": False}, 'of the inventory" was not updated')],
 )
-@pytest.mark.nightly
+@pytest.mark.slow(reason="applies the whole kit with the modules of awx.awx")
 def test_it_does_not_succeed_without_git_or_without_hosts(
     applied: Awx, place: Path, monkeypatch: pytest.MonkeyPatch, fault: dict[str, Any], told: str
 ) -> None:
@@ -289,7 +289,7 @@ def test_it_does_not_succeed_without_git_or_without_hosts(
     assert told in " ".join(done.stdout.partition("SUMMARY")[2].split()), done.stdout
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="applies the whole kit with the modules of awx.awx")
 def test_a_workflow_that_runs_is_not_replaced(applied: Awx, place: Path) -> None:
     if not applied.simulated:
         pytest.skip("it would run on the hosts of the inventory")

@@ -32,7 +32,7 @@ class Followed:
         return self.played[-1].code == 0
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="plays a workflow of several jobs")
 def test_a_denied_restore_changes_nothing_and_the_workflow_fails(prepared: Site) -> None:
     prepared.lose_production()
     followed = Followed(prepared, DENIED)
@@ -44,7 +44,7 @@ def test_a_denied_restore_changes_nothing_and_the_workflow_fails(prepared: Site)
     assert not any(played.ran("isolate", "cluster_reset", "cluster_create", "restore") for played in followed.played)
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="plays a workflow of several jobs")
 def test_two_approvals_lead_clients_to_the_recovery(prepared: Site) -> None:
     prepared.lose_production()
     followed = Followed(prepared, APPROVED, APPROVED)
@@ -57,7 +57,7 @@ def test_two_approvals_lead_clients_to_the_recovery(prepared: Site) -> None:
     assert "clients use it" in followed.report and "Clients were served after 2 min." in followed.report
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="plays a workflow of several jobs")
 def test_nobody_answers_before_clients_are_redirected(recovered: Site) -> None:
     """A workflow that is launched again after a restore does not repeat it."""
     followed = Followed(recovered, APPROVED, TIMED_OUT)
@@ -67,7 +67,7 @@ def test_nobody_answers_before_clients_are_redirected(recovered: Site) -> None:
     assert recovered.world.service == recovered.production and recovered.world.hosts["dr1"].isolated
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="plays a workflow of several jobs")
 def test_a_restore_that_fails_ends_in_the_report(prepared: Site) -> None:
     prepared.lose_production()
     prepared.fail("restore", "dr1", "DISK_FULL")
@@ -77,7 +77,7 @@ def test_a_restore_that_fails_ends_in_the_report(prepared: Site) -> None:
     assert prepared.world.service == prepared.production
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="plays a workflow of several jobs")
 def test_clients_are_served_although_no_node_can_join(recovered: Site) -> None:
     # A join is tried in check mode first.
     for host in ("spare1", "spare2") * 2:
@@ -88,7 +88,7 @@ def test_clients_are_served_although_no_node_can_join(recovered: Site) -> None:
     assert recovered.world.service == recovered.cluster_on("dr1")
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="plays a workflow of several jobs")
 def test_the_workflow_redirects_clients_from_another_host_when_the_store_is_lost(recovered: Site) -> None:
     recovered.world.hosts["store1"].alive = False
     followed = Followed(recovered, APPROVED, APPROVED, dsm_control_host="dr2", dsm_accept="STORE_UNREADABLE")

@@ -94,7 +94,12 @@ def run(site: Site, wrapper: Path, **variables: Any) -> tuple[Played, Path]:
 
 @pytest.mark.parametrize(
     "wrapper",
-    [pytest.param(path, marks=() if path.stem in ALWAYS else pytest.mark.nightly, id=path.stem) for path in WRAPPERS],
+    [
+        pytest.param(
+            path, marks=() if path.stem in ALWAYS else pytest.mark.slow(reason="starts ansible-runner"), id=path.stem
+        )
+        for path in WRAPPERS
+    ],
 )
 def test_a_wrapper_runs_in_an_execution_environment(prepared: Site, wrapper: Path) -> None:
     if wrapper.stem == "quorum_watch":

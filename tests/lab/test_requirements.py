@@ -80,7 +80,7 @@ def test_macos_is_told_that_the_lab_needs_linux_and_not_to_try_sudo(machine: Mac
 
 def test_a_linux_without_dpkg_is_told_that_the_lab_needs_debian(machine: Machine) -> None:
     done = machine(
-        "requirements/machine", "test", bare=True,
+        "requirements/machine", "test-system", bare=True,
         uname="echo Linux x86_64", id="echo 0", df="printf 'Avail\\n99999\\n'", unshare="exit 0",
     )  # fmt: skip
     assert done.returncode == 1
@@ -90,7 +90,7 @@ def test_a_linux_without_dpkg_is_told_that_the_lab_needs_debian(machine: Machine
 
 def test_a_root_who_may_not_make_namespaces_is_told_where_he_is(machine: Machine) -> None:
     done = machine(
-        "requirements/machine", "test",
+        "requirements/machine", "test-system",
         uname="echo Linux x86_64", id="echo 0", df="printf 'Avail\\n99999\\n'", unshare="exit 1",
     )  # fmt: skip
     assert done.returncode == 1
@@ -102,11 +102,11 @@ def test_the_tests_do_not_begin_while_a_lab_is_on_the_machine(machine: Machine, 
     (tmp_path / "lab").mkdir()
     (tmp_path / "lab" / "state.json").touch()
     done = machine(
-        "requirements/machine", "test",
+        "requirements/machine", "test-system",
         uname="echo Linux x86_64", id="echo 0", df="printf 'Avail\\n99999\\n'", unshare="exit 0",
     )  # fmt: skip
     assert done.returncode == 1
-    assert "What to do: make lab-down, then make test." in done.stderr
+    assert "What to do: make lab-down, then make test-system." in done.stderr
 
 
 def test_a_good_machine_hears_nothing(machine: Machine) -> None:
@@ -126,7 +126,7 @@ def test_without_dpkg_and_flock_the_commands_of_the_packages_are_enough(machine:
     makefile = (CHECKOUT / "Makefile").read_text("utf-8")
     packages = " ".join(re.findall(r"(?m)^FOR_\w+ := (.*)", makefile)).split()
     names = ["ssh", "ssh_keygen", "sftp", "sshd", "openssl", "gpg", "ip", "ps", "pgrep", "java"]
-    names += ["chromium", "promtool", "git", "shellcheck", "gcc", "rclone"]
+    names += ["chromium", "curl", "promtool", "git", "shellcheck", "gcc", "rclone"]
     names += ["haproxy", "iptables", "lz4", "named", "nft", "zstd"]
     done = machine("requirements/system", *packages, bare=True, **dict.fromkeys(names, "exit 0"))
     assert "gnupg" in packages
@@ -167,12 +167,20 @@ def test_missing_packages_are_named_to_who_may_not_install_them(machine: Machine
     assert "as root: apt-get install --no-install-recommends runc maven" in done.stderr
 
 
-def test_every_part_of_the_tests_says_its_time_and_the_first_failure_ends_them(machine: Machine) -> None:
-    done = machine("tests/all", "one", "two", "three", make='echo "making $1"; [ "$1" != two ] || exit 4')
-    assert done.returncode == 4
-    assert re.search(r"^== one \d+:\d\d$", done.stdout, re.M)
-    assert "making three" not in done.stdout
-    assert re.fullmatch(r"== one \d+:\d\d, two \d+:\d\d, all \d+:\d\d: two failed", done.stdout.splitlines()[-1])
+def test_the_tests_end_with_the_counts_and_the_time_of_each_part(machine: Machine) -> None:
+    make = """case $1 in
+        one) echo '3 passed, 9 deselected in 0.5s'; echo '2 passed, 1 skipped in 61.0s (0:01:01)';;
+        two) echo '1 failed, 4 passed in 0.5s'; exit 4;;
+    esac"""
+    done = machine("tests/run", "one", "two", "three", make=make)
+    assert done.returncode == 1
+    assert [" ".join(re.sub(r"\d+:\d\d", "TIME", line).split()) for line in done.stdout.splitlines()[-5:]] == [
+        "one passed TIME 5 passed, 1 skipped",
+        "two FAILED TIME 1 failed, 4 passed",
+        "three passed TIME",
+        "all FAILED TIME 9 passed, 1 skipped, 1 failed",
+        "To repeat these: make two",
+    ]
 
 
 def test_the_nightly_run_goes_on_after_a_failure_and_repeats_only_what_is_left(
@@ -180,14 +188,15 @@ def test_the_nightly_run_goes_on_after_a_failure_and_repeats_only_what_is_left(
 ) -> None:
     def nightly(make: str, git: str = '[ "$1" = status ] || echo abc123') -> subprocess.CompletedProcess[str]:
         results = f"--results={tmp_path / 'results.json'}"
-        return machine("tests/nightly", results, "one", "two", "three", make=f'echo "making $1"; {make}', git=git)
+        return machine("tests/run", results, "one", "two", "three", make=f'echo "making $1"; {make}', git=git)
 
     first = nightly('[ "$1" != two ]')
     assert first.returncode == 1
-    assert re.findall(r"^\| (\w+) \| (passed|FAILED)", first.stdout, re.M) == [
+    assert re.findall(r"^(\w+) +(passed|FAILED)", first.stdout, re.M) == [
         ("one", "passed"),
         ("two", "FAILED"),
         ("three", "passed"),
+        ("all", "FAILED"),
     ]
     second = nightly("true")
     assert (second.returncode, re.findall(r"making (\w+)", second.stdout)) == (0, ["two"])
@@ -197,18 +206,13 @@ def test_the_nightly_run_goes_on_after_a_failure_and_repeats_only_what_is_left(
     assert nightly("true", git="echo changed").stdout.count("making") == 3
 
 
-def test_parts_that_all_pass_are_said_to_pass(machine: Machine) -> None:
-    done = machine("tests/all", "one", "two", make="exit 0")
-    assert (done.returncode, done.stdout.splitlines()[-1][-8:]) == (0, ": passed")
-
-
-def test_parts_named_in_one_argument_are_made_together(machine: Machine) -> None:
-    done = machine("tests/all", "one", "two three", make='echo "making $*"')
-    assert [line for line in done.stdout.splitlines() if line.startswith("making")] == [
-        "making one",
-        "making --jobs=2 --output-sync=line two three",
-    ]
-    assert re.match(r"== one \d+:\d\d, two three \d+:\d\d, ", done.stdout.splitlines()[-1])
+def test_parts_named_in_one_argument_are_made_together(machine: Machine, tmp_path: Path) -> None:
+    """Neither end of a pipe opens without the other."""
+    os.mkfifo(tmp_path / "pipe")
+    make = 'if [ "$1" = one ]; then timeout 60 cat ~/pipe; else echo met | timeout 60 tee ~/pipe; fi'
+    done = machine("tests/run", "one two", make=make)
+    assert done.returncode == 0 and "== one has ended\nmet\n" in done.stdout
+    assert re.fullmatch(r"all +passed +\d+:\d\d", done.stdout.splitlines()[-1])
 
 
 def publish(index: Path, name: str, version: str, *metadata: str) -> str:

@@ -7,16 +7,16 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+import site_shortcuts
 from guide_site import GuideSite, UndiscoveredSite
 from playbook_site import Played
 
 
-@pytest.hookimpl(tryfirst=True)
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Leave the tests of this folder to ``make nightly``, unless they are marked ``core``. A run takes many seconds."""
-    for item in items:
-        if item.path.parent == Path(__file__).parent and not item.get_closest_marker("core"):
-            item.add_marker(pytest.mark.nightly)
+@pytest.fixture(autouse=True)
+def _plain_if_marked(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Switch the shortcuts off for a test with the mark ``plain``. The situations that tests share keep them."""
+    if request.node.get_closest_marker("plain"):
+        monkeypatch.setenv(site_shortcuts.SWITCH, "1")
 
 
 @pytest.fixture

@@ -9,13 +9,13 @@ import hashlib
 import os
 import shutil
 import subprocess
-import tarfile
 from pathlib import Path
 from typing import NamedTuple
 
 import pytest
 from guide_site import BACKUP, RECOVERY_PASSWORD, VAULT_PASSWORD
 from playbook_site import API_KEY, NODES, STORE, Played, Site, opened
+from tarballs import unpack_tarball
 
 SUPPORT = Path(__file__).resolve().parents[1] / "support"
 PASSWORD = "correct horse battery staple"
@@ -75,8 +75,7 @@ def kit(preparation: tuple[Site, Played], tmp_path_factory: pytest.TempPathFacto
     assert built.code == 0, built.output
     place = site.top / "fresh host"
     place.mkdir()
-    with tarfile.open(*archives(site)) as tar:
-        tar.extractall(place, filter="data")
+    unpack_tarball(*archives(site), place)
     return Kit(site, built, place / "recovery-kit")
 
 
@@ -93,7 +92,6 @@ def plain(kit: Path) -> dict[str, bytes]:
     return {str(path.relative_to(kit)): path.read_bytes() for path in kit.rglob("*") if path.is_file()}
 
 
-@pytest.mark.core
 def test_no_secret_is_in_it_in_plain_text(kit: Kit) -> None:
     found = plain(kit.path)
     secrets = [CANARY, PASSWORD, VAULT_PASSWORD, API_KEY, RECOVERY_PASSWORD]
@@ -142,7 +140,6 @@ def recover(kit: Kit, *words: str, passwords: tuple[str, ...] = (PASSWORD, VAULT
     return done.returncode, done.stdout
 
 
-@pytest.mark.core
 def test_a_fresh_host_recovers_production_with_it(kit: Kit) -> None:
     code, output = recover(kit)
     assert code == 0 and "  ./recover.sh fail_over -e dsm_confirm=dr1 --check" in output, output
@@ -165,7 +162,6 @@ def test_a_fresh_host_recovers_production_with_it(kit: Kit) -> None:
     assert not any(CANARY.encode() in data for data in plain(kit.path).values())
 
 
-@pytest.mark.core
 def test_a_kit_that_was_changed_or_whose_password_is_wrong_runs_nothing(kit: Kit) -> None:
     code, output = recover(kit, "cluster_status", passwords=("wrong",))
     assert code == 1 and "What to do: ask one of the people" in output and "PLAY" not in output, output
@@ -217,8 +213,7 @@ def test_a_kit_has_the_control_host_of_its_job_and_another_one_wins(prepared: Si
     built = site.play("build_recovery_kit", dsm_control_host="store1", dsm_unisolate_argv=["/opt/missing", CANARY])
     assert built.code == 0, built.output
     assert "store1 has no program /opt/missing" in built.summary
-    with tarfile.open(*archives(site)) as tar:
-        tar.extractall(site.top, filter="data")
+    unpack_tarball(*archives(site), site.top)
     path = site.top / "recovery-kit"
     assert "-e dsm_control_host=localhost" in (path / "START-HERE.html").read_text()
     assert not any(CANARY.encode() in data for data in plain(path).values())
@@ -274,8 +269,7 @@ def test_a_fresh_host_isolates_with_the_tasks_and_the_collections_of_the_site(pr
     assert built.code == 0, built.output
     assert ("sh", "dr2") in built.ran("sh"), "its host keys are read"
     assert "the kit does not have" not in built.summary
-    with tarfile.open(*archives(site)) as tar:
-        tar.extractall(site.top / "fresh host", filter="data")
+    unpack_tarball(*archives(site), site.top / "fresh host")
     kit = Kit(site, built, site.top / "fresh host" / "recovery-kit")
     assert CANARY not in built.output
     assert not any(CANARY.encode() in data for data in plain(kit.path).values())

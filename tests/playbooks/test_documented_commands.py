@@ -114,6 +114,7 @@ def test_the_commands_of_summaries_lead_through_a_rehearsal_and_a_disaster(prepa
     assert "now has the new production" in " ".join(succeeded(prepared, discover).split())
 
 
+@pytest.mark.plain
 def test_after_ctrl_c_the_same_command_continues(site: Site) -> None:
     words = ["-i", site.inventory, "kmsops.fortanix_dsm.prepare_dr_node", "-e", "dsm_confirm=dr1"]
     site.prepare()

@@ -35,6 +35,7 @@ def test_the_newest_backup_is_restored_in_isolation_and_proved(recovery: tuple[S
 
 
 @pytest.mark.core
+@pytest.mark.plain
 def test_an_interrupted_recovery_goes_on_with_its_record(prepared: Site) -> None:
     prepared.lose_production()
     prepared.kill_before("restore", "dr1")

@@ -92,6 +92,7 @@ def rehearsed(rehearsal: tuple[Site, Run], tmp_path: Path) -> Site:
     return site
 
 
+@pytest.mark.core
 def test_a_rehearsal_passes_all_checks_of_the_page(rehearsal: tuple[Site, Run]) -> None:
     site, run = rehearsal
     assert run.code == 0 and "Passed on dr1" in run.output, run.output

@@ -105,10 +105,12 @@ def rule_test(name: str, metrics: dict[str, int | Ago | None], firing: dict[int,
     return {"name": name, "interval": "1m", "input_series": series, "promql_expr_test": checks}
 
 
+@pytest.mark.system
 def test_promtool_accepts_the_rules() -> None:
     promtool("check", "rules", "--lint-fatal", RULES)
 
 
+@pytest.mark.system
 def test_each_alert_fires_for_its_cause_alone_and_none_on_a_healthy_site(tmp_path: Path) -> None:
     tests = [rule_test("healthy", HEALTHY, {0: [], 20: []})]
     for case in CASES:
@@ -122,6 +124,7 @@ def test_each_alert_fires_for_its_cause_alone_and_none_on_a_healthy_site(tmp_pat
 
 @pytest.mark.parametrize("case", [case for case in CASES if case.value is None], ids=lambda case: case.alert)
 @pytest.mark.parametrize("other", ["0+3600x200", "0+3600x2 stale"], ids=["the other goes on", "both are silent"])
+@pytest.mark.system
 def test_each_host_that_goes_silent_has_its_alert(case: Case, other: str, tmp_path: Path) -> None:
     reports = {"first": other, "second": "0+3600x2 stale"}
     series = [

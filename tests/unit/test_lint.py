@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import fnmatch
 import os
+import re
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -78,3 +79,8 @@ def test_mypy_reports_a_misspelt_key_that_is_read_with_a_default(tmp_path: Path)
     output = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False).stdout
     errors = [line.partition(" error: ")[2] for line in output.splitlines() if " error: " in line]
     assert errors == ['TypedDict "Record" has no key "fencde"  [typeddict-item]']
+
+
+def test_every_slow_test_states_its_reason() -> None:
+    without_reason = re.compile(r'mark\.slow(?!\(\s*reason="\w)')
+    assert [path for path in (ROOT / "tests").rglob("*.py") if without_reason.search(path.read_text("utf-8"))] == []

@@ -88,6 +88,7 @@ def test_a_version_without_notes_is_refused(checkout: Path, tmp_path: Path) -> N
         RELEASE.notes(checkout, "1.3.0")
 
 
+@pytest.mark.system
 def test_it_installs_and_its_signatures_verify(checkout: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     home = tmp_path / "gpg"
     home.mkdir(mode=0o700)

@@ -68,7 +68,7 @@ def no_system_log(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(syslog, "syslog", lambda _level, _line: None)
 
 
-@pytest.fixture(params=["s3", pytest.param("azure", marks=pytest.mark.nightly)])
+@pytest.fixture(params=["s3", pytest.param("azure", marks=pytest.mark.slow(reason="needs Azurite"))])
 def place(request: pytest.FixtureRequest, tmp_path: Path) -> Place:
     return Place(request.getfixturevalue(request.param), tmp_path)
 
@@ -222,7 +222,7 @@ def test_a_mistyped_bucket_and_a_silent_endpoint_are_told_apart(s3: S3, tmp_path
     assert "connection refused" in silent["msg"]
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="needs Azurite")
 def test_an_archived_blob_is_named_and_does_not_hold_up_a_newer_one(azure: Azure, tmp_path: Path) -> None:
     place = Place(azure, tmp_path)
     place.deliver("backup_1", x_ms_access_tier="Archive")
@@ -233,7 +233,7 @@ def test_an_archived_blob_is_named_and_does_not_hold_up_a_newer_one(azure: Azure
     assert place.stored() == {"backup_2": newer}
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="plays a preparation and a rehearsal")
 def test_a_backup_goes_from_a_bucket_to_a_passed_rehearsal(s3: S3, tmp_path: Path) -> None:
     site = Site(tmp_path)
     site.world.bucket = s3.url("site")

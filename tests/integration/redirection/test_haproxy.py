@@ -128,7 +128,7 @@ def test_a_trial_names_all_that_is_wrong(site: Site) -> None:
     assert "HAProxy on lb1 has the level operator on this socket" in problem
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="runs plain Ansible against a real server")
 def test_it_can_be_repeated_adds_members_and_leads_home(site: Site) -> None:
     assert site.play([DR1], [OLD1, OLD2]).changed
     repeated = site.play([DR1], [OLD1, OLD2])
@@ -139,7 +139,7 @@ def test_it_can_be_repeated_adds_members_and_leads_home(site: Site) -> None:
     assert site.balancers["lb1"].enabled() == PRODUCTION
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="runs plain Ansible against a real server")
 @pytest.mark.parametrize("trial", [True, False])
 @pytest.mark.parametrize(
     ("nodes", "settings", "said"),

@@ -100,7 +100,7 @@ def test_a_trial_finds_a_key_that_may_not_update_the_zone(bind: Bind) -> None:
     assert "it answers REFUSED. What to do: allow this key" in bind.play([DR1], trial=True, **OTHER_KEY).problem
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="runs plain Ansible against a real server")
 def test_it_can_be_repeated_adds_members_and_leads_home(bind: Bind) -> None:
     assert bind.play([DR1]).changed
     repeated = bind.play([DR1])
@@ -111,7 +111,7 @@ def test_it_can_be_repeated_adds_members_and_leads_home(bind: Bind) -> None:
     assert bind.records() == PRODUCTION
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="runs plain Ansible against a real server")
 def test_settings_replace_the_name_and_the_addresses(bind: Bind) -> None:
     settings = {"zone": "example.test", "record": "new.example.test", "addresses": "2001:db8::1, 2001:db8::2"}
     assert bind.play([DR1], server="localhost", **settings).problem == ""
@@ -119,7 +119,7 @@ def test_settings_replace_the_name_and_the_addresses(bind: Bind) -> None:
     assert bind.records() == PRODUCTION
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="runs plain Ansible against a real server")
 @pytest.mark.parametrize(
     ("trial", "settings", "said"),
     [
@@ -143,13 +143,13 @@ def test_what_cannot_work_is_named_and_changes_nothing(
     assert bind.is_untouched()
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="runs plain Ansible against a real server")
 def test_a_trial_finds_a_server_that_is_down(bind: Bind) -> None:
     with closed_port() as port:
         assert "check the settings server and port" in bind.play([DR1], trial=True, port=port).problem
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="runs plain Ansible against a real server")
 def test_an_old_address_that_the_key_may_not_remove_fails_the_step(bind: Bind) -> None:
     """Only a change shows what an ``update-policy`` allows, so the trial passes."""
     assert bind.play([DR1], trial=True, record="dsm.policy.test", **OTHER_KEY).problem == ""

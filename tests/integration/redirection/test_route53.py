@@ -99,7 +99,7 @@ def test_a_trial_changes_nothing_and_a_failover_replaces_both_old_addresses(moto
     assert moto.records(zone) == ["60 A 198.51.100.21"]
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="runs plain Ansible against a real server")
 def test_it_can_be_repeated_adds_members_and_leads_home(moto: Moto) -> None:
     zone = moto.add_zone()
     assert moto.play([DR1]).changed
@@ -112,7 +112,7 @@ def test_it_can_be_repeated_adds_members_and_leads_home(moto: Moto) -> None:
     assert moto.records(zone) == ["120 A 192.0.2.11", "120 AAAA 2001:db8::12"]
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="runs plain Ansible against a real server")
 def test_a_private_zone_is_told_from_the_public_one(moto: Moto) -> None:
     public = moto.add_zone()
     private = moto.add_zone(HostedZoneConfig={"PrivateZone": True}, VPC={"VPCRegion": REGION, "VPCId": "vpc-1"})
@@ -120,7 +120,7 @@ def test_a_private_zone_is_told_from_the_public_one(moto: Moto) -> None:
     assert (moto.records(public), moto.records(private)) == (PRODUCTION, ["60 A 203.0.113.5"])
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="runs plain Ansible against a real server")
 @pytest.mark.parametrize(
     ("trial", "settings", "said"),
     [
@@ -141,7 +141,7 @@ def test_what_cannot_work_is_named_and_changes_nothing(
     assert moto.everything(zone) == before
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="runs plain Ansible against a real server")
 def test_a_trial_finds_a_key_that_is_refused(moto: Moto) -> None:
     moto.add_zone()
     moto.refuse_unknown_keys()

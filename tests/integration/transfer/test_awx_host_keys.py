@@ -94,14 +94,14 @@ def test_a_wrong_key_is_refused_with_a_way_on(tmp_path: Path, server: Sshd) -> N
     assert 'launch "DSM job" with {"dsm_accept": "HOST_KEY_CHANGED,HOST_KEY_CHANGED:store1"}' in output
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="runs ansible-runner against a real sshd")
 def test_an_unknown_host_is_refused_without_a_prompt(tmp_path: Path, server: Sshd) -> None:
     has_logged_in, output = job(tmp_path, server, "", **CHECKING)
     assert not has_logged_in
     assert "store1: unknown SSH host key" in output
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="runs ansible-runner against a real sshd")
 def test_an_accepted_key_passes(tmp_path: Path, server: Sshd) -> None:
     has_logged_in, output = job(
         tmp_path, server, wrong(tmp_path, server), **CHECKING, dsm_accept="HOST_KEY_CHANGED:store1"
@@ -109,7 +109,7 @@ def test_an_accepted_key_passes(tmp_path: Path, server: Sshd) -> None:
     assert has_logged_in, output
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="runs ansible-runner against a real sshd")
 def test_a_template_from_before_runs_with_a_warning(tmp_path: Path, server: Sshd) -> None:
     has_logged_in, output = job(tmp_path, server, wrong(tmp_path, server))
     assert has_logged_in, output

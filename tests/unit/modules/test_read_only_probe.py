@@ -165,7 +165,6 @@ def objects(site: Site) -> list[Any]:
     return [key for key in site.store.rows if key[0] in ("groups", "apps", "plugins", "security_objects", "approvals")]
 
 
-@pytest.mark.nightly
 def test_a_write_that_succeeds_is_laxer_and_the_last_one(prepared: Site) -> None:
     before = objects(prepared)
     prepared.faults["write-anyway"] = {"for": "^(POST /sys/v1/apps$|DELETE)"}
@@ -195,7 +194,6 @@ def test_success_of_a_request_that_changes_nothing_proves_nothing(prepared: Site
 
 
 @pytest.mark.parametrize("knob", [{"status": 302}, {"status": 404, "text": "no"}, {"status": 200, "text": "{}"}])
-@pytest.mark.nightly
 def test_a_user_interface_at_another_address_is_not_judged(site: Site, knob: dict[str, Any]) -> None:
     site.faults["api-answer"] = {"for": "^GET /$", **knob}
     assert row(probe(site, "prepare"), "A1.4")["result"] == "not_probed"

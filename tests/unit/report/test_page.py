@@ -61,6 +61,7 @@ def browser(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Browser]:
 
 @pytest.mark.parametrize("width", [390, 1280])
 @pytest.mark.parametrize("name", DOCUMENTS)
+@pytest.mark.system
 def test_it_fits_the_screen_and_asks_nobody_for_anything(
     browser: Browser, tmp_path: Path, name: str, width: int
 ) -> None:

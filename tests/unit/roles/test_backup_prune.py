@@ -12,7 +12,7 @@ import pytest
 from many_backups import Filler
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="Ansible packs and starts real modules")
 def test_the_playbook_shows_its_plan_removes_and_is_quiet_then(tmp_path: Path, play_store: Callable[..., str]) -> None:
     filler = Filler(tmp_path / "store", 6)
     for _index in range(5):

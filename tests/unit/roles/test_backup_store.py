@@ -133,6 +133,7 @@ SSHD = shutil.which("sshd", path="/usr/sbin:/usr/bin:/sbin:/bin")
 
 
 @pytest.mark.skipif(SSHD is None, reason="no sshd on this machine")
+@pytest.mark.system
 def test_sshd_confines_the_account_of_the_drop_box_and_nobody_else(tmp_path):
     if os.geteuid() == 0:
         pathlib.Path("/run/sshd").mkdir(

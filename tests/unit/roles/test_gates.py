@@ -39,7 +39,7 @@ GATES = {
 }
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="Ansible packs and starts real modules")
 def test_a_role_that_has_nothing_to_work_with_tells_every_reason_in_one_refusal(tmp_path):
     place = tmp_path / "ansible_collections" / "kmsops"
     place.mkdir(parents=True)

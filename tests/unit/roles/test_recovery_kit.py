@@ -20,6 +20,7 @@ import pytest
 import yaml
 from ansible.utils.collection_loader._collection_finder import _AnsibleCollectionFinder
 from browser import Browser
+from tarballs import unpack_tarball
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _recovery_kit
 
@@ -249,7 +250,7 @@ def test_a_collection_without_its_documentation_gives_the_kit_the_runbook(tmp_pa
     assert "./recover.sh fail_over -e dsm_confirm=dr1 --check" in page and "<a " not in page
 
 
-@pytest.mark.nightly
+@pytest.mark.system
 def test_the_runbook_prints_on_one_sheet_of_a4_or_letter(tmp_path: Path) -> None:
     page = tmp_path / "runbook.html"
     page.write_text(
@@ -272,8 +273,8 @@ def test_an_archive_says_nothing_of_when_and_by_whom_it_was_built(tmp_path: Path
         archives.append(build_kit.packed(kit))
     assert archives[0] == archives[1]
     (tmp_path / "kit.tar.gz").write_bytes(archives[0])
+    unpack_tarball(tmp_path / "kit.tar.gz", tmp_path)
     with tarfile.open(tmp_path / "kit.tar.gz") as tar:
-        tar.extractall(tmp_path, filter="data")
         assert {(entry.uid, entry.uname) for entry in tar} == {(0, "")}
     done = subprocess.run(["sha256sum", "--check", "SHA256SUMS"], cwd=tmp_path / "recovery-kit", check=False)
     assert done.returncode == 0

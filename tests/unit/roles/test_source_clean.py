@@ -57,7 +57,7 @@ def deliver(tmp_path: Path, drop: Path, *times: int) -> Filler:
     return filler.close()
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="Ansible packs and starts real modules")
 def test_the_playbook_shows_its_plan_removes_and_is_quiet_then(tmp_path: Path, drop: Path, clean: Clean) -> None:
     deliver(tmp_path, drop, OLD, OLD + 1, OLD + 2)
     planned = clean("--check")
@@ -74,7 +74,11 @@ def test_the_playbook_shows_its_plan_removes_and_is_quiet_then(tmp_path: Path, d
     ("more", "code"),
     [
         ((), "CORRUPT"),
-        pytest.param(("-e", "backup_verify_report_only=true"), "NOT_PROVED", marks=pytest.mark.nightly),
+        pytest.param(
+            ("-e", "backup_verify_report_only=true"),
+            "NOT_PROVED",
+            marks=pytest.mark.slow(reason="Ansible packs and starts real modules"),
+        ),
     ],
 )
 def test_nothing_goes_at_the_source_of_a_copy_that_has_just_failed(

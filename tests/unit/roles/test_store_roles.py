@@ -215,7 +215,7 @@ FILES = {
 }
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="Ansible packs and starts real modules")
 def test_each_certificate_in_a_file_is_a_recipient(decide_all):
     inputs = [{**KEPT, "__backup_parts_texts": {"team.pem": text}} for text, _certificates in FILES.values()]
     answers = decide_all("backup_parts", inputs, "__backup_parts_certificates", "__backup_parts_checks")
@@ -226,7 +226,7 @@ def test_each_certificate_in_a_file_is_a_recipient(decide_all):
     assert "no line with END" in told[4][0] and "private key" in told[5][0] and "does not exist" in told[6][0]
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="Ansible packs and starts real modules")
 def test_verification_judges_by_all_that_the_inventory_says(tmp_path, play_store):
     filler = Filler(tmp_path / "store", 48)  # the newest is two days old
     filler.publish(files=[("backup.bin", b"0123456789")])
@@ -251,7 +251,7 @@ def test_verification_judges_by_all_that_the_inventory_says(tmp_path, play_store
     assert "kmsops_dsm_store_verified_copies" in metrics.read_text(encoding="utf-8")
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="Ansible packs and starts real modules")
 def test_verification_notices_without_a_schedule_that_backups_stopped_coming(tmp_path, play_store):
     filler = Filler(tmp_path / "store")
     name = filler.publish(when=time.time() - 90 * 86400)

@@ -24,6 +24,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors i
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import archive_check, archives
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.streams import Budget
 
+pytestmark = pytest.mark.system
+if not (shutil.which("zstd") and shutil.which("lz4")):
+    pytest.skip("its samples are packed with zstd and lz4, which make test-system installs", allow_module_level=True)
+
 CONTENT = random.Random(1).randbytes(40_000)
 
 

@@ -248,7 +248,7 @@ evidence.keep(store.ClusterStore.require({str(site.root / "store")!r}), {said!r}
     assert site.audit()[0] == 3
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="writes and reads 100,000 events")
 def test_a_log_of_a_hundred_thousand_events_needs_little_memory(site: Site) -> None:
     head, lines = None, []
     for number in range(100_000):

@@ -241,7 +241,7 @@ def put_back(store: Store, state: State) -> None:
     store.foreign, store.member = state.foreign, state.member
 
 
-@pytest.mark.nightly
+@pytest.mark.slow(reason="tries every short history")
 @pytest.mark.parametrize("start", [0, 3])
 @pytest.mark.parametrize("keep", [1, 2])
 @pytest.mark.parametrize("max_copies", [None, 2])

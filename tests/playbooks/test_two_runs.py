@@ -1,0 +1,84 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Two runs beside each other on one site."""
+
+from __future__ import annotations
+
+import socket
+import subprocess
+import sys
+
+import pytest
+from playbook_site import ROOT, Site, opened
+
+pytestmark = pytest.mark.plain
+
+#: ``ansible-playbook``. Before a module changes anything, it says so on a socket, and waits until that is shut down.
+HELD_PLAYBOOK = """
+import os, sys, site_playbook
+module, line = sys.argv.pop(1), int(sys.argv.pop(1))
+site_playbook.simulate()
+from ansible.cli.playbook import main
+from ansible.executor.task_executor import TaskExecutor
+
+def get_handler(executor, *given, usual=TaskExecutor._get_action_handler_with_module_context, **more):
+    if executor._task.action.endswith("." + module) and not executor._task.check_mode:
+        os.write(line, b"!")
+        os.read(line, 1)
+    return usual(executor, *given, **more)
+
+TaskExecutor._get_action_handler_with_module_context = get_handler
+main()
+"""
+
+
+class HeldRun:
+    """A playbook for dr1 that has run up to a module, and waits there for :meth:`finish`."""
+
+    def __init__(self, site: Site, playbook: str, module: str) -> None:
+        self._site = site
+        self._log = site.top / f"{playbook}.log"
+        self._line, theirs = socket.socketpair()
+        site.prepare()
+        arguments = ["-i", site.inventory, "-e", "dsm_confirm=dr1", f"kmsops.fortanix_dsm.{playbook}"]
+        with theirs, self._log.open("w") as log:
+            self._process = subprocess.Popen(
+                [sys.executable, "-c", HELD_PLAYBOOK, module, str(theirs.fileno()), *arguments],
+                cwd=site.top,
+                env={**site.environment(), "PYTHONPATH": str(ROOT / "tests" / "support")},
+                pass_fds=[theirs.fileno()],
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+            )
+        assert self._line.recv(1), self.output
+        self._load_world()
+
+    @property
+    def output(self) -> str:
+        return self._log.read_text("utf-8")
+
+    def finish(self) -> int:
+        with self._line:
+            self._line.shutdown(socket.SHUT_WR)
+            code = self._process.wait()
+        self._load_world()
+        return code
+
+    def _load_world(self) -> None:
+        with opened(self._site.top) as world:
+            self._site.world = world
+
+
+def test_a_rehearsal_does_not_wipe_the_failover_that_has_overtaken_it(prepared: Site) -> None:
+    rehearsal = HeldRun(prepared, "rehearse", "cluster_wait_for")
+    rehearsed = prepared.cluster_on("dr1")
+    prepared.lose_production()
+    failover = HeldRun(prepared, "fail_over", "restore")
+    created = prepared.cluster_on("dr1")
+    assert rehearsed and created not in ("", rehearsed)
+
+    assert rehearsal.finish() != 0, rehearsal.output
+    assert prepared.cluster_on("dr1") == created and prepared.world.hosts["dr1"].isolated, rehearsal.output
+    assert failover.finish() == 0, failover.output
+    assert prepared.cluster_on("dr1") == created
