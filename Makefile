@@ -35,7 +35,7 @@ LINK := build/collections/ansible_collections/kmsops/fortanix_dsm
 LAB := lab/lab
 # Debian packages
 FOR_TEST := git openssh-client openssl
-FOR_UNITS := git openssh-client openssl gnupg iproute2 chromium promtool zstd lz4
+FOR_UNITS := curl git openssh-client openssl gnupg iproute2 chromium promtool zstd lz4
 FOR_SANITY := git shellcheck
 FOR_INTEGRATION := openssh-server iproute2 iptables nftables procps gcc libc6-dev rclone
 FOR_REDIRECTION := bind9 haproxy openssh-client
@@ -117,8 +117,10 @@ ruff: venv ## Lint all Python, and check its format
 types: venv ## mypy --strict on all Python that is shipped
 	$(BIN)/mypy
 
+# It is repeated often, so it keeps its bytecode.
 quick-units: venv
-	$(PYTEST) -m 'not system and not slow' tests/unit --ignore tests/unit/roles
+	PYTHONDONTWRITEBYTECODE= PYTHONPYCACHEPREFIX="$(CURDIR)/build/bytecode" \
+	  $(PYTEST) -m 'not system and not slow' tests/unit --ignore tests/unit/roles
 
 units: venv ## Unit, contract, released and model tests
 	$(PYTEST) -m 'not system and $(CHOSEN)' tests/unit tests/contract tests/released tests/model

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import pytest
 from playbook_site import OUT_OF_REGION, Site
 
 CALLED_OFF = {"dsm_confirm": "dr1", "dsm_attested_by": "Ada"}
@@ -25,6 +26,7 @@ def test_a_recovery_is_called_off_once_production_is_back(recovered: Site) -> No
     assert (prepared.code, prepared.ran("cluster_join", "cluster_reset")) == (0, []), prepared.output
 
 
+@pytest.mark.core
 def test_the_name_of_another_dr_node_cancels_nothing_and_is_not_green(recovered: Site) -> None:
     recovered.bring_production_back()
     recovered.groups["dsm_dr_nodes"] = ["dr1", "dr2"]
@@ -33,6 +35,7 @@ def test_the_name_of_another_dr_node_cancels_nothing_and_is_not_green(recovered:
     assert "dsm_confirm=dr1" in played.output
 
 
+@pytest.mark.core
 def test_a_recovery_of_three_nodes_is_wiped_as_a_whole_or_not_at_all(expanded: Site) -> None:
     expanded.bring_production_back()
     expanded.variables.update(dsm_service_name="spare1", dsm_service_address=OUT_OF_REGION["spare1"])

@@ -145,6 +145,7 @@ def test_with_the_settings_the_way_leads_to_a_rehearsal_and_a_failover(site: Sit
     "key",
     [key for key in SETTINGS if key != "remove_dead_args"],
 )
+@pytest.mark.slow(reason="a first day for each setting")
 def test_without_a_setting_the_first_day_stops_before_production_changes(site: Site, key: str) -> None:
     contrary(site, key)
     played = site.play("test_dr_node", dsm_confirm="dr1")

@@ -168,6 +168,7 @@ def test_each_request_takes_a_new_last_backup(replaced: GuideSite) -> None:
     assert is_in_the_store(replaced, "second")
 
 
+@pytest.mark.core
 def test_the_option_for_one_wipe_names_its_cluster(prepared: GuideSite) -> None:
     stranger = prepared.world.found()
     prepared.world.join(prepared.world.hosts["dr1"], stranger, prepared.file("dr1", "/"))

@@ -101,12 +101,14 @@ def test_a_load_balancer_that_leads_to_a_recovery_which_cannot_be_identified(shi
 
 
 @pytest.mark.parametrize("trait", TRAITS)
+@pytest.mark.slow(reason="a failover for each trait; CI plays those that go together")
 def test_each_trait_alone(shipped: Site, trait: str) -> None:
     shipped.lose_production()
     fail_over(shipped, trait)
 
 
 @pytest.mark.parametrize("trait", DELIVERY)
+@pytest.mark.slow(reason="a shipment and a failover for each way")
 def test_each_way_of_delivery(prepared: GuideSite, trait: str) -> None:
     """The first backup of the recovery reaches the store, too."""
     DELIVERY[trait](prepared)

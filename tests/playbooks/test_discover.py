@@ -110,6 +110,7 @@ def test_the_inventory_follows_a_recovery(completed: Site) -> None:
     assert "Reads and writes work" in told and "outdated" not in told, told
 
 
+@pytest.mark.slow(reason="the whole way home once more")
 def test_the_inventory_follows_production_home(completed: Site) -> None:
     hosts = completed.top / "inventory" / "hosts.yml"
     at_first = yaml.safe_load(hosts.read_text())["all"]["children"]["dsm_nodes"]

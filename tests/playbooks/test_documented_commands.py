@@ -96,6 +96,7 @@ def test_the_first_day_leads_from_host_names_to_a_passed_rehearsal(undiscovered:
         assert shlex.split(following.replace("dr1", "oor-dsm1")) in others
 
 
+@pytest.mark.slow(reason="a rehearsal and a whole disaster; CI plays the runbook")
 def test_the_commands_of_summaries_lead_through_a_rehearsal_and_a_disaster(prepared: Site) -> None:
     told = succeeded(prepared, commands("docs/readiness.md")[:1])
     assert succeeded(prepared, printed(told)).startswith("Passed on dr1")

@@ -50,6 +50,7 @@ def test_the_way_home_keeps_what_both_productions_had(replaced: Site) -> None:
     assert played.summary_lines[-1].endswith(".report_readiness")
 
 
+@pytest.mark.slow(reason="the whole way home, and the preparation after it")
 def test_the_printed_commands_lead_from_the_last_stage_to_ready(replaced: Site) -> None:
     site = replaced
     site.bring_production_back()
@@ -85,6 +86,7 @@ def test_a_failback_that_is_killed_at_the_redirection_goes_on_behind_a_load_bala
     assert played.code == 0 and members(replaced) == list(NODES), played.output
 
 
+@pytest.mark.slow(reason="a move of three nodes in several runs")
 def test_a_planned_move_has_three_stages_and_is_continued_after_a_crash(prepared: Site) -> None:
     checked = prepared.play("move_production", "--check", dsm_move_to=AWAY["dsm_move_to"], **RELEASES)
     assert checked.code == 0 and "later: wipe dc1-n1" in checked.output and not checked.ran(*CHANGES), checked.output
@@ -110,6 +112,7 @@ def test_a_planned_move_has_three_stages_and_is_continued_after_a_crash(prepared
     assert played.code == 0, played.output
 
 
+@pytest.mark.slow(reason="the whole way home once more")
 def test_the_copies_follow_if_dsm_does_not_adapt_them(replaced: GuideSite) -> None:
     """Home has new machines, clients use a virtual address, and no node leaves while its copy counts."""
     for name in NODES:

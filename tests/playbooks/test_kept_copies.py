@@ -23,6 +23,7 @@ def clean_up(site: Site, *options: str, **variables: object) -> Played:
     return site.play("prepare_dr_node", *options, dsm_confirm="dr1", **variables)
 
 
+@pytest.mark.core
 def test_the_key_of_a_wiped_cluster_is_in_its_copy_until_that_expires(cut_off: Site) -> None:
     site = with_a_key(cut_off)
     played = clean_up(site, dsm_keep_wiped_days=2)
@@ -46,6 +47,7 @@ def test_the_key_of_a_wiped_cluster_is_in_its_copy_until_that_expires(cut_off: S
     assert site.kept("dr1") == {}
 
 
+@pytest.mark.core
 def test_without_room_the_printed_command_wipes_without_a_copy(cut_off: Site) -> None:
     site = with_a_key(cut_off)
     site.world.hosts["dr1"].free_bytes = 10

@@ -80,6 +80,7 @@ def test_a_failover_serves_clients_and_grows(prepared: GuideSite) -> None:
     assert site.back_up("dr1", "of the new production")
 
 
+@pytest.mark.slow(reason="a killed run and a status for each step on three nodes")
 def test_a_grown_recovery_is_called_off(expanded: GuideSite) -> None:
     site = expanded
     site.world.balancer = True
@@ -90,6 +91,7 @@ def test_a_grown_recovery_is_called_off(expanded: GuideSite) -> None:
     assert members(site) == sorted(NODES) and before <= keys(site)
 
 
+@pytest.mark.slow(reason="a killed run and a status for each step of three stages")
 def test_production_moves_home_in_three_stages(replaced: GuideSite) -> None:
     site = replaced
     site.world.balancer = True

@@ -171,6 +171,7 @@ def without_vault_password(site: Site) -> None:
         (without_vault_password, "VARIABLE_UNREADABLE"),
     ],
 )
+@pytest.mark.slow(reason="a whole run of molecule for each input")
 def test_wrong_input_is_explained_and_no_earlier_success_is_left(rehearsed: Site, arrange, message: str) -> None:
     arrange(rehearsed)
     run = molecule(rehearsed, "test")

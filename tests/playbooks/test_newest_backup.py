@@ -151,6 +151,7 @@ def test_nobody_is_told_to_start_over_on_a_spare_node(expanded: GuideSite) -> No
     assert "wiping it may lose all keys" in refused.summary and not refused.ran("cluster_reset"), refused.output
 
 
+@pytest.mark.slow(reason="several restores, and a second preparation")
 def test_a_node_that_opens_only_golden_backups_is_prepared_again_in_time(site: Site) -> None:
     site.world.purges = True
     assert site.play("prepare_dr_node", dsm_confirm="dr1").code == 0

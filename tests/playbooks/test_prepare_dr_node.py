@@ -157,6 +157,7 @@ def joined_and_left(played: Played) -> list[str]:
     return list(dict.fromkeys(found))
 
 
+@pytest.mark.slow(reason="several preparations")
 def test_after_a_rotation_of_the_master_key_all_nodes_are_prepared_again_one_at_a_time(prepared: Site) -> None:
     """The other nodes stay ready while one of them joins production. After a failure, the next ones are not changed."""
     prepared.groups["dsm_dr_nodes"] = ["dr1", "dr2"]

@@ -103,6 +103,7 @@ def test_a_drill_is_recorded_with_its_times_and_what_it_proved(prepared: Site) -
     assert drill["ended"] and prepared.cluster_on("dr1") == ""
 
 
+@pytest.mark.slow(reason="a rehearsal for each scenario")
 def test_the_scenarios_of_the_examples(prepared: Site) -> None:
     for path in sorted((ROOT / "examples" / "scenarios").iterdir()):
         more = {"dsm_backup_id": "before:2999-01-01T00:00:00Z"} if path.stem == "corrupted" else {}

@@ -32,6 +32,7 @@ def work(played: Played) -> set[tuple[str, str]]:
         ("move_production", {"dsm_move_to": "dr1:spare1:spare2"}),
     ],
 )
+@pytest.mark.slow(reason="each playbook twice; the whole disaster in CI has own names, too")
 def test_own_names_of_groups_change_nothing_of_the_work(prepared: Site, playbook: str, variables: Any) -> None:
     """Only the store has the variables, which is the narrowest place for them."""
     saved = prepared.save()

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 import sys
 from pathlib import Path
@@ -16,3 +17,8 @@ sys.path.insert(0, str(Path(__file__).resolve().parent))
 # runs give the same result for the same commit.
 settings.register_profile("collection", deadline=None, database=None, derandomize="NEW_EXAMPLES" not in os.environ)
 settings.load_profile("collection")
+
+
+def pytest_collection_finish() -> None:
+    """Keep the garbage collector from searching thousands of tests again and again."""
+    gc.freeze()

@@ -248,6 +248,7 @@ def test_what_a_failing_command_prints_is_one_line_of_the_log() -> None:
         assert said == "ended with exit code 75: no queue no mail"
 
 
+@pytest.mark.system
 def test_the_documented_command_delivers_json_with_an_old_curl() -> None:
     """``--json`` exists since curl 7.82, which RHEL 9, Debian 11 and Ubuntu 22.04 do not have."""
     got = []

@@ -194,6 +194,7 @@ def test_success_of_a_request_that_changes_nothing_proves_nothing(prepared: Site
 
 
 @pytest.mark.parametrize("knob", [{"status": 302}, {"status": 404, "text": "no"}, {"status": 200, "text": "{}"}])
+@pytest.mark.slow(reason="a preparation and a probe over TLS for each answer")
 def test_a_user_interface_at_another_address_is_not_judged(site: Site, knob: dict[str, Any]) -> None:
     site.faults["api-answer"] = {"for": "^GET /$", **knob}
     assert row(probe(site, "prepare"), "A1.4")["result"] == "not_probed"

@@ -74,6 +74,7 @@ def test_it_fits_the_screen_and_asks_nobody_for_anything(
     assert browser.requests == [path.as_uri()]
 
 
+@pytest.mark.system
 def test_the_layout_check_notices_what_overlaps_and_what_is_too_wide(browser: Browser, tmp_path: Path) -> None:
     path = tmp_path / "page.html"
     path.write_text("<p>one</p><p style='position:relative;top:-2em'>two</p><p style='width:5000px'>" + "three " * 900)

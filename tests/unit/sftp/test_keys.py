@@ -138,7 +138,7 @@ def test_a_key_is_read_however_it_came(save: Callable[[str], bytes], form: str, 
 @pytest.mark.parametrize("phrase", ["", PHRASE])
 @pytest.mark.parametrize("form", ["RFC4716", "PEM", "PKCS8"])
 def test_damage_is_never_blamed_on_the_passphrase(form: str, phrase: str, tmp_path: Path) -> None:
-    path = keygen(tmp_path / "key", "-t", "rsa", "-m", form, phrase=phrase)
+    path = keygen(tmp_path / "key", "-t", "rsa", "-b", "2048", "-m", form, phrase=phrase)
     text = path.read_text()
     lines = text.splitlines(keepends=True)
     for damaged, why in (

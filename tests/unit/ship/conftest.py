@@ -1,0 +1,20 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Fixtures for all tests of shipping."""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Iterator
+from unittest import mock
+
+import pytest
+
+
+@pytest.fixture(scope="session", autouse=True)
+def _read_the_s3_api_once() -> Iterator[None]:
+    """Each session of botocore would parse megabytes of JSON again."""
+    from botocore import session
+
+    with mock.patch.object(session, "create_loader", functools.cache(session.create_loader)):
+        yield
