@@ -211,7 +211,7 @@ def test_parts_named_in_one_argument_are_made_together(machine: Machine, tmp_pat
     os.mkfifo(tmp_path / "pipe")
     make = 'if [ "$1" = one ]; then timeout 60 cat ~/pipe; else echo met | timeout 60 tee ~/pipe; fi'
     done = machine("tests/run", "one two", make=make)
-    assert done.returncode == 0 and "== one has ended\nmet\n" in done.stdout
+    assert done.returncode == 0 and done.stdout.count("met\n") == 2
     assert re.fullmatch(r"all +passed +\d+:\d\d", done.stdout.splitlines()[-1])
 
 
