@@ -82,24 +82,24 @@ rehearsal-%: machine venv lab-build
 docs: $(DOCS) ## Build the site with the guides and the reference in build/docs/html
 	@build/docs-venv/bin/python .ci/docs
 
-docs-test: docs venv
+docs-test: docs venv ## Check that site in a browser
 	@requirements/system chromium
 	$(BIN)/python -m pytest -q tests/site
 
 help: ## Show this list
-	@awk -F ':.*## ' '/^##@ / { print "\n" substr($$0, 5) } /^[a-z-]+:.*## / { printf "  %-15s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^##@ / { print "\n" substr($$0, 5) } /^[a-z-]+:.*## / { printf "  %-17s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-##@ Test everything
+##@ Test commands
 
-check: venv ## Before a commit: ruff, mypy, and the unit tests but those of roles
+check: venv ## Before a commit: ruff, mypy, and most unit tests
 	@requirements/system $(FOR_TEST)
 	@$(RUN) 'quick-units types ruff'
 
-test: venv ## The first half of CI: no root, no containers, no browser
+test: venv ## Unit tests, and the main playbooks on a simulated site: no root, no containers, no browser
 	@requirements/system $(FOR_TEST)
 	@$(RUN) 'types ruff' units core
 
-test-system: machine venv ## The second half of CI: root, Debian
+test-system: machine venv ## All else that CI runs: root, Debian
 	@requirements/system $(ALL_PACKAGES)
 	@SEED=$(TEST_SEED) $(RUN) 'lab-build sanity lint compat-ends search' story-prepare 'playbooks integration system-units'
 
@@ -118,7 +118,7 @@ types: venv ## mypy --strict on all Python that is shipped
 	$(BIN)/mypy
 
 # It is repeated often, so it keeps its bytecode.
-quick-units: venv
+quick-units: venv ## The unit tests of make check: all except those of roles
 	PYTHONDONTWRITEBYTECODE= PYTHONPYCACHEPREFIX="$(CURDIR)/build/bytecode" \
 	  $(PYTEST) -m 'not system and not slow' tests/unit --ignore tests/unit/roles
 
@@ -147,7 +147,7 @@ sanity: venv ## ansible-test sanity, without ignores
 	@requirements/system $(FOR_SANITY)
 	@tests/sanity/run
 
-integration: venv ## Transfers against a real sshd and a real S3 server on this machine; with SLOW=1 also against Azurite
+integration: venv ## Transfers against a real sshd and a real S3 server on this machine; with SLOW=1 also against Azurite (root)
 	@requirements/system $(FOR_INTEGRATION)
 	@requirements/bucket-server s3
 	@$(if $(SLOW),requirements/bucket-server azure)
@@ -170,7 +170,7 @@ compat-ends: venv ## A whole disaster on a simulated site, under the oldest ansi
 mutations: $(MUTMUT) ## Put small faults into the rules that guard data, and show those that no test notices (FILES=wipe_rules.py: only these)
 	@build/mutations-venv/bin/python tests/mutations/run $(FILES)
 
-bench-test: venv ## Test the benchmark harness
+bench-test: venv ## Test the benchmark harness (root)
 	@requirements/system $(FOR_INTEGRATION)
 	$(BIN)/python -m pytest -q tests/integration/bench
 

@@ -179,7 +179,7 @@ def test_the_tests_end_with_the_counts_and_the_time_of_each_part(machine: Machin
         "two FAILED TIME 1 failed, 4 passed",
         "three passed TIME",
         "all FAILED TIME 9 passed, 1 skipped, 1 failed",
-        "To repeat these: make two",
+        "To repeat these: make -k two",
     ]
 
 
@@ -247,6 +247,12 @@ def test_a_lock_installs_after_a_new_release_of_a_dependency_with_extras(tmp_pat
     done = make_venv(tmp_path, lock)
     assert done.returncode == 0, done.stderr
     assert [path.name for path in tmp_path.glob("venv/lib/*/site-packages/driver-*")] == ["driver-1.dist-info"]
+
+
+def test_a_python_that_was_asked_for_is_not_replaced_by_another(machine: Machine, tmp_path: Path) -> None:
+    done = machine("requirements/make-venv", "/nowhere/python3", str(tmp_path / "venv"), "lock.txt")
+    assert done.returncode == 1 and "found: none" in done.stderr
+    assert not (tmp_path / "venv").exists()
 
 
 def test_a_lock_that_lacks_a_dependency_is_refused(tmp_path: Path) -> None:

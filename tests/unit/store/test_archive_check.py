@@ -26,7 +26,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.streams
 
 pytestmark = pytest.mark.system
 if not (shutil.which("zstd") and shutil.which("lz4")):
-    pytest.skip("its samples are packed with zstd and lz4, which make test-system installs", allow_module_level=True)
+    pytest.skip("needs the commands zstd and lz4", allow_module_level=True)
 
 CONTENT = random.Random(1).randbytes(40_000)
 
