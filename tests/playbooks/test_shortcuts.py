@@ -98,10 +98,11 @@ def test_a_task_needs_no_fork_and_leaves_nothing_to_the_next(site: Site, monkeyp
     assert len(set(re.findall("STATE .*", output))) == 1 and "STRAY" not in output, output
 
 
-def test_an_imported_task_gets_the_keywords_of_its_own_host(site: Site) -> None:
-    (site.top / "imported.yml").write_text(json.dumps([{"debug": {"msg": "SHOWN {{ inventory_hostname }}"}}]))
-    tasks = [{"import_tasks": "imported.yml", "no_log": "{{ inventory_hostname == 'dc2-n1' }}"}]
-    assert sorted(re.findall(r"SHOWN ([\w-]+)", play_own(site, tasks))) == ["dc1-n1", "dc3-n1"]
+def test_a_block_is_evaluated_for_each_host(site: Site) -> None:
+    """Its name is undefined for all hosts but the first."""
+    name = "{{ {'dc1-n1': 'known'}[inventory_hostname] }}"
+    output = play_own(site, [{"name": name, "block": [{"debug": {}}], "ignore_errors": True}])
+    assert sorted(re.findall(r"fatal: \[(.+?)\]", output)) == ["dc2-n1", "dc3-n1"], output
 
 
 @pytest.mark.plain
