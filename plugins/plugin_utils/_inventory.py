@@ -24,6 +24,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.second_c
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import (
     check,
     commands,
+    connections,
     derived,
     discovery,
     recovery_backups,
@@ -83,6 +84,8 @@ CONNECTION = (
     "ansible_port",
     "ansible_connection",
     "ansible_python_interpreter",
+    "ansible_pipelining",
+    "ansible_ssh_pipelining",
     "ansible_ssh_private_key_file",
     "ansible_ssh_common_args",
 )
@@ -123,9 +126,11 @@ def discovered(
         return {"reasons": [reason.as_dict() for reason in reasons], "others": [], "files": [], "told": []}
 
     unnamed = discovery.unnamed(seen, groups["dsm_nodes"], successor)
+    attempts = _variables.read(hostvars[hosts[0]], ("__discover_pythons", "__discover_pipelining"))
     for result in others:
         address = str(result["__discover_other"])
-        seen.append(discovery.Seen(address, address, cluster=result))
+        proposed = connections.propose_variables(address, {**common, **attempts})
+        seen.append(discovery.Seen(address, address, cluster=result, given=proposed))
     found = discovery.inventory(seen, groups, successor)
     connection = {**common, "ansible_become": True}
     variables_yaml = discovery.variables_text(found, _set_already(hostvars, hosts), connection, config_path, appliance)
@@ -173,7 +178,7 @@ def _common_connection(hostvars: t.Mapping[str, t.Mapping[str, t.Any]], hosts: t
     common = {}
     for name in CONNECTION:
         first, *rest = (_reached(hostvars[host], name) for host in hosts)
-        if first and all(value == first for value in rest):
+        if first not in (None, "") and all(value == first for value in rest):
             common[name] = first
     return common
 
@@ -255,12 +260,14 @@ def _successor(
 
 def _reached(known: t.Mapping[str, t.Any], name: str) -> t.Any:
     """Return a connection variable of a host, also if it was set on the command line."""
-    return known.get(name) or (known.get("__discover_connection") or {}).get(name)
+    value = known.get(name)
+    return (known.get("__discover_connection") or {}).get(name) if value in (None, "") else value
 
 
 def _seen(known: t.Mapping[str, t.Any], host: str, names: t.Iterable[str]) -> discovery.Seen:
     """Return the results that role ``discover`` registered for a host."""
     given = {"dsm_datacenter": known.get("dsm_datacenter"), **{name: _reached(known, name) for name in names}}
+    given.update(connections.propose_variables(host, known))
     return discovery.Seen(
         host,
         str(known.get("ansible_host") or host),
@@ -269,7 +276,7 @@ def _seen(known: t.Mapping[str, t.Any], host: str, names: t.Iterable[str]) -> di
         known.get("__discover_config") or {},
         str((known.get("__discover_tls") or {}).get("stdout") or ""),
         (known.get("__discover_dsm") or {}).get("rc") == 0,
-        {name: value for name, value in given.items() if value},
+        {name: value for name, value in given.items() if value not in (None, "")},
     )
 
 

@@ -30,6 +30,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import 
     backup_size,
     check,
     commands,
+    connections,
     derived,
     discovery,
     recovery_backups,
@@ -152,6 +153,7 @@ def report(
     """Return all problems of the setup, and notes for the user."""
     setup = _Setup(hostvars, groups, names)
     notes, lack_of_room = _room(setup)
+    notes += connections.describe_slow_hosts({host: hostvars[host] for host in setup.hosts})
     notes += _host_text.notes()
     reasons = [
         *_inventory_problems(hostvars, groups, setup.names),

@@ -26,6 +26,7 @@ def test_one_node_is_enough_for_an_inventory(undiscovered: Site) -> None:
     production = groups["dsm_nodes"]["hosts"]
     assert {name: host["dsm_address"] for name, host in production.items()} == NODES
     assert {host["dsm_serial"] for host in production.values()} == {f"SN-{name}" for name in NODES}
+    assert all(host["ansible_pipelining"] for host in production.values())
     assert [*groups["dsm_dr_nodes"]["hosts"], *groups["dsm_spare_nodes"]["hosts"]] == ["dr1", "spare1"]
     known = (site.top / "inventory" / "group_vars" / "all" / "dsm.yml").read_text()
     assert yaml.safe_load(known)["ansible_user"] == "operator"
@@ -80,7 +81,7 @@ def test_what_cannot_be_read_is_no_inventory(undiscovered: Site) -> None:
 def completed(replaced: Site) -> Site:
     """dr1 is production. The inventory is that of the first day, with a comment of its owner."""
     hosts = replaced.top / "inventory" / "hosts.yml"
-    hosts.write_text(hosts.read_text().replace("store1: {}", "store1: {}  # second floor"))
+    hosts.write_text(hosts.read_text().replace("        store1: {", "        # second floor\n        store1: {"))
     return replaced
 
 

@@ -23,7 +23,7 @@ from .._plan.site import Node, Site
 from .._report.formatting import count
 from .._ship import bucket_settings, one_backup
 from .._ship.plan import place_of
-from . import app, derived, values
+from . import app, connections, derived, values
 
 Known = t.Mapping[str, t.Any]
 
@@ -91,6 +91,9 @@ def alike_problems(identities: t.Mapping[str, t.Iterable[str]]) -> list[Reason]:
 
 def unreachable(host: str, result: Known) -> Reason:
     """Return why no command runs on a host."""
+    if connections.needs_terminal(result):
+        why = "sudo wants a terminal (requiretty), which pipelining does not give it"
+        return Reason("HOST_UNREACHABLE", f"{host}: {why}", "set ansible_pipelining: false for each of these hosts")
     why = summary.reason(_said(result))
     return Reason("HOST_UNREACHABLE", f"{host}: {why}", summary.access(why, ["all"]))
 

@@ -93,6 +93,13 @@
   failed_when: false
   register: __discover_others
 
+- name: Find the fastest connection to each host
+  ansible.builtin.include_tasks: try_connections.yml
+  vars:
+    __discover_responding: >-
+      {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('__discover_dsm.rc', 'defined') | map(attribute='inventory_hostname') | list
+         + __discover_others.results | default([]) | selectattr('membership', 'defined') | map(attribute='__discover_other') | list }}
+
 - name: Look for existing inventory files
   ansible.builtin.stat:
     path: "{{ __discover_path }}"

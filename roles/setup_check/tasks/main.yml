@@ -150,6 +150,20 @@
       when: "'dsm_store' in __setup_check_known.kinds"
       register: __setup_check_events
 
+- name: Find the fastest connection to each host
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.discover
+    tasks_from: try_connections.yml
+  vars:
+    __discover_responding: >-
+      {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('__setup_check_user.stdout', 'defined') | map(attribute='inventory_hostname') | list }}
+
+- name: Save how Ansible is configured to connect
+  ansible.builtin.set_fact:
+    __setup_check_configured:
+      pipelining: "{{ lookup('ansible.builtin.config', 'pipelining', plugin_type='connection', plugin_name='ssh') }}"
+      python: "{{ lookup('ansible.builtin.config', 'INTERPRETER_PYTHON') }}"
+
 - name: Check the programs that isolate nodes and redirect clients
   ansible.builtin.command:
     argv: [sh, -c, command -v -- "$1", sh, "{{ __setup_check_program }}"]

@@ -1,0 +1,37 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Tries the settings that save SSH round trips, on the hosts in __discover_responding.
+- name: Try faster connections
+  run_once: true
+  check_mode: false
+  ignore_unreachable: true
+  # Required with run_once. Otherwise an unreachable host ends the play.
+  ignore_errors: true  # noqa: ignore-errors
+  block:
+    # An upgrade of the host removes /usr/bin/python3.8, so the name without a version is preferred.
+    - name: Find the Python that runs modules
+      ansible.builtin.command:
+        argv: [sh, -c, 'if [ /proc/$PPID/exe -ef /usr/bin/python3 ]; then echo /usr/bin/python3; else readlink /proc/$PPID/exe; fi']
+        stdin: ''
+      delegate_to: "{{ __discover_tried }}"
+      loop: "{{ __discover_responding }}"
+      loop_control:
+        loop_var: __discover_tried
+      changed_when: false
+      failed_when: false
+      register: __discover_pythons
+
+    - name: Try pipelining, which requiretty of sudo forbids
+      ansible.builtin.command:
+        argv: [id, -u]
+        stdin: ''
+      delegate_to: "{{ __discover_tried }}"
+      vars:
+        ansible_pipelining: true
+      loop: "{{ __discover_responding }}"
+      loop_control:
+        loop_var: __discover_tried
+      changed_when: false
+      failed_when: false
+      register: __discover_pipelining
