@@ -19,6 +19,7 @@
 - name: Cancel a recovery after a false alarm
   hosts: "{{ __dsm_dr_host }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:

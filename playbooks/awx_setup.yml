@@ -9,6 +9,7 @@
 - name: Set up AWX
   hosts: localhost
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   vars:

@@ -11,6 +11,7 @@
 - name: Read how the hosts are reached
   hosts: "{{ (__dsm_groups_of_kit + __dsm_hosts_of_task_files) | join(':') }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml, vars/setup.yml]
   vars:
@@ -27,6 +28,7 @@
 - name: Build the recovery kit and keep it in the store
   hosts: "{{ groups[__dsm_store_group] | default([__dsm_store_group], true) | first }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:

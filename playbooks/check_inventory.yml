@@ -8,6 +8,7 @@
 - name: Check the inventory
   hosts: localhost:all
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   become: false
@@ -66,6 +67,7 @@
 - name: Determine which hosts are production
   hosts: "{{ (dsm_if_outdated is defined) | ternary('localhost:all', 'all:!all') }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tags: always
@@ -102,6 +104,7 @@
         timeout: 3
         appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__dsm_api_host) }}"
       delegate_to: "{{ __dsm_api_host }}"
+      become: "{{ __dsm_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
       when:
         - dsm_if_outdated == 'report'
         - __dsm_compared.clusters | length > 0
@@ -109,6 +112,7 @@
       failed_when: false
       ignore_unreachable: true
       vars:
+        ansible_become: null
         __dsm_skip_if_silent: true
       ignore_errors: true
       register: __dsm_health

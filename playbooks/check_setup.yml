@@ -7,6 +7,7 @@
 - name: Check the setup of each host
   hosts: "{{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(__dsm_nodes_group, __dsm_groups.values() | list) | join(':') }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml, vars/setup.yml]
   vars:
@@ -20,6 +21,7 @@
 - name: Report all setup problems
   hosts: localhost:all
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml, vars/setup.yml]
   become: false

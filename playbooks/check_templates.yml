@@ -10,6 +10,7 @@
 - name: Check the command templates without running them
   hosts: "{{ __dsm_nodes_group }}:{{ __dsm_dr_nodes_group }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:

@@ -16,6 +16,7 @@
 - name: Ask the planner which cluster is production, and which one clients use
   hosts: localhost:all
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   run_once: true
@@ -55,6 +56,7 @@
 - name: Show the state of the DR nodes and spare nodes, and whether production could be recovered now
   hosts: "{{ __dsm_dr_nodes_group }}:{{ __dsm_spare_nodes_group }}:{{ __dsm_store_group }}:localhost"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   ignore_unreachable: true
@@ -104,6 +106,7 @@
   hosts: >-
     {{ (hostvars | default({})).localhost.__dsm_advice.hosts | default([]) | kmsops.fortanix_dsm._from_host + [__dsm_store_group] }}
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:

@@ -11,6 +11,7 @@
 - name: Compare config.yaml on all nodes
   hosts: "{{ __dsm_nodes_group }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:

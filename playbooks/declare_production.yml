@@ -16,6 +16,7 @@
 - name: Record that the cluster in the inventory is production
   hosts: "{{ groups[__dsm_store_group] | default(['localhost'], true) | first }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:

@@ -12,6 +12,7 @@
 - name: Read a cluster and write its inventory
   hosts: "{{ groups | kmsops.fortanix_dsm.dsm_hosts_to_read(__dsm_nodes_group, __dsm_groups.values() | list + [__dsm_home_nodes_group]) | join(':') }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml, vars/setup.yml]
   tasks:

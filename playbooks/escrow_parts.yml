@@ -11,6 +11,7 @@
 - name: Store encrypted copies of config.yaml and the Kubernetes secrets
   hosts: "{{ __dsm_store_group }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:

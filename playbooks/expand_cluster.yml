@@ -22,6 +22,7 @@
   hosts: "{{ __dsm_spare_nodes_group }}:{{ __dsm_dr_nodes_group }}"
   serial: 1
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:
@@ -42,6 +43,7 @@
 - name: Check the size of the restored cluster
   hosts: "{{ __dsm_spare_nodes_group }}:{{ __dsm_dr_nodes_group }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:

@@ -17,6 +17,7 @@
 - name: Restore the newest backup on the DR node, and lead clients there with dsm_open_service
   hosts: "{{ __dsm_dr_host }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   vars:

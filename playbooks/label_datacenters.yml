@@ -19,6 +19,7 @@
 - name: Label the nodes with their data centres
   hosts: "{{ __dsm_nodes | default(['localhost'], true) | first }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:

@@ -11,6 +11,7 @@
 - name: Check where production moves to
   hosts: localhost:all
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:
@@ -37,6 +38,7 @@
 - name: Move production
   hosts: "{{ __dsm_destination.hosts | first | default('localhost') }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:

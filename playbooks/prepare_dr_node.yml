@@ -15,6 +15,7 @@
 - name: Prepare the store
   hosts: "{{ __dsm_store_group }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:
@@ -32,6 +33,7 @@
   hosts: "{{ __dsm_dr_host }}"
   serial: 1
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   vars:

@@ -14,6 +14,7 @@
 - name: Watch the quorum of the cluster
   hosts: "{{ __dsm_watch_group }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:

@@ -10,8 +10,10 @@
   hosts: localhost
   connection: local
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   become: false
+  vars: {ansible_become: null}
   tasks:
     - name: Fail if no phase is requested
       kmsops.fortanix_dsm.refuse:

@@ -12,6 +12,7 @@
   hosts: >-
     {{ (hostvars | default({})).localhost.__dsm_production.hosts | default([]) | kmsops.fortanix_dsm._from_host + [__dsm_store_group] }}
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:

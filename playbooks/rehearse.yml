@@ -18,6 +18,7 @@
 - name: Rehearse the recovery while production is running
   hosts: "{{ __dsm_dr_host }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   vars:

@@ -17,6 +17,7 @@
 - name: Replace a broken node
   hosts: "{{ __dsm_new_node }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:

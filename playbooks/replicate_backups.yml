@@ -10,6 +10,7 @@
 - name: Replicate backups to a second store
   hosts: "{{ __dsm_second_store_group }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   vars:

@@ -6,6 +6,7 @@
 - name: Report how the failover ended
   hosts: localhost
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   become: false
   vars:
@@ -51,6 +52,7 @@
 - name: Let the workflow fail unless clients were redirected
   hosts: localhost
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   become: false
   tasks:

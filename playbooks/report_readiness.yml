@@ -14,6 +14,7 @@
 - name: Report whether production could be recovered now
   hosts: "{{ __dsm_store_group }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   ignore_unreachable: true
@@ -34,7 +35,8 @@
         - "'dsm_report_directory' | kmsops.fortanix_dsm._setting | length > 0"
         - readiness_found.report is defined
       delegate_to: "{{ 'dsm_control_host' | kmsops.fortanix_dsm._setting }}"
-      become: false
+      become: "{{ 'dsm_control_host' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._become(hostvars) }}"
+      vars: {ansible_become: null}
       block:
         - name: Create the directory for reports
           ansible.builtin.file:

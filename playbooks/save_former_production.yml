@@ -17,6 +17,7 @@
 - name: Keep what clients wrote to the former production after its last backup
   hosts: "{{ groups[__dsm_store_group] | default(['localhost'], true) | first }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   vars:

@@ -14,6 +14,7 @@
 - name: Ship backups to the store
   hosts: "{{ __dsm_store_group }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   vars:

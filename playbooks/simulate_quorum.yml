@@ -10,6 +10,7 @@
   hosts: localhost
   connection: local
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   become: false

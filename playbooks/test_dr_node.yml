@@ -17,6 +17,7 @@
 - name: Run the vendor's commands on the empty DR node
   hosts: "{{ __dsm_dr_host }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml, vars/setup.yml]
   vars:

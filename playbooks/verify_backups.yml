@@ -11,6 +11,7 @@
 - name: Verify the integrity of stored backups
   hosts: "{{ __dsm_store_group }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
   tasks:

@@ -10,6 +10,7 @@
 - name: Note the rehearsal for the checks
   hosts: localhost
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [../vars/hosts.yml]
   vars:

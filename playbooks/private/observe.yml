@@ -6,6 +6,7 @@
 - name: Gather the state of all hosts
   hosts: "{{ __dsm_asking + __dsm_observed }}"
   strategy: ansible.builtin.host_pinned
+  any_errors_fatal: false
   gather_facts: false
   vars_files: [../vars/hosts.yml]
   vars:

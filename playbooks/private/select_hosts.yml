@@ -9,6 +9,7 @@
 - name: Select the hosts
   hosts: "{{ ['localhost', 'all'] + ([] | kmsops.fortanix_dsm.dsm_sentences) }}"
   strategy: ansible.builtin.linear
+  any_errors_fatal: false
   gather_facts: false
   become: false
   run_once: true

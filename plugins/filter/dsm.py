@@ -52,6 +52,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import 
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import (
     _appliance_check,
     _appliance_options,
+    _become,
     _controller_files,
     _failed_commands,
     _host_keys,
@@ -224,6 +225,7 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_by_variable": _role_options.by_variable,
     "_clock_hosts": clocks.hosts_to_ask,
     "_clock_skews": clocks.skews,
+    "_become": _become.uses_become,
     "_command_seconds": _stopwatch.seconds_of_commands,
     "_dns_records": dns_records.records,
     "_duration": formatting.duration,

@@ -148,3 +148,26 @@ def test_a_handler_runs_before_the_checks_and_moves_no_client_in_a_rehearsal(pre
     played = prepared.play("fail_over", **OPEN)
     assert played.code == 0, played.output
     assert played.ran("lead") == [("lead", "localhost")]
+
+
+def test_only_what_asks_for_it_uses_sudo_on_the_controller_and_a_lost_host_ends_nothing(recovered: Site) -> None:
+    tasks = {
+        "plain": {},
+        "asked": {"become": True},
+        "lost": {"delegate_to": "dc1-n1", "ignore_unreachable": True},
+        "elsewhere": {"delegate_to": "spare1"},
+    }
+    own = [{"ansible.builtin.command": {"argv": ["sh", f"own {name}"]}, **more} for name, more in tasks.items()]
+    (recovered.top / "own.yml").write_text(json.dumps(own))
+    (recovered.top / "ansible.cfg").write_text("[defaults]\nany_errors_fatal = true\n")
+    recovered.variables["dsm_open_service_steps"] = [
+        {"tasks": "own.yml"},
+        {"name": "lead", "argv": ["lead", "dr1"], "become": True},
+    ]
+    recovered.hostvars["spare1"] = {"ansible_connection": "ssh"}
+    recovered.world.controller_has_sudo = True
+    played = recovered.play("fail_over", "--become", **OPEN)
+    assert played.code == 0, played.output
+    as_root = [(call.host, call.args.get("argv")) for call in played.calls if call.become]
+    assert [argv for host, argv in as_root if host == "localhost"] == [["sh", "own asked"], ["lead", "dr1"]]
+    assert ("spare1", ["sh", "own elsewhere"]) in as_root

@@ -70,10 +70,9 @@ SECRETS = {"vault_dsm_api_key": API_KEY, "vault_dsm_recovery_scp_password": RECO
 HOST_LIST = f"dc1-n1,dr1,spare1,spare2,{LANDING},store1,"
 HOSTS_FILE, VARIABLES_FILE = "hosts.yml", "group_vars/all/dsm.yml"
 VAULT_FILE, SIMULATION_FILE = "group_vars/all/vault.yml", "group_vars/all/simulation.yml"
-#: The simulated hosts have no SSH, no sudo and no Python of their own.
+#: The simulated hosts have no SSH and no Python of their own.
 SIMULATION = {
     "ansible_connection": "local",
-    "ansible_become": False,
     "ansible_python_interpreter": sys.executable,
     "backup_store_system_python": sys.executable,
 }

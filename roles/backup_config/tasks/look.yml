@@ -13,5 +13,6 @@
   changed_when: false
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   diff: false
   register: backup_config_look

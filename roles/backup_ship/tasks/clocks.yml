@@ -14,6 +14,7 @@
   changed_when: false
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   vars:
     ansible_ssh_timeout: 5
   register: __backup_ship_clocks

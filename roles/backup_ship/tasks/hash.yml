@@ -36,6 +36,7 @@
   # Without checksums, only size and modification time are compared before and after the transfer.
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   register: __backup_ship_hashed
 
 - name: Save the checksums

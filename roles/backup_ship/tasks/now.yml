@@ -36,7 +36,8 @@
     name: "{{ backup_ship_canary }}"
     state: written
   delegate_to: "{{ backup_ship_api_host }}"
-  become: false
+  become: "{{ backup_ship_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   when: backup_ship_api_key | length > 0
   register: __backup_ship_canary
 

@@ -23,4 +23,5 @@
     loop_var: __backup_store_source
     label: "{{ __backup_store_source.name }}"
   ignore_unreachable: true
+  any_errors_fatal: false
   register: __backup_store_host_keys

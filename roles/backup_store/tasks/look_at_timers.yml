@@ -32,6 +32,7 @@
     stdin: ''
   delegate_to: localhost
   become: false
+  vars: {ansible_become: null}
   changed_when: false
   check_mode: false
   register: __backup_store_packed

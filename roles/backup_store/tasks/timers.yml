@@ -9,6 +9,7 @@
         suffix: .tar
       delegate_to: localhost
       become: false
+      vars: {ansible_become: null}
       register: __backup_store_archive
 
     - name: Pack this collection on the controller
@@ -21,6 +22,7 @@
         stdin: ''
       delegate_to: localhost
       become: false
+      vars: {ansible_become: null}
       changed_when: false
 
     - name: Create the directory for this collection on the store
@@ -52,6 +54,7 @@
         state: absent
       delegate_to: localhost
       become: false
+      vars: {ansible_become: null}
       when: __backup_store_archive.path is defined
 
 - name: Install the systemd units and the configuration of the timer jobs

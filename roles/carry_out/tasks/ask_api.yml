@@ -14,10 +14,12 @@
   loop: "{{ [__carry_out_api_host, __carry_out_store, 'localhost'] | select | unique }}"
   loop_control:
     loop_var: __carry_out_place
-  become: false
+  become: "{{ __carry_out_place | kmsops.fortanix_dsm._become(hostvars) }}"
   ignore_unreachable: true
+  any_errors_fatal: false
   failed_when: false
   vars:
+    ansible_become: null
     ansible_ssh_timeout: 5
     __dsm_skip_if_silent: true
     __dsm_reuse_seconds: "{{ __carry_out_ask.reuse | default(0) }}"

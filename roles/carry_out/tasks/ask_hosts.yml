@@ -17,6 +17,7 @@
   loop_control:
     loop_var: __carry_out_node
   ignore_unreachable: true
+  any_errors_fatal: false
   failed_when: false
   vars:
     ansible_ssh_timeout: 5

@@ -5,6 +5,7 @@
   when: __carry_out_store | length > 0
   delegate_to: "{{ __carry_out_store_host }}"
   ignore_unreachable: true
+  any_errors_fatal: false
   block:
     - name: Read the event log of the store
       kmsops.fortanix_dsm.ledger:

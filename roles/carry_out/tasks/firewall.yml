@@ -10,8 +10,10 @@
   loop: "{{ ['localhost', __carry_out_api_host] | unique }}"
   loop_control:
     loop_var: __carry_out_place
-  become: false
+  become: "{{ __carry_out_place | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   ignore_unreachable: true
+  any_errors_fatal: false
   failed_when: false
   register: __carry_out_checkers
 
@@ -35,6 +37,7 @@
     ports: "{{ __carry_out_loaded.ports }}"
   delegate_to: localhost
   become: false
+  vars: {ansible_become: null}
   when: __carry_out_loaded.other_client | length > 0 and __carry_out_api_host == 'localhost'
   register: __carry_out_route
 
@@ -59,6 +62,7 @@
     ansible_control_path: none
   when: __carry_out_firewall.is_empty
   ignore_unreachable: true
+  any_errors_fatal: false
   register: __carry_out_confirmed
 
 - name: Fail if the rules prevent a login

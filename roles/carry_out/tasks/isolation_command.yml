@@ -15,7 +15,8 @@
         argv: "{{ __carry_out_isolating_argv }}"
         stdin: ''
       delegate_to: "{{ __carry_out_isolate_host }}"
-      become: "{{ carry_out_isolate_become | bool }}"
+      become: "{{ __carry_out_isolate_host | kmsops.fortanix_dsm._become(hostvars, asked=carry_out_isolate_become | bool) }}"
+      vars: {ansible_become: null}
       changed_when: false
       no_log: true
       register: __carry_out_commands

@@ -81,6 +81,7 @@
       # No recovery waits for that.
       failed_when: false
       ignore_unreachable: true
+      any_errors_fatal: false
 
     - name: Remove the SSH key of the store that a killed run has left
       ansible.builtin.lineinfile:
@@ -93,6 +94,7 @@
         loop_var: __carry_out_left_key
       failed_when: false
       ignore_unreachable: true
+      any_errors_fatal: false
 
     # A condition of the block would count for every task in it, and skip the refusal of a later plan that has no steps.
     - name: Carry out the first step

@@ -5,9 +5,11 @@
 - name: Write the page of the drill or recovery  # noqa: ignore-errors
   when: __carry_out_report_directory | length > 0
   delegate_to: "{{ carry_out_report_host }}"
-  become: false
+  become: "{{ carry_out_report_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   ignore_errors: "{{ not __carry_out_rehearses }}"
   ignore_unreachable: "{{ not __carry_out_rehearses }}"
+  any_errors_fatal: false
   block:
     - name: Create the directory for reports
       ansible.builtin.file:

@@ -10,9 +10,10 @@
     state: proved
     expected: "{{ carry_out_written.writing }}"
   delegate_to: "{{ __carry_out_api_host }}"
-  become: false
+  become: "{{ __carry_out_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
   when: (carry_out_written | default({})).writing is defined
   vars:
+    ansible_become: null
     __dsm_waits_for_site: true
   register: carry_out_proof
   until: carry_out_proof is not failed

@@ -18,5 +18,6 @@
   register: carry_out_log
   failed_when: carry_out_log is failed and not __carry_out_goes_on_unrecorded
   ignore_unreachable: "{{ __carry_out_goes_on_unrecorded }}"
+  any_errors_fatal: false
   vars:
     __dsm_skip_if_silent: "{{ __carry_out_goes_on_unrecorded }}"

@@ -15,4 +15,5 @@
   delegate_to: "{{ __carry_out_store_host }}"
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   when: __carry_out_report | length > 0 and carry_out_plan.log.cluster_id is defined

@@ -12,4 +12,5 @@
   delegate_to: "{{ __carry_out_store_host }}"
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   when: __carry_out_has_record

@@ -8,8 +8,11 @@
       ansible.builtin.command:
         argv: "{{ __carry_out_site_step.argv }}"
         stdin: ''
-      delegate_to: "{{ 'dsm_open_service_host' | kmsops.fortanix_dsm._setting }}"
-      become: "{{ __carry_out_site_step.become | default(false) }}"
+      delegate_to: "{{ __carry_out_runner }}"
+      become: "{{ __carry_out_runner | kmsops.fortanix_dsm._become(hostvars, asked=__carry_out_site_step.become | default(false)) }}"
+      vars:
+        ansible_become: null
+        __carry_out_runner: "{{ 'dsm_open_service_host' | kmsops.fortanix_dsm._setting }}"
       changed_when: true
       no_log: true
       register: __carry_out_commands

@@ -20,6 +20,7 @@
     loop_var: __carry_out_member
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   when: __carry_out_rehearses
   register: __carry_out_configs
 
@@ -53,6 +54,7 @@
   # A recovery continues even if it cannot be recorded.
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   when: carry_out_plan.log.cluster_id is defined
   vars:
     __carry_out_ends: "{{ carry_out_problem is defined }}"

@@ -14,6 +14,7 @@
   delegate_to: "{{ __carry_out_store_host }}"
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   when: __carry_out_has_record
   register: __carry_out_served
 

@@ -12,7 +12,8 @@
     name: "{{ __carry_out_canary_name }}"
     state: written
   delegate_to: "{{ __carry_out_api_host }}"
-  become: false
+  become: "{{ __carry_out_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   check_mode: true
   changed_when: false
   failed_when: false

@@ -26,7 +26,9 @@
         file: "{{ __carry_out_task_file }}"
         apply:
           delegate_to: localhost
-          become: false
+          become: "{{ __carry_out_delegate | kmsops.fortanix_dsm._become(hostvars) }}"
+          vars: {ansible_become: null}
+          any_errors_fatal: false
           check_mode: true
       loop: "{{ __carry_out_automatic_steps | map(attribute='tasks') | map('kmsops.fortanix_dsm._task_file', __carry_out_inventories) | list }}"
       loop_control:

@@ -13,7 +13,8 @@
     name: "{{ __carry_out_canary_name }}"
     state: written
   delegate_to: "{{ __carry_out_api_host }}"
-  become: false
+  become: "{{ __carry_out_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   check_mode: false
   changed_when: false
   failed_when: false
@@ -28,7 +29,8 @@
     state: proved
     timeout: "{{ carry_out_plan.around.service_was_silent | ternary(3, omit) }}"
   delegate_to: "{{ __carry_out_api_host }}"
-  become: false
+  become: "{{ __carry_out_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   check_mode: false
   failed_when: false
   when: carry_out_written.writing is defined

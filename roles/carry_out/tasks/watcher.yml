@@ -11,6 +11,7 @@
     loop_var: __carry_out_watcher
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   no_log: true
   vars:
     ansible_ssh_timeout: 5
@@ -29,4 +30,5 @@
     loop_var: __carry_out_config
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   no_log: true

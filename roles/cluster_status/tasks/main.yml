@@ -10,10 +10,12 @@
     timeout: "{{ cluster_status_timeout }}"
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(cluster_status_api_host) }}"
   delegate_to: "{{ cluster_status_api_host }}"
-  become: false
+  become: "{{ cluster_status_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
   run_once: true
   ignore_unreachable: true
+  any_errors_fatal: false
   vars:
+    ansible_become: null
     __dsm_skip_if_silent: true
   failed_when: false
   register: __cluster_status_first
@@ -34,6 +36,7 @@
     timeout: "{{ cluster_status_timeout }}"
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   ignore_unreachable: true
+  any_errors_fatal: false
   failed_when: false
   when: inventory_hostname in __cluster_status_places
   vars:

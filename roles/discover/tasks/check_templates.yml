@@ -18,7 +18,8 @@
     argv: [sh, -c, command -v -- "$1", sh, "{{ __discover_program }}"]
     stdin: ''
   delegate_to: "{{ discover_controller_host }}"
-  become: false
+  become: "{{ discover_controller_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   run_once: true
   changed_when: false
   failed_when: false

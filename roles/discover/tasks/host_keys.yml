@@ -10,6 +10,7 @@
   failed_when: false
   check_mode: false
   ignore_unreachable: true
+  any_errors_fatal: false
   when: __discover_dsm is not unreachable
   register: __discover_host_keys
 
@@ -20,18 +21,21 @@
   loop: "{{ (__discover_written.others + __discover_more_hosts | default([])) | difference(ansible_play_hosts_all + ['localhost']) | sort }}"
   loop_control:
     loop_var: __discover_other
-  become: false
+  become: "{{ __discover_other | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   changed_when: false
   failed_when: false
   check_mode: false
   ignore_unreachable: true
+  any_errors_fatal: false
   # Required with run_once. Otherwise an unreachable host ends the play.
   ignore_errors: true
   register: __discover_other_keys
 
 - name: Add them to the known keys
   delegate_to: "{{ discover_files_host }}"
-  become: false
+  become: "{{ discover_files_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   run_once: true
   block:
     - name: Look for the file with the known keys

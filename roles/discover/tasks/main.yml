@@ -20,6 +20,7 @@
     ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   ignore_unreachable: true
+  any_errors_fatal: false
   failed_when: false
   register: __dsm_appliance_read  # noqa: var-naming[no-role-prefix]
 
@@ -36,6 +37,7 @@
     api_host: "{{ (discover_service_name | length > 0) | ternary(discover_service_name, omit) }}"
     api_address: "{{ 'dsm_address' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
   ignore_unreachable: true
+  any_errors_fatal: false
   vars:
     __dsm_skip_if_silent: true
   failed_when: false
@@ -49,6 +51,7 @@
   failed_when: false
   check_mode: false
   ignore_unreachable: true
+  any_errors_fatal: false
   register: __discover_dsm
 
 - name: Read the certificate of the DSM API and find its CA
@@ -59,6 +62,7 @@
   failed_when: false
   check_mode: false
   ignore_unreachable: true
+  any_errors_fatal: false
   when: __discover_cluster.host.addresses | default([]) | length > 0
   register: __discover_tls
 
@@ -73,6 +77,7 @@
   failed_when: false
   diff: false
   ignore_unreachable: true
+  any_errors_fatal: false
   register: __discover_config
 
 - name: Read the cluster state on members that are not in the inventory
@@ -88,6 +93,7 @@
   loop_control:
     loop_var: __discover_other
   ignore_unreachable: true
+  any_errors_fatal: false
   vars:
     __dsm_skip_if_silent: true
   failed_when: false
@@ -107,7 +113,8 @@
     get_mime: false
     get_attributes: false
   delegate_to: "{{ discover_files_host }}"
-  become: false
+  become: "{{ discover_files_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   run_once: true
   loop: "{{ __discover_found.files | map(attribute='path') | list }}"
   loop_control:
@@ -120,7 +127,8 @@
   ansible.builtin.slurp:
     src: "{{ __discover_there.stat.path }}"
   delegate_to: "{{ discover_files_host }}"
-  become: false
+  become: "{{ discover_files_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   run_once: true
   no_log: true
   loop: "{{ __discover_present.results | default([]) }}"
@@ -149,7 +157,8 @@
     state: directory
     mode: '0755'
   delegate_to: "{{ discover_files_host }}"
-  become: false
+  become: "{{ discover_files_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   run_once: true
   when:
     - discover_output | length == 0
@@ -163,7 +172,8 @@
     mode: "{{ (__discover_found.files | selectattr('path', 'equalto', __discover_path) | first).mode }}"
     backup: "{{ discover_output | length == 0 }}"
   delegate_to: "{{ discover_files_host }}"
-  become: false
+  become: "{{ discover_files_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   run_once: true
   # Only hosts.yml is shown in diffs, because users may have added passwords to the other files.
   diff: "{{ ansible_diff_mode and __discover_path.endswith('/hosts.yml') }}"

@@ -24,6 +24,7 @@
         statement: "{{ __evidence_found.statement }}"
       delegate_to: localhost
       become: false
+      vars: {ansible_become: null}
       when: __evidence_found.statement | default({}) | length > 0
       register: __evidence_signed
 

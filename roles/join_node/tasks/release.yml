@@ -10,6 +10,7 @@
   changed_when: false
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   check_mode: false
   no_log: true
   when: __join_node_version_argv | length > 0

@@ -25,6 +25,7 @@
     api_host: "{{ node_state_service_name | default('dsm_service_name' | kmsops.fortanix_dsm._setting, true) | default(omit, true) }}"
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
   ignore_unreachable: true
+  any_errors_fatal: false
   failed_when: false
   vars:
     __dsm_skip_if_silent: true

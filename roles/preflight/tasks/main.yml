@@ -9,6 +9,7 @@
   check_mode: false
   # The reasons say better what to do about a silent host.
   ignore_unreachable: "{{ preflight_reasons | length > 0 }}"
+  any_errors_fatal: false
   register: __preflight_python
 
 - name: Check the configuration file

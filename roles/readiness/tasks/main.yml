@@ -21,12 +21,14 @@
     name: "{{ 'dsm_canary_name' | kmsops.fortanix_dsm._setting }}"
     state: written
   delegate_to: "{{ __readiness_api_host }}"
-  become: false
+  become: "{{ __readiness_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   check_mode: true
   diff: false
   changed_when: false
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   when:
     - witnesses_address | length > 0
     - "'dsm_api_key' | kmsops.fortanix_dsm._setting | length > 0"
@@ -55,6 +57,7 @@
   delegate_to: "{{ readiness_store }}"
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   vars:
     __dsm_skip_if_silent: true
     __dsm_reuse_seconds: 60
@@ -94,6 +97,7 @@
   delegate_to: "{{ readiness_store }}"
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   vars:
     __dsm_skip_if_silent: true
   register: __readiness_first
@@ -103,6 +107,7 @@
   delegate_to: "{{ readiness_second_store | default(readiness_store, true) }}"
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   vars:
     __dsm_skip_if_silent: true
   when:

@@ -18,6 +18,7 @@
   delegate_to: "{{ readiness_store }}"
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   vars:
     __dsm_skip_if_silent: true
   register: __readiness_protection

@@ -10,6 +10,7 @@
     loop_var: __readiness_watcher
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   no_log: true
   vars:
     ansible_ssh_timeout: 5

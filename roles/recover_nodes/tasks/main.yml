@@ -21,7 +21,8 @@
     ca_path: "{{ recover_nodes_api_ca | default(omit, true) }}"
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(recover_nodes_api_host) }}"
   delegate_to: "{{ recover_nodes_api_host }}"
-  become: false
+  become: "{{ recover_nodes_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   run_once: true
   failed_when: false
   when:
@@ -58,6 +59,7 @@
   run_once: true
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   loop: "{{ __recover_nodes_working }}"
   loop_control:
     loop_var: __recover_nodes_node

@@ -22,6 +22,7 @@
   changed_when: false
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   register: __recovery_kit_host_keys
   # For a network device, the command would run on the controller, and read its keys.
   when: ansible_connection | default('ssh') is not search('network_cli|netconf|httpapi|grpc')

@@ -25,10 +25,13 @@
     loop_var: __recovery_kit_program
     label: "{{ __recovery_kit_program.name }}"
   delegate_to: "{{ __recovery_kit_program.host }}"
+  become: "{{ __recovery_kit_program.host | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   check_mode: false
   changed_when: false
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   register: __recovery_kit_looked
 
 - name: Build the recovery kit on the controller
@@ -41,6 +44,7 @@
         prefix: recovery-kit-
       delegate_to: localhost
       become: false
+      vars: {ansible_become: null}
       register: __recovery_kit_directory
 
     # In check mode, the program collects everything but writes nothing.
@@ -50,6 +54,7 @@
         stdin: "{{ __recovery_kit_wish | to_json }}"
       delegate_to: localhost
       become: false
+      vars: {ansible_become: null}
       check_mode: false
       changed_when: false
       failed_when: false
@@ -81,7 +86,8 @@
       ansible.builtin.include_tasks:
         file: keep.yml
         apply:
-          become: false
+          become: "{{ recovery_kit_control_host | kmsops.fortanix_dsm._become(hostvars) }}"
+          vars: {ansible_become: null}
       vars:
         __recovery_kit_place: "{{ recovery_kit_directory }}"
         __recovery_kit_host: "{{ recovery_kit_control_host }}"
@@ -104,4 +110,5 @@
         state: absent
       delegate_to: localhost
       become: false
+      vars: {ansible_become: null}
       when: __recovery_kit_directory.path is defined

@@ -9,6 +9,7 @@
   failed_when: false
   check_mode: false
   ignore_unreachable: true
+  any_errors_fatal: false
   register: __setup_check_user
 
 - name: Check the host
@@ -169,12 +170,14 @@
     argv: [sh, -c, command -v -- "$1", sh, "{{ __setup_check_program }}"]
     stdin: ''
   delegate_to: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_isolate_host') }}"
-  become: false
+  become: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_isolate_host') | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   run_once: true
   changed_when: false
   failed_when: false
   check_mode: false
   ignore_unreachable: true
+  any_errors_fatal: false
   loop: "{{ __setup_check_known.controller_programs }}"
   loop_control:
     loop_var: __setup_check_program
@@ -193,12 +196,14 @@
     name: "{{ __setup_check_known.dsm_canary_name | default(omit, true) }}"
     state: written
   delegate_to: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_api_host') }}"
-  become: false
+  become: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_api_host') | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   run_once: true
   check_mode: true
   changed_when: false
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   diff: false
   when:
     - __setup_check_members | length > 0

@@ -16,6 +16,7 @@
   loop_control:
     loop_var: __witnesses_member
   ignore_unreachable: true
+  any_errors_fatal: false
   failed_when: false
   vars:
     __dsm_skip_if_silent: true

@@ -20,11 +20,12 @@
   loop_control:
     loop_var: __carry_out_balancer
   delegate_to: "{{ __carry_out_balancer }}"
-  become: true
+  become: "{{ __carry_out_balancer | kmsops.fortanix_dsm._become(hostvars, asked=true) }}"
   check_mode: false
   changed_when: false
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   register: __carry_out_balancers
 
 - name: Switch the backend
@@ -50,8 +51,9 @@
         loop_var: __carry_out_server
         label: "{{ __carry_out_server.name }}"
       delegate_to: "{{ __carry_out_server.balancer }}"
-      become: true
+      become: "{{ __carry_out_server.balancer | kmsops.fortanix_dsm._become(hostvars, asked=true) }}"
       ignore_unreachable: true
+      any_errors_fatal: false
       register: __carry_out_disabled
 
     # The module reports success when HAProxy refuses a command.
@@ -72,8 +74,9 @@
       loop: "{{ __carry_out_switch.enable }}"
       loop_control: *each_server
       delegate_to: "{{ __carry_out_server.balancer }}"
-      become: true
+      become: "{{ __carry_out_server.balancer | kmsops.fortanix_dsm._become(hostvars, asked=true) }}"
       ignore_unreachable: true
+      any_errors_fatal: false
       register: __carry_out_enabled
 
     - name: Check that the servers of the nodes are enabled

@@ -30,7 +30,8 @@
     state: proved
     reference_time: "{{ 'dsm_disaster_at' | kmsops.fortanix_dsm._setting | string | default(omit, true) }}"
   delegate_to: "{{ __carry_out_api_host }}"
-  become: false
+  become: "{{ __carry_out_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   register: carry_out_proof
   # In a recovery, the next plan says how to go on without the proof.
   failed_when: carry_out_proof is failed and __carry_out_rehearses

@@ -9,7 +9,8 @@
     name: "{{ __carry_out_canary_name }}"
     state: written
   delegate_to: "{{ __carry_out_api_host }}"
-  become: false
+  become: "{{ __carry_out_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   changed_when: false
   when: __carry_out_api_key | length > 0
   register: carry_out_written

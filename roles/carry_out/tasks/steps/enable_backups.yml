@@ -28,6 +28,7 @@
     - __carry_out_others is failed
     - __carry_out_others.error_code | default('') not in ['CONFIG_MISSING', 'CONFIG_EMPTIED']
   ignore_unreachable: true
+  any_errors_fatal: false
 
 - name: Take, ship and verify the first backup of the cluster
   ansible.builtin.include_role:

@@ -39,7 +39,8 @@
     timeout: 3
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_api_host) }}"
   delegate_to: "{{ __carry_out_api_host }}"
-  become: false
+  become: "{{ __carry_out_api_host | kmsops.fortanix_dsm._become(hostvars) }}"
+  vars: {ansible_become: null}
   when:
     - __carry_out_step.leaving | length > 0
     - __carry_out_service_name | length > 0
@@ -81,10 +82,12 @@
     timeout: 3
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_client_host) }}"
   delegate_to: "{{ __carry_out_client_host }}"
-  become: false
+  become: "{{ __carry_out_client_host | kmsops.fortanix_dsm._become(hostvars) }}"
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
   vars:
+    ansible_become: null
     __dsm_skip_if_silent: true
     __dsm_waits_for_site: true
   register: __carry_out_outside
