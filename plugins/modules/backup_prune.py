@@ -17,6 +17,7 @@ description:
     open, and every golden copy of a DR node, even if it failed verification, unless it was released.
   - Unless they were released, the backups that a recovery would try first on each machine and DSM release also stay,
     and so do those of a cluster that was never accepted as production.
+  - So does the newest backup of each replaced cluster, unless a later production was restored from it.
   - The newest backup that a rehearsal or a recovery has proved is never deleted.
   - Suspect backups (see M(kmsops.fortanix_dsm.backup_ship)) do not count as copies. While the last to arrive is
     suspect, only failed and suspect ones are deleted for space.
@@ -31,7 +32,8 @@ description:
     V(STORE_FULL).
   - The manifest is renamed before the data is deleted. After an interrupted run, the next one completes the deletion of
     backups that already lost data, and publishes and evaluates the others again. Deleting does not need free space.
-  - A copy with a missing file or a disk error no longer counts as verified. It is kept until
+  - Before anything is deleted, and in check mode, every byte of the copies that the plan relies on is read.
+  - A copy with a missing or damaged file or a disk error no longer counts as verified. It is kept until
     M(kmsops.fortanix_dsm.backup_verify) has recorded its state, even if space is needed. The module fails and reports
     its ID.
   - If a verification finds that a copy which should be kept is damaged, the run does not delete any more backups.

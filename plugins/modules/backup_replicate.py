@@ -21,6 +21,8 @@ description:
     (M(kmsops.fortanix_dsm.ledger)), the copy from before the repair is kept as well.
   - Backups that the other store deletes are kept here, and backups that were pruned here are not replicated again. Each
     store has its own retention policy and its own pins.
+  - The exception is the last backup that a playbook has taken of a cluster, which alone has its last keys. It gets its
+    pin here, too, and is fetched again if it was pruned here without that pin. To let it go, release it in each store.
   - A copy that failed M(kmsops.fortanix_dsm.backup_verify) or is lost is replaced with the copy of the other store,
     once that copy was transferred and verified. The damaged copy is kept until then. If both copies are damaged,
     neither is changed and the module fails.

@@ -139,6 +139,8 @@ class BackupRecord(EventRecord, total=False):
 class PruneRecord(EventRecord, total=False):
     verdict: str | None
     key: str | None
+    #: it was a last backup, and a person had ended its pin
+    unpinned: bool
 
 
 class GoldenPair(MachineRecord, total=False):

@@ -16,6 +16,7 @@ import typing as t
 from .._base.reasons import Reason
 from .._base.variables import default_of
 from .._cluster import versions
+from .._store import pins
 from .._store.backup_time import Taken
 from .copies import Copies
 from .node_configs import NodeConfigs
@@ -65,7 +66,7 @@ UNKNOWN_CLUSTER = "unknown, on "
 #: Stands for the fingerprint of a cluster that a plan has yet to create
 PLANNED_CLUSTER = "new"
 #: Why the last backup of a former production is pinned
-LAST_BACKUP = "last backup of a replaced production"
+LAST_BACKUP = pins.LAST_BACKUP
 
 
 class SealTarget(t.NamedTuple):

@@ -27,7 +27,7 @@ from .._cluster.log_records import (
 from .._readiness import drills
 from .._sftp.endpoint import Link
 from .._sftp.ssh import TRANSIENT
-from .._store import archive_check, bundles, events, ledger, replica_rules, sites
+from .._store import archive_check, bundles, events, ledger, pins, replica_rules, sites
 from .._store.backup_status import Entry
 from .._store.manifest import BACKUP_ID, Manifest
 from .._store.space import Room
@@ -111,6 +111,7 @@ class Replication(Intake):
         #: the backups that are missing or damaged here, each with the action that it needs
         self.lacking: dict[str, str] = {}
         self.kept = 0
+        self.last_backups = dict(self._read_last_backups())
 
     def go(self) -> tuple[State, State, State]:
         """Copy events, bundles and backups. Returns the same as :func:`replicate`.
@@ -137,6 +138,7 @@ class Replication(Intake):
                 self._report(manifest.id, action, self.reasons[known:], manifest.bytes)
             if any(reason.code in TRANSIENT for reason in self.reasons[known:]):
                 break
+        pinned = self._take_pins({manifest.id for manifest in wanted})
         if self.write:
             if not any(reason.code in TRANSIENT for reason in self.reasons):
                 self._take_late_sidecars(entries.values())
@@ -148,7 +150,39 @@ class Replication(Intake):
             lack: sorted(backup["id"] for backup in self.backups if backup["action"] == action)
             for lack, action in (("missing", "bring"), ("bad", "repair"))
         }
-        return {**done, **taken}, {"missing": [], "bad": [], "events": 0, "parts": []}, returns
+        before: State = {**done, **taken}
+        after: State = {"missing": [], "bad": [], "events": 0, "parts": []}
+        if pinned:
+            before["unpinned"], after["unpinned"] = pinned, []
+        return before, after, returns
+
+    def _read_last_backups(self) -> t.Iterator[tuple[str, pins.Annotation]]:
+        """Yield the backups that are pinned there as last backups, with that pin. It may come long after its backup."""
+        for name in self.there:
+            try:
+                document = self.other.read(f"backups/{name}/notes.json")
+                notes = pins.parse(document, self.store.identity.cluster_id, name) if document else pins.NO_NOTES
+            except (Invalid, Unreadable):
+                self.notes.append(f"The pin of {name} in the other store cannot be read. If it must stay, pin it here.")
+                continue
+            if notes.pin and notes.last_backup_pin:
+                yield name, notes.last_backup_pin
+
+    def _take_pins(self, coming: t.Container[str]) -> list[str]:
+        """Pin the last backups here, too, and return their ids. Each is pinned once, so that a person can end that."""
+        pinned = []
+        for name, pin in sorted(self.last_backups.items()):
+            entry = self.store.entry(name)
+            if entry.notes.last_backup_pin or entry.notes.released or entry.having("NOTES_UNREADABLE"):
+                continue
+            digest = entry.manifest.digest if entry.manifest else None
+            is_here = digest is not None and self.there.get(name, {}).get("digest", digest) == digest
+            if is_here or name in coming:
+                pinned.append(name)
+            if is_here and self.write:
+                with self.attempt():
+                    self.store.note(name, "pinned", pin, write=True)
+        return pinned
 
     def _wanted(self, name: str, entry: Entry | None) -> Manifest | None:
         """Compare both copies of a backup. Returns its manifest if the copy of the other store is to be fetched.
@@ -161,7 +195,8 @@ class Replication(Intake):
             if record:
                 return self._wanted_for_repair(name, None, record)
             was_pruned_while_good = name in state.pruned and state.pruned[name].get("verdict") != "failed"
-            return None if was_pruned_while_good else self._wanted_as_new(name)
+            was_pruned_without_its_pin = name in self.last_backups and not state.pruned.get(name, {}).get("unpinned")
+            return None if was_pruned_while_good and not was_pruned_without_its_pin else self._wanted_as_new(name)
         if entry.state == "removing":
             return None
         if entry.foreign:

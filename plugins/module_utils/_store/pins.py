@@ -17,6 +17,8 @@ from .formats import TIME, Document
 
 #: A pin is valid for this long (s) after its end, so that a clock that is a day wrong does not end it early.
 MARGIN = 86400.0
+#: Why a run pins the backup that alone has the last keys of a cluster. No other pin is replicated.
+LAST_BACKUP = "last backup of a replaced production"
 _ANNOTATION = {"who": str, "at": TIME, "why": str, "until": (TIME, None)}
 _FORM = {
     "cluster_id": str,
@@ -46,6 +48,11 @@ class Notes:
     released: Annotation | None = None
     notes: tuple[Annotation, ...] = ()
 
+    @property
+    def last_backup_pin(self) -> Annotation | None:
+        """The pin that it got as a last backup, even if that has been removed or replaced since."""
+        return next((one for one in (self.pin, *self.notes) if one and one.why == LAST_BACKUP), None)
+
     def as_dict(self) -> dict[str, Any]:
         """Return plain objects for documents and module results."""
         return {
@@ -57,7 +64,15 @@ class Notes:
     def changed(self, state: str, annotation: Annotation) -> Notes:
         """Return the notes after a change to ``state`` pinned, unpinned, released or noted; ``self`` if nothing
         changes.
+
+        The pin of a last backup stays as a note when it ends, so that replication does not set it again.
         """
+        after = self._apply(state, annotation)
+        if self.last_backup_pin and not after.last_backup_pin:
+            return replace(after, notes=(*after.notes, self.last_backup_pin))
+        return after
+
+    def _apply(self, state: str, annotation: Annotation) -> Notes:
         if state == "pinned":
             return self._pinned(annotation)
         if state == "unpinned":

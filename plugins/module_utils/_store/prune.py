@@ -31,6 +31,7 @@ from .manifest import BACKUP_ID
 from .retention import Item, Plan, Policy
 from .space import Room, total
 from .store import BAD, MANIFEST, REMOVED, ClusterStore
+from .verify import read_back
 
 #: The planner's reasons to keep backups, given them oldest first, the event log, and the time of a key rotation.
 Needed = t.Callable[[t.Sequence[Entry], Folded, str], t.Mapping[str, t.Sequence[Problem]]]
@@ -60,6 +61,7 @@ def decide(store: ClusterStore, entries: t.Iterable[Entry], policy: Policy, need
     wholes = fragments.among([entry.manifest for entry in ours.values() if entry.manifest and entry.content])
     # If several of these name the same backup, the last reason counts.
     reasons_to_keep = {
+        **_last_of_other_clusters(trusted, state),
         **_with_later_fragments(wholes, order),
         **_last_with_all_files(trusted),
         **_in_unknown_order(trusted, policy),
@@ -146,6 +148,26 @@ def _last_with_all_files(oldest_first: t.Sequence[Entry]) -> dict[str, t.Sequenc
     verified = [entry for entry in fuller if entry.verdict == "ok"]
     reason = Problem("NEWEST", "the last with the usual number of files: the newest has fewer, and may be incomplete")
     return {entry.id: [reason] for entry in (verified or fuller)[-1:] if not entry.notes.released}
+
+
+def _last_of_other_clusters(oldest_first: t.Sequence[Entry], state: Folded) -> dict[str, t.Sequence[Problem]]:
+    """Return the reason to keep the newest backup of each replaced cluster, unless a production began with it.
+
+    Newer backups of another cluster do not have its keys. If it is unverified, a verified one stays, too.
+    """
+    began_with = {record.get("backup") for record in state.generations if record.get("accepted")}
+    carried_on = {entry.content for entry in oldest_first if entry.id in began_with}
+    # What a cluster has delivered after it was replaced has a rank of its own.
+    by_cluster: dict[tuple[str, int], list[Entry]] = {}
+    for entry in oldest_first:
+        if entry.manifest and entry.usable and state.accepted_fingerprint not in (None, entry.manifest.fingerprint):
+            by_cluster.setdefault((entry.manifest.fingerprint, entry.rank), []).append(entry)
+    last = []
+    for entries in by_cluster.values():
+        verified = [entry for entry in entries if entry.verdict == "ok"]
+        last += [entries[-1], *verified[-1:]]
+    reason = Problem("NEWEST", "the newest of a replaced cluster: production may lack some of its keys")
+    return {entry.id: [reason] for entry in last if entry.content not in carried_on and not entry.notes.released}
 
 
 def _arrived_last(oldest_first: t.Sequence[Entry]) -> dict[str, t.Sequence[Problem]]:
@@ -257,6 +279,8 @@ class Pruning:
         self._cleared: list[str] = []
         self._freed: list[Room] = []
         self._entries: dict[str, Entry] = {}
+        #: what is wrong with each backup that this run has read
+        self._damage: dict[str, list[Problem]] = {}
         self._events = 0  # that the current plan knows
 
     def run(self, accept: t.Sequence[str]) -> dict[str, t.Any]:
@@ -351,7 +375,9 @@ class Pruning:
         store = self.store
         paths = {name: os.path.join(store.incoming_path, name) for name in store.incoming()}
         for name in store.repairs():
-            paths[f"repair/{name}"] = os.path.join(store.repairs_path, name)
+            may_be_the_good_copy = name in self._entries and not self._entries[name].usable
+            if not may_be_the_good_copy:
+                paths[f"repair/{name}"] = os.path.join(store.repairs_path, name)
         for entry in self._entries.values():
             if entry.manifest:
                 paths[f"{entry.id}/{BAD}"] = store.path_of(entry.id, BAD)
@@ -382,9 +408,9 @@ class Pruning:
         self.policy = self.policy._replace(need=size, need_files=files)
 
     def _plan(self) -> Plan:
-        """Return a plan that relies on no backup with missing files.
+        """Return a plan that relies only on backups that this run has read and found intact.
 
-        Such a backup is kept until it is verified: otherwise it would be recorded as deleted in good condition, and
+        A damaged one is kept until it is verified: otherwise it would be recorded as deleted in good condition, and
         never be transferred again.
         """
         entries = dict(self._entries)
@@ -393,12 +419,12 @@ class Pruning:
         free = total([Room(*self.store.free()), *(() if self.write else self._freed)])
         while True:
             plan = decide(self.store, entries.values(), self.policy, self.needed, free)
-            relied_on = _relied_on(plan)
+            relied_on = _relied_on(plan) if plan.going else set()
             lacking = {}
             for name in relied_on - checked:
-                if problem := self.store.lacking(entries[name]):
+                if problem := self.store.lacking(entries[name]) or self._find_damage(entries[name]):
                     lacking[name] = problem
-            if not plan.going or not lacking:
+            if not lacking:
                 return plan
             checked |= relied_on
             for name, problem in sorted(lacking.items()):
@@ -406,6 +432,14 @@ class Pruning:
                 reason = Reason(problem.code, problem.message, _LACKING)
                 if reason not in self.failures:
                     self.failures.append(reason)
+
+    def _find_damage(self, entry: Entry) -> Problem | None:
+        """Return how the bytes of a backup differ from its manifest. Each backup is read once in a run."""
+        if entry.manifest and entry.id not in self._damage:
+            self._damage[entry.id] = read_back(self.store.data_path(entry.id), entry.manifest)
+        for code, message in self._damage.get(entry.id, ()):
+            return Problem(code, f"{entry.id}: {message}")
+        return None
 
     def _delete(self, item: Item, plan: Plan) -> None:
         """Unpublish a backup that is not being read, and erase it if it is still to go."""
@@ -464,6 +498,8 @@ class Pruning:
             data = {"codes": sorted(codes), "verdict": entry.verdict, "digest": "", "bytes": 0, "key": ""}
             if manifest:
                 data.update(digest=manifest.digest, bytes=manifest.bytes, key=manifest.source["key"])
+            if entry.notes.last_backup_pin:
+                data["unpinned"] = True
             if entry.id not in store.ledger.state().pruned:
                 store.ledger.append_all(self.run_id, [("pruned", entry.id, data)])
             remove_tree(store.path_of(entry.id))
@@ -472,13 +508,15 @@ class Pruning:
 
 def _relied_on(plan: Plan) -> set[str]:
     """Return the ids of the backups whose good condition allows a plan to delete others."""
-    in_floor = {name for name, reasons in plan.reasons.items() if "FLOOR" in dict(reasons)}
+    in_floor = {name for name, reasons in plan.reasons.items() if dict(reasons).keys() & {"FLOOR", "UNVERIFIED"}}
     needed = {item.id for item in plan.items if item.needed and item.verdict != "failed"}
-    return in_floor | needed
+    in_their_place = {name for item in plan.going.values() for name in (item.copy_of, item.part_of)}
+    staying = {item.id for item in plan.items if item.id not in plan.going and item.verdict != "failed"}
+    return in_floor | needed | (in_their_place & staying)
 
 
 def _distrusted(entry: Entry, problem: Problem) -> Entry:
-    """Return a backup with a missing or unreadable file as one that does not count, and is not deleted either."""
+    """Return a backup with a missing, damaged or unreadable file as one that neither counts nor is deleted."""
     if problem.code == "UNREADABLE":
         # It may be complete.
         verdict = "unverified" if entry.usable else "failed"

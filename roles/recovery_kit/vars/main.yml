@@ -45,6 +45,7 @@ __recovery_kit_wish:
   machines: "{{ [recovery_kit_machines] | select | flatten(levels=1) }}"
   wheelhouse: "{{ recovery_kit_wheelhouse }}"
 # The checksum is deleted before its archive, so that an interrupted run leaves no checksum without an archive.
+# The new kit stays, even if older ones have later times.
 __recovery_kit_obsolete: >-
   {{ (__recovery_kit_there.files | sort(attribute='mtime', reverse=true) | map(attribute='path') | list)[(recovery_kit_keep | int):]
-     | product(['.sha256', '']) | map('join') | list }}
+     | reject('search', __recovery_kit_built.name | regex_escape) | product(['.sha256', '']) | map('join') | list }}

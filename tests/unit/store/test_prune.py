@@ -910,7 +910,22 @@ def test_no_cluster_pushes_out_the_backups_of_a_recovery(filler: Filler) -> None
     ClusterStore.open(root, new, uid="", members=(), run_id="", new_cluster=False, create=True)
     assert reasons(run(filler))[recovered[0]] == ["UNKNOWN_CLUSTER"]
     module("ledger", filler, state="appended", kind="accepted", subject="dr1", data={"fingerprint": new})
-    assert run(filler).removed == [*old, recovered[0]]
+    assert run(filler).removed == [old[0], recovered[0]]
+    pin(filler, old[1], "released")
+    assert run(filler).removed == [old[1]]
+
+
+@pytest.mark.parametrize("restored", [0, 1])
+def test_the_newest_backup_of_a_replaced_cluster_stays_unless_it_was_restored(filler: Filler, restored: int) -> None:
+    new = "bb" * 32
+    filler.event("observed_members", CLUSTER, {"fingerprint": filler.fingerprint, "members": [{"name": "n1"}]}, 0)
+    old = fill(filler, "ok", "ok")
+    filler.event("restored", "dr1", {"fingerprint": new, "backup": old[restored], "drill": False}, 0)
+    filler.event("accepted", "dr1", {"fingerprint": new}, 0)
+    late = fill(filler, "ok", "ok")
+    fill(filler, "ok", "ok", fingerprint=new, generation=2)
+    ClusterStore.open(str(filler.path.parent), new, uid="", members=(), run_id="", new_cluster=False, create=True)
+    assert sorted(run(filler).removed) == [*old[: restored + 1], late[0]]
 
 
 # -- equal backups -----------------------------------------------------------------------------------------------------
@@ -947,3 +962,47 @@ def test_the_pin_of_either_copy_keeps_a_good_one(filler: Filler, verdict: str, i
     having(filler, "bc")
     pin(filler, marked, "noted" if is_golden else "pinned")
     assert run(filler).removed == ([other] if verdict == "ok" else [])
+
+
+# -- damage since the last verification --------------------------------------------------------------------------------
+def rot(filler: Filler, *names: str) -> None:
+    for name in names:
+        file = filler.backups / name / "data" / "backup.bin"
+        file.write_bytes(bytes(file.stat().st_size))
+
+
+@pytest.mark.parametrize("check", [True, False])
+def test_good_backups_take_the_place_of_rotten_ones(filler: Filler, check: bool) -> None:
+    ids = fill(filler, *["ok"] * 6)
+    rot(filler, *ids[3:])
+    result = refused(filler, check=check)
+    assert (result.error_code, result.details.removed) == ("CORRUPT", ids[:1])
+
+
+@pytest.mark.parametrize("verdict", ["ok", ""])
+def test_the_last_good_backup_makes_no_room(filler: Filler, monkeypatch: pytest.MonkeyPatch, verdict: str) -> None:
+    ids = fill(filler, verdict, verdict)
+    rot(filler, ids[1])
+    disk(monkeypatch, 20)
+    refused(filler, {"keep": 1}, need=10)
+    assert here_ids(filler) == ids
+
+
+def test_the_duplicate_of_a_rotten_pinned_backup_stays(filler: Filler) -> None:
+    ids = having(filler, "aabc")
+    pin(filler, ids[0])
+    rot(filler, ids[0])
+    refused(filler)
+    assert here_ids(filler) == ids
+
+
+def test_nothing_is_read_if_nothing_goes(filler: Filler) -> None:
+    rot(filler, *fill(filler, "ok", "ok"))
+    assert not run(filler).changed
+
+
+def test_the_copy_for_a_repair_stays_while_its_backup_is_damaged(filler: Filler) -> None:
+    copy = filler.path / "repair" / fill(filler, "failed")[0]
+    copy.mkdir(parents=True)
+    os.utime(copy, (1, 1))
+    assert run(filler).cleared == []
