@@ -144,7 +144,7 @@ Creating, joining, removing and restoring:
   JOIN_FAILED: The command that joins ended, and the host is not a member.
   JOIN_HALF_DONE: The node is in the cluster, and did not become a full member in time.
   KEPT_COPY_LOST: The command that wipes a node has also deleted or changed the copy of its database.
-  NOT_KEPT: The database of the node cannot be copied before the wipe, for another reason than space.
+  NOT_KEPT: The database of the node cannot be copied before a wipe or a restore, for another reason than space.
   NOT_SERVING: The service on the node did not come up in time.
   NOT_SINGLE_NODE: A restore needs a cluster that has this node only.
   NOT_STAGED: The backup has not been copied to the node.

@@ -55,7 +55,7 @@ Reasons that you can accept:
   NODE_NAME_UNKNOWN: Correct the name.
   NODE_UNKNOWN: Find out whose cluster that is, and whether clients use it.
   NOT_ATTESTED: Check what the message asks, and give your name with `dsm_attested_by`.
-  NOT_KEPT: Correct `database_path` or `kept_path` in `dsm_appliance`. Nothing was wiped. The printed command wipes without a copy.
+  NOT_KEPT: Correct `database_path` or `kept_path` in `dsm_appliance`. The database is unchanged. The printed command goes on without a copy.
   NO_BACKUP: Run `ship_backups`, or `prepare_dr_node` while production runs. Accept this to try a backup that is not known to decrypt on the node.
   NO_RCLONE: Run `ship_backups` from a controller, which installs them.
   NO_SPACE: Free space on the node. For the copy of a database, set `kept_path` to a directory beside `database_path`, where hard links need none.

@@ -233,6 +233,8 @@ kept_copies:
     - Each has its C(path), the C(fingerprint) of its cluster, the C(source) directory, C(made_at) and C(until) in UTC,
       its C(bytes), the number of C(linked) files, C(notes) on what it may lack, and whether it has C(expired) by the
       clock of this host. If its manifest is damaged, only C(path) has a value.
+    - C(until) is empty if the copy may be the only one, and never expires. C(last_backup) is the ID of the backup that
+      has what clients wrote to its cluster, if one is known.
   returned: success
   type: list
   elements: dict

@@ -30,7 +30,10 @@ description:
     and none if a majority of the members has reported in this play that the node was removed. If the copy cannot be
     made, the reset is refused with the soft reason V(NO_SPACE) or V(NOT_KEPT). The message has the value for O(accept),
     which names the host, the cluster and the day.
-  - Expired copies are deleted, also on a clean node.
+  - A copy that may have keys which exist nowhere else stays until you delete it. That is every copy, unless the cluster
+    is a rehearsal (V(own_trial)), or the plan has found that it has a last backup or never had clients (V(planned)).
+  - Expired copies of clusters without clients are deleted, also on a clean node. With V(planned), that is left to the
+    playbook, which asks production and the store first.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
   - kmsops.fortanix_dsm.attributes
@@ -73,7 +76,7 @@ options:
         required: true
   keep_days:
     description:
-      - Days for which the copy of the database stays. With V(0), none is made.
+      - Days for which the copy of the database stays, if it is not the only one. With V(0), none is made.
     type: int
     default: 30
     version_added: 0.3.0
@@ -239,6 +242,9 @@ def wipe(shell: module.Shell, keeping: Keeping, under_way: bool) -> list[Reason]
 
 def body(shell: module.Shell) -> module.Outcome:
     params = shell.params
+    if params["keep_days"] < 0:
+        message = "keep_days (dsm_keep_wiped_days) is negative, so nothing was done."
+        raise errors.Refused(message, "BAD_ARGUMENTS", "Set it to a number of days, or to 0 for no copy.")
     before = holding(shell)
     under_way = bool(shell.operations.running("reset"))
     clean: dict[str, list[str]] = {"state": [], "markers": []}
@@ -254,11 +260,8 @@ def body(shell: module.Shell) -> module.Outcome:
             changed, before, clean, state="clean", because=None, witnesses=[], accepted=[], **keeping.returns()
         )
     observations = required(params)
-    try:
+    with keeping.reporting():
         accepted = wipe(shell, keeping, under_way)
-    except errors.DsmError as error:
-        keeping.add_to(error)
-        raise
     return module.Outcome(
         True,
         before,

@@ -22,6 +22,9 @@ description:
   - A cluster that one of the candidates was already restored to is not changed (C(changed=false)).
   - Each step is recorded in a journal on the node. An interrupted run is continued if the result of each of its steps
     is known. Otherwise the restore is incomplete, and the node must be reset and its cluster created again.
+  - If another run of Ansible has created the cluster, people may have put keys there since. So the module first puts a
+    copy of the database into C(kept_path) of O(appliance), where it stays until you delete it. If that fails, the
+    restore is refused with the soft reason V(NO_SPACE) or V(NOT_KEPT). The message has the value for O(accept).
 options:
   candidates:
     description:
@@ -119,6 +122,11 @@ options:
       document how much a restore needs.
     type: float
     default: 3
+  keep_copy:
+    description: Whether the database of a cluster that another run has created is copied before it is overwritten.
+    type: bool
+    default: true
+    version_added: 0.4.0
   health_timeout:
     description:
       - Time to wait for the service after the last step, in seconds.
@@ -210,6 +218,13 @@ accepted:
   returned: success
   type: list
   elements: dict
+kept:
+  description:
+    - The copy of the database, as in RV(kmsops.fortanix_dsm.cluster_info#module:kept_copies). Null if none was made.
+    - If the module fails after it has made the copy, this is in C(details).
+  returned: success
+  type: dict
+  version_added: 0.4.0
 passed_over:
   description: Candidates that were skipped before the selected one, and why.
   returned: success
@@ -242,10 +257,12 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import e
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster import cluster_reader, node, peers
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import (
     isolation,
+    keep_rules,
     restore,
     restore_rules,
     restore_secrets,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.keeping import Keeping
 
 ARGUMENT_SPEC = {
     **module.kubeconfig_spec(7200.0),
@@ -285,6 +302,7 @@ ARGUMENT_SPEC = {
     "secrets_content": {"type": "str", "no_log": True},
     "data_path": {"type": "path", "default": "/var"},
     "free_factor": {"type": "float", "default": 3.0},
+    "keep_copy": {"type": "bool", "default": True},
     "health_timeout": {"type": "float", "default": 600.0},
     "state_dir": {"type": "path", "default": "/var/lib/kmsops"},
 }
@@ -328,7 +346,12 @@ def body(shell: module.Shell) -> module.Outcome:
     if chosen is None:
         raise restore.none_chosen(host, passed_over, api)
     steps = restore.filled_steps(params, chosen)
+    keeping = Keeping(shell)
+    may_have_keys = keep_rules.is_kept_before_restore(host.marker or {}, peers.required(params).process)
+    if params["keep_copy"] and may_have_keys and restore.would_start_a_step(steps, entry, shell.operations):
+        accepted += keeping.before_restore(me.name, fingerprint or "")
     extra: dict[str, t.Any] = {
+        "kept": keeping.kept,
         "accepted": [reason.as_dict() for reason in [*accepted, *doubts]],
         "passed_over": passed_over,
     }
@@ -338,9 +361,10 @@ def body(shell: module.Shell) -> module.Outcome:
     started = time.monotonic()
     if entry is None:
         journal.begin(chosen, fingerprint, params["run_id"] or "", [step.name for step in steps])
-    with restore_secrets.provided(params, shell.operations) as secrets:
-        restore.carry_out(steps, journal, shell.operations, params["timeout"], secrets)
-    restore.await_service(api, params["health_timeout"], fingerprint or "")
+    with keeping.reporting():
+        with restore_secrets.provided(params, shell.operations) as secrets:
+            restore.carry_out(steps, journal, shell.operations, params["timeout"], secrets)
+        restore.await_service(api, params["health_timeout"], fingerprint or "")
     version = cluster_reader.ask_version(api)[0]
     journal.note(state=restore_rules.RESTORED, version=version, key_opens=None)
     return _outcome(journal, None, chosen.id, seconds=round(time.monotonic() - started, 3), version=version, **extra)
@@ -361,7 +385,7 @@ def _host(shell: module.Shell, me: module.HostIdentity, fingerprint: str | None,
 def _outcome(
     journal: restore.Journal, before: str | None, after: str, state: str = "restored", **returns: t.Any
 ) -> module.Outcome:
-    defaults = {"accepted": [], "passed_over": [], "seconds": 0.0, "version": None}
+    defaults: dict[str, t.Any] = {"accepted": [], "kept": None, "passed_over": [], "seconds": 0.0, "version": None}
     return module.Outcome(
         before != after,
         {"restored": before},

@@ -41,6 +41,7 @@ def test_only_the_printed_token_wipes_what_clients_have_used_and_a_backup_comes_
     assert replaced.cluster_on("dr1") == ""
     assert is_in_the_store(replaced, KEY), played.summary
     assert any(KEY in keys for keys in replaced.kept("dr1").values())
+    assert re.search(r"Kept the database of dr1 until \d", played.summary), played.summary
 
 
 def test_a_recovery_that_was_opened_by_hand_delivers_its_last_backup_to_its_own_place(recovered: GuideSite) -> None:
@@ -64,6 +65,7 @@ def test_a_cancellation_without_a_writable_store_says_so_and_is_recorded_later(r
     played = replaced.paste(replaced.play("abort_recovery", **NAMED).command_with("WAS_OPENED"))
     assert played.code == 0, played.output
     assert "NO LAST BACKUP" in played.summary
+    assert "Kept the database of dr1 until you delete it" in played.summary
 
     replaced.world.store_read_only = False
     assert replaced.paste(played.command_with("abort_recovery")).code == 0

@@ -193,7 +193,7 @@ class Restore(World):
         self.kubeconfig = kubeconfig(self.root / "admin.conf", pem)
         self.fingerprint = ca_fingerprint.fingerprint(pem)
         self.marker: dict[str, Any] | None = {
-            "schema": 1, "run_id": "run-1", "host": "dr1", "fingerprint": self.fingerprint,
+            "schema": 1, "run_id": "run-1", "host": "dr1", "fingerprint": self.fingerprint, "process": "this",
         }  # fmt: skip
         self.backup = self.root / "backup.tar.gz"
         self.backup.write_bytes(b"rows" * 1000)
@@ -227,6 +227,7 @@ class Restore(World):
         ring = ("kubectl", "exec", "-n", "default", "cassandra-0", "--", "nodetool", "status")
         self.answers[ring] = nodetool_status(self.nodes).replace("UN  ", f"{self.database}  ")
         self.params["testimony"] = {"now": "", "nonce": "n", "witnesses": self.witnesses, "ledger": self.ledger}
+        self.params["testimony"]["process"] = "this"
         self.params["candidates"] = [self.candidate()]
 
     def call(self, check: bool = False, **options: Any) -> Answer:
@@ -518,7 +519,8 @@ class ClusterReset(ClusterInfo):
         self.nodes = dict(DR)
         self.answers.update({key: value for key, value in commands("dr1", DR).items() if key[0] != "kubectl"})
         marker = {"schema": 1, "run_id": "run-1", "host": "dr1", "fingerprint": self.fingerprint}
-        (self.state / "trial.json").write_text(json.dumps(dict(marker, production_fingerprint=PRODUCTION)))
+        marker.update(purpose="drill", production_fingerprint=PRODUCTION)
+        (self.state / "trial.json").write_text(json.dumps(marker))
         self.database, self.place = self.root / "cassandra", self.root / "kept"
         (self.database / "commitlog").mkdir(parents=True)
         (self.database / "commitlog" / "CommitLog-7-1.log").write_text("a key")

@@ -111,13 +111,14 @@ class Run(Start):
         self.is_in_a_step = planned.goes_on and not self.check
 
     def note_copies(self, host: str, result: t.Mapping[str, t.Any]) -> None:
-        """Note which copies of databases a reset has kept and deleted."""
+        """Note which copies of databases a reset or a restore has kept and deleted."""
         for path in result.get("expired") or ():
             self.note_deleted_copy(host, path)
         if kept := result.get("kept"):
             verb = "Would keep" if self.check else "Kept"
             notes = "".join(f"; {note}" for note in kept["notes"])
-            self.copies.append(f"{verb} the database of {host} until {kept['until'][:10]} in {kept['path']}{notes}")
+            until = kept["until"][:10] or "you delete it, as it may have keys that exist nowhere else,"
+            self.copies.append(f"{verb} the database of {host} until {until} in {kept['path']}{notes}")
         elif any(reason["code"] in ("NO_SPACE", "NOT_KEPT") for reason in result.get("accepted") or ()):
             self.copies.append(f"No copy of the database of {host} is kept, as you have accepted.")
 

@@ -669,7 +669,7 @@ SUBJECTS = {
             30,
             OPEN,
             "Days for which a node keeps the [copy of a database that is wiped](safety.md#copies-of-wiped-databases). "
-            "With 0, none is made.",
+            "One that may be the only copy stays until you delete it. With 0, none is made.",
         ),
     ),
     "Readiness and reports": (

@@ -18,6 +18,8 @@ from .._base.files import read_json
 DATABASE, CHECKSUMS, MANIFEST = "database", "SHA256SUMS", "manifest.json"
 #: The directory of a copy that is being made or deleted. It is never listed.
 INCOMPLETE = ".incomplete"
+#: Of manifests. Those of schema 1 have a date even if the copy is the only one, so that date does not count.
+SCHEMA = 2
 #: When a copy was made, the beginning of its fingerprint, and a number if that name was taken
 _NAME = re.compile(r"\d{8}T\d{6}Z-\w+(-\d+)?")
 
@@ -31,12 +33,15 @@ class KeptCopy(t.NamedTuple):
     #: the directory that was copied
     source: str = ""
     made_at: str = ""
+    #: empty if it may have keys that exist nowhere else. Then only a person deletes it.
     until: str = ""
     bytes: int = 0
     #: how many files are hard links
     linked: int = 0
     #: why it may lack the last writes
     notes: tuple[str, ...] = ()
+    #: the ID of the backup that has what clients wrote to the cluster
+    last_backup: str = ""
 
     def has_expired(self, now: float) -> bool:
         return bool(self.until) and self.until < utc_text(now)
@@ -63,7 +68,11 @@ def read(path: str) -> KeptCopy:
         )
     except (Unreadable, KeyError, TypeError, ValueError):
         return KeptCopy(path)
-    return copy if UTC_FORMAT.match(until) else KeptCopy(path)
+    if until and not UTC_FORMAT.match(until):
+        return KeptCopy(path)
+    if manifest.get("schema") != SCHEMA:
+        return copy._replace(until="")
+    return copy._replace(last_backup=str(manifest.get("last_backup", "")))
 
 
 def new_path(place: str, fingerprint: str, now: float) -> str:

@@ -47,6 +47,10 @@ class PlannedStep(t.NamedTuple):
     node: str = ""
     #: the fingerprint of the cluster that it is about
     cluster: str = ""
+    #: before a wipe: the ID of the last backup that this run has taken of that cluster
+    last_backup: str = ""
+    #: before a wipe: no client can have reached that cluster, and its data has not been lost elsewhere
+    has_nothing_new: bool = False
 
 
 @dataclass(frozen=True)
@@ -124,7 +128,8 @@ def read(raw: t.Mapping[str, t.Any] | None) -> Observations | None:
 
 
 def _planned(step: t.Mapping[str, t.Any]) -> PlannedStep:
-    return PlannedStep(*(str(step.get(name) or "") for name in PlannedStep._fields))
+    name, node, cluster, last_backup = (str(step.get(key) or "") for key in ("name", "node", "cluster", "last_backup"))
+    return PlannedStep(name, node, cluster, last_backup, step.get("has_nothing_new") is True)
 
 
 def _unreachable(result: t.Mapping[str, t.Any]) -> frozenset[str]:

@@ -17,21 +17,25 @@ import typing as t
 
 from .._base.disk import free_bytes, pieces, sync_tree
 from .._base.files import sync_directory, write_atomic, write_json
-from .._cluster.kept_copies import CHECKSUMS, DATABASE, INCOMPLETE, MANIFEST, KeptCopy
+from .._cluster.kept_copies import CHECKSUMS, DATABASE, INCOMPLETE, MANIFEST, SCHEMA, KeptCopy
 
 #: A file of an SSTable, such as nb-1-big-Data.db. Cassandra never changes it once it has written nb-1-big-TOC.txt.
 _OF_SSTABLE = re.compile(r"(.+)-\w+\.db")
+#: Cassandra writes it through a memory map, which changes neither its size nor its time.
+_COMMIT_LOG = re.compile(r"CommitLog-.+\.log")
 #: A file that has data of Cassandra
-_WITH_DATA = re.compile(r"CommitLog-.+\.log|.+-Data\.db")
+_WITH_DATA = re.compile(rf"{_COMMIT_LOG.pattern}|.+-Data\.db")
 #: The most passes over a database whose files keep coming and going
 _PASSES = 5
-#: Bytes that a large copy leaves free, because a full disk harms the node
-RESERVE = 256 << 20
+#: How much of its disk a copy leaves free. Below 15 %, the kubelet deletes images and evicts pods.
+_FREE_PERCENT = 16
+#: A copy of less than this share of its disk makes no difference to the kubelet.
+_NEGLIGIBLE = 0.001
 UNSETTLED = "its files kept changing while they were copied"
 
 
 class File(t.NamedTuple):
-    """A file of the database. If it is equal at two times, it has not been written in between."""
+    """A file of the database."""
 
     device: int
     inode: int
@@ -39,6 +43,12 @@ class File(t.NamedTuple):
     modified: int
     #: a hard link to it is as good as a copy
     is_final: bool
+    path: str
+
+    @property
+    def identity(self) -> tuple[int, ...]:
+        """What all hard links to it share, such as those of snapshots."""
+        return self.device, self.inode, self.size, self.modified
 
 
 def files_in(top: str) -> dict[str, File]:
@@ -70,7 +80,7 @@ def _walk(top: str, below: str, above: frozenset[tuple[int, int]]) -> t.Iterator
             is_final = sstable is not None and f"{sstable[1]}-TOC.txt" in names and not os.path.islink(path)
             yield (
                 os.path.join(below, name),
-                File(found.st_dev, found.st_ino, found.st_size, found.st_mtime_ns, is_final),
+                File(found.st_dev, found.st_ino, found.st_size, found.st_mtime_ns, is_final, path),
             )
 
 
@@ -79,17 +89,47 @@ def has_data(files: t.Iterable[str]) -> bool:
     return any(_WITH_DATA.fullmatch(os.path.basename(name)) for name in files)
 
 
-def check_room(files: t.Mapping[str, File], place: str, may_link: bool) -> None:
-    """Raise ENOSPC unless the files fit into a directory, which may not exist yet."""
+def check_room(files: t.Mapping[str, File], place: str, may_link: bool, may_write: bool = True) -> None:
+    """Raise ENOSPC unless the files fit into a directory, which may not exist yet, and leave the kubelet enough.
+
+    :param may_write: without it, links are not tried, and are assumed to work within a file system
+    """
     existing = place
     while not os.path.isdir(existing):
         existing = os.path.dirname(existing)
     device = os.stat(existing).st_dev
-    copied = sum(file.size for file in files.values() if not (may_link and file.is_final and file.device == device))
-    needed = copied + min(copied, RESERVE)
+    linkable = {file for file in files.values() if may_link and file.is_final and file.device == device}
+    has_links = True
+    if may_write:
+        has_links, linkable = _try_links(linkable, place)
+    others = [file for file in files.values() if file not in linkable]
+    copied = _count_bytes(others) if has_links else sum(file.size for file in others)
+
+    disk = os.statvfs(existing)
+    capacity = disk.f_blocks * disk.f_frsize
+    reserve = copied if copied < capacity * _NEGLIGIBLE else capacity * _FREE_PERCENT // 100
     free = free_bytes(existing)
-    if free is not None and free < needed:
-        raise OSError(errno.ENOSPC, f"it needs {needed} bytes, and {free} are free")
+    if free is not None and free < copied + reserve:
+        why = f"it needs {copied} bytes and must leave {reserve} for Kubernetes, but {free} are free"
+        raise OSError(errno.ENOSPC, why)
+
+
+def _try_links(files: t.Iterable[File], place: str) -> tuple[bool, set[File]]:
+    """Return whether hard links work within a place, and which files can be linked to it. A bind mount forbids that."""
+    work = os.path.join(place, INCOMPLETE)
+    os.makedirs(work, 0o700)
+    try:
+        own = os.path.join(work, "own")
+        write_atomic(own, b"")
+        linked = {file for number, file in enumerate(files) if _link(file.path, f"{own}.{number}")}
+        return _link(own, f"{own}.link"), linked
+    finally:
+        delete_incomplete(place)
+
+
+def _count_bytes(files: t.Iterable[File]) -> int:
+    """Return the size of files. One with several names counts once."""
+    return sum({file.identity: file.size for file in files}.values())
 
 
 def make(wanted: KeptCopy, may_link: bool) -> KeptCopy:
@@ -101,7 +141,7 @@ def make(wanted: KeptCopy, may_link: bool) -> KeptCopy:
         taken = _Taken(wanted.source, os.path.join(work, DATABASE), may_link)
         has_settled = taken.take_all()
         made = wanted._replace(
-            bytes=sum(file.size for file in taken.files.values()),
+            bytes=_count_bytes(taken.files.values()),
             linked=sum(taken.is_linked.values()),
             notes=wanted.notes if has_settled else (*wanted.notes, UNSETTLED),
         )
@@ -121,7 +161,7 @@ def make(wanted: KeptCopy, may_link: bool) -> KeptCopy:
 def write_manifest(copy: KeptCopy, directory: str) -> None:
     """Write what is known about a copy. Its path is left out, because people may move it."""
     manifest = {name: value for name, value in copy._asdict().items() if name != "path"}
-    write_json(os.path.join(directory, MANIFEST), dict(manifest, schema=1))
+    write_json(os.path.join(directory, MANIFEST), dict(manifest, schema=SCHEMA))
 
 
 class _Taken:
@@ -134,6 +174,8 @@ class _Taken:
         self.files: dict[str, File] = {}
         self.lines: dict[str, bytes] = {}
         self.is_linked: dict[str, bool] = {}
+        #: the name under which a file was taken last, by its identity
+        self._names: dict[tuple[int, ...], str] = {}
 
     def take_all(self) -> bool:
         """Take the files, and return whether they are those that the database had at one time.
@@ -145,7 +187,7 @@ class _Taken:
         for number in range(_PASSES):
             before = present
             for name, file in before.items():
-                if self.files.get(name) != file:
+                if self.files.get(name) != file or _is_commit_log(name):
                     self._take(name, file)
             present = files_in(self._source)
             if number > 0 and set(before) == set(present):
@@ -155,13 +197,11 @@ class _Taken:
 
     def _take(self, name: str, file: File) -> None:
         """Link or copy a file. If it has vanished, what an earlier pass took of it stays."""
-        source, target = os.path.join(self._source, name), os.path.join(self._target, name)
+        target = os.path.join(self._target, name)
         # Never written in place, because an earlier pass may have made a link to the live file.
         new = os.path.join(os.path.dirname(self._target), "next")
         try:
-            is_linked = self._may_link and file.is_final and _link(source, new)
-            if not is_linked:
-                _copy(source, new, file)
+            is_linked = self._link_or_copy(file, new)
         except FileNotFoundError:
             return
         _sync(new)
@@ -172,12 +212,28 @@ class _Taken:
         os.rename(new, target)
         self.files[name], self.lines[name] = file, _line(name, target)
         self.is_linked[name] = is_linked
+        self._names[file.identity] = name
+
+    def _link_or_copy(self, file: File, target: str) -> bool:
+        """Take a file in the way that needs the least space. Return whether the result is a link to the live file."""
+        if self._may_link and file.is_final and _link(file.path, target):
+            return True
+        twin = self._names.get(file.identity, "")
+        is_taken = bool(twin) and self.files[twin].identity == file.identity and not _is_commit_log(file.path)
+        if is_taken and _link(os.path.join(self._target, twin), target):
+            return self.is_linked[twin]
+        _copy(file.path, target, file)
+        return False
 
     def _drop(self, names: t.Iterable[str]) -> None:
         """Leave out the files that the database has replaced by others."""
         for name in names:
             os.unlink(os.path.join(self._target, name))
             del self.files[name], self.lines[name], self.is_linked[name]
+
+
+def _is_commit_log(path: str) -> bool:
+    return bool(_COMMIT_LOG.fullmatch(os.path.basename(path)))
 
 
 def _link(source: str, target: str) -> bool:

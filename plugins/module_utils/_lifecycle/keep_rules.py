@@ -2,9 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Whether a reset keeps a copy of the database. No plan and no conclusion of the planner has a say in that. Pure."""
+"""Whether a copy of the database is kept, in which the planner has no say, and whether it may expire. Pure."""
 
 from __future__ import annotations
+
+import typing as t
 
 from .._cluster.model import Party
 from .._cluster.own_membership import MEMBER
@@ -45,6 +47,20 @@ def is_kept(case: ResetCase, isolated: bool) -> bool:
         members=len(members),
         confirming=sum(any(map(member.is_same_as, confirming)) for member in members),
     )
+
+
+def may_expire(case: ResetCase, because: str) -> bool:
+    """Return whether all keys of a database are known to exist elsewhere. Otherwise only a person deletes its copy."""
+    if because == "planned":
+        planned = case.observations.planned
+        return bool(planned.last_backup) or (planned.has_nothing_new and not case.opened)
+    return because == "own_trial" and (case.marker or {}).get("purpose") == "drill"
+
+
+def is_kept_before_restore(marker: t.Mapping[str, t.Any], process: str) -> bool:
+    """Return whether a restore puts the database aside first. Between two runs, people may have restored it by hand."""
+    is_of_this_process = bool(process) and marker.get("process") == process
+    return not is_of_this_process or bool(marker.get("opened"))
 
 
 def is_created_by_this_run(case: ResetCase) -> bool:

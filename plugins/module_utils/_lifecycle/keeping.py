@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""What ``cluster_reset`` does so that a wipe is not final."""
+"""What ``cluster_reset`` and ``restore`` do so that the loss of a database is not final."""
 
 from __future__ import annotations
 
@@ -30,6 +30,15 @@ DAY = 86400
 _FLUSH_SECONDS = 120.0
 
 
+class _Terms(t.NamedTuple):
+    """How a copy is made, and how long it stays."""
+
+    may_link: bool
+    #: None: until a person deletes it
+    days: int | None = None
+    last_backup: str = ""
+
+
 class Keeping:
     """Puts the database of this node aside, checks the copy after the reset, and deletes expired ones."""
 
@@ -37,10 +46,6 @@ class Keeping:
         self._shell = shell
         self._place = os.path.normpath(shell.appliance.kept_path)
         self._source = shell.appliance.database_path
-        self._days = shell.params["keep_days"]
-        if self._days < 0:
-            remedy = "Set it to a number of days, or to 0 for no copy."
-            raise Refused("keep_days (dsm_keep_wiped_days) is negative, so nothing was done.", "BAD_ARGUMENTS", remedy)
         # A copy stays until the clocks of both the node and the controller say that its days are over.
         controller = peers.read(shell.params["testimony"]) or peers.Observations()
         self._earliest, self._latest = sorted((time.time(), controller.time or time.time()))
@@ -50,18 +55,32 @@ class Keeping:
         self._sample: KeptCopy | None = None
         self._tried: dict[str, t.Any] | None = None
 
+    @property
+    def kept(self) -> dict[str, t.Any] | None:
+        """The copy that this run has made, as modules return it."""
+        return self._kept._asdict() if self._kept else None
+
     def returns(self) -> dict[str, t.Any]:
         """Return the values for the result of the module."""
-        return {"kept": self._kept._asdict() if self._kept else None, "expired": self._deleted, "tried": self._tried}
+        return {"kept": self.kept, "expired": self._deleted, "tried": self._tried}
 
-    def add_to(self, error: DsmError) -> None:
+    @contextlib.contextmanager
+    def reporting(self) -> t.Iterator[None]:
         """Let a failure tell what was kept and deleted before it."""
-        if self._kept or self._deleted:
-            error.details.update(self.returns())
-            error.changed = not self._shell.check_mode
+        try:
+            yield
+        except DsmError as error:
+            if self._kept or self._deleted:
+                error.details.update(self.returns())
+                error.changed = not self._shell.check_mode
+            raise
 
     def expired(self) -> list[KeptCopy]:
-        return [copy for copy in kept_copies.listed(self._place) if copy.has_expired(self._earliest)]
+        """Return the copies that this module may delete. It does not see the store; a playbook asks that itself."""
+        if self._shell.params["because"] == "planned":
+            return []
+        copies = kept_copies.listed(self._place)
+        return [copy for copy in copies if copy.has_expired(self._earliest) and not copy.last_backup]
 
     def delete_expired(self) -> None:
         """Delete the copies whose days are over. One that cannot be deleted stops no wipe."""
@@ -76,15 +95,26 @@ class Keeping:
         :raises Refused: there is no copy, and nobody has accepted that for this cluster on this host
         """
         self.delete_expired()
-        if not self._days:
+        days = self._shell.params["keep_days"]
+        if not days:
             return []
         fingerprint = case.fingerprint or ""
         if keep_rules.is_kept(case, isolated=bool(node.present_state([node.ISOLATED_MARKER]))):
-            return self._keep(case.subject.name, fingerprint, pods)
+            terms = _Terms(may_link=self._shell.appliance.reset_unlinks)
+            if keep_rules.may_expire(case, self._shell.params["because"]):
+                terms = terms._replace(days=days, last_backup=case.observations.planned.last_backup)
+            return self._keep(case.subject.name, fingerprint, pods, terms, "reset")
         has_had_a_restore = (node.read_restore() or {}).get("fingerprint") == fingerprint
         if keep_rules.is_created_by_this_run(case) and not has_had_a_restore and not self._shell.check_mode:
             self._try_out(fingerprint, pods)
         return []
+
+    def before_restore(self, host: str, fingerprint: str) -> list[Reason]:
+        """Like :meth:`before_reset`. The copy has no links, because a restore may write into the files of its node."""
+        pods: t.Sequence[Pod] = ()
+        with contextlib.suppress(DsmError):
+            pods = reader_of(self._shell).pods()
+        return self._keep(host, fingerprint, pods, _Terms(may_link=False), "overwritten")
 
     def note(self) -> dict[str, str]:
         """Return what later runs learn from the record of this reset: its copy, and where a database was seen."""
@@ -124,16 +154,16 @@ class Keeping:
         """Return whether an earlier reset has found a database in ``database_path``, which proves that setting."""
         return self._last_note().get("database") == self._source
 
-    def _keep(self, host: str, fingerprint: str, pods: t.Sequence[Pod]) -> list[Reason]:
+    def _keep(self, host: str, fingerprint: str, pods: t.Sequence[Pod], terms: _Terms, fate: str) -> list[Reason]:
         try:
-            self._kept = self._copy(fingerprint, pods, self._days)
+            self._kept = self._copy(fingerprint, pods, terms)
         except OSError as error:
             about = f"{host}:{fingerprint[:12] or 'unknown'}"
             today, yesterday = (self._reason(error, f"{about}:{utc_text(self._latest - ago)[:10]}") for ago in (0, DAY))
             if any(reason.is_accepted(self._shell.params["accept"]) for reason in (today, yesterday)):
                 return [today]
             message = (
-                f"{host} was not reset, because without a copy of its database the wipe would be final: "
+                f"{host} was not {fate}, because without a copy of its database that would be final: "
                 "keys that no backup and no other node has would be lost."
             )
             raise Refused(message, today.code, reasons=[today]) from None
@@ -144,7 +174,7 @@ class Keeping:
     def _try_out(self, fingerprint: str, pods: t.Sequence[Pod]) -> None:
         """Copy a database without value. If the run is killed, that copy has expired at once."""
         try:
-            self._sample = self._copy(fingerprint, pods, days=0)
+            self._sample = self._copy(fingerprint, pods, _Terms(self._shell.appliance.reset_unlinks, days=0))
         except OSError as error:
             self._tried = {"problem": self._why(error), "linked": 0, "wrong": ""}
 
@@ -157,12 +187,11 @@ class Keeping:
             return False
         return True
 
-    def _copy(self, fingerprint: str, pods: t.Sequence[Pod], days: int) -> KeptCopy | None:
+    def _copy(self, fingerprint: str, pods: t.Sequence[Pod], terms: _Terms) -> KeptCopy | None:
         """Return a copy that has all of the database, or None if there is none. In check mode, that is predicted."""
         self._check_place()
         notes = () if self._shell.check_mode else self._flush(pods)
-        until = utc_text(self._latest + days * DAY)
-        may_link = self._shell.appliance.reset_unlinks
+        until = "" if terms.days is None else utc_text(self._latest + terms.days * DAY)
         with contextlib.nullcontext() if self._shell.check_mode else self._own_place():
             files = database_copy.files_in(self._source)
             has_data = database_copy.has_data(files)
@@ -170,16 +199,18 @@ class Keeping:
                 raise FileNotFoundError(errno.ENOENT, "it has no database, although the node has a cluster")
             earlier = self._earlier(fingerprint)
             # A copy that is tried out gets deleted, so it must be a new one.
-            if days and (sufficient := _sufficient(earlier, files)):
-                return self._renewed(sufficient, until)
+            reusable = [copy for copy in earlier if terms.days != 0 and (terms.may_link or not copy.linked)]
+            if sufficient := _sufficient(reusable, files):
+                return self._renewed(sufficient, until, terms.last_backup)
             if not has_data:
                 return None
-            database_copy.check_room(files, self._place, may_link)
+            database_copy.check_room(files, self._place, terms.may_link, may_write=not self._shell.check_mode)
             if earlier:
                 notes += (f"if a wipe was interrupted, {earlier[0].path} has more",)
             path = kept_copies.new_path(self._place, fingerprint, self._latest)
             wanted = KeptCopy(path, fingerprint, self._source, utc_text(self._latest), until, notes=notes)
-            return wanted if self._shell.check_mode else database_copy.make(wanted, may_link)
+            wanted = wanted._replace(last_backup=terms.last_backup)
+            return wanted if self._shell.check_mode else database_copy.make(wanted, terms.may_link)
 
     def _may_be_elsewhere(self, pods: t.Iterable[Pod]) -> bool:
         """Return whether a missing database may mean a wrong setting, and not a half-done creation or reset."""
@@ -188,7 +219,8 @@ class Keeping:
 
     def _check_place(self) -> None:
         place = os.path.realpath(self._place)
-        for wiped in (*self._shell.params["state_paths"], self._source):
+        state_paths = self._shell.params.get("state_paths", self._shell.appliance.cluster_paths)
+        for wiped in (*state_paths, self._source):
             real = os.path.realpath(wiped)
             if os.path.commonpath([place, real]) in (place, real):
                 raise OSError(errno.EINVAL, f"that place overlaps with {wiped}, which the reset deletes")
@@ -206,8 +238,9 @@ class Keeping:
         copies = [copy for copy in reversed(kept_copies.listed(self._place)) if copy.source == self._source]
         return [copy for copy in copies if fingerprint in ("", copy.fingerprint)]
 
-    def _renewed(self, copy: KeptCopy, until: str) -> KeptCopy:
-        renewed = copy._replace(until=max(copy.until, until))
+    def _renewed(self, copy: KeptCopy, until: str, last_backup: str) -> KeptCopy:
+        later = max(copy.until, until) if copy.until and until else ""
+        renewed = copy._replace(until=later, last_backup=last_backup or copy.last_backup)
         if not self._shell.check_mode:
             database_copy.write_manifest(renewed, renewed.path)
         return renewed
@@ -231,7 +264,10 @@ class Keeping:
     def _reason(self, error: OSError, about: str) -> Reason:
         message = self._why(error)
         if error.errno in FULL:
-            remedy = f"Free space there, or set {named('kept_path')} to another disk.{kept_copies.hint(self._place)}"
+            remedy = (
+                f"Free space there, or set {named('kept_path')} to another directory that a reset spares. On the "
+                f"mount of {self._source}, the copy before a wipe needs little space.{kept_copies.hint(self._place)}"
+            )
             return Reason("NO_SPACE", message, remedy, hard=False, about=about)
         remedy = f"Check these directories on the node, and correct {named('database_path', 'kept_path')}."
         return Reason("NOT_KEPT", message, remedy, hard=False, about=about)

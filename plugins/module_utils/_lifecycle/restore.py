@@ -192,6 +192,14 @@ class Journal:
         )
 
 
+def would_start_a_step(steps: Sequence[Step], entry: Mapping[str, Any] | None, operations: Operations) -> bool:
+    """Return whether this run would begin to overwrite the database, and not only wait for a restore under way."""
+    if entry is None:
+        return True
+    have_all_begun = int(entry.get("done", 0)) >= len(steps) or entry.get("step") == steps[-1].name
+    return not have_all_begun and not operations.running("restore")
+
+
 def carry_out(
     steps: Sequence[Step], journal: Journal, operations: Operations, timeout: float, secrets: Sequence[str]
 ) -> None:

@@ -8,7 +8,9 @@ from __future__ import annotations
 
 import typing as t
 
+from .last_copies import is_copy_spare
 from .reports import NodeReport, Result
+from .site import Site
 
 
 def lines(reports: t.Mapping[str, NodeReport]) -> list[str]:
@@ -17,17 +19,23 @@ def lines(reports: t.Mapping[str, NodeReport]) -> list[str]:
 
 
 def _line(host: str, copy: Result) -> str:
-    if not copy["until"]:
+    if not copy["made_at"]:
         return f"{host} keeps a wiped database whose manifest is damaged, until you delete it: {copy['path']}"
     facts = "; ".join([f"{copy['bytes']} bytes", *copy["notes"]])
     what = f"the database that was wiped on {copy['made_at'][:10]} ({facts})"
+    if not copy["until"]:
+        return f"{host} keeps {what} until you delete it, as it may have keys that exist nowhere else: {copy['path']}"
+    if copy["expired"] and copy["last_backup"]:
+        return f"{host} still has {what}. You may delete it if backup {copy['last_backup']} is intact: {copy['path']}"
     if copy["expired"]:
         return f"{host} still has {what}. It has expired, so you may delete it: {copy['path']}"
     return f"{host} keeps {what} until {copy['until'][:10]}: {copy['path']}"
 
 
-def expired(reports: t.Mapping[str, NodeReport], hosts: t.Container[str], today: str) -> list[dict[str, str]]:
-    """Return ``host`` and ``path`` of the copies on these hosts whose days are over by two clocks.
+def expired(
+    reports: t.Mapping[str, NodeReport], hosts: t.Container[str], today: str, site: Site
+) -> list[dict[str, str]]:
+    """Return ``host`` and ``path`` of the copies on these hosts that are spare, and expired by two clocks.
 
     :param today: the date by the clock of the controller
     """
@@ -35,5 +43,8 @@ def expired(reports: t.Mapping[str, NodeReport], hosts: t.Container[str], today:
         {"host": host, "path": copy["path"]}
         for host in sorted(reports)
         for copy in reports[host].get("kept_copies") or ()
-        if host in hosts and copy["expired"] and copy["until"][:10] <= today
+        if host in hosts
+        and copy["expired"]
+        and copy["until"][:10] <= today
+        and is_copy_spare(copy["last_backup"], site)
     ]

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.reasons import Reason
-from . import kept_report, move_wording, next_look, node_lists, plan_options, plan_wording
+from . import kept_report, last_copies, move_wording, next_look, node_lists, plan_options, plan_wording
 from .identities import Host
 from .next_round import After, Chores, Position, next_round, recovery_serves
 from .observed import observed
@@ -109,7 +109,7 @@ def _to_remove(run: Run, planned: Plan, today: str) -> Data:
         for host in sorted(hosts.intersection(reports))
         for path in reports[host].get("store_keys") or ()
     ]
-    return {"expired": kept_report.expired(reports, hosts, today), "store_keys": store_keys}
+    return {"expired": kept_report.expired(reports, hosts, today, run.site), "store_keys": store_keys}
 
 
 def _for_people(run: Run, planned: Plan) -> Data:
@@ -117,12 +117,15 @@ def _for_people(run: Run, planned: Plan) -> Data:
     summary = for_the_summary(run, planned, answer)
     # A plan that waits for tries is not the one that the run follows.
     is_followed = run.goal.kind not in ("status", "ship") and not next_look.tries(run, planned)
-    notes = [note for note in (planned.warning, *planned.notes) if note]
+    warnings = [planned.warning]
+    if run.given.restore_needs_secrets:
+        warnings.append(last_copies.warn_of_secrets(run.goal, planned, run.site))
+    notes = [note for note in (*warnings, *planned.notes) if note]
     is_a_move = bool(run.goal.hosts and planned.steps)
     return {
         "notes": notes,
         "restore_notes": summary.restore_notes,
-        "refusal_notes": [note for note in (planned.warning, *summary.restore_notes, *summary.notes) if note],
+        "refusal_notes": [note for note in (*warnings, *summary.restore_notes, *summary.notes) if note],
         "outline": plan_wording.lines(planned._replace(refusals=()), run.site) if is_a_move else notes,
         "alarm": summary.alarm,
         "lines": plan_wording.lines(planned, run.site),

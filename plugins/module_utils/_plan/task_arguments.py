@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.appliance import ASSUMED
-from . import losses, move_record, node_lists
+from . import last_copies, losses, move_record, node_lists
 from .goal_facts import is_said_not_to_open, sides
 from .plan_types import Step, StepKind
 from .reports import Marker, Member, first_address, journal_of, marker_of, view_of
@@ -169,6 +169,17 @@ def _of_derivation(run: Run, step: Step) -> Data:
 
 
 def _of_wipe(run: Run, step: Step) -> Data:
+    """Return the events of a wipe, and which of the data on its host exists elsewhere."""
+    cluster = run.site.cluster_on(step.host)
+    return {
+        **_wipe_events(run, step),
+        "last_backup": last_copies.find_last_backup(run.goal, cluster, run.site) if cluster else "",
+        "has_nothing_new": cluster is not None and last_copies.has_nothing_new(cluster, run.site),
+        "spare_backups": last_copies.match_spare_backups(_staged_note(run, step.host), cluster, run.site),
+    }
+
+
+def _wipe_events(run: Run, step: Step) -> Data:
     """Return the events that are recorded ``before`` and ``after`` a wipe. Both may be empty."""
     node = run.site.nodes[step.host]
     cluster = run.site.cluster_on(step.host)

@@ -78,7 +78,7 @@ def test_a_copy_has_all_files_and_is_listed(make, place):
     assert kept_copies.listed(place) == [copy]
     assert sorted(os.listdir(copy.path)) == ["SHA256SUMS", "database", "manifest.json"]
     manifest = json.loads(Path(copy.path, "manifest.json").read_text())
-    assert (manifest["schema"], "path" in manifest) == (1, False)
+    assert (manifest["schema"], "path" in manifest) == (2, False)
     assert os.stat(copy.path).st_mode & 0o777 == 0o700
     assert Path(copy.path, "database", LOG).stat().st_mode & 0o777 == 0o600
 
@@ -103,13 +103,20 @@ def test_only_finished_sstables_are_linked_and_the_live_files_stay_as_they_are(m
     assert Path(copy.path, "database", LOG).stat().st_mtime_ns == 5
 
 
+def forbid_links(monkeypatch, top):
+    real = os.link
+
+    def link(source, target):
+        if source.startswith(str(top)):
+            raise OSError(errno.EXDEV, "another mount")
+        real(source, target)
+
+    monkeypatch.setattr(os, "link", link)
+
+
 def test_files_are_copied_where_links_are_forbidden_or_fail(make, monkeypatch):
     assert make(may_link=False).linked == 0
-
-    def refuse(*_paths):
-        raise OSError(errno.EXDEV, "another mount")
-
-    monkeypatch.setattr(os, "link", refuse)
+    forbid_links(monkeypatch, "/")
     copy = make()
     assert (copy.linked, content(copy)) == (0, FILES)
 
@@ -165,14 +172,14 @@ def test_a_file_is_only_taken_again_if_it_is_another_one(make, source, place, mo
         real(name, target, file)
         taken.append(os.path.relpath(name, source))
         assert target.startswith(f"{place}/.incomplete/")
-        if taken == [LOG]:
-            write(source, {"new": "LOGGED"})
+        if taken == [LOG, TOC, UNFINISHED]:
+            write(source, {"new": "HALF"})
             os.utime(source / "new", ns=(file.modified, file.modified))
-            (source / "new").rename(source / LOG)
+            (source / "new").rename(source / UNFINISHED)
 
     monkeypatch.setattr(database_copy, "_copy", copy_then_replace)
-    assert content(make())[LOG] == "LOGGED"
-    assert taken == [LOG, TOC, UNFINISHED, LOG]
+    assert content(make())[UNFINISHED] == "HALF"
+    assert taken == [LOG, TOC, UNFINISHED, LOG, UNFINISHED]
 
 
 def test_files_know_their_file_system(source):
@@ -264,25 +271,76 @@ def test_a_copy_has_files_only_as_they_were(make, source):
     assert not database_copy.has_all_of(copy, ["vanished"])
 
 
+def take_snapshot(source):
+    (source / "snapshot").mkdir()
+    for name in (DATA, TOC):
+        os.link(source / name, source / "snapshot" / Path(name).name)
+
+
 @pytest.mark.parametrize(
-    ("size", "is_final", "may_link", "other_disk", "needed"),
+    ("links", "capacity", "copied", "reserve"),
     [
-        (100, False, True, False, 200),
-        (100, True, False, False, 200),
-        (100, True, True, True, 200),
-        (100, True, True, False, 0),
-        (1 << 30, False, True, False, (1 << 30) + (256 << 20)),
+        ("work", 1000, 17, 160),
+        ("work", 17000, 17, 2720),
+        ("work", 17010, 17, 17),
+        ("are switched off", 1000, 24, 160),
+        ("end at a bind mount", 1000, 24, 160),
+        ("work nowhere", 1000, 38, 160),
     ],
 )
-def test_room_is_needed_for_what_is_not_linked(place, monkeypatch, size, is_final, may_link, other_disk, needed):
-    files = {"file": database_copy.File(os.stat(place).st_dev + other_disk, 1, size, 0, is_final)}
-    for enough in (needed, None):
+def test_room_is_needed_for_what_is_not_linked_and_for_the_kubelet(
+    source, place, monkeypatch, links, capacity, copied, reserve
+):
+    take_snapshot(source)
+    if top := {"end at a bind mount": source, "work nowhere": "/"}.get(links):
+        forbid_links(monkeypatch, top)
+    monkeypatch.setattr(os, "statvfs", lambda _path: os.statvfs_result((0, 10, capacity // 10, *[0] * 7)))
+    files, may_link = database_copy.files_in(str(source)), links != "are switched off"
+    for enough in (copied + reserve, None):
         monkeypatch.setattr(database_copy, "free_bytes", lambda _path, free=enough: free)
         database_copy.check_room(files, f"{place}/not/yet", may_link)
-    monkeypatch.setattr(database_copy, "free_bytes", lambda _path: needed - 1)
-    with pytest.raises(OSError, match=f"it needs {needed} bytes") as raised:
+    monkeypatch.setattr(database_copy, "free_bytes", lambda _path: copied + reserve - 1)
+    with pytest.raises(OSError, match=f"it needs {copied} bytes and must leave {reserve} ") as raised:
         database_copy.check_room(files, place, may_link)
-    assert raised.value.errno == errno.ENOSPC
+    assert (raised.value.errno, os.listdir(place)) == (errno.ENOSPC, ["not"])
+
+
+@pytest.mark.parametrize(("other_disk", "copied"), [(0, 17), (1, 24)])
+def test_check_mode_expects_links_within_a_file_system(source, place, monkeypatch, other_disk, copied):
+    take_snapshot(source)
+    files = database_copy.files_in(str(source))
+    files = {name: file._replace(device=file.device + other_disk) for name, file in files.items()}
+    monkeypatch.setattr(database_copy, "free_bytes", lambda _path: 0)
+    with pytest.raises(OSError, match=f"it needs {copied} bytes"):
+        database_copy.check_room(files, f"{place}/not/yet", may_link=True, may_write=False)
+    assert os.listdir(place) == []
+
+
+@pytest.mark.parametrize("when", [1, 2])
+def test_a_snapshot_takes_no_space_in_a_copy(make, source, monkeypatch, when):
+    after_each_listing(monkeypatch, source, lambda number: number == when and take_snapshot(source))
+    copy = make(may_link=False)
+    top = Path(copy.path, "database")
+    assert (top / "snapshot/nb-1-big-Data.db").samefile(top / DATA)
+    assert not (top / DATA).samefile(source / DATA)
+    assert (copy.bytes, copy.linked, database_copy.is_intact(copy)) == (24, 0, True)
+
+
+def test_the_commit_log_is_taken_again_although_it_looks_unchanged(make, source, monkeypatch):
+    def log(number):
+        write(source, {LOG: f"entry{number}"})
+        os.utime(source / LOG, (1, 1))
+
+    log(0)
+    after_each_listing(monkeypatch, source, log)
+    assert content(make())[LOG] == "entry2"
+
+
+def test_a_copy_of_an_earlier_release_never_expires(make, place):
+    copy = make()
+    manifest = Path(copy.path, "manifest.json")
+    manifest.write_text(json.dumps({**json.loads(manifest.read_text()), "schema": 1}))
+    assert kept_copies.listed(place) == [copy._replace(until="")]
 
 
 def test_a_copy_expires_after_its_last_second(make):

@@ -8,9 +8,19 @@ from dataclasses import replace
 
 import pytest
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.peers import HostReport, Observations, Party
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.peers import (
+    HostReport,
+    Observations,
+    Party,
+    PlannedStep,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.guard_parts import ResetCase
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.keep_rules import is_kept, needs_a_copy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.keep_rules import (
+    is_kept,
+    is_kept_before_restore,
+    may_expire,
+    needs_a_copy,
+)
 
 ANY = {"created_by_this_run": False, "isolated": False, "opened": False, "listed": True, "members": 0, "confirming": 0}
 OWN = {**ANY, "created_by_this_run": True, "isolated": True}
@@ -120,3 +130,28 @@ def test_the_node_itself_has_to_agree(doubt):
 def test_a_remnant_of_the_recorded_cluster_is_no_majority(log, kept):
     observations = Observations((report(N1, listed=(N1,)),), log)
     assert is_kept(replace(CASE, observations=observations), isolated=False) is kept
+
+
+@pytest.mark.parametrize(
+    ("because", "marker", "planned", "opened", "expires"),
+    [
+        ("own_trial", {"purpose": "drill"}, {}, False, True),
+        ("own_trial", {"purpose": "recovery"}, {"last_backup": "b"}, False, False),
+        ("own_trial", None, {}, False, False),
+        ("retired", {"purpose": "drill"}, {}, False, False),
+        ("planned", {"purpose": "drill"}, {}, False, False),
+        ("planned", None, {"has_nothing_new": True}, False, True),
+        ("planned", None, {"has_nothing_new": True}, True, False),
+        ("planned", None, {"last_backup": "b"}, True, True),
+    ],
+)
+def test_a_copy_only_expires_if_its_keys_are_elsewhere(because, marker, planned, opened, expires):
+    case = replace(CASE, marker=marker, opened=opened, observations=Observations(planned=PlannedStep(**planned)))
+    assert may_expire(case, because) is expires
+
+
+def test_a_restore_only_overwrites_the_unused_cluster_of_its_own_run_without_a_copy():
+    assert not is_kept_before_restore(MARKER, "this")
+    assert is_kept_before_restore(MARKER, "later")
+    assert is_kept_before_restore({**MARKER, "opened": True}, "this")
+    assert is_kept_before_restore({"process": ""}, "")

@@ -450,3 +450,35 @@ def test_a_flush_gets_two_minutes(node, mocker):
     run = mocker.spy(FakeRunner, "run")
     node.call()
     assert [call.kwargs["timeout"] for call in run.call_args_list if call.args[1][-1] == "flush"] == [120]
+
+
+def planned(node, **facts):
+    step = {"name": "reset", "node": "dr1", "cluster": node.fingerprint, **facts}
+    return {"because": "planned", "testimony": {"witnesses": {}, "planned": step}}
+
+
+@pytest.mark.parametrize(
+    ("facts", "opened", "expires"),
+    [
+        ({}, False, False),
+        ({"has_nothing_new": True}, False, True),
+        ({"has_nothing_new": True}, True, False),
+        ({"last_backup": "b7"}, True, True),
+    ],
+)
+def test_only_a_copy_whose_keys_are_elsewhere_gets_a_date(node, facts, opened, expires):
+    if opened:
+        (node.state / "opened.json").write_text("{}")
+    node.call(**planned(node, **facts))
+    (copy,) = node.copies()
+    assert (bool(copy.until), copy.last_backup) == (expires, facts.get("last_backup", ""))
+    node.now += 31 * DAY
+    assert node.call(**planned(node)).result["expired"] == []
+    assert bool(node.call().result["expired"]) is (expires and not copy.last_backup)
+
+
+@pytest.mark.parametrize("is_first", [True, False])
+def test_a_copy_stays_if_any_attempt_took_it_for_the_only_one(node, is_first):
+    node.fail_to_reset(**planned(node, has_nothing_new=not is_first))
+    node.call(**planned(node, has_nothing_new=is_first))
+    assert [copy.until for copy in node.copies()] == [""]

@@ -5,6 +5,8 @@
 from __future__ import annotations
 
 import hashlib
+import json
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -379,3 +381,49 @@ def test_a_step_can_tell_that_the_master_key_does_not_open(node: Restore, printe
     answer = node.call(steps=steps)
     assert answer.result["error_code"] == ("HALF_DONE" if opens is None else "NOT_SERVING")
     assert answer.result["details"].get("key_opens") is opens and node.journal["key_opens"] is opens
+
+
+@pytest.fixture
+def rows(node: Restore) -> Path:
+    """The file with a key in a cluster that an earlier run has created. The steps overwrite it in place."""
+    file = node.root / "cassandra/nb-1-big-Data.db"
+    file.parent.mkdir()
+    file.write_text("a key")
+    file.with_name("nb-1-big-TOC.txt").touch()
+    node.marker = {**(node.marker or {}), "process": "earlier"}
+    node.params["appliance"] = {"database_path": str(file.parent), "kept_path": str(node.root / "kept")}
+    node.operations.effect = lambda _name, _argv: file.write_text("restored")
+    return file
+
+
+def kept_rows(node: Restore) -> list[str]:
+    return [file.read_text() for file in node.root.glob("kept/*/database/*-Data.db")]
+
+
+@pytest.mark.parametrize("code", [0, 1])
+def test_the_database_of_another_run_is_kept_for_good(node: Restore, rows: Path, code: int) -> None:
+    node.operations.ends["restore-02-load"] = code
+    assert node.call(check=True).result["kept"] and not (node.root / "kept").exists()
+    result = node.call().result
+    assert result.get("details", result)["kept"]["until"] == ""
+    assert (kept_rows(node), rows.read_text()) == (["a key"], "restored")
+
+
+@pytest.mark.parametrize(("done", "step", "kept"), [(1, "stop backend", 1), (2, "start backend", 0), (3, None, 0)])
+def test_an_interrupted_restore_keeps_a_copy_if_it_starts_another_step(
+    node: Restore, rows: Path, done: int, step: str | None, kept: int
+) -> None:
+    assert node.call(keep_copy=False).result["kept"] is None
+    journal = {**node.journal, "state": "running", "done": done, "step": step}
+    (node.state / "restore.json").write_text(json.dumps(journal))
+    rows.write_text("written since")
+    assert not node.call().failed
+    assert kept_rows(node) == ["written since"] * kept
+
+
+def test_without_a_copy_only_the_printed_token_restores(node: Restore, rows: Path) -> None:
+    (node.root / "kept").touch()
+    refused = node.call(accept=["NOT_KEPT"])
+    assert (codes(refused), rows.read_text()) == (["NOT_KEPT"], "a key")
+    tokens = re.findall(r"-e dsm_accept=(\S+)", refused.result["msg"])
+    assert node.call(accept=tokens).result["accepted"][0]["code"] == "NOT_KEPT"

@@ -49,7 +49,7 @@
 - name: Find backups that were copied to the host
   ansible.builtin.find:
     paths: "{{ carry_out_staging }}"
-    patterns: ['^\.?\d{8}-\d{8}T\d{6}Z.*$']
+    patterns: "{{ __carry_out_step.spare_backups }}"
     use_regex: true
     file_type: any
     hidden: true
