@@ -20,7 +20,9 @@ action_groups:
     - kmsops.fortanix_dsm.generation_label
     - kmsops.fortanix_dsm.join_token
     - kmsops.fortanix_dsm.node_firewall
+    - kmsops.fortanix_dsm.node_notes
     - kmsops.fortanix_dsm.restore
+    - kmsops.fortanix_dsm.store_access
   # Modules that run on the out-of-region backup store, or where it pulls from.
   dsm_store:
     - kmsops.fortanix_dsm.backup_info
@@ -77,9 +79,11 @@ plugin_routing:
     join_token: *plain
     ledger: *plain
     node_firewall: *plain
+    node_notes: *plain
     read_only_probe: *plain
     report_page: *plain
     report_readiness: *plain
     restore: *plain
     source_clean: *plain
     source_hash: *plain
+    store_access: *plain

@@ -64,7 +64,7 @@ options:
     elements: dict
     default: []
   step:
-    description: The step that begins. Required with O(state=step).
+    description: The step that begins. Required with O(state=step). With O(state=begun), it is the first one.
     type: str
     choices: [verify, copy, create, restore, start, prove, clean up]
   backup:
@@ -178,10 +178,11 @@ drill:
       version_added: 0.3.0
 """
 
+import contextlib
 import time
 import typing as t
 
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError, Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import (
     drill,
@@ -256,11 +257,14 @@ def body(shell: Shell) -> Outcome:
             objects=params["objects"],
             targets=(params["target_data_loss"], params["target_recovery_time"]),
         )
+        if params["step"]:
+            # A backup that cannot be read fails that step, and the record is needed to say so.
+            with contextlib.suppress(DsmError):
+                found = _begin_step(store, found, params, now)
     elif earlier is None:
         raise Refused(f"There is no drill {name}.", "UNKNOWN_DRILL", "Start its record with state=begun.")
     elif params["state"] == "step":
-        backup = drills.backup(store, params["backup"]) if params["backup"] else None
-        found = drill.step(earlier, params["step"], now, backup, params["problem"])
+        found = _begin_step(store, earlier, params, now)
     elif params["state"] == "failed":
         found = drill.fail(earlier, now, params["problem"])
     elif params["state"] == "ended":
@@ -279,6 +283,11 @@ def body(shell: Shell) -> Outcome:
     if not shell.check_mode:
         drills.write(store, found)
     return Outcome(False, drill=found)
+
+
+def _begin_step(store: ClusterStore, record: drill.Drill, params: dict[str, t.Any], now: float) -> dict[str, t.Any]:
+    backup = drills.backup(store, params["backup"]) if params["backup"] else None
+    return drill.step(record, params["step"], now, backup, params["problem"])
 
 
 def _end_of_log(store: ClusterStore) -> dict[str, t.Any]:

@@ -44,6 +44,11 @@ options:
     type: bool
     default: false
     version_added: 0.2.0
+  catalogue:
+    description: Private. Whether to return RV(catalogue), which saves a call.
+    type: bool
+    default: false
+    version_added: 0.3.0
   kind:
     description:
       - Kind of the event. Required with O(state=appended).
@@ -144,6 +149,10 @@ unwritable:
   description: Why nothing can be written in the store, or an empty text.
   returned: success
   type: str
+catalogue:
+  description: Private. The brief result of M(kmsops.fortanix_dsm.backup_info) for the cluster.
+  returned: with O(catalogue), if the backups can be listed
+  type: dict
 appended:
   description: Whether an event was appended (in check mode, would be appended).
   returned: state is appended
@@ -288,6 +297,7 @@ folded:
       elements: dict
 """
 
+import contextlib
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.disk import unwritable
@@ -298,6 +308,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.log_r
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.brief import shortened
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.events import KINDS, STATE_KINDS, Chain
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.info import brief_info
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import fold
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger_repair import repair
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
@@ -316,6 +327,7 @@ def argument_spec() -> dict[str, t.Any]:
         "state": {"type": "str", "choices": ["read", "appended", "verified", "repaired"], "default": "read"},
         "events": {"type": "bool", "default": True},
         "brief": {"type": "bool", "default": False},
+        "catalogue": {"type": "bool", "default": False},
         "kind": {"type": "str", "choices": list(KINDS)},
         "subject": {"type": "str"},
         "data": {"type": "dict", "default": {}},
@@ -324,7 +336,12 @@ def argument_spec() -> dict[str, t.Any]:
 
 def body(shell: Shell) -> Outcome:
     """Append to the event log, or read, check or repair it."""
-    return {"appended": _append, "repaired": _repair}.get(shell.params["state"], _read)(shell)
+    outcome = {"appended": _append, "repaired": _repair}.get(shell.params["state"], _read)(shell)
+    if shell.params["catalogue"] and outcome.returns["known"]:
+        # The log counts without the list. Module backup_info then runs, and says what is wrong.
+        with contextlib.suppress(Exception):
+            outcome.returns["catalogue"] = brief_info(shell.params["store"], outcome.returns["cluster_id"], "")
+    return outcome
 
 
 def _append(shell: Shell) -> Outcome:

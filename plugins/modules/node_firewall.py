@@ -58,6 +58,10 @@ options:
   ports:
     description: RV(ports) of the isolated node, for RV(is_translated).
     type: dict
+  notes:
+    description: Notes to write when that is done, as M(kmsops.fortanix_dsm.node_notes) does. This saves a call.
+    type: dict
+    default: {}
 """
 
 EXAMPLES = r"""
@@ -106,7 +110,7 @@ import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.node import try_connection
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import firewall
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import firewall, notes
 
 _SECONDS_TO_CONNECT = 3
 
@@ -134,7 +138,9 @@ def source(shell: module.Shell) -> module.Outcome:
 
 def body(shell: module.Shell) -> module.Outcome:
     work = {"present": firewall.isolate, "confirmed": firewall.confirm, "absent": firewall.lift, "source": source}
-    return work[shell.params["state"]](shell)
+    outcome = work[shell.params["state"]](shell)
+    outcome.changed |= notes.update_notes(shell.params["notes"], shell.check_mode)
+    return outcome
 
 
 def main() -> None:
@@ -149,6 +155,7 @@ def main() -> None:
         "provisional": {"type": "bool", "default": False},
         "except_for": {"type": "list", "elements": "dict", "default": []},
         "ports": {"type": "dict"},
+        "notes": {"type": "dict", "default": {}},
     }
     module.run_module(spec, body, required_if=[("state", state, ["address"]) for state in ("present", "source")])
 

@@ -17,13 +17,18 @@ import typing as t
 
 from ansible.errors import AnsibleConnectionFailure
 from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.plugins.action import ActionBase
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import summary
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _api_ca, _controller_files, _reuse
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import (
+    _api_ca,
+    _controller_files,
+    _controller_probe,
+    _reuse,
+)
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._module_table import MODULES, Kind
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import ObservationCache
-from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._pipelining import FastPipelining
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._settings import Settings
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._stopwatch import Stopwatch
 
@@ -41,11 +46,13 @@ SKIP_SILENT = "__dsm_skip_if_silent"
 BEGINS_OBSERVATION = "__dsm_begins_observation"
 #: The task is repeated until the service name leads to a cluster. That time counts for the site.
 WAITS_FOR_SITE = "__dsm_waits_for_site"
+#: The loop of the task ends with localhost, which may ask while the host before it does.
+CONTROLLER_PROBES_TOO = "__dsm_controller_probes_too"
 #: Keys that Ansible adds to the result of a module
 _OF_ANSIBLE = ("deprecations", "diff", "exception", "invocation", "warnings")
 
 
-class ModuleAction(FastPipelining):
+class ModuleAction(ActionBase):
     """The action of all modules but ``plan`` and ``show``."""
 
     TRANSFERS_FILES = False
@@ -61,6 +68,7 @@ class ModuleAction(FastPipelining):
         self._host = str(self._task.delegate_to or self._vars.get("inventory_hostname") or "")
         handlers: dict[Kind, t.Callable[[], Data]] = {
             Kind.REPORTS: self._report,
+            Kind.PROBES: self._probe,
             Kind.CHANGES_CLUSTER: self._change_cluster,
             Kind.CHANGES_STORE: self._change_store,
             Kind.SHIPS: self._ship,
@@ -102,11 +110,33 @@ class ModuleAction(FastPipelining):
             if not self._variable(SKIP_SILENT):
                 raise
             return self._silence(why)
+        if "catalogue" in result:
+            self._keep_catalogue(result)
         if not result.get("failed") and not result.get("unreachable") and not self._task.async_val:
             as_if_read = {"changed": False, "events": []} if appends else {}
             self._cache.put(self._module, self._host, {**_reported(result), **as_if_read}, question)
         elif self._module == "cluster_info" and result.get("failed"):
             self._cache.put("failed", self._host, {"msg": str(result.get("msg") or "")})
+        return result
+
+    def _keep_catalogue(self, log: Data) -> None:
+        """Take the list of backups out of a result of ``ledger``, and keep it as if ``backup_info`` had run."""
+        arguments = {"store": self._task.args.get("store"), "cluster_id": log["cluster_id"], "brief": True}
+        listed = {**log.pop("catalogue"), "changed": False}
+        self._cache.put("backup_info", self._host, listed, _reuse.question_of_list(arguments, log))
+        log["has_listed"] = True
+
+    def _probe(self) -> Data:
+        """Return what the endpoints answer to a host. If the task allows that, the controller asks them meanwhile."""
+        if not self._variable(CONTROLLER_PROBES_TOO) or not _controller_probe.is_possible(self._task.environment):
+            return self._report()
+        if self._host == "localhost":
+            return self._cache.take("probed_ahead", self._vars["inventory_hostname"]) or self._report()
+        probe = _controller_probe.start_probe(self._task.args)
+        result = self._report()
+        if answer := probe.result():
+            self._cache.put(self._module, "localhost", answer)
+            self._cache.put("probed_ahead", self._vars["inventory_hostname"], answer)
         return result
 
     def _known_report(self, question: str) -> Data:
@@ -166,8 +196,7 @@ class ModuleAction(FastPipelining):
         arguments = self._task.args
         question = ""
         if arguments.get("brief"):
-            head = self._cache.last("ledger", self._host).get("head") or {}
-            question = _reuse.question({**arguments, "head": head.get("hash")})
+            question = _reuse.question_of_list(arguments, self._cache.last("ledger", self._host))
             max_age = float(self._variable(REUSE) or 0)
             if max_age and (known := self._cache.recall(self._module, self._host, question, max_age)):
                 return known

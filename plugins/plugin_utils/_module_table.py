@@ -17,6 +17,8 @@ class Kind(enum.Enum):
 
     #: Reports a state, which is kept. For such a module, a host that does not respond is a result, too.
     REPORTS = enum.auto()
+    #: Like REPORTS, but the controller can ask the same endpoints at the same time.
+    PROBES = enum.auto()
     #: Changes a cluster, or waits until it has changed, so that earlier observations are outdated.
     #: What it finds in check mode is kept.
     CHANGES_CLUSTER = enum.auto()
@@ -70,14 +72,16 @@ MODULES = {
     "drill": Handling(Kind.CHANGES_STORE),
     "evidence": Handling(Kind.CHANGES_STORE),
     "generation_label": Handling(Kind.UNRELATED),
-    "health_info": Handling(Kind.REPORTS),
+    "health_info": Handling(Kind.PROBES),
     "join_token": Handling(Kind.UNRELATED),
     "ledger": Handling(Kind.REPORTS),
     "node_firewall": Handling(Kind.UNRELATED),
+    "node_notes": Handling(Kind.UNRELATED),
     "read_only_probe": Handling(Kind.UNRELATED),
     "report_page": Handling(Kind.UNRELATED),
     "report_readiness": Handling(Kind.REPORTS),
     "restore": Handling(Kind.CHANGES_CLUSTER, gets_observations=True, gets_api_ca=True, vendor_seconds="seconds"),
     "source_clean": Handling(Kind.CHANGES_STORE),
     "source_hash": Handling(Kind.UNRELATED),
+    "store_access": Handling(Kind.UNRELATED),
 }

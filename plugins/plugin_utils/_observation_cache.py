@@ -73,6 +73,12 @@ class ObservationCache:
         """Return the last result, however old it is, or an empty one."""
         return dict((self._read(kind, host) or {}).get("result") or {})
 
+    def take(self, kind: str, host: str) -> dict[str, t.Any]:
+        """Return the last result or an empty one, and forget it."""
+        result = self.last(kind, host)
+        self._write(kind, host)
+        return result
+
     def recall(self, kind: str, host: str, question: str | None, max_age: float) -> dict[str, t.Any] | None:
         """Return a result that is at most ``max_age`` seconds old and newer than the last change.
 

@@ -36,6 +36,11 @@ def question_of_report(module: str, arguments: t.Mapping[str, t.Any]) -> str:
     return ""
 
 
+def question_of_list(arguments: t.Mapping[str, t.Any], log: t.Mapping[str, t.Any]) -> str:
+    """Return the question that a list of backups answers. Each new event in the log makes it another one."""
+    return question({**arguments, "head": (log.get("head") or {}).get("hash")})
+
+
 def appends(arguments: t.Mapping[str, t.Any]) -> bool:
     """Return whether a task appends an event to the log. It has to run, and returns the log as a read would."""
     return arguments.get("state") == "appended"

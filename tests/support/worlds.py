@@ -12,6 +12,7 @@ import hashlib
 import io
 import json
 import os
+import pwd
 import shutil
 import tarfile
 import time
@@ -34,6 +35,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle imp
     firewall_guard,
     isolation,
     join,
+    left_behind,
+    notes,
     survey_disk,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
@@ -104,6 +107,8 @@ class World:
             monkeypatch.setattr(node, name, str(self.state / os.path.basename(getattr(node, name))))
         for name in ("DIRECTORY", "RECORD", "BLOCKED", "UNIT_FILE"):
             monkeypatch.setattr(firewall_guard, name, f"{self.state}{getattr(firewall_guard, name)}")
+        monkeypatch.setattr(notes, "DIRECTORY", str(self.state))
+        monkeypatch.setattr(left_behind, "STORE_KEY_NOTE", str(self.state / "store-key-files"))
         monkeypatch.setattr(join, "CREATION_MARKER", node.CREATION_MARKER)
         monkeypatch.setattr(node.read_marker, "__defaults__", (node.CREATION_MARKER,))
         monkeypatch.setattr(node.write_marker, "__defaults__", (node.CREATION_MARKER,))
@@ -429,6 +434,32 @@ class NodeFirewall(World):
         record.write_text(json.dumps({"tables": [firewall_guard.Table("nft", "", 0)._asdict()], "confirm_by": 0}))
         self.answers = {("nft",): ""}
         self.params = {"state": "absent"}
+
+
+class NodeNotes(World):
+    module = "node_notes"
+    refused = {"notes": {"isolated": "", "../elsewhere": ""}}
+
+    def make(self) -> None:
+        (self.state / "requested").write_text("latest")
+        self.params = {"notes": {"isolated": "", "opened.json": {"schema": 1}, "requested": None}}
+
+
+class StoreAccess(World):
+    """A node whose only user has no ``.ssh`` yet."""
+
+    module = "store_access"
+    refused = {"user": "unknown"}
+
+    def __init__(self, root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+        super().__init__(root, monkeypatch)
+        users = {"ada": pwd.struct_passwd(("ada", "", os.getuid(), os.getgid(), "", str(root / "ada"), ""))}
+        monkeypatch.setattr(pwd, "getpwnam", users.__getitem__)
+
+    def make(self) -> None:
+        self.answers = {("env", "-u", "TZ", "date"): "203001011200\n"}
+        self.params = {"state": "present", "user": "ada", "public_key": "ssh-ed25519 AAAA"}
+        self.params.update(staging=str(self.root / "staging"), host_key_file=str(self.root / "host.pub"))
 
 
 class JoinToken(World, Tokens):
@@ -882,5 +913,5 @@ WORLDS: list[type[World]] = [
     CanaryPresent, CanaryWritten, ClusterCreate, ClusterInfo, ClusterJoin, ClusterRemove, ClusterReset, ClusterWaitFor,
     DatacenterLabel, DrillRecord, EvidenceKept, EvidenceRead, EvidenceSigned, GenerationLabel, HealthInfo, JoinToken,
     JoinTokenAbsent, LedgerAppended, LedgerRead, LedgerRepaired, Plan, ReadOnlyProbe, ReportPage, ReportReadiness,
-    NodeFirewall, Refuse, Restore, Show, SourceClean, SourceHash,
+    NodeFirewall, NodeNotes, Refuse, Restore, Show, SourceClean, SourceHash, StoreAccess,
 ]  # fmt: skip

@@ -14,8 +14,8 @@ from typing import Any
 from .errors import Unreadable
 
 
-def write_atomic(path: str, data: bytes, mode: int = 0o600) -> None:
-    """Replace a file atomically and durably. The new file gets the owner of the old one."""
+def write_atomic(path: str, data: bytes, mode: int = 0o600, owner: int | None = None) -> None:
+    """Replace a file atomically and durably. The new file gets ``owner``, or that of the old one."""
     directory = os.path.dirname(path) or "."
     descriptor, temporary = tempfile.mkstemp(prefix="." + os.path.basename(path) + ".", dir=directory)
     try:
@@ -26,6 +26,8 @@ def write_atomic(path: str, data: bytes, mode: int = 0o600) -> None:
             with contextlib.suppress(FileNotFoundError, PermissionError):
                 old = os.stat(path)
                 os.fchown(handle.fileno(), old.st_uid, old.st_gid)
+            if owner is not None:
+                os.fchown(handle.fileno(), owner, -1)
             os.fsync(handle.fileno())
         os.replace(temporary, path)
     except BaseException:

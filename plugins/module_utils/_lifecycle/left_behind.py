@@ -14,7 +14,7 @@ from .._store.bundle_rules import is_encrypted
 
 #: Lists each ``authorized_keys`` to which a run has added the key of the store, for the copy of a backup.
 STORE_KEY_NOTE = "/var/lib/kmsops/store-key-files"
-#: The line of that key, as ``roles/carry_out/tasks/copy.yml`` writes it
+#: The line of that key, as module ``store_access`` writes it
 STORE_KEY = r'^restrict,expiry-time="\d+",command="internal-sftp" '
 _MOST_BYTES = 1 << 20
 

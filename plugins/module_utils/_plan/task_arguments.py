@@ -329,11 +329,14 @@ def _of_opening(run: Run, step: Step) -> Data:
     if not cluster:
         return {}
     declares = run.goal.kind in ("declare", "abort")
+    fenced = {} if run.goal.kind in ("move", "abort") else _fence_event(run, cluster)
+    has_accepted = any(done.kind is ACCEPT for done in run.goal.done)
+    is_just_recorded = has_accepted and fenced and run.log.generation(fenced["data"]["fingerprint"]).get("fenced")
     return {
         "declares": declares,
         "home_commands": run.given.home_commands,
         "store_responds": run.site.store is not None,
-        "fenced": {} if run.goal.kind in ("move", "abort") else _fence_event(run, cluster),
+        "fenced": {} if is_just_recorded else fenced,
         "accepted": _acceptance(run, step, cluster, run.given.accepted_by or run.given.attested_by, declares),
     }
 

@@ -11,7 +11,7 @@
     timeout: 3
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_place) }}"
   delegate_to: "{{ __carry_out_place }}"
-  loop: "{{ [__carry_out_api_host, __carry_out_store, 'localhost'] | select | unique }}"
+  loop: "{{ [__carry_out_api_host, __carry_out_store] | select | reject('eq', 'localhost') | unique | list + ['localhost'] }}"
   loop_control:
     loop_var: __carry_out_place
   become: "{{ __carry_out_place | kmsops.fortanix_dsm._become(hostvars) }}"
@@ -21,5 +21,6 @@
   vars:
     ansible_become: null
     ansible_ssh_timeout: 5
+    __dsm_controller_probes_too: true
     __dsm_skip_if_silent: true
     __dsm_reuse_seconds: "{{ __carry_out_ask.reuse | default(0) }}"

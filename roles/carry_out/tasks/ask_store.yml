@@ -13,13 +13,17 @@
         cluster_id: "{{ __carry_out_cluster_id | default(omit, true) }}"
         events: false
         brief: true
+        catalogue: true
       failed_when: false
       vars:
         ansible_ssh_timeout: 5
         __dsm_skip_if_silent: true
-        __dsm_reuse_seconds: "{{ __carry_out_ask.reuse | default(0) }}"
+        # Nothing from before a restore is reused, so this is the answer to the record at its end.
+        __carry_out_log_is_fresh: "{{ 'steps/restore' in carry_out_plan.round.files | default([]) }}"
+        __dsm_reuse_seconds: "{{ 60 if __carry_out_log_is_fresh else __carry_out_ask.reuse | default(0) }}"
       register: carry_out_ledger
 
+    # No call is needed if the list has come with the log.
     - name: List the backups in the store
       kmsops.fortanix_dsm.backup_info:
         store: "{{ __carry_out_store_path }}"
@@ -28,7 +32,7 @@
       failed_when: false
       when: carry_out_ledger.known | default(false)
       vars:
-        __dsm_reuse_seconds: "{{ __carry_out_ask.reuse | default(0) }}"
+        __dsm_reuse_seconds: "{{ 60 if carry_out_ledger.has_listed | default(false) else __carry_out_ask.reuse | default(0) }}"
       register: carry_out_catalogue
 
     - name: Look for backups that the store lacks

@@ -3,9 +3,6 @@
 ---
 # The node keeps this, so that a recovery goes on without the store.
 - name: Note on the node whether a person chose its backup, and whether it was proved
-  ansible.builtin.copy:
-    dest: /var/lib/kmsops/restore-note.json
-    content: "{{ __carry_out_step.note | to_json }}"
-    owner: root
-    group: root
-    mode: '0600'
+  kmsops.fortanix_dsm.node_notes:
+    notes:
+      restore-note.json: "{{ __carry_out_step.note }}"

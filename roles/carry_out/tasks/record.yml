@@ -9,6 +9,8 @@
     fingerprint: "{{ carry_out_plan.log.fingerprint | default(omit) }}"
     state: appended
     brief: true
+    # For ask_store.yml, which follows a restore
+    catalogue: "{{ __carry_out_event.kind == 'restored' }}"
     kind: "{{ __carry_out_event.kind }}"
     subject: "{{ __carry_out_event.subject | default(__carry_out_step.node) }}"
     data: "{{ __carry_out_event.data | default({}) }}"

@@ -3,12 +3,9 @@
 ---
 # Asks people to redirect clients, and ends the run. If it is repeated, it goes on and checks their work.
 - name: Note on the host that people were asked
-  ansible.builtin.copy:
-    dest: /var/lib/kmsops/asked-to-redirect
-    content: "{{ __carry_out_step.cluster }} {{ __carry_out_request }}\n"
-    owner: root
-    group: root
-    mode: '0600'
+  kmsops.fortanix_dsm.node_notes:
+    notes:
+      asked-to-redirect: "{{ __carry_out_step.cluster }} {{ __carry_out_request }}\n"
   register: __carry_out_asked
 
 - name: End the run until people have redirected clients

@@ -30,6 +30,8 @@
     cluster_id: "{{ carry_out_plan.log.cluster_id }}"
     id: "{{ __carry_out_report if __carry_out_ends else __carry_out_new_run if __carry_out_rehearses else __carry_out_run }}"
     state: "{{ __carry_out_ends | ternary('ended', 'begun') }}"
+    step: "{{ 'copy' if __carry_out_begins_with_copy else omit }}"
+    backup: "{{ carry_out_plan.restores.backup.id if __carry_out_begins_with_copy else omit }}"
     scenario: >-
       {{ 'dsm_scenario' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm._scenario
          | default(__carry_out_rehearses | ternary('rehearsal', 'failover'), true) }}

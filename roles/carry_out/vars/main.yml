@@ -84,6 +84,9 @@ __carry_out_not_recorded: >-
   NOT_RECORDED: the store has no complete record of this {{ __carry_out_rehearses | ternary('rehearsal', 'recovery') }}:
   {{ (carry_out_reported.msg | default('its event log cannot be written')).rstrip('.') }}. What to do: check {{ __carry_out_store_path }}
   on {{ __carry_out_store | default('the store', true) }}{{ __carry_out_rehearses | ternary(', then rehearse again', ' after the recovery') }}.
+__carry_out_has_to_copy: "{{ carry_out_plan.restores | length > 0 and not carry_out_plan.restores.is_staged }}"
+# The call that begins the report then begins that phase, too.
+__carry_out_begins_with_copy: "{{ ['report', 'steps/isolate'] is subset(carry_out_plan.round.files) and __carry_out_has_to_copy }}"
 # What record_phase.yml writes, unless it records a failure
 __carry_out_phase: ''
 # The cluster whose waiting deliveries a plan counts
@@ -113,8 +116,5 @@ __carry_out_isolation:
 __carry_out_failure: >-
   {{ [ansible_failed_result.msg | default(ansible_failed_task.name), ansible_failed_result.remedy | default('')] | select | join(' What to do: ') }}
 __carry_out_user: "{{ carry_out_push_user | default(__carry_out_login.stdout, true) }}"
-__carry_out_authorized_keys: "{{ __carry_out_directories.results[0].path }}/authorized_keys"
-__carry_out_push_key: >-
-  command="internal-sftp" {{ __carry_out_public_key.stdout | default('') | trim }}
 # As in _lifecycle/left_behind.py, which finds such lines.
 __carry_out_push_key_pattern: '^restrict,expiry-time="\d+",command="internal-sftp" '

@@ -6,7 +6,7 @@
   ansible.builtin.include_tasks: copy.yml
   vars:
     __carry_out_restoring: "{{ carry_out_plan.restores }}"
-  when: carry_out_plan.restores | length > 0 and not carry_out_plan.restores.is_staged
+  when: __carry_out_has_to_copy
 
 # The copy takes long, and another run may have added the host to production meanwhile.
 - name: Check that the host still has no cluster
@@ -48,14 +48,7 @@
 
 # No run can see the rules of the site's firewall. The node's own only counts with this note, so that no way is left out.
 - name: Note on the host that it is isolated
-  ansible.builtin.file:
-    path: "{{ __carry_out_note.path }}"
-    state: "{{ __carry_out_note.state }}"
-    mode: '0700'
+  kmsops.fortanix_dsm.node_notes:
+    notes:
+      isolated: ''
   delegate_to: "{{ __carry_out_step.host }}"
-  loop:
-    - {path: /var/lib/kmsops, state: directory}
-    - {path: /var/lib/kmsops/isolated, state: touch}
-  loop_control:
-    loop_var: __carry_out_note
-    label: "{{ __carry_out_note.path }}"

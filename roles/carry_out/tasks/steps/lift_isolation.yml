@@ -18,6 +18,7 @@
   kmsops.fortanix_dsm.node_firewall:
     state: absent
     except_for: "{{ __carry_out_step.probed + [__carry_out_service] }}"
+    notes: &outdated {requested: null, isolated: null}
   delegate_to: "{{ __carry_out_step.host }}"
   when: __carry_out_step.has_firewall
   register: __carry_out_lifted
@@ -32,10 +33,7 @@
   when: __carry_out_step.reports_blocked and __carry_out_lifted.blocked | default([]) | length > 0
 
 - name: Remove the notes of a requested backup and of the isolation
-  ansible.builtin.file:
-    path: /var/lib/kmsops/{{ __carry_out_note }}
-    state: absent
+  kmsops.fortanix_dsm.node_notes:
+    notes: *outdated
   delegate_to: "{{ __carry_out_step.host }}"
-  loop: [requested, isolated]
-  loop_control:
-    loop_var: __carry_out_note
+  when: not __carry_out_step.has_firewall

@@ -6,20 +6,10 @@
   vars:
     __carry_out_event: "{{ __carry_out_step.fenced }}"
 
-- name: Create the directory for notes on the host
-  ansible.builtin.file:
-    path: /var/lib/kmsops
-    state: directory
-    mode: '0700'
-
 - name: Mark the cluster as in service, which protects it from a wipe
-  ansible.builtin.copy:
-    dest: /var/lib/kmsops/opened.json
-    content: |
-      {"schema": 1, "service_name": "{{ __carry_out_service_name }}", "redirecting": {{ __carry_out_step.gets_clients | to_json }}}
-    owner: root
-    group: root
-    mode: "0600"
+  kmsops.fortanix_dsm.node_notes:
+    notes:
+      opened.json: {schema: 1, service_name: "{{ __carry_out_service_name }}", redirecting: "{{ __carry_out_step.gets_clients }}"}
 
 # The loop has the kinds of the steps, because Ansible would show a step with its secrets.
 - name: Redirect clients
@@ -117,19 +107,10 @@
     __carry_out_time_to_serve: "{{ __carry_out_run_time }}"
 
 - name: Note on the host that clients are redirected
-  ansible.builtin.copy:
-    dest: /var/lib/kmsops/opened.json
-    content: |
-      {"schema": 1, "service_name": "{{ __carry_out_service_name }}"}
-    owner: root
-    group: root
-    mode: "0600"
-
-- name: Remove the note that people were asked to redirect clients
-  ansible.builtin.file:
-    path: /var/lib/kmsops/asked-to-redirect
-    state: absent
-  when: __carry_out_asked is defined
+  kmsops.fortanix_dsm.node_notes:
+    notes:
+      opened.json: {schema: 1, service_name: "{{ __carry_out_service_name }}"}
+      asked-to-redirect: null
 
 - name: Record that clients have followed the move
   ansible.builtin.include_tasks: record_move.yml

@@ -1,0 +1,49 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: node_notes
+short_description: (Private) Write the notes of a run on a node
+version_added: 0.3.0
+description:
+  - Writes and removes small files in C(/var/lib/kmsops), with which a later run goes on.
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes
+  - kmsops.fortanix_dsm.attributes.node_group
+attributes:
+  diff_mode:
+    support: none
+    details: Only the playbooks of this collection use these files.
+options:
+  notes:
+    description: The content of each note, by its name. A mapping is written as JSON, and null removes the note.
+    type: dict
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Note that the node is isolated
+  kmsops.fortanix_dsm.node_notes:
+    notes: {isolated: ''}
+"""
+
+RETURN = r""""""
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle.notes import update_notes
+
+
+def body(shell: Shell) -> Outcome:
+    return Outcome(update_notes(shell.params["notes"], shell.check_mode))
+
+
+def main() -> None:
+    run_module({"notes": {"type": "dict", "required": True}}, body)
+
+
+if __name__ == "__main__":
+    main()
