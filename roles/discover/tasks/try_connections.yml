@@ -6,6 +6,7 @@
   run_once: true
   check_mode: false
   ignore_unreachable: true
+  any_errors_fatal: false
   # Required with run_once. Otherwise an unreachable host ends the play.
   ignore_errors: true  # noqa: ignore-errors
   block:
