@@ -21,11 +21,11 @@ Plans:
   MEMBERSHIP_CHANGING: A node is joining or leaving, because another run works on it or was interrupted.
   MEMBER_SILENT: A member does not respond, and would keep the restored data.
   NAME_TAKEN: Another machine has the name of a member of the cluster.
-  NEWER_BACKUP: The store has a newer backup than the one that was restored.
+  NEWER_BACKUP: A newer backup is known than the one that was restored.
   NEWER_RECOVERY: Another recovery has newer data, or may have.
   NODE_HOLDS_RECOVERY: The node holds a recovery, which this run does not wipe.
   NODE_IN_PRODUCTION: The node is a member of production.
-  NODE_IN_USE: The node is not free, because it is a member of a cluster, or another run has created one there.
+  NODE_IN_USE: The node is not free, because it is a member of a cluster, or another run has created or wiped one there.
   NODE_SERVES: Clients use production on the node that would be wiped.
   NODE_UNKNOWN: The node has a cluster that neither the store nor its own nodes describe. Accepting this wipes it.
   NODE_UNREADABLE: A node that the plan needs does not respond, or its state cannot be read.
@@ -47,7 +47,7 @@ Plans:
   QUORUM_LOST: The cluster has no majority, or would have none after this step.
   RECOVERY_ELSEWHERE: The recovery is not on the node that was named.
   REDIRECTS_AWAY: Production is at home, and the only steps that redirect clients would send them to the DR site.
-  REPLACED_DATA: The recovery has the data of a production that was replaced, because no later backup opens there.
+  REPLACED_DATA: The recovery has the data of a production that was replaced, and lacks what clients wrote to the later one.
   RESTORED_ELSEWHERE: The keys of a recovery have to be checked on the node that restored the backup.
   RETIRED_MEMBER: The node that would be wiped has data of a former production, which may exist nowhere else.
   SERVICE_ANSWERS: Something serves clients through the service name, and nothing shows which cluster that is.

@@ -41,7 +41,7 @@ Reasons that you can accept:
   IS_IT_OFF: Switch the old production off, or make sure that it is, and give your name with `dsm_accepted_by`.
   JOIN_UNKNOWN: Give module `restore` the `sealed_for` of the backup, or accept this to try it.
   KEY_DID_NOT_OPEN: >-
-    Repeat the run, which tries a golden backup next. Or use another DR node, or [record a rotation](upgrades.md#after-a-rotation-of-the-master-key).
+    Repeat the run, which tries an older backup next. Or use another DR node, or [record a rotation](upgrades.md#after-a-rotation-of-the-master-key).
   LATE: Check that DSM delivers, and run `ship_backups`. In a disaster, carry on with `fail_over`.
   LEDGER_BROKEN: Repair [the event log](troubleshooting.md#the-event-log-is-damaged).
   LEDGER_MISSING: Run module `ledger` on the store in the same play. Accept this if you have no store.
@@ -49,8 +49,8 @@ Reasons that you can accept:
   MEMBERSHIP_CHANGING: Let the other run finish, or repeat it if it was interrupted.
   MEMBER_SILENT: Start that node. If you accept this, run `abort_recovery` again when it is back.
   NEWER_BACKUP: >-
-    If you chose an older backup because data was corrupted, repeat your `dsm_backup_id`. Otherwise ship the newer one, and
-    [start over](failover.md#it-was-the-wrong-backup). If you accept this, what only the newer backup has is lost.
+    Try the newer backup with the first printed command. If its data is corrupt, repeat your `dsm_backup_id` instead. If you accept this,
+    what only [the newer backups](failover.md#the-gate-before-clients) have is lost. A rehearsal cannot accept it.
   NEWER_RECOVERY: Redirect clients to the other recovery.
   NODE_NAME_UNKNOWN: Correct the name.
   NODE_UNKNOWN: Find out whose cluster that is, and whether clients use it.

@@ -150,7 +150,8 @@ restore:
     - The last restore, from the journal on this node. C(candidate) is the backup, C(state) is V(running), V(failed),
       V(steps_done) or V(restored), C(fingerprint) is the cluster that it was restored to. Null if there was none.
     - After a restore by a playbook of this collection, C(chosen) says whether a person asked for this backup, C(proved)
-      whether the canary keys were checked, and C(replaces) is the generation of production at that time.
+      whether the canary keys were checked, and C(replaces) is the generation of production at that time. Other
+      keys are private.
   returned: success
   type: dict
   sample: {"candidate": "00000007-20261122T001000Z", "state": "restored", "fingerprint": "5d41402abc4b2a76"}

@@ -66,7 +66,7 @@ options:
   step:
     description: The step that begins. Required with O(state=step). With O(state=begun), it is the first one.
     type: str
-    choices: [verify, copy, create, restore, start, prove, clean up]
+    choices: [verify, copy, create, restore, start, prove, compare, clean up]
   backup:
     description: ID of the backup that is restored.
     type: str

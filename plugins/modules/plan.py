@@ -89,7 +89,7 @@ options:
   tries:
     description:
       - Maximum number of backups that one run tries to restore. V(0) means all that may open. A backup from a time when
-        the host was a member is tried second in any case.
+        the host was a member is tried last in any case.
     type: int
     default: 0
   replaced:

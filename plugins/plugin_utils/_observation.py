@@ -191,12 +191,13 @@ def _this_run(reports: t.Mapping[str, NodeReport]) -> tuple[str, list[str]]:
     return cache.for_guards()["process"], [cache.last("found", host)["cluster"] for host in reports]
 
 
-def _times(known: t.Mapping[str, Variables], is_move: bool) -> tuple[str, str, float]:
-    """Return when the master key was rotated, the present time, and the age that the newest backup may have."""
+def _times(known: t.Mapping[str, Variables], is_move: bool) -> tuple[str, str, float, float]:
+    """Return when the master key was rotated, the present time, the maximum age of a backup, and the target loss."""
     rotated_at = str(_first_value(_ROTATED, known) or "")
     now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
     max_age = _first_value(_LOSS if is_move else _MAX_AGE, known) or _DEFAULT_MAX_AGE
-    return rotated_at, now, float(max_age)
+    target_data_loss = _first_value(_LOSS, known) or _DEFAULT_MAX_AGE
+    return rotated_at, now, float(max_age), float(target_data_loss)
 
 
 def _host(

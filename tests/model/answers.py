@@ -96,7 +96,7 @@ def observation(world: World, store: str, tried: Tried) -> Observation:
         "cluster_join": {name: {} for name in listed},
         "restore": {name: {} for name in listed},
     }
-    times = Times(world.rotated_at, world.time)
+    times = Times(world.rotated_at, world.time, target_data_loss=world.target_data_loss)
     if tried.copies:
         production = observation(world, store, tried._replace(copies=False)).site.production().cluster
         reports["cluster_copies"] = {"": cluster_copies(world, production)}

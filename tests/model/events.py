@@ -22,6 +22,7 @@ from model.world import (
     SLOW,
     STANDBY,
     START_OUTLASTS,
+    STRICT,
     WALLED,
     WORDLESS,
     Cluster,
@@ -343,7 +344,9 @@ def _habit_of_dsm(**changes: Any) -> Event:
 
 
 #: How the sites of customers differ from the first day on
-TRAITS: dict[str, Event] = {name: _trait(name) for name in (BALANCER, SELF_SIGNED, SLOW, WALLED, NEIGHBOUR, WORDLESS)}
+TRAITS: dict[str, Event] = {
+    name: _trait(name) for name in (BALANCER, SELF_SIGNED, SLOW, WALLED, NEIGHBOUR, WORDLESS, STRICT)
+}
 ALL = {name: name for name in (*PRODUCTION, *STANDBY)}
 EVENTS: dict[str, Event] = {
     **TRAITS,

@@ -5,25 +5,33 @@
 from __future__ import annotations
 
 import random
+import sys
 import time
 from collections import deque
 from collections.abc import Iterable, Iterator
+from contextlib import ExitStack, contextmanager
 from functools import lru_cache
 from unittest import mock
 
 from model.answers import observe
 from model.events import EVENTS, TRAITS, happen
 from model.harm import LOST_KEY, Finding
+from model.old_data import OLD_DATA
 from model.protection import unprotected
 from model.steps import ISOLATE_BY_HAND
 from model.story import COMMANDS, Command, Outcome, Told, forget, run, tell
 from model.world import REDIRECT_FAILS, RESTORE_FAILS, STANDBY, World, beginning
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.backups import best
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import NEWEST, BackupChoice
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Action, Remedy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Backup, Node, Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.host_steps import RESET
 
 Story = tuple[str, ...]
 TRIES = 4
+#: How many random orders of the backups one search tries
+CHOICES = 4
 #: How far a long story goes on after its documented beginning
 RANDOM_STEPS = 12
 SAVED = "prepare d1; prepare d2; write; backup of a1; ship"
@@ -181,6 +189,23 @@ def _forget() -> None:
     _way_on.cache_clear()
 
 
+@contextmanager
+def choosing_at_random(salt: int) -> Iterator[None]:
+    """Replace the choice of the backup wherever the planner uses it. Equal questions still get equal answers."""
+
+    def choose(site: Site, node: Node, choice: BackupChoice = NEWEST, _max_tries: int = 0) -> Backup | None:
+        untried = [one for one in site.backups if one.number not in choice.tried and choice.allows(one)]
+        return min(untried, key=lambda one: random.Random(f"{salt} {node.name} {one.number}").random(), default=None)
+
+    users = [module for name, module in sys.modules.items() if "._plan." in name and vars(module).get("best") is best]
+    with ExitStack() as patches:
+        patches.callback(_forget)
+        for module in users:
+            patches.enter_context(mock.patch.object(module, "best", choose))
+        _forget()
+        yield
+
+
 def _others(world: World, name: str) -> frozenset[str]:
     """Return the living members of the newest production that works, without one host."""
     working = [one for one in world.clusters if world.works(one) and world.clusters[one].generation]
@@ -310,6 +335,17 @@ class Search:
             for one, story in lost:
                 found.setdefault(one.kind, (one._replace(sentence=f"{one.sentence} without {gone.__name__}"), story))
         _forget()
+        self.found = found
+
+    def with_random_choice(self, seconds: float) -> None:
+        """Play long stories in which a failover restores any backup. The gate has to keep its promise even then."""
+        found, self.found = self.found, {}
+        for salt in self.random.sample(range(1000), CHOICES):
+            with choosing_at_random(salt):
+                self.long_stories(seconds / CHOICES)
+            for one, story in self.found.values():
+                if one.rule == OLD_DATA:
+                    found.setdefault(one.kind, (one._replace(sentence=f"{one.sentence}, with --choice {salt}"), story))
         self.found = found
 
     def _begin(self) -> tuple[World, Story]:

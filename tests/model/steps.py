@@ -9,6 +9,7 @@ from typing import Any
 
 from model import answers, shipping
 from model.answers import SERVICE, Tried
+from model.old_data import list_waived_times
 from model.world import (
     ADAPTS,
     BALANCER,
@@ -171,6 +172,8 @@ class Tasks:
         need(host.cluster, "the host has no cluster")
         goes_on = host.journal is not None and host.journal["fingerprint"] == host.cluster
         self._change_host(note=Table(self._arguments["note"]))
+        if self._goal.choice.is_given or not goes_on:
+            self._change_cluster(waived=list_waived_times(self._goal, backup, until=self.world.now))
         self._check_isolation()
         journal = Table(candidate=backup.name, state="steps_done", fingerprint=host.cluster, key_opens=None)
         if goes_on:
@@ -208,6 +211,8 @@ class Tasks:
             self._change_cluster(proved=True)
             self._change_host(note=Table(self._arguments["note"]))
             self._record({"kind": "proved", "data": self._arguments["proved"]})
+            if self._arguments["too_old"]:
+                raise Stopped("NEWER_BACKUP")
         elif self._goal.kind == "rehearse":
             raise Stopped("the canary cannot be read")
 

@@ -15,10 +15,12 @@ from typing import NamedTuple
 from model.answers import Tried, observation, observe
 from model.events import EVENTS, happen
 from model.harm import TOKEN, Finding, circles, half_done, harmful, is_a_word, misled, waits_while_equal
+from model.old_data import find_old_data
 from model.steps import Impossible, Stopped, Tasks
 from model.truths import untrue
-from model.world import BALANCER, PRODUCTION, STANDBY, World
+from model.world import BALANCER, EPOCH, PRODUCTION, STANDBY, World
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.next_look import tries
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_options import (
     prepared_after,
@@ -34,6 +36,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_typ
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.planner import after, plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.remedies import Remedy
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.requests import choice_of
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.run_facts import Given, Run
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import NONE, Site
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.service_steps import ACCEPT, REDIRECT
@@ -131,6 +134,11 @@ def run(world: World, command: Command) -> Outcome:
         stored = observe(world, command.store).backups
         content = next((one.content for one in stored if str(one.number) == goal.choice.content), "unknown")
         goal = goal._replace(choice=BackupChoice(content=content))
+    if goal.choice.too_late:
+        # A story names the first backup with damaged data, and a goal the last good time.
+        site = observe(world, command.store)
+        good = [one.taken.latest for one in site.backups if one.number not in goal.choice.too_late]
+        goal = goal._replace(choice=choice_of(f"before:{utc_text(max(good, default=EPOCH) + 1)}", (), site))
     if goal.kind == "prepare" and goal.start_over:
         goal = goal._replace(prepared_after=observe(world, command.store).last_number)
     return _Run(world, goal, command).outcome()
@@ -261,6 +269,8 @@ class _Run:
                 self._findings += half_done(self._goal, self._before, self._tasks.world)
         world = self._tasks.world
         self._findings += harmful(self._goal, step, before, world, self._command.store, self._accepted)
+        if not failed and not any(one.code == "NEWER_BACKUP" and one.is_accepted(today) for one in planned.accepted):
+            self._findings += find_old_data(self._goal, step, before, self._command.store)
         is_whole = is_a_word(self._goal) or self._goal.choice.is_given
         if step.kind.name == "reset" and is_whole and not failed:
             wiped = step.cluster

@@ -17,8 +17,19 @@ from model import events, shipping, story
 from model.answers import Tried, observation, observe
 from model.harm import Finding
 from model.protection import unprotected
+from model.search import choosing_at_random
 from model.story import forget, tell
-from model.world import BALANCER, NO_BALANCER, REDIRECT_FAILS, RESTORE_FAILS, SELF_SIGNED, STANDBY, World, beginning
+from model.world import (
+    BALANCER,
+    NO_BALANCER,
+    REDIRECT_FAILS,
+    RESTORE_FAILS,
+    SELF_SIGNED,
+    STANDBY,
+    STRICT,
+    World,
+    beginning,
+)
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event_log import EventLog
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import (
@@ -171,7 +182,7 @@ def any_release(stored: Any, node: Node, cluster: str) -> Backup | None:
     return next((one for one in stored if any(seat.machine == node.machine for seat in one.sealed_for)), None)
 
 
-def only_golden(site: Site, node: Node, _choice: Any = None) -> Backup | None:
+def only_golden(site: Site, node: Node, *_choice: Any) -> Backup | None:
     return next((one for one in backups.newest_first(site) if node.seal_target in one.sealed_for), None)
 
 
@@ -354,7 +365,7 @@ KNOWN = (
     Known(
         "the latest backup is of the production that was replaced",
         f"{BOTH}; {SAVED}; {LOST}; write; backup of d1; ship; power back at A; backup of a1; ship; power lost at A; "
-        "d1 burns; open d2 accepting IS_IT_OFF:c2",
+        "d1 burns; open d2 accepting IS_IT_OFF:c2,NEWER_BACKUP:00000006-20270115T080800Z:00000005",
         instead("newest_first", newest_by_arrival),
         "done",
     ),
@@ -449,7 +460,7 @@ KNOWN = (
     Known(
         "a half changed inventory hides the new backups",
         f"{BOTH}; {SAVED}; {LOST}; write; backup of d1; power back at A; ship; backup of a1; ship; power lost at A; "
-        "d1 burns; open d2 accepting IS_IT_OFF:c2",
+        "d1 burns; open d2 accepting IS_IT_OFF:c2,NEWER_BACKUP:00000006-20270115T080800Z:00000005",
         labelled(of_the_first_that_answers),
         "done",
     ),
@@ -659,7 +670,7 @@ KNOWN = (
     Known(
         "an empty cluster that is said to be restored becomes production",
         f"prepare d1; power lost at A; fail_over d1 cut after create; {OPEN},HALF_DONE:c2; {OPEN}",
-        without(service_rules.has_any_data),
+        without(service_rules.has_any_data, service_rules.no_backup_is_newer),
         "done",
     ),
     Known(
@@ -678,7 +689,7 @@ KNOWN = (
     Known(
         "the old site has served again after a failed redirection, and its backup is ignored",
         f"prepare d1; {REDIRECT_FAILS}; {LOST}; what failed is repaired; power back at A; write; backup of a1; {LOST}",
-        instead("newer_beside", never),
+        without(service_rules.no_backup_is_newer),
         "refused NEWER_BACKUP",
     ),
     Known(
@@ -719,8 +730,8 @@ KNOWN = (
         "a last backup that was restored to fetch keys is served in the next disaster",
         f"prepare d1; {LOST}; write; power back at A; clients led to a1; abort d1 accepting WAS_OPENED:c2; {SAVED}; "
         f"fail_over d1 with backup 3; {LOST}",
-        without(service_rules.no_backup_is_newer),
-        "refused NEWER_BACKUP",
+        without(service_rules.has_present_data),
+        "refused REPLACED_DATA",
     ),
     Known(
         "a cancellation wipes the recovery on another host",
@@ -1027,6 +1038,17 @@ def test_a_member_that_the_redirection_has_missed_does_not_stay_isolated(site_ha
     known = Known("", line, instead("_to_be_reachable", lambda *_arguments: None), "done")
     assert wrong(known) == []
     assert wrong_before(known) == ["s1 is still isolated"]
+
+
+@pytest.mark.parametrize("newest", ["", "production upgraded; backup of a1; ship; "])
+def test_the_gate_holds_whichever_backup_is_chosen(newest: str) -> None:
+    known = Known("", f"{STRICT}; prepare d1; {SAVED}; {SAVED}; {SAVED}; {newest}{LOST}", [], "")
+    breaches = []
+    for salt in range(3):
+        with choosing_at_random(salt):
+            assert not [one for one in wrong(known) if "nobody was asked" in one]
+            breaches += wrong_before(known._replace(old=without(service_rules.no_backup_is_newer)))
+    assert any("nobody was asked" in one for one in breaches)
 
 
 def test_stories_are_cut_after_a_step_that_they_name() -> None:

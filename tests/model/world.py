@@ -32,6 +32,7 @@ SLOW = "DSM needs minutes to start"
 WALLED = "the store reaches no API"
 NEIGHBOUR = "the isolation lets the store through"
 WORDLESS = "the restore does not say that a master key stays closed"
+STRICT = "the target for data loss is two minutes"
 #: What goes wrong each time that a run tries it, until people repair it
 RESTORE_FAILS = "the restore command fails at its end"
 START_OUTLASTS = "DSM starts later than a run waits"
@@ -107,6 +108,8 @@ class Cluster(NamedTuple):
     spoiled: bool = False  # the master key of a backup did not open here
     proved: bool = False
     written: Writes = frozenset()  # the part of its data that clients have written here
+    waived: tuple[float, float] = (0, 0)  # the times of the backups that a person gave up by choosing its own
+    as_of: int = 0  # when its backup was taken
     given_up: bool = False  # a person has said so
     delivers: bool = False
     destination: str = "A"  # the site of the delivery host that DSM uses
@@ -129,6 +132,7 @@ class Cluster(NamedTuple):
             copies=copies,
             api_key=backup.api_key,
             restored=backup.content,
+            as_of=backup.taken,
             spoiled=False,
         )
 
@@ -209,6 +213,10 @@ class World(NamedTuple):
     @property
     def time(self) -> str:
         return utc_text(self.now)
+
+    @property
+    def target_data_loss(self) -> int:
+        return 120 if STRICT in self.traits else 3 * 86400
 
     def later(self) -> World:
         return self._replace(now=self.now + 60)

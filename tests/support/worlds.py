@@ -848,7 +848,7 @@ class Plan(World):
                 "store": "store",
                 "second_store": "dsm_second_store",
                 "unset": [],
-                "times": ["", "", 0],
+                "times": ["", "", 0, 0],
                 "today": "2026-01-01",
                 "people": {"attested": "", "accepted": "", "fenced": {}, "at_home": False, "home_commands": False},
                 "inventory": Inventory()._asdict(),

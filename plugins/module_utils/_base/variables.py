@@ -661,7 +661,7 @@ SUBJECTS = {
             "int",
             Derived("all that may open"),
             ADJUSTMENT,
-            "Maximum number of backups that one run tries. A golden backup is tried second in any case.",
+            "Maximum number of backups that one run tries. The last try goes to a golden backup, even with 1.",
         ),
         Variable(
             "dsm_keep_wiped_days",
@@ -678,7 +678,8 @@ SUBJECTS = {
             "int",
             Derived("`259200`"),
             OPEN,
-            "Recovery point objective (RPO), in seconds. Set it to at least the time between two backups.",
+            "Recovery point objective (RPO), in seconds. Set it to at least the time between two backups. "
+            "A failover that gives up more [asks first](failover.md#the-gate-before-clients).",
         ),
         Variable("dsm_target_recovery_time", "int", None, OPEN, "Recovery time objective (RTO), in seconds."),
         Variable(

@@ -177,7 +177,7 @@ def read_restore(path: str = RESTORE_JOURNAL) -> dict[str, t.Any] | None:
         return None
     found = {name: journal.get(name) for name in ("candidate", "state", "fingerprint", "key_opens")}
     if note and note.get("fingerprint") == found["fingerprint"]:
-        found.update({name: note.get(name) for name in ("chosen", "proved", "replaces")})
+        found.update({name: note.get(name) for name in ("chosen", "before", "newest_known", "proved", "replaces")})
     return found
 
 

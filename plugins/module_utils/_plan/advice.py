@@ -328,7 +328,8 @@ class _Adviser:
 
     # -- commands -----------------------------------------------------------------------------------------------------
     def _restore(self, cluster: Seen, **more: str) -> str:
-        chosen = {"dsm_backup_id": cluster.requested} if cluster.requested else {}
+        # After the restore, repeating the choice of somebody else would give up all that was written since.
+        chosen = {"dsm_backup_id": cluster.requested} if cluster.requested and cluster.kind == BEGUN else {}
         return command("fail_over", **self._confirmed(cluster), **chosen, **more)
 
     def _open(self, cluster: Seen) -> str:

@@ -145,19 +145,28 @@ def newest_first(site: Site) -> list[Backup]:
     return sorted(known, key=lambda backup: generation[backup.cluster])[::-1]
 
 
-def best(site: Site, node: Node, choice: BackupChoice = NEWEST) -> Backup | None:
+def best(site: Site, node: Node, choice: BackupChoice = NEWEST, max_tries: int = 0) -> Backup | None:
     """Return the newest backup that should open on a node.
 
-    If one did not open although it should, this DSM may delete the copies of nodes that leave. Then no scheduled backup
-    opens, so that those come first that surely do.
+    If one did not open although it should, it may be from after an upgrade: the next one of the node's own release is
+    tried. If that fails too, this DSM may delete the copies of nodes that leave. Then no scheduled backup opens, so
+    that those come first that surely do.
+
+    :param max_tries: what people allow, 0 if all. The last try goes to a sure backup.
     """
     allowed = _allowed(site, choice)
     # A person takes a suspect backup by its ID.
     trusted = (backup for backup in allowed if not backup.suspect or choice.content)
     found = (backup for backup in trusted if backup.number not in choice.tried and should_open(backup, node))
-    if _has_failed_since_preparation(allowed, node, choice):
-        return min(found, key=lambda backup: not surely_opens(backup, node), default=None)
-    return next(found, None)
+    failed = _list_failures_since_preparation(allowed, node, choice)
+    if not failed:
+        return next(found, None)
+    is_last_try = 0 < max_tries <= len(choice.tried) + 1
+    has_a_second_try = len(failed) == 1 and not is_last_try
+    older = allowed[allowed.index(failed[0]) :] if has_a_second_try else []
+    # One of another release should not open, so any known release is that of the node.
+    of_own_release = {backup.number for backup in older if backup.release}
+    return max(found, key=lambda backup: backup.number in of_own_release or surely_opens(backup, node), default=None)
 
 
 def _allowed(site: Site, choice: BackupChoice) -> list[Backup]:
@@ -166,18 +175,19 @@ def _allowed(site: Site, choice: BackupChoice) -> list[Backup]:
     return [backup for backup in backups if choice.allows(backup)]
 
 
-def _has_failed_since_preparation(newest: t.Iterable[Backup], node: Node, choice: BackupChoice) -> bool:
-    """Return whether a backup did not open on a node, and the node was not a member at any later one.
+def _list_failures_since_preparation(newest: t.Iterable[Backup], node: Node, choice: BackupChoice) -> list[Backup]:
+    """Return the backups that did not open on a node, back to the last one at which it was a member.
 
-    A backup without a copy of the master key for the node, as after a rotation, shows nothing.
+    A damaged backup shows nothing, nor does one without a copy of the master key for the node, as after a rotation.
     """
+    failed = []
     for backup in newest:
         has_failed = node.seal_target.is_in(backup.failed_on) or backup.number in choice.tried
-        if has_failed and _sealed_releases(backup, node):
-            return True
+        if has_failed and _sealed_releases(backup, node) and not backup.is_damaged:
+            failed.append(backup)
         if node.seal_target.is_in(backup.sealed_for):
-            return False
-    return False
+            break
+    return failed
 
 
 def doubtful(site: Site, node: Node, choice: BackupChoice = NEWEST) -> Backup | None:
@@ -194,7 +204,7 @@ def doubtful(site: Site, node: Node, choice: BackupChoice = NEWEST) -> Backup | 
 
 
 def may_try(backup: Backup, node: Node, tried: int, limit: int) -> bool:
-    """Return whether a run that has tried this many backups may try another one. A sure one is always tried second.
+    """Return whether a run that has tried this many backups may try another one. With 1, a sure one still follows.
 
     :param limit: what people allow, 0 if all
     """
@@ -244,12 +254,6 @@ def has_another_backup(cluster: Cluster, choice: BackupChoice, site: Site) -> bo
     return choice.is_given and not cluster.content
 
 
-def newer_in_store(backup: Backup, node: Node, choice: BackupChoice, site: Site) -> Backup | None:
-    """Return the backup that a new recovery on a node would get, if it is newer than this one."""
-    newest = best(site, node, choice._replace(tried=choice.tried - {backup.number}))
-    return newest if newest and is_newer(newest.content, backup.content, site) else None
-
-
 def newer_delivery(backup: Backup, choice: BackupChoice, site: Site) -> Backup | None:
     """Return the newest delivery that the store lacks, if it is newer than a backup and people would want it."""
     if choice.content:
@@ -263,32 +267,6 @@ def newer_delivery(backup: Backup, choice: BackupChoice, site: Site) -> Backup |
         if delivery.taken.is_newer_than(newest_time) and delivery.taken.is_before(last_good):
             newest, newest_time = delivery, delivery.taken
     return newest
-
-
-def newer_beside(accepted: Cluster, restored: Backup, node: Node, choice: BackupChoice, site: Site) -> Backup | None:
-    """Return a backup or a delivery of another cluster that is newer than all of an accepted recovery."""
-    own = [backup for backup in site.backups if backup.cluster == accepted.name]
-    # In a shared directory, the store takes for its backups what was delivered before it made any.
-    mistaken = [] if accepted.makes_backups else [backup for backup in own if not backup.is_last]
-    if mistaken and not choice.is_given:
-        return mistaken[-1]
-
-    of_others = _without_backups_of(accepted.name, site)
-    newer = (newer_in_store(restored, node, choice, of_others), newer_delivery(restored, choice, of_others))
-    return next((backup for backup in newer if backup and not _is_outdated_by(own, backup)), None)
-
-
-def _without_backups_of(cluster: str, site: Site) -> Site:
-    """Return the site without the backups and deliveries of a cluster."""
-    stored = tuple(backup for backup in site.backups if backup.cluster != cluster)
-    waiting = tuple(delivery for delivery in site.unshipped or () if delivery.cluster != cluster)
-    return site._replace(store=site.store and site.store._replace(backups=stored), unshipped=waiting)
-
-
-def _is_outdated_by(others: t.Sequence[Backup], backup: Backup) -> bool:
-    """Return whether the last of other backups is known to be newer than this one."""
-    last = others[-1].taken if others else None
-    return bool(last and backup.taken and last.is_newer_than(backup.taken))
 
 
 def opens_nothing(node: Node, site: Site) -> bool:

@@ -9,19 +9,19 @@ from __future__ import annotations
 import typing as t
 
 from .._base.documents import utc_seconds, utc_text
-from .._base.playbooks import ATTESTED, YOUR_NAME, command, prepare
+from .._base.playbooks import ATTESTED, prepare
 from .backups import (
     PassedOver,
     newer_delivery,
-    newer_in_store,
     opens_golden_only,
     opens_nothing,
     passed_over,
     should_open,
 )
-from .plan_types import NEWEST, BackupChoice, Goal
-from .remedies import Action, Remedy
-from .site import Backup, Cluster, Node, Site, Stage
+from .gate import list_newer_backups
+from .newer_data import find_loss
+from .plan_types import BackupChoice, Goal
+from .site import Backup, Cluster, Node, Site
 
 
 def record(site: Site, node: Node, chosen: Backup, choice: BackupChoice) -> dict[str, t.Any]:
@@ -48,7 +48,8 @@ def of_a_restore(site: Site, node: Node, number: int | None, choice: BackupChoic
         until_the_newest = f"{_time_lost(chosen, newer)} up to the newest backup"
         yield f"What was written after {chosen.name} is lost: {until_the_newest}, and all since."
     if delivery := newer_delivery(chosen, choice, site):
-        yield f"Not shipped yet: {delivery_waits(delivery, chosen)}."
+        later = time_between(chosen, delivery)
+        yield f"Not shipped yet: a backup waits at the delivery host that is {later} newer than {chosen.name}."
     may_wait_unseen = site.unshipped is None or bool(site.delivery_problems)
     if may_wait_unseen and not newer and not site.production_with_quorum():
         yield "The store cannot read the delivery host, which may have newer backups."
@@ -132,49 +133,16 @@ def what_it_has(goal: Goal, recovery: Cluster, site: Site) -> t.Iterator[str]:
     if backup and not goal.start_over and not goal.choice.tried:
         chosen = ", which a person chose" if recovery.backup_was_chosen else ""
         yield f"{goal.host} has backup {backup.name}{_taken(backup)}{chosen}."
-        newer = newer_in_store(backup, site.nodes[goal.host], NEWEST, site)
-        if newer and recovery.backup_was_chosen:
-            yield f"The store has {newer.name}, which is {time_between(backup, newer)} newer. Clients would lack that."
+        newer = [other for other in list_newer_backups(recovery, site) if other.name]
+        # If the gate has a question, that says the same.
+        if newer and recovery.backup_was_chosen and not find_loss(goal, goal.host, recovery, site):
+            later = time_between(backup, newer[-1])
+            yield f"The store has {newer[-1].name}, which is {later} newer. Clients would lack that."
     if not backup and site.backups and not opens_nothing(site.nodes[goal.host], site):
         yield (
             f"This store does not know the backup that {goal.host} has, so it may have a newer one. To restore that "
             f"instead, add -e dsm_start_over=true {ATTESTED}."
         )
-
-
-def delivery_waits(delivery: Backup, backup: Backup) -> str:
-    """Return a clause that says how much newer a delivery is than a backup."""
-    later = time_between(backup, delivery)
-    return f"a backup waits at the delivery host that is {later} newer than {backup.name}"
-
-
-def how_to_get_newer_data(goal: Goal, site: Site, restored: int | None) -> str:
-    """Return how a recovery gets a newer backup that waits at the delivery host, or "" if there is none.
-
-    :param restored: the number of the backup that the plan restores, if it does
-    """
-    cluster = site.cluster_on(goal.host)
-    # While production works, another delivery is always on its way.
-    if site.production_with_quorum() or (cluster and cluster.backup_was_chosen):
-        return ""
-    backup = site.backup_number(restored)
-    if not backup and cluster and cluster.stage is Stage.RESTORED:
-        backup = site.backup_with(cluster.restored)
-    delivery = newer_delivery(backup, goal.choice, site) if backup else None
-    if not backup or not delivery:
-        return ""
-    if restored is None and opens_nothing(site.nodes[goal.host], site):
-        keep = Remedy(Action.SHIP_AND_KEEP, goal.host)
-        return f"NEWER DATA EXISTS: {delivery_waits(delivery, backup)}. What to do: {keep.text}."
-    again = command("fail_over", dsm_confirm=goal.host)
-    # A run that goes on has restored the older backup by the time that people read this.
-    has_a_restore = cluster is not None and cluster.stage in (Stage.RESTORING, Stage.RESTORED, Stage.ACCEPTED)
-    if has_a_restore or not goal.only_checks:
-        again = command("fail_over", dsm_confirm=goal.host, dsm_start_over="true", dsm_attested_by=YOUR_NAME)
-    return (
-        f"NEWER DATA EXISTS: {delivery_waits(delivery, backup)}. To restore that instead, copy it to the store: "
-        f"{command('ship_backups')}. Then: {again}"
-    )
 
 
 def how_often_to_prepare(site: Site, host: str) -> t.Iterator[str]:

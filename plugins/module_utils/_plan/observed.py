@@ -106,6 +106,7 @@ class _Observer:
             silent=frozenset(host.name for host in self._hosts if host.name not in self._cluster_on),
             unset=unset | self._missing_files(),
             delivery_problems=delivery_problems(deliveries),
+            target_data_loss=self._sources.times.target_data_loss,
             prepare_every_days=max(1, round(self._sources.times.max_age / 86400)),
             canary_since=self._canary_since(),
             listed_as_production=frozenset(map(self._known.name, listed)),

@@ -23,7 +23,7 @@ from .._store.suspects import IN_DOUBT
 from .identities import Identities
 from .reports import Result
 from .requests import utc
-from .site import LAST_BACKUP, NO_TARGETS, Backup, SealTarget
+from .site import LAST_BACKUP, NO_TARGETS, THREE_DAYS, Backup, SealTarget
 
 Targets = t.FrozenSet[SealTarget]
 VERDICTS = {"ok": True, "failed": False}
@@ -36,7 +36,8 @@ class Times(t.NamedTuple):
 
     rotated_at: str = ""  # when production got its present master key, "" if never
     now: str = ""
-    max_age: float = 259200.0  # that people allow for the newest backup
+    max_age: float = THREE_DAYS  # that people allow for the newest backup
+    target_data_loss: float = THREE_DAYS
 
 
 NO_TIMES = Times()

@@ -14,7 +14,9 @@ from .._cluster.event_log import EventLog
 from .._cluster.quorum import is_majority
 from .._lifecycle import restore_rules
 from .._lifecycle.responses import is_healthy_member, moving
+from .._store import backup_time
 from .._store.backup_time import Taken
+from .._store.manifest import BACKUP_ID
 from . import observed_appliance
 from .copies import Copies, Keyspace
 from .identities import Identities
@@ -31,10 +33,12 @@ from .site import (
     STARTING,
     UNKNOWN,
     UNKNOWN_CLUSTER,
+    UNKNOWN_ORIGIN,
     Backup,
     Cluster,
     ClusterState,
     Purpose,
+    Waiver,
 )
 
 #: Stands for the backup of a recovery if nothing that responds names it
@@ -122,6 +126,9 @@ class ObservedCluster:
             replaces=self._replaced_generation() or int(self._journal.get("replaces") or 0),
             keys_proved=self._log.is_proved(self._name) or bool(self._journal.get("proved")),
             backup_was_chosen=bool(self._journal.get("chosen")),
+            noted_origin=self._origin(restore.restored or self._journal.get("candidate") or ""),
+            passed_over=self._passed_over(),
+            waiver=self._waiver(),
             is_old=self._is_old(),
             is_own=self._is_own(),
             is_of_another_run=self._has_appeared() and not self._is_own(),
@@ -285,6 +292,27 @@ class ObservedCluster:
     def _content(self, backup: str) -> str:
         """Return the content of a backup. If this store does not have it, its ID stands for it."""
         return self._sources.contents.get(backup, backup)
+
+    def _origin(self, backup_id: str) -> Backup:
+        """Return a backup as far as its ID describes it. This store may not have it."""
+        if not BACKUP_ID.match(backup_id):
+            return UNKNOWN_ORIGIN
+        taken = backup_time.of_record(backup_id, self._log.backups.get(backup_id) or {})
+        return UNKNOWN_ORIGIN._replace(content=self._content(backup_id), name=backup_id, taken=taken)
+
+    def _passed_over(self) -> tuple[Backup, ...]:
+        newest_known = self._journal.get("newest_known")
+        return (Backup(number=0, cluster="", taken=Taken.at(newest_known)),) if newest_known else ()
+
+    def _waiver(self) -> Waiver:
+        """Return what the person gave up who chose its backup."""
+        last_good = utc(self._journal.get("before") or "")
+        since = last_good.timestamp() if last_good else -math.inf
+        # A recovery that has been left for a day may be from another emergency.
+        if last_good and not self._is_old():
+            return Waiver(since, until=math.inf)
+        newest_known = self._journal.get("newest_known")
+        return Waiver(since, until=newest_known) if self._journal.get("chosen") and newest_known else Waiver()
 
     def _is_own(self) -> bool:
         process = self._sources.this_run.process

@@ -61,12 +61,7 @@ def warning(goal: Goal, planned: Plan, site: Site) -> str:
         return f"{two_clusters} {_backups_are_left_out(goal, site)}".strip()
     if planned.refusals:
         return _former_is_not_saved(goal, site) or _majority_moves_at_once(goal, site)
-    return (
-        is_not_saved(goal, planned, site)
-        or _no_backups_are_made(goal, site)
-        or _newer_data(goal, planned, site)
-        or _majority_moves_at_once(goal, site)
-    )
+    return is_not_saved(goal, planned, site) or _no_backups_are_made(goal, site) or _majority_moves_at_once(goal, site)
 
 
 def before_first_backup(goal: Goal, planned: Plan) -> str:
@@ -177,11 +172,3 @@ def _backups_are_left_out(goal: Goal, site: Site) -> str:
         return ""
     remedy = how_to_enable_backups(goal.host, site)
     return f"NO BACKUPS ARE MADE: what clients write on {goal.host} will have no copy. What to do: {remedy}"
-
-
-def _newer_data(goal: Goal, planned: Plan, site: Site) -> str:
-    """Return the warning for people who restore a backup while a newer one waits at the delivery host."""
-    if goal.kind != "fail_over":
-        return ""
-    restored = next((step.backup for step in planned.steps if step.kind is RESTORE), None)
-    return losses.how_to_get_newer_data(goal, site, restored)

@@ -216,6 +216,8 @@ class Refusal(t.NamedTuple):
     risk: Risk | None = None  # None if nobody can accept the reason
     step: Step | None = None  # None if it speaks against the whole goal
     wipes: str = ""  # the cluster that this step would wipe
+    with_backup: str = ""  # the number of the backup that clients would get
+    lets_restore: bool = False  # it only keeps clients out, so that a run finishes the restore before it stops
 
     @property
     def is_hard(self) -> bool:
@@ -226,9 +228,12 @@ class Refusal(t.NamedTuple):
     def token(self) -> str:
         """What people type to accept this reason for the one that it is about, with the beginning of long names.
 
-        For a wipe it names the cluster, too, so that it does not cover the next one on that host.
+        For a wipe it names the cluster, too, so that it does not cover the next one on that host. For a loss
+        it names the backup that clients get, so that it does not cover an older one.
         """
         token = f"{self.code}:{self.about[:TYPED_LENGTH]}"
+        if self.with_backup:
+            return f"{token}:{self.with_backup}"
         if self.wipes in ("", self.about):
             return token
         cluster = "unknown" if self.wipes.startswith(UNKNOWN_CLUSTER) else self.wipes[:TYPED_LENGTH]

@@ -15,6 +15,7 @@ import typing as t
 from . import plan_notes
 from .goal_facts import sides
 from .goals.goal_table import next_step
+from .newer_data import predict_refusal
 from .plan_types import ACCEPTED_BY_TOKEN, Goal, Plan, Refusal, Step
 from .rules.goal_rules import against_the_goal
 from .rules.setup_rules import SETUP_RULES, is_set_up
@@ -26,17 +27,22 @@ from .steps.store_steps import TAKE_LAST_BACKUP
 #: How far a plan looks ahead. The plans after later steps go on from there.
 MOST_STEPS = 100
 #: If one of these refuses a goal, what speaks against its steps would only mislead.
-_WITHOUT_STEPS = ("NODE_UNREADABLE", "NAME_TAKEN", "NOT_A_RECOVERY", "PRODUCTION_RESTORED")
+_WITHOUT_STEPS = ("NODE_UNREADABLE", "NODE_IN_USE", "NAME_TAKEN", "NOT_A_RECOVERY", "PRODUCTION_RESTORED")
 
 
 def plan(goal: Goal, site: Site) -> Plan:
     """Return all steps that lead to a goal, and all reasons against them that were not accepted."""
     planned = _plan_of_move(goal, site) if goal.kind == "move" else _plan(goal, site)
+    if _restores_before_it_stops(goal, planned):
+        planned = planned._replace(refusals=())
     if not planned.refusals and _goes_in_a_circle(goal, planned):
         # Repeating the run does not help until a person has changed something.
         last = goal.done[-1]
         planned = planned._replace(refusals=(last.kind.no_progress(last, site),))
-    return planned._replace(warning=plan_notes.warning(goal, planned, site))
+    warning = plan_notes.warning(goal, planned, site)
+    if goal.kind == "fail_over" and not planned.refusals and not site.production_with_quorum():
+        warning = f"{warning} {predict_refusal(goal, expected_after(planned.steps, site))}".strip()
+    return planned._replace(warning=warning)
 
 
 def after(goal: Goal, step: Step) -> Goal:
@@ -60,6 +66,12 @@ def expected_after(steps: t.Iterable[Step], site: Site) -> Site:
     for step in steps:
         site = step.kind.effect(step, site)
     return site
+
+
+def _restores_before_it_stops(goal: Goal, planned: Plan) -> bool:
+    """Return whether a restore is unfinished, and all refusals can wait for it. The plan after it has them again."""
+    is_unfinished = any(step.kind in (RESTORE, CHECK_KEYS) for step in planned.steps)
+    return is_unfinished and not goal.only_checks and all(refusal.lets_restore for refusal in planned.refusals)
 
 
 def _goes_in_a_circle(goal: Goal, planned: Plan) -> bool:

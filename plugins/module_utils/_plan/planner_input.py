@@ -79,5 +79,5 @@ class PlannerInput(t.TypedDict):
     inventory: InventoryInput
     has_key: bool
     has_secrets: bool
-    times: tuple[str, str, float]  # see :class:`observed_backups.Times`
+    times: tuple[str, str, float, float]  # see :class:`observed_backups.Times`
     this_run: tuple[str, list[str]]  # see :class:`observed_cluster.ThisRun`

@@ -121,7 +121,8 @@ def _candidates(goal: Goal, site: Site, planned: Plan) -> list[str]:
     tried = [backup for backup in site.backups if backup.number == first]
     while tried and goal.max_tries:
         node = site.nodes[goal.host]
-        following = best(site, node, goal.choice._replace(tried=frozenset(backup.number for backup in tried)))
+        choice = goal.choice._replace(tried=frozenset(backup.number for backup in tried))
+        following = best(site, node, choice, goal.max_tries)
         if not following or not may_try(following, node, len(tried), goal.max_tries):
             break
         tried.append(following)

@@ -73,6 +73,9 @@ class Action(enum.Enum):
     )
     EXPAND = _RUN + "expand_cluster"
     FAIL_OVER = _RUN + "fail_over -e dsm_confirm={hosts}"
+    FAIL_OVER_ELSEWHERE = (
+        "restore {detail} on {hosts}, where it should open: " + _RUN + "fail_over -e dsm_confirm={hosts}"
+    )
     FAIL_OVER_OR_CONNECT = (
         "if only this controller cannot reach production, repair its connection, and ",
         _AGAIN,
@@ -96,7 +99,6 @@ class Action(enum.Enum):
     )
     SAVE_FORMER = _RUN + "save_former_production"
     SHIP = _RUN + "ship_backups"
-    SHIP_FORMER = (f"copy it to the store: {_RUN}save_former_production. Then ", _AGAIN)
     SHIP_FIRST = (f"copy it to the store: {_RUN}ship_backups. Then ", _AGAIN)
     SHIP_AND_KEEP = (
         "copy it to the store: " + _RUN + "ship_backups. Only a prepared DR node can restore it. Do not start over on "
@@ -126,10 +128,7 @@ class Action(enum.Enum):
         _Again("or use the second store with", dsm_store_group="{detail}"),
     )
     START_OVER = (_starting_over("to wipe it and restore that backup, add"),)
-    START_OVER_WITH = (
-        "if clients have not written to {hosts}, ",
-        _starting_over("wipe it and restore that backup: add", dsm_backup_id="{detail}"),
-    )
+    START_OVER_WITH = (_starting_over("to wipe {hosts} and restore that backup, add", dsm_backup_id="{detail}"),)
     VOUCH_FOR_KEYS = (
         "{detail}. A backup only knows the API key of its time. If that is gone, log in at {hosts} and check a few "
         "keys before you accept this"

@@ -66,6 +66,8 @@ class Journal(t.TypedDict, total=False):
     state: str
     key_opens: bool | None
     chosen: bool
+    before: str | None  # the last good time, if the backup was chosen by that
+    newest_known: float | None  # when the newest backup was taken that the restore has passed over
     proved: bool
     replaces: int
 

@@ -11,6 +11,7 @@ that nobody knows, which is never the same as "no".
 from __future__ import annotations
 
 import enum
+import math
 import typing as t
 
 from .._base.reasons import Reason
@@ -59,6 +60,8 @@ CONFIG = "config.yaml"
 CONFIG_PATH: str = default_of("dsm_config_path")
 #: The variable with the API key that reads and writes the canary
 CANARY = "dsm_api_key"
+#: In seconds: the default of dsm_target_data_loss and of dsm_backup_max_age
+THREE_DAYS = 259200.0
 #: Later than any time
 NEVER = "never"
 #: How the name of a cluster begins whose state is on a host without a fingerprint. The name of that host follows.
@@ -127,6 +130,58 @@ class Node(t.NamedTuple):
         return SealTarget(self.machine, self.release)
 
 
+class Backup(t.NamedTuple):
+    """A backup, and what is known about the nodes that open it."""
+
+    number: int  # the one in its ID, 0 before it is in the store. It is only a name, and tells no age
+    cluster: str  # whose directory it was delivered to
+    release: str = ""
+    sealed_for: frozenset[SealTarget] = NO_TARGETS  # members when it was taken: it surely opens there
+    may_open_on: frozenset[SealTarget] = NO_TARGETS  # these, and all that earlier backups had
+    opened_on: frozenset[SealTarget] = NO_TARGETS
+    failed_on: frozenset[SealTarget] = NO_TARGETS  # its master key did not open there
+    verified: bool | None = None  # False if it is damaged, None if it was not read yet
+    content: str = ""  # its checksum
+    key_rotations: int = 0  # how many rotations of the master key people had noted when it was taken
+    size: int = 0  # bytes
+    taken: Taken | None = None
+    is_old: bool = False  # older than people want the newest backup to be
+    expired: bool = False  # the retention policy does not need it
+    name: str = ""  # its ID in the store
+    is_last: bool = False  # taken after its cluster was replaced, so that it has all that clients wrote there
+    suspect: str = ""  # why it is only restored if a person names it
+    is_in_doubt: bool = False  # it is suspect because another cluster may have made it
+    staged_on: str = ""  # the host that has its copy, if it is only known from there
+
+    @property
+    def taken_text(self) -> str:
+        """The time that people see, empty if it is unknown."""
+        return self.taken.text if self.taken else ""
+
+    @property
+    def is_damaged(self) -> bool:
+        return self.verified is False
+
+    @property
+    def is_unread(self) -> bool:
+        return self.verified is None
+
+
+#: Stands for the backup of a cluster if nothing tells which one that was
+UNKNOWN_ORIGIN = Backup(number=0, cluster="")
+
+
+class Waiver(t.NamedTuple):
+    """The period whose backups a person has given up by choosing an older one. By default, it is empty."""
+
+    since: float = -math.inf
+    until: float = -math.inf
+
+    def covers(self, backup: Backup) -> bool:
+        """Return whether a backup is from that period. One without a time may be the newest of all."""
+        return self.since <= (backup.taken.latest if backup.taken else math.inf) <= self.until
+
+
 class Cluster(t.NamedTuple):
     """A cluster, as its living nodes describe it."""
 
@@ -158,6 +213,10 @@ class Cluster(t.NamedTuple):
     missing: frozenset[str] = NONE  # members that do not respond, if it has no majority to tell
     listed: frozenset[str] = NONE  # nodes that its control plane lists, even without a majority
     backup_was_chosen: bool = False  # a person asked for its backup, and not for the newest one
+    noted_origin: Backup = UNKNOWN_ORIGIN  # what the ID of its backup tells, also after a restore that has failed
+    passed_over: tuple[Backup, ...] = ()  # the time of a newer one that was known then, and may be out of reach now
+    waiver: Waiver = Waiver()  # as its node has noted it
+    restore_is_planned: bool = False  # a plan looks ahead, and no run has finished that restore
     is_old: bool = False  # it was created more than a day ago
     is_own: bool = False  # this very run has created it
     is_of_another_run: bool = False  # it has appeared since this run began, and is not its own
@@ -203,43 +262,6 @@ class Cluster(t.NamedTuple):
     def lists_wiped(self, node: Node) -> bool:
         """Return whether a majority lists a node that has lost the state of this cluster since."""
         return self.has_quorum and node.name in self.members and node.cluster != self.name
-
-
-class Backup(t.NamedTuple):
-    """A backup, and what is known about the nodes that open it."""
-
-    number: int  # the one in its ID, 0 before it is in the store. It is only a name, and tells no age
-    cluster: str  # whose directory it was delivered to
-    release: str = ""
-    sealed_for: frozenset[SealTarget] = NO_TARGETS  # members when it was taken: it surely opens there
-    may_open_on: frozenset[SealTarget] = NO_TARGETS  # these, and all that earlier backups had
-    opened_on: frozenset[SealTarget] = NO_TARGETS
-    failed_on: frozenset[SealTarget] = NO_TARGETS  # its master key did not open there
-    verified: bool | None = None  # False if it is damaged, None if it was not read yet
-    content: str = ""  # its checksum
-    key_rotations: int = 0  # how many rotations of the master key people had noted when it was taken
-    size: int = 0  # bytes
-    taken: Taken | None = None
-    is_old: bool = False  # older than people want the newest backup to be
-    expired: bool = False  # the retention policy does not need it
-    name: str = ""  # its ID in the store
-    is_last: bool = False  # taken after its cluster was replaced, so that it has all that clients wrote there
-    suspect: str = ""  # why it is only restored if a person names it
-    is_in_doubt: bool = False  # it is suspect because another cluster may have made it
-    staged_on: str = ""  # the host that has its copy, if it is only known from there
-
-    @property
-    def taken_text(self) -> str:
-        """The time that people see, empty if it is unknown."""
-        return self.taken.text if self.taken else ""
-
-    @property
-    def is_damaged(self) -> bool:
-        return self.verified is False
-
-    @property
-    def is_unread(self) -> bool:
-        return self.verified is None
 
 
 class Accepted(t.NamedTuple):
@@ -312,6 +334,7 @@ class Site(t.NamedTuple):
     recovery_backup_problems: tuple[Reason, ...] = ()  # why the backup settings of a restored cluster would be refused
     delivery_problems: tuple[Reason, ...] = ()  # why the delivery host cannot be read
     canary_problems: tuple[Reason, ...] = ()  # why the canary could not be written or checked
+    target_data_loss: float = THREE_DAYS  # seconds
     prepare_every_days: int = 3  # for a node that opens no scheduled backup
     canary_since: str = ""  # when production got the canary keys (UTC), or NEVER
     listed_as_production: frozenset[str] = NONE  # by people; nothing else may know these nodes
@@ -345,6 +368,10 @@ class Site(t.NamedTuple):
         if not content:
             return None
         return next((backup for backup in self.backups if backup.content == content), None)
+
+    def origin_of(self, cluster: Cluster) -> Backup:
+        """Return the backup that a cluster has its data from, also if people have finished its restore by hand."""
+        return self.backup_with(cluster.restored or cluster.noted_origin.content) or cluster.noted_origin
 
     def backup_number(self, number: int | None) -> Backup | None:
         """Return the backup that a step names by its number."""

@@ -10,7 +10,9 @@ import typing as t
 
 from .._base.appliance import ASSUMED
 from . import last_copies, losses, move_record, node_lists
+from .gate import list_newer_backups
 from .goal_facts import is_said_not_to_open, sides
+from .newer_data import judge_fallback
 from .plan_types import Step, StepKind
 from .reports import Marker, Member, first_address, journal_of, marker_of, view_of
 from .requests import contents
@@ -282,10 +284,37 @@ def _note(run: Run, step: Step, cluster: Cluster) -> Data:
     """Return what the node notes about its restore, so that a recovery goes on without the store."""
     return {
         "fingerprint": cluster.name,
-        "chosen": cluster.backup_was_chosen or (step.kind is RESTORE and run.goal.choice.is_given),
+        **_describe_choice(run, step, cluster),
         "proved": step.kind is CHECK_KEYS,
         "replaces": cluster.replaces or run.site.production().generation,
     }
+
+
+def _describe_choice(run: Run, step: Step, cluster: Cluster) -> Data:
+    """Return how the backup was chosen, and what was known then. A run that only goes on leaves that as it is."""
+    choice = run.goal.choice
+    backup = run.site.backup_number(step.backup)
+    if not backup or (cluster.restoring and not choice.is_given):
+        journal = journal_of(run.report(cluster.restored_on))
+        return {
+            "chosen": cluster.backup_was_chosen,
+            "before": journal.get("before"),
+            "newest_known": journal.get("newest_known"),
+        }
+    newer = list_newer_backups(cluster._replace(restored=backup.content), run.site)
+    return {
+        "chosen": bool(choice.before_time) or choice.content == backup.content,
+        "before": choice.before_time,
+        "newest_known": max((other.taken.latest for other in newer if other.taken), default=None),
+    }
+
+
+def _of_key_check(run: Run, step: Step) -> Data:
+    """Return the same as for a restore, and why a rehearsal fails although its keys work."""
+    cluster = run.site.cluster_on(step.host)
+    is_rehearsal = run.goal.kind == "rehearse"
+    too_old = judge_fallback(run.goal, cluster, run.site) if cluster and is_rehearsal else ""
+    return {**_of_recovery(run, step), "too_old": too_old}
 
 
 def _endpoints_of_production(run: Run) -> list[Data]:
@@ -426,7 +455,7 @@ _OF_KIND: dict[StepKind, t.Callable[[Run, Step], Data]] = {
     DERIVE_CONFIG: _of_derivation,
     CREATE: _of_recovery,
     RESTORE: _of_recovery,
-    CHECK_KEYS: _of_recovery,
+    CHECK_KEYS: _of_key_check,
     CATCH_UP: _of_catching_up,
     ACCEPT: _of_opening,
     REDIRECT: _of_redirection,

@@ -31,6 +31,7 @@ STEPS = {
     "restore": ("vendor", "the restore failed, or could not be checked"),
     "start": ("waiting", "DSM did not start after the restore"),
     "prove": ("own", "the keys could not be shown to work"),
+    "compare": ("own", "only an older backup could be restored, which loses more data than the target"),
     "clean up": ("vendor", "the node could not be cleaned up"),
 }
 #: The step that ends a recovery. Later steps of a drill do not count for the recovery time.

@@ -18,7 +18,7 @@ from .._plan.backups import certainty, newest_first, why_not_on
 from .._plan.observed import remembered
 from .._plan.observed_backups import Times
 from .._plan.requests import rotation_problems
-from .._plan.site import Backup
+from .._plan.site import Backup, Site
 from .._report.formatting import between, count, duration, when
 from .._store.backup_time import Taken
 from .._store.freshness import age, is_in_the_future
@@ -40,7 +40,8 @@ def judge(known: Situation) -> dict[str, t.Any]:
     """Return the readiness report of a cluster."""
     times = Times(known.rotated_at, utc_text(known.now), known.allowed_loss)
     site = remembered(known.folded, known.backups, times)
-    candidates = [dr_nodes.candidate(known, host, site) for host in known.standby if host.role == "dr"]
+    promised = _assume_present_release(site, known)
+    candidates = [dr_nodes.candidate(known, host, promised) for host in known.standby if host.role == "dr"]
     best = _best(known, candidates)
     backup = best.backup if best else None
     taken = backup.taken if backup else None
@@ -72,6 +73,21 @@ def judge(known: Situation) -> dict[str, t.Any]:
         "drills": [_without(drill, "steps") for drill in known.drills],
         "log": {"events": int(known.log.get("events") or 0), "head": str(known.log.get("head") or "")},
     }
+
+
+def _assume_present_release(site: Site, known: Situation) -> Site:
+    """Return the site with production's release for its backups of an unknown one, unless they have opened.
+
+    They may be from after an upgrade. A failover tries them, but a report must not promise them.
+    """
+    release = str(known.production.get("version") or known.event_log.version)
+    production = site.production().cluster
+
+    def assume(backup: Backup) -> Backup:
+        is_unsure = backup.cluster == production and not backup.release and not backup.opened_on
+        return backup._replace(release=release) if is_unsure else backup
+
+    return site._replace(store=site.store and site.store._replace(backups=tuple(map(assume, site.backups))))
 
 
 def _best(known: Situation, candidates: t.Sequence[dr_nodes.Candidate]) -> dr_nodes.Candidate | None:

@@ -88,6 +88,19 @@ def described(manifest: Manifest, directory: str) -> dict[str, t.Any]:
     }
 
 
+def read_published_file(directory: str, backup_id: str, file: FileEntry) -> t.Iterator[bytes]:
+    """Read a file of a backup in the store. Raises :class:`Unreadable` if it changed since it was published."""
+    hasher = hashlib.sha256()
+    with contextlib.suppress(OSError):
+        for piece in pieces(os.path.join(directory, file.path)):
+            hasher.update(piece)
+            yield bytes(piece)
+    if hasher.hexdigest() != file.sha256:
+        what = f"The copy of {backup_id} in the store is damaged: {file.path} is not what was published."
+        remedy = f"Record the damage, so that a failover takes another backup: {command('verify_backups')}."
+        raise Unreadable(what, "CORRUPT", remedy)
+
+
 class _Copy:
     """The copy of one backup on one node."""
 
@@ -151,18 +164,11 @@ class _Copy:
         return True
 
     def _content(self, file: FileEntry) -> t.Iterator[bytes]:
-        """Read a file of the backup in the store. Raises :class:`Unreadable` if it changed since it was published."""
-        hasher = hashlib.sha256()
-        with contextlib.suppress(OSError):
-            for piece in pieces(os.path.join(self.data, file.path)):
-                hasher.update(piece)
-                time.sleep(self.meter.delay(len(piece)))
-                yield bytes(piece)
-                self.meter.count(len(piece))
-        if hasher.hexdigest() != file.sha256:
-            what = f"The copy of {self.manifest.id} in the store is damaged: {file.path} is not what was published."
-            remedy = f"Record the damage, so that a failover takes another backup: {command('verify_backups')}."
-            raise Unreadable(what, "CORRUPT", remedy)
+        """Read a file of the backup in the store, no faster than the limit."""
+        for piece in read_published_file(self.data, self.manifest.id, file):
+            time.sleep(self.meter.delay(len(piece)))
+            yield piece
+            self.meter.count(len(piece))
 
     def _is_complete(self, top: str) -> bool:
         """Return whether a directory has the files of the backup with their sizes, and no other data."""

@@ -54,6 +54,9 @@
       vars:
         ansible_python_interpreter: "{{ __carry_out_store_python }}"
       register: __carry_out_copied
+      failed_when:
+        - __carry_out_copied is failed
+        - __carry_out_copied.error_code | default('') != 'CORRUPT'
 
     - name: Save where the copy is
       ansible.builtin.set_fact:
@@ -62,6 +65,7 @@
           staged.json: "{{ __carry_out_restoring.staged | combine({'copy': __carry_out_copy, 'production': __carry_out_restoring.production}) }}"
       vars:
         __carry_out_copy: "{{ __carry_out_restoring.backup | combine({'path': __carry_out_copied.staged.path, 'sha256': __carry_out_copied.staged.sha256}) }}"
+      when: __carry_out_copied.staged is defined
   always:
     # With the note, the copy can be restored without the store.
     - name: Remove the temporary SSH key of the store, and note the copy
@@ -69,4 +73,16 @@
         state: absent
         user: "{{ __carry_out_user }}"
         public_key: "{{ __carry_out_public_key.stdout }}"
-        notes: "{{ __carry_out_notes_of_copy if __carry_out_access is succeeded and __carry_out_copied is succeeded else {} }}"
+        notes: "{{ __carry_out_notes_of_copy if __carry_out_access is succeeded and __carry_out_copied.staged is defined else {} }}"
+
+- name: Mark the backup as damaged, so that the next plan passes over it
+  kmsops.fortanix_dsm.backup_verify:
+    store: "{{ __carry_out_store_path }}"
+    cluster_id: "{{ __carry_out_restoring.backup.cluster_id }}"
+    ids: ["{{ __carry_out_restoring.backup.id }}"]
+    report_only: true
+    run_id: "{{ __carry_out_run }}"
+  delegate_to: "{{ __carry_out_store_host }}"
+  # If the store cannot be written, the run still tries each backup only once.
+  failed_when: false
+  when: __carry_out_copied.staged is not defined

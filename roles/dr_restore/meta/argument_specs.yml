@@ -89,7 +89,7 @@ argument_specs:
       dr_restore_tries:
         description:
           - Maximum number of backups that one run tries if the master key does not open on the node. A backup from a time when the node
-            was a member is tried second in any case.
+            was a member is tried last in any case.
           - Defaults to the variable C(dsm_tries). Only counts if one of them is set.
         type: int
         default: 1

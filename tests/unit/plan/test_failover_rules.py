@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import math
 from typing import Any
 
 import plan_sites
@@ -31,6 +32,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
     SealTarget,
     Site,
     Store,
+    Waiver,
 )
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.member_steps import (
     JOIN,
@@ -162,15 +164,17 @@ def test_a_visiting_node_may_have_the_last_copy() -> None:
 def test_a_newer_backup_is_offered_and_never_restored_unasked(goal: Goal) -> None:
     site = lost(backup(1), backup(3), on_dr=RECOVERED)
     assert refused(goal, site) == {"NEWER_BACKUP": True}
-    assert "2 h 0 min newer" in told(goal, site) and "dsm_start_over=true" in told(goal, site)
+    assert "loses 2 hours" in told(goal, site) and "dsm_start_over=true" in told(goal, site)
     assert "reset" not in steps(accepting(goal, "NEWER_BACKUP"), site)
-    assert "reset" not in steps(goal, lost(backup(1), backup(3), on_dr=RECOVERED._replace(backup_was_chosen=True)))
+    assert "reset" not in steps(
+        goal, lost(backup(1), backup(3), on_dr=RECOVERED._replace(waiver=Waiver(until=math.inf)))
+    )
 
 
 @pytest.mark.parametrize("on_dr", [None, RECOVERED])
 def test_a_newer_delivery_is_named_unless_people_do_not_want_it(on_dr: Cluster | None) -> None:
     site = lost(on_dr=on_dr, unshipped=(backup(5)._replace(number=0),))
-    assert refused(OPEN, site) == {"NEWER_BACKUP": True} and "4 h 0 min newer" in told(OPEN, site)
+    assert refused(OPEN, site) == {"NEWER_BACKUP": True} and "loses 4 hours" in told(OPEN, site)
     assert (
         refused(OPEN._replace(choice=BackupChoice(before_time="2026-01-01T02:00:00Z")), site)
         == {}
@@ -179,8 +183,9 @@ def test_a_newer_delivery_is_named_unless_people_do_not_want_it(on_dr: Cluster |
 
 
 def test_a_restore_warns_of_a_newer_delivery_and_names_both_commands() -> None:
-    planned = plan(FAIL_OVER, lost(unshipped=(backup(5)._replace(number=0),)))
-    assert planned.refusals == () and "4 h 0 min newer" in planned.warning
+    ended = after(FAIL_OVER, Step(CHECK_KEYS, "dr"))
+    planned = plan(ended, lost(on_dr=RECOVERED, unshipped=(backup(5)._replace(number=0),)))
+    assert planned.refusals == () and "loses 4 hours" in planned.warning
     assert "ship_backups" in planned.warning and "dsm_start_over=true" in planned.warning
 
 
@@ -297,11 +302,33 @@ def test_a_failed_attempt_does_not_count_after_a_new_preparation() -> None:
     assert best(lost(*failed, backup(4, sealed_for=SEALED), backup(5)), Node("dr", "dr")).number == 5
 
 
+@pytest.mark.parametrize(
+    ("failed", "max_tries", "following"), [({5}, 0, 3), ({5}, 3, 3), ({5}, 2, 1), ({5, 3}, 0, 1), ({3}, 0, 2)]
+)
+def test_one_backup_of_the_own_release_comes_before_the_golden_one(
+    failed: set[int], max_tries: int, following: int
+) -> None:
+    site = lost(*(backup(number, release="5.4") for number in (1, 2, 3)), backup(4), backup(5))
+    assert best(site, Node("dr", "dr", "5.4"), BackupChoice(tried=frozenset(failed)), max_tries).number == following
+
+
+def test_a_backup_that_turns_out_damaged_says_nothing_about_the_others() -> None:
+    site = lost(backup(1), backup(2), backup(3, verified=False))
+    assert best(site, Node("dr", "dr"), BackupChoice(tried=frozenset({3}))).number == 2
+
+
+@pytest.mark.parametrize("goal", [FAIL_OVER, OPEN, Goal("rehearse", "dr")])
+@pytest.mark.parametrize("on_dr", [None, plan_sites.empty_recovery("dr", is_of_another_run=True)])
+def test_a_run_stops_if_somebody_else_has_wiped_its_restore(goal: Goal, on_dr: Cluster | None) -> None:
+    restored = after(goal, Step(RESTORE, "dr", backup=2))
+    assert refused(restored, lost(backup(1), backup(2), on_dr=on_dr)) == {"NODE_IN_USE": False}
+
+
 def test_a_run_tries_each_backup_once_even_if_the_store_cannot_record_that() -> None:
     site, goal = lost(backup(1), backup(2)), accepting(FAIL_OVER, "NO_BACKUP")
     for number in (2, 1):
         assert Step(RESTORE, "dr", backup=number) in plan(goal, site).steps
-        goal = after(goal, Step(RESTORE, "dr", backup=number))
+        goal = after(after(goal, Step(RESTORE, "dr", backup=number)), Step(STEP_KINDS["reset"], "dr"))
     assert refused(goal, site) == {"NO_BACKUP": False}
 
 
@@ -332,7 +359,7 @@ def test_an_accepted_recovery_is_started_over_with_a_name_once_clients_are_off()
 
 
 def test_people_who_go_on_with_a_chosen_backup_are_told_of_a_newer_one() -> None:
-    chosen = plan_sites.recovery(backup_was_chosen=True, keys_proved=True)
+    chosen = plan_sites.recovery(backup_was_chosen=True, waiver=Waiver(until=7200), keys_proved=True)
     backups = [plan_sites.backup(number, taken=Taken.at(number * 3600)) for number in (1, 2)]
     planned = plan(Goal("fail_over", "d1"), plan_sites.site(chosen, backups=backups))
     assert planned.refusals == ()
@@ -359,3 +386,44 @@ def test_a_node_that_was_never_prepared_is_told_so_and_promised_no_restore() -> 
     lines = " ".join(plan_wording.lines(plan(FAIL_OVER, site), site))
     assert "the store has no record that this machine was prepared" in lines
     assert "Can only try backup" in lines and "Selected backup" not in lines
+
+
+# -- the gate ----------------------------------------------------------------------------------------------------------
+
+
+def test_a_run_restores_before_it_stops_at_the_gate_and_a_check_predicts_that() -> None:
+    site = lost(backup(1), backup(9, verified=False), target_data_loss=7200)
+    assert steps(OPEN, site)[0] == "isolate"
+    assert refused(OPEN._replace(only_checks=True), site) == {"NEWER_BACKUP": True}
+    assert "This loses 8 hours (target: 2 hours)" in plan(FAIL_OVER._replace(only_checks=True), site).warning
+    assert refused(OPEN, lost(*site.backups, on_dr=RECOVERED, target_data_loss=7200)) == {"NEWER_BACKUP": True}
+
+
+def test_the_token_of_a_loss_covers_no_greater_one() -> None:
+    backups = (backup(1), backup(2), backup(3))
+    site = lost(*backups, on_dr=RECOVERED._replace(restored="b2"))
+    accepts = accepting(OPEN, plan(OPEN, site).refusals[0].token)
+    assert refused(accepts, site) == {}
+    assert refused(accepts, lost(*backups, on_dr=RECOVERED)) == {"NEWER_BACKUP": True}
+    assert refused(accepts, site._replace(unshipped=(backup(4)._replace(number=0),))) == {"NEWER_BACKUP": True}
+
+
+def test_a_declaration_ends_no_isolation_past_the_gate() -> None:
+    site = lost(backup(1), backup(2), on_dr=RECOVERED, service=DR)
+    declare = accepting(Goal("declare", "dr"), "CLIENTS_ELSEWHERE")
+    assert refused(declare, site) == {"NEWER_BACKUP": True}
+    assert refused(declare, site._replace(reached_by_store=DR)) == {}
+
+
+@pytest.mark.parametrize(
+    ("newer", "advice"),
+    [
+        ([backup(2), backup(5, failed_on=SEALED)], "id2 is not tried yet, and loses 3 hours"),
+        ([backup(2), backup(3, suspect="it has shrunk")], "dsm_backup_id=id2"),
+        ([backup(2, suspect="it has shrunk")], "Only take id2 if you know that it is good"),
+        ([backup(2, "called off")], "Only if clients used that cluster last"),
+        ([backup(2, may_open_on=frozenset({SealTarget("s")}))], "fail_over -e dsm_confirm=s"),
+    ],
+)
+def test_the_advice_names_the_better_backup_and_what_speaks_against_it(newer: list[Backup], advice: str) -> None:
+    assert advice in told(OPEN, lost(backup(1), *newer, on_dr=RECOVERED))

@@ -18,7 +18,7 @@ from ..steps.store_steps import VERIFY
 def backup_for(goal: Goal, purpose: Purpose | None, site: Site) -> Backup | None:
     """Return the backup that the host gets. If none should open, a recovery is offered one that might."""
     node = site.nodes[goal.host]
-    backup = best(site, node, goal.choice)
+    backup = best(site, node, goal.choice, goal.max_tries)
     if backup or purpose == REHEARSAL:
         return backup
     return doubtful(site, node, goal.choice)

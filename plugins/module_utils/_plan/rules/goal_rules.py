@@ -10,14 +10,17 @@ import typing as t
 
 from ..._base.names import alike
 from ..._base.offers import adding
+from ..._base.playbooks import command
 from ..backups import best, has_another_backup
 from ..copies import ENOUGH
 from ..goal_facts import is_given_up, may_leave, sides
+from ..newer_data import refuse_loss
 from ..plan_types import DELAY, Goal, Refusal, joined
 from ..remedies import Action, Remedy, in_words
 from ..site import RECOVERING, Cluster, Site, Stage
 from ..site_facts import current_recovery, is_abandoned, replaced_by, serves_clients, was_taken_back
-from .service_rules import newer_backups
+from ..steps.host_steps import RESET
+from ..steps.recovery_steps import RESTORE
 
 #: Goals that need to know for sure which cluster is production
 RELY_ON_PRODUCTION = frozenset({"prepare", "rehearse", "move", "replace", "save_former", "prune", "status"})
@@ -27,6 +30,7 @@ def against_the_goal(goal: Goal, site: Site) -> list[Refusal]:
     """Return the reasons of the first rule that has any. Each rule relies on those before it."""
     rules = (
         hosts_respond,
+        restore_is_still_there,
         can_be_cancelled,
         failover_is_still_needed,
         recovery_is_current,
@@ -69,6 +73,17 @@ def _without_dr_node(host: str, goal: Goal, site: Site) -> Remedy:
     if has_replaced_another and not site.production_cluster():
         return Remedy(Action.START_OR_GO_BACK, host)
     return Remedy(Action.START_STANDBY, host)
+
+
+def restore_is_still_there(goal: Goal, site: Site) -> t.Iterator[Refusal]:
+    """Nobody else has wiped what this run has restored. That was a decision, and says nothing about the backup."""
+    if not goal.did(RESTORE, since=(RESET,)) or (goal.kind == "rehearse" and goal.rehearsal_ended):
+        return
+    cluster = site.cluster_on(goal.host)
+    if not cluster or cluster.is_of_another_run:
+        why = f"somebody else has wiped {goal.host} since this run restored a backup there"
+        remedy = in_words(f"find out who has, and whether a recovery is still needed: {command('cluster_status')}")
+        yield Refusal("NODE_IN_USE", goal.host, why, remedy)
 
 
 def can_be_cancelled(goal: Goal, site: Site) -> t.Iterator[Refusal]:
@@ -141,13 +156,15 @@ def failover_is_still_needed(goal: Goal, site: Site) -> t.Iterator[Refusal]:
 
 
 def recovery_is_current(goal: Goal, site: Site) -> t.Iterator[Refusal]:
-    """A recovery that a repeated failover finds has the newest backup. If not, people are told, and it stays."""
+    """A recovery that a repeated failover finds would pass the gate. If not, people are told, and it stays."""
     recovery = site.cluster_on(goal.host)
     if goal.kind != "fail_over" or not recovery or recovery.stage is not Stage.RESTORED or goal.done:
         return
     # People who ask for another backup are told what it takes to wipe the recovery.
-    if not goal.start_over and not has_another_backup(recovery, goal.choice, site):
-        yield from newer_backups(goal, goal.host, site)
+    if goal.start_over or has_another_backup(recovery, goal.choice, site) or serves_clients(recovery, site):
+        return
+    if refusal := refuse_loss(goal, goal.host, recovery, site):
+        yield refusal
 
 
 def clients_use_production(goal: Goal, site: Site) -> t.Iterator[Refusal]:

@@ -9,13 +9,13 @@ from __future__ import annotations
 import typing as t
 
 from ..._base.playbooks import command
-from .. import losses
-from ..backups import best, is_newer, newer_beside, newer_delivery, newer_in_store, opens_nothing
+from ..backups import is_newer
 from ..client_facts import Use, use_by_clients
+from ..newer_data import refuse_loss
 from ..plan_types import DATA_LOSS, OLDER_DATA, Goal, Refusal, Risk, Step, joined
 from ..remedies import Action, Remedy, in_words
-from ..site import NO_MAJORITY, NOT_RESTORED, PLANNED_CLUSTER, Backup, Cluster, Site, Stage
-from ..site_facts import any_cluster_serves_clients, is_recovery_with_data, serves_clients
+from ..site import NO_MAJORITY, NOT_RESTORED, PLANNED_CLUSTER, Cluster, Site, Stage
+from ..site_facts import any_cluster_serves_clients, serves_clients
 from .host_rules import commands_are_for_the_host
 from .shared_refusals import use_another_store
 
@@ -162,80 +162,33 @@ def has_present_data(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     backup = site.backup_with(cluster.restored)
     if not backup or backup.cluster == production:
         return
-    # A person who asks for an earlier backup knows that, unless the later ones do not open anyway.
-    was_chosen = cluster.backup_was_chosen or goal.choice.is_given
-    if was_chosen and not _only_former_backups_open(step.host, site):
+    # A person who asks for an earlier backup knows that. But people restore a last backup to fetch keys from it.
+    if goal.choice.is_given or (cluster.backup_was_chosen and not backup.is_last):
         return
-    why = f"{step.host} has the data of a production that was replaced, because no later backup opens there"
+    why = f"{step.host} has the data of a production that was replaced, and lacks what clients wrote to the later one"
     yield Refusal("REPLACED_DATA", backup.cluster, why, Remedy(Action.OTHER_HOST, step.host), OLDER_DATA)
 
 
-def _only_former_backups_open(host: str, site: Site) -> bool:
-    """Return whether the present production has backups, and a host opens none of them."""
-    production = site.production().cluster
-    has_backups = any(backup.cluster == production and not backup.suspect for backup in site.backups)
-    newest = best(site, site.nodes[host])
-    return has_backups and not (newest and newest.cluster == production)
-
-
 def no_backup_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """The recovery has the newest backup that its host opens. What only a newer one has is lost once clients write."""
-    yield from newer_backups(goal, step.host, site)
-
-
-def newer_backups(goal: Goal, host: str, site: Site) -> t.Iterator[Refusal]:
-    """Yield that a newer backup exists than the recovery on a host has, or may exist in a silent store."""
-    recovery = site.cluster_on(host)
-    if not goal.is_failover or not recovery or not is_recovery_with_data(recovery) or serves_clients(recovery, site):
+    """The gate is open. What only a newer backup has is lost once clients write."""
+    recovery = site.cluster_on(step.host)
+    if not recovery or not _gets_clients(goal, recovery, site):
         return
-    # What a person has chosen stays chosen. But a recovery that was left over may be from another emergency.
-    # And people restore a last backup to fetch keys from it.
-    restored = site.backup_with(recovery.restored)
-    is_for_fetching = bool(restored and restored.is_last) and recovery.stage is Stage.RESTORED
-    if recovery.backup_was_chosen and not recovery.is_old and not is_for_fetching and not goal.choice.is_given:
-        return
-    if site.store is None and goal.kind == "open" and not goal.choice.content:
-        why = f"the store does not respond, and may have a newer backup than {host} has"
-        yield Refusal("STORE_UNREADABLE", host, why, use_another_store(site), OLDER_DATA)
-    elif recovery.stage is Stage.ACCEPTED:
-        yield from _made_elsewhere_since(recovery, goal, host, site)
-    elif restored:
-        yield from _newer_than(restored, recovery.backup_was_chosen, goal, host, site)
+    if refusal := refuse_loss(goal, step.host, recovery, site):
+        yield refusal
+    is_chosen = bool(goal.choice.content) or (recovery.backup_was_chosen and not recovery.is_old)
+    if site.store is None and not is_chosen:
+        why = f"the store does not respond, and may have a newer backup than {step.host} has"
+        yield Refusal("STORE_UNREADABLE", step.host, why, use_another_store(site), OLDER_DATA)
 
 
-def _newer_than(backup: Backup, was_chosen: bool, goal: Goal, host: str, site: Site) -> t.Iterator[Refusal]:
-    """Yield that the store has a newer backup, else that the delivery host has."""
-    if newer := newer_in_store(backup, site.nodes[host], goal.choice, site):
-        later = losses.time_between(backup, newer)
-        chosen = ", which a person chose" if was_chosen else ""
-        why = f"{host} has backup {backup.name}{chosen}, and the store has {newer.name}, which is {later} newer"
-        yield Refusal("NEWER_BACKUP", newer.name, why, Remedy(Action.START_OVER, host), OLDER_DATA)
-    elif delivery := newer_delivery(backup, goal.choice, site):
-        about = delivery.taken_text.replace(":", "")
-        why = losses.delivery_waits(delivery, backup)
-        yield Refusal("NEWER_BACKUP", about, why, Remedy(_to_get_a_delivery(host, site), host), OLDER_DATA)
-
-
-def _to_get_a_delivery(host: str, site: Site) -> Action:
-    """Return how a host gets a backup that waits at the delivery host. Before its restore, nothing has to be wiped."""
-    if site.nodes[host].cluster == PLANNED_CLUSTER:
-        return Action.SHIP_FIRST
-    return Action.SHIP_AND_KEEP if opens_nothing(site.nodes[host], site) else Action.SHIP_AND_START_OVER
-
-
-def _made_elsewhere_since(accepted: Cluster, goal: Goal, host: str, site: Site) -> t.Iterator[Refusal]:
-    """Yield that another cluster has a newer backup than an accepted recovery, which clients do not reach."""
-    restored = site.backup_with(accepted.restored)
-    newer = newer_beside(accepted, restored, site.nodes[host], goal.choice, site) if restored else None
-    if not restored or not newer:
-        return
-    later = losses.time_between(restored, newer)
-    place = f"the store has {newer.name}" if newer.name else "a backup waits at the delivery host"
-    why = f"{host} has backup {restored.name}, and {place}, which is {later} newer. Another cluster has made it"
-    if newer.name:
-        yield Refusal("NEWER_BACKUP", newer.name, why, Remedy(Action.START_OVER_WITH, host, newer.name), OLDER_DATA)
-    else:
-        yield Refusal("NEWER_BACKUP", newer.taken_text.replace(":", ""), why, Remedy(Action.SHIP_FORMER), OLDER_DATA)
+def _gets_clients(goal: Goal, cluster: Cluster, site: Site) -> bool:
+    """Return whether a run brings clients to a cluster that this collection has created, or ends its isolation."""
+    if not cluster.purpose or serves_clients(cluster, site):
+        return False
+    nodes = [site.nodes[host] for host in site.hosts_with(cluster.name)]
+    is_cut_off = all(node.is_cut_off and node.name not in site.reached_by_store for node in nodes)
+    return goal.kind == "open" or is_cut_off
 
 
 def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:

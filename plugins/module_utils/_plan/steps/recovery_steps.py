@@ -78,6 +78,7 @@ def _restored(step: Step, site: Site) -> Site:
         certificate_problem="",
         restored=backup.content,
         restoring="",
+        restore_is_planned=True,
         replaces=site.production().generation,
     )
     return with_cluster(site, restored)

@@ -49,6 +49,18 @@
           kind: proved
           data: "{{ __carry_out_step.proved | combine({'canary': carry_out_proof.sequence}) }}"
 
+- name: End a rehearsal that has fallen back beyond the target for data loss
+  when: __carry_out_step.too_old | length > 0
+  block:
+    - name: Record the phase
+      ansible.builtin.import_tasks: ../record_phase.yml
+      vars:
+        __carry_out_phase: compare
+
+    - name: Fail because the restored backup is too old
+      ansible.builtin.fail:
+        msg: "{{ __carry_out_step.too_old }}"
+
 - name: Record the result of the recovery
   ansible.builtin.include_tasks: end_report.yml
   when: __carry_out_report | length > 0 and not __carry_out_cleans_up

@@ -40,6 +40,8 @@
     api_host: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
     ca_path: "{{ 'dsm_node_api_ca' | kmsops.fortanix_dsm._setting | default(omit, true) }}"
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting }}"
+  # A backup that turns out damaged in the store is not copied.
+  when: __carry_out_step.is_staged or (carry_out_copy | default({})).id | default('') == __carry_out_step.backup.id
   register: __carry_out_restored
   # If the master key does not open, the next plan begins with another backup.
   failed_when:

@@ -1,0 +1,47 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The promise of the gate, judged by what is true. It holds whichever backup is chosen."""
+
+from __future__ import annotations
+
+import json
+import math
+from collections.abc import Iterator
+
+from model.harm import Finding
+from model.world import Backup, World
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_seconds
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.plan_types import Goal, Step
+
+OLD_DATA = "old data"
+
+
+def list_waived_times(goal: Goal, restored: Backup | None, until: float) -> tuple[float, float]:
+    """Return the first and the last time of the backups that a command gives up. An ID does so up to ``until``."""
+    if goal.choice.before_time:
+        return utc_seconds(goal.choice.before_time), math.inf
+    is_named = restored is not None and goal.choice.content in (json.loads(restored.manifest)["digest"], restored.name)
+    return (0, until) if is_named else (0, 0)
+
+
+def find_old_data(goal: Goal, step: Step, world: World, store: str) -> Iterator[Finding]:
+    """Unasked, a failover gives up no backup that would open, and no more data than the target allows."""
+    if goal.kind != "open" or step.kind.name not in ("accept", "lift_isolation", "redirect"):
+        return
+    host = world.hosts[world.inventory[step.host]]
+    here = world.clusters[host.cluster]
+    if not here.restored or world.used() == host.cluster or not world.stores[store].up:
+        return
+    stored = world.stores[store].backups
+    can_list_deliveries = world.landing_up and world.stores[store].log.state.accepted_fingerprint
+    known = (*stored, *(world.landing if can_list_deliveries else ()))
+    restored = next((one for one in stored if one.content == here.restored), None)
+    first, last = list_waived_times(goal, restored, math.inf) if goal.choice.is_given else here.waived
+    for one in known:
+        if one.cluster == host.cluster or one.taken <= here.as_of or first <= one.taken <= last:
+            continue
+        if one.taken - here.as_of > world.target_data_loss:
+            yield Finding(OLD_DATA, f"{step.kind.name} {host.name} loses more than the target, and nobody was asked")
+        elif one.opens_on(host):
+            yield Finding(OLD_DATA, f"{step.kind.name} {host.name} gives up a backup that opens, and nobody was asked")

@@ -1,0 +1,86 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Clients get no old data unasked: what a run says at the gate, and where its printed commands lead."""
+
+from __future__ import annotations
+
+import pytest
+from guide_site import GuideSite
+from playbook_site import NODES, STORE
+
+HOUR, DAY = 3600, 86400
+OPENING = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada"}
+
+
+def ship(site: GuideSite, key: str, after: int = HOUR) -> str:
+    """Create a key after a while, ship the backup that has it, and return its ID."""
+    site.variables["dsm_target_data_loss"] = 2 * HOUR
+    site.wait(after)
+    site.deliver_scheduled(key)
+    assert site.play("ship_backups").code == 0
+    return site.events("shipped")[-1][1]
+
+
+def damage(site: GuideSite, backup: str) -> None:
+    (path,) = site.file("store1", STORE).glob(f"*/backups/{backup}/data/*")
+    path.chmod(0o600)
+    path.write_bytes(bytes(path.stat().st_size))
+
+
+def served_keys(site: GuideSite) -> list[str]:
+    return site.world.clusters[site.served_by()].keys
+
+
+def test_after_an_upgrade_the_last_backup_of_the_old_release_is_promised_and_served(prepared: GuideSite) -> None:
+    before = ship(prepared, "before the upgrade", after=60 * DAY)
+    prepared.upgrade("5.6.100", *NODES)
+    ship(prepared, "after the upgrade", after=HOUR // 2)
+    readiness = prepared.play("report_readiness")
+    assert "dr1 cannot decrypt any backup since" in readiness.summary, readiness.output
+    prepared.lose_production()
+    played = prepared.play("fail_over", **OPENING)
+    assert played.code == 0 and f"began with backup {before}" in played.summary, played.output
+
+
+def test_a_damaged_backup_is_passed_over_and_the_loss_is_put_to_a_person(prepared: GuideSite) -> None:
+    damage(prepared, ship(prepared, "newest", after=60 * DAY))
+    prepared.lose_production()
+    stopped = prepared.play("fail_over", **OPENING)
+    assert stopped.codes == {"NEWER_BACKUP"}, stopped.output
+    assert "it is damaged. This loses 60" in stopped.summary and "(target: 2 hours)" in stopped.summary
+    assert prepared.world.works(prepared.cluster_on("dr1")) and prepared.world.hosts["dr1"].isolated
+    assert not prepared.served_by()
+    assert prepared.paste(stopped.command_with("dsm_accept=")).code == 0 and prepared.served_by()
+
+
+def test_a_backup_that_was_restored_for_a_look_does_not_get_the_clients(prepared: GuideSite) -> None:
+    golden = prepared.events("shipped")[0][1]
+    ship(prepared, "known then", after=30 * DAY)
+    looked = prepared.play("fail_over", dsm_confirm="dr1", dsm_backup_id=golden)
+    assert f"dsm_backup_id={golden}" in looked.command_with("dsm_open_service"), looked.output
+    ship(prepared, "made since")
+    prepared.lose_production()
+    stopped = prepared.paste(prepared.play("cluster_status").command_with("dsm_open_service"))
+    assert stopped.codes == {"NEWER_BACKUP"}, stopped.output
+    assert stopped.summary.index("dsm_start_over") < stopped.summary.index("dsm_accept=")
+    played = prepared.paste(stopped.command_with("dsm_start_over"))
+    assert played.code == 0 and "made since" in served_keys(prepared), played.output
+
+
+@pytest.mark.slow(reason="test_gate.py has the rule; this adds the note on the node")
+def test_a_delivery_stays_known_when_its_host_is_lost_after_the_restore(prepared: GuideSite) -> None:
+    prepared.wait(20 * DAY)
+    prepared.deliver_scheduled("never shipped")
+    assert prepared.play("fail_over", dsm_confirm="dr1").code == 0
+    prepared.lose_production()
+    stopped = prepared.play("fail_over", **OPENING)
+    assert stopped.codes == {"NEWER_BACKUP"} and "is out of reach now" in stopped.summary, stopped.output
+
+
+def test_a_rehearsal_that_falls_back_beyond_the_target_fails_and_cleans_up(prepared: GuideSite) -> None:
+    prepared.world.clusters[prepared.production].sealed_for.remove("dr1")
+    ship(prepared, "after a rotation", after=20 * DAY)
+    played = prepared.play("rehearse", dsm_rehearsal_host="dr1")
+    assert played.code != 0 and "This loses 20" in played.summary, played.output
+    assert "Failed on dr1: only an older backup could be restored" in played.summary
+    assert not prepared.cluster_on("dr1") and not prepared.world.hosts["dr1"].isolated
