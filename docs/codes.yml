@@ -272,7 +272,7 @@ Shipping:
   EMPTY_DIRECTORY: The delivery is a directory without files.
   EMPTY_PART: A directory of the delivery is empty.
   FLOOD: More backups arrived than `dsm_backup_schedule` explains.
-  FORMER_PRODUCTION_DELIVERS: Only another cluster has delivered to this source, and this one delivers elsewhere.
+  FORMER_PRODUCTION_DELIVERS: Another cluster delivers to this source. That is an error only if this one has no other source.
   GROWING: The delivery is still being written.
   LISTED_TWICE: The source lists a name more than once.
   MAY_BE_AUDIT_LOG: Backups of the audit log arrive in the same directory, and `dsm_backup_exclude` does not name them.
@@ -291,7 +291,7 @@ Shipping:
   SOURCE_HASH: A transferred file does not match the hash that the source reported.
   SOURCE_IS_STORE: The source and the store overlap.
   SOURCE_MISSING: It is not known where DSM delivers its backups, or no source covers the destination of a restored cluster.
-  SOURCE_SKIPPED: A source was skipped, because only another cluster has delivered there.
+  SOURCE_SKIPPED: A source or a delivery was skipped that is not known to be production's.
   SOURCE_UNREADABLE: A file or a directory cannot be read at the source.
   STRAY_FILE: A delivery has files that seem not to belong to it, such as other backups, or files beside the directories of the nodes.
   SUSPECT: The backup is kept, and nothing relies on it until a person clears it.

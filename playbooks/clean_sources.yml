@@ -19,4 +19,5 @@
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.source_clean
       vars:
-        source_clean_sources: "{{ __dsm_deliveries }}"
+        # Shipping may have read a directory of the store without its address.
+        source_clean_sources: "{{ (__dsm_deliveries + __dsm_known_sources | kmsops.fortanix_dsm._sources_in_use) | unique }}"

@@ -24,6 +24,7 @@
         name: kmsops.fortanix_dsm.backup_store
       vars:
         backup_store_sources: "{{ __dsm_deliveries }}"
+        __backup_store_known_sources: "{{ __dsm_known_sources }}"
 
 - name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml

@@ -17,21 +17,13 @@
   any_errors_fatal: false
   gather_facts: false
   vars_files: [vars/hosts.yml]
-  vars:
-    # A restored production may deliver to other hosts, and keeps doing so after the inventory was changed.
-    __dsm_recovery: "{{ 'dsm_recovery_sources' | kmsops.fortanix_dsm._setting }}"
-    __dsm_sources: >-
-      {{ __dsm_recovery if hostvars.localhost.__dsm_production.outdated | kmsops.fortanix_dsm._from_host and __dsm_recovery
-         else __dsm_deliveries + __dsm_still_used }}
-    __dsm_still_used: >-
-      {{ (__dsm_recovery | kmsops.fortanix_dsm.dsm_ship_sources([], folded=__dsm_event_log.folded | default({}))).used
-         if __dsm_event_log.folded.generations | default([]) | length > 1 else [] }}
   tasks:
     - name: Set up the store and its access to the delivery hosts
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.backup_store
       vars:
-        backup_store_sources: "{{ __dsm_sources }}"
+        backup_store_sources: "{{ __dsm_known_sources | kmsops.fortanix_dsm._sources_in_use(__dsm_event_log.folded | default({})) }}"
+        __backup_store_known_sources: "{{ __dsm_known_sources }}"
 
     - name: Plan the steps until the store has all backups
       kmsops.fortanix_dsm.plan:
@@ -58,8 +50,7 @@
         name: kmsops.fortanix_dsm.backup_ship
       vars:
         backup_ship_members: "{{ hostvars.localhost.__dsm_production.hosts | kmsops.fortanix_dsm._from_host }}"
-        backup_ship_sources: "{{ __dsm_sources }}"
-        __backup_ship_former: "{{ __dsm_deliveries }}"
+        backup_ship_sources: "{{ __dsm_known_sources }}"
         __backup_ship_running: "{{ __dsm_planned.around.running }}"
         __backup_ship_listed: "{{ carry_out_delivered | default({}) }}"
 

@@ -67,17 +67,17 @@
       ansible.builtin.command: lab/lab ssh dc1-n1 sudo /opt/fortanix/standin/bin/backup-now
       changed_when: true
 
-    # Shipping follows the event log, and names the delivery that it leaves.
+    # Shipping follows the event log, and files that delivery under the old production.
     # The playbooks that delete or restore refuse an outdated inventory.
     - name: Run the schedules with the old inventory
       ansible.builtin.command: molecule/play kmsops.fortanix_dsm.{{ item.playbook }}
       loop:
-        - {playbook: ship_backups, says: SOURCE_SKIPPED}
+        - {playbook: ship_backups, says: FORMER_PRODUCTION_DELIVERS, rc: 0}
         - {playbook: prune_backups, says: INVENTORY_OUTDATED}
         - {playbook: rehearse, says: INVENTORY_OUTDATED}
       changed_when: true
       register: scheduled
-      failed_when: scheduled.rc != 2 or item.says not in scheduled.stdout
+      failed_when: scheduled.rc != item.rc | default(2) or item.says not in scheduled.stdout
 
     - name: Keep the last keys of the old production
       ansible.builtin.command: molecule/play kmsops.fortanix_dsm.save_former_production

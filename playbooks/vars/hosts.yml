@@ -19,6 +19,10 @@ __dsm_spare_nodes: "{{ groups[__dsm_spare_nodes_group] | default([]) }}"
 __dsm_standby: "{{ (__dsm_dr_nodes + __dsm_spare_nodes) | unique }}"
 __dsm_store: "{{ groups[__dsm_store_group] | default([]) | first | default('') }}"
 __dsm_deliveries: "{{ groups[__dsm_backup_sources_group] | default([]) | kmsops.fortanix_dsm.dsm_sources(hostvars) }}"
+__dsm_known_sources: >-
+  {{ __dsm_deliveries | kmsops.fortanix_dsm._merge_sources(
+       'dsm_recovery_sources' | kmsops.fortanix_dsm._setting, 'dsm_former_sources' | kmsops.fortanix_dsm._setting, __dsm_store,
+       is_outdated=hostvars.localhost.__dsm_production.outdated | default(false) | kmsops.fortanix_dsm._from_host) }}
 __dsm_named_dr_host: "{{ 'dsm_dr_host' | kmsops.fortanix_dsm._setting(anywhere=true) }}"
 __dsm_rehearsal_host: "{{ 'dsm_rehearsal_host' | kmsops.fortanix_dsm._setting(anywhere=true) }}"
 __dsm_confirmed: "{{ 'dsm_confirm' | kmsops.fortanix_dsm._setting(anywhere=true) }}"

@@ -46,7 +46,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import 
     discovery,
     values,
 )
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import clocks, source_cleanup
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import clocks, known_sources, source_cleanup
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import plan as ship_plan
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store import replica_rules, store_setup
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import (
@@ -241,11 +241,13 @@ FILTERS: dict[str, t.Callable[..., t.Any]] = {
     "_hosts_of_task_files": _kit_task_files.hosts_of,
     "_isolation_file": _task_files.isolation_file,
     "_kind_of_step": site_tasks.kind_of,
+    "_merge_sources": known_sources.merge_sources,
     "_nsupdate_failure": dns_records.nsupdate_failure,
     "_nsupdate_problem": dns_records.nsupdate_problem,
     "_reported_cluster": _observation_cache.reported_cluster,
     "_request_to_redirect": site_tasks.request,
     "_rival_of": ship_plan.rival_of,
+    "_sources_in_use": known_sources.select_sources_in_use,
     "_route53_failure": dns_records.route53_failure,
     "_route53_problem": dns_records.route53_problem,
     "_run_time": _stopwatch.run_time,

@@ -140,6 +140,11 @@ options:
         type: bool
         default: false
         version_added: 0.2.0
+      named_for:
+        description: Private data from role C(backup_ship), which can change at any time.
+        type: list
+        elements: str
+        version_added: 0.3.0
       port: &port
         description: SSH port.
         type: int
@@ -613,6 +618,12 @@ at_sources:
     backups:
       description: The identity of each backup, by name.
       type: dict
+waiting:
+  description: Private data about deliveries that were seen and not stored, which can change at any time.
+  returned: state is published
+  type: list
+  elements: dict
+  version_added: 0.3.0
 ahead_of_time:
   description: Always empty.
   returned: state is published
@@ -655,6 +666,7 @@ def argument_spec() -> dict[str, t.Any]:
         "host": {"type": "str"},
         "bucket": {"type": "dict", "options": bucket_spec()},
         "audit_log": {"type": "bool", "default": False},
+        "named_for": {"type": "list", "elements": "str"},
         "user": {"type": "str"},
         "path": {"type": "str", "required": True},
         "layout": {"type": "str", "choices": ["single", "per_node", "together"], "default": "single"},

@@ -76,13 +76,27 @@ def test_a_backup_that_waited_at_the_lost_site_is_saved_although_its_nodes_are_g
     played = prepared.play("fail_over", **OPENING)
     assert "cannot read the delivery host" in played.summary, played.output
     prepared.world.hosts[LANDING].alive = True
-    assert "save_former_production" in prepared.play("ship_backups").summary
     assert prepared.play("discover").code == 0
 
     saved = prepared.play("save_former_production")
     assert "NO_FORMER_PRODUCTION" in saved.codes
     assert f"too: {id_of(prepared, 'scheduled last key')}." in saved.summary, saved.output
     assert prepared.play("ship_backups").code == 0
+
+
+def test_the_old_site_is_shipped_when_it_answers_and_may_be_silent(replaced: GuideSite) -> None:
+    assert replaced.play("discover").code == 0
+    silent = replaced.play("ship_backups")
+    assert silent.code == 0 and "SOURCE_SKIPPED" in silent.summary, silent.output
+
+    assert replaced.write("new key")
+    replaced.bring_production_back()
+    replaced.world.clusters[replaced.production].keys["only there"] = {"kid": "only there"}
+    assert replaced.back_up("dc1-n1", "of the old site") and replaced.back_up("dr1", "of production")
+    replaced.wait(600)
+    played = replaced.play("ship_backups")
+    assert played.code == 0 and id_of(replaced, "of production"), played.output
+    assert f"The last is {id_of(replaced, 'of the old site')}" in played.summary
 
 
 def test_a_mistyped_name_does_not_restore_the_newest_backup(prepared: GuideSite) -> None:

@@ -82,14 +82,15 @@ def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, time
 
 
 def unshipped(result: Result, log: EventLog, known: Identities) -> tuple[Backup, ...] | None:
-    """Return deliveries that the store lacks, or None if no delivery host responds.
+    """Return deliveries that the store lacks, or None if none is known and no delivery host responds.
 
     They are sealed for the members that a run recorded when it started a backup, if they arrived after that.
 
     :param result: of ``backup_ship`` in check mode, which also fails if there is no delivery yet
     """
     listing = result.get("details") or result
-    if not listing.get("at_sources"):
+    left = [_read_waiting(entry) for entry in listing.get("waiting") or ()]
+    if not listing.get("at_sources") and not left:
         # The host has responded if the store doubts whose backups it has.
         return () if result.get("error_code") == "SHARED_DIRECTORY" else None
     started = log.last_backup_start
@@ -110,7 +111,18 @@ def unshipped(result: Result, log: EventLog, known: Identities) -> tuple[Backup,
             suspect=_suspect(entry),
         )
         found.append(delivery)
-    return tuple(found)
+    return (*found, *left)
+
+
+def _read_waiting(entry: Result) -> Backup:
+    """Return a delivery that shipping refuses, or has seen at a source that is silent now."""
+    return Backup(
+        number=0,
+        cluster=str(entry["fingerprint"]),
+        size=int(entry["bytes"]),
+        taken=backup_time.of_described(entry),
+        suspect="it was seen at its source, and could not be shipped",
+    )
 
 
 def delivery_problems(result: Result) -> tuple[Reason, ...]:

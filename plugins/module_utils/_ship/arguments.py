@@ -21,11 +21,14 @@ from .._store.manifest import path_problem
 from . import bucket_settings
 from .bucket import BucketEndpoint
 from .glob import Glob, split
+from .owners import FORMER
 from .sources import Source
 
 Options = t.Mapping[str, t.Any]
 #: By default, sshd allows ten logins at the same time (MaxStartups).
 MAX_WORKERS = 8
+#: Seconds to wait for a host that may have been lost in a disaster
+FORMER_SITE_TIMEOUT = 5.0
 
 
 def check(options: Options, logins: t.Mapping[str, Options], more: t.Iterable[str]) -> None:
@@ -135,9 +138,10 @@ def sources(options: Options) -> list[Source]:
             with contextlib.suppress(Refused):
                 matches = [match.path for match in Glob(LocalSession(), path, exclude).matches if not match.left]
             refuse_overlap(options["store"], path, *matches)
-        found.append(
-            Source(endpoint(source, options), path, source["layout"], hashes, skew, exclude, source["audit_log"])
-        )
+        named_for = frozenset(source.get("named_for") or ())
+        timeout = {"connect_timeout": FORMER_SITE_TIMEOUT} if named_for == {FORMER} else {}
+        host = endpoint(source, {**options, **timeout})
+        found.append(Source(host, path, source["layout"], hashes, skew, exclude, source["audit_log"], named_for))
     return found
 
 

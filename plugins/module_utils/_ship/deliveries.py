@@ -2,11 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Waits for the deliveries at the sources, and chooses those that are complete, sound and of this cluster."""
+"""Waits for the deliveries at the sources, and chooses those that are complete and sound, each with its cluster."""
 
 from __future__ import annotations
 
 import collections
+import functools
 import posixpath
 import time
 
@@ -23,6 +24,7 @@ from . import clocks, copied, loose_parts, owners
 from .arguments import refuse_bad_path
 from .history import History
 from .intake import Intake
+from .other_clusters import recall_cluster
 from .sources import UNSEEN, Delivery, Source
 
 #: Additional age (s) that a file needs to count as complete if the clock of its host is unknown.
@@ -70,16 +72,23 @@ class Arrivals:
         #: the delivery of the backup that was started for this run
         self.requested: Delivery | None = None
         log = run.store.ledger.chain().events
-        mine = self.options["cluster"]["fingerprint"]
+        self.mine: str = self.options["cluster"]["fingerprint"]
         state = EventLog(run.store.ledger.state().as_dict())
         self.production = state.production
         known = state, [event.data for event in log if event.kind == "shipped"]
         accept = self.options["accept"]
-        self.places = {
-            source: owners.Place(*known, mine, (source.endpoint.host, source.path), accept) for source in sources
+        named_anywhere = frozenset(kind for source in sources for kind in source.named_for)
+        self.places: dict[Source, owners.Place] = {}
+        for source in sources:
+            naming = owners.Naming(source.named_for, named_anywhere)
+            self.places[source] = owners.Place(*known, self.mine, (source.endpoint.host, source.path), accept, naming)
+        restores = [event for event in reversed(log) if event.kind == "restored"]
+        #: when each recovery was first restored
+        self.created = {
+            str(event.data.get("fingerprint")): event.data.get(ORIGIN, {}).get("time", event.time) for event in restores
         }
-        restores = (event for event in log if event.kind == "restored" and event.data.get("fingerprint") == mine)
-        self.created = next((event.data.get(ORIGIN, {}).get("time", event.time) for event in restores), "")
+        #: what was last recorded of a cluster
+        self.recall = functools.lru_cache(None)(functools.partial(recall_cluster, log))
         resets = [event for event in log if event.kind == "trial_reset" and event.data.get("called_off")]
         #: when each recovery was called off
         self.called_off = {
@@ -94,8 +103,7 @@ class Arrivals:
     def collect(self) -> list[Delivery]:
         """Return the deliveries to ship and those that are stored already, oldest first."""
         self._await_backup()
-        if not any(self.listed.values()) and not self.run.reasons:
-            self._report_empty_sources()
+        self._report_missing_backups()
         selected: list[Delivery] = []
         for source in self.listed:
             self._find_copies(source)
@@ -104,11 +112,28 @@ class Arrivals:
         for source, found in self.listed.items():
             as_last_seen = {delivery.name: delivery for delivery in (*found, *quiet) if delivery.source is source}
             loose_parts.refuse(as_last_seen.values(), {*self.history.stored, *self.history.gone})
-        sound = [delivery for delivery in _merged(quiet) if self.run.passes(delivery.reasons)]
+        sound = [delivery for delivery in _merged(quiet) if self._is_sound(delivery)]
         sound.sort(key=self._order)
         if self.options["snapshot_started"]:
             self._find_requested(sound)
-        return [delivery for delivery in sound if self._is_known_as_ours(delivery) or self._is_ours(delivery)]
+        return [delivery for delivery in sound if self._is_known_as_ours(delivery) or self._has_owner(delivery)]
+
+    def find_owner(self, delivery: Delivery) -> str:
+        """Return the cluster under which a delivery is filed."""
+        may_be_requested = delivery is self.requested or self.is_later(delivery)
+        if may_be_requested or not delivery.source.named_for:
+            return self.mine
+        return self.places[delivery.source].find_owner(self.written(delivery).earliest, self.created)
+
+    def is_required(self, delivery: Delivery) -> bool:
+        """Return whether the run fails without a delivery. What a lost site has left half written must not stop it."""
+        return self.find_owner(delivery) == self.mine and not self.places[delivery.source].is_spare
+
+    def _is_sound(self, delivery: Delivery) -> bool:
+        if not delivery.reasons:
+            return True
+        with self.run.warning_unless(self.is_required(delivery)):
+            return self.run.passes(delivery.reasons)
 
     def clock(self, source: Source) -> clocks.Clock:
         host = source.endpoint.host
@@ -149,12 +174,35 @@ class Arrivals:
         """Return whether a delivery is in the store already, or is the one that this run has requested."""
         return delivery.key in self.history.stored or delivery is self.requested
 
-    def _report_empty_sources(self) -> None:
-        """Add the reason SOURCE_EMPTY, which names an excluded path if there is one."""
-        excluded = [path for source in self.sources for path in source.excluded]
+    def _report_missing_backups(self) -> None:
+        """Add a reason if this cluster has no source, or if all of them are empty."""
+        foreign = [source for source in self.sources if source.named_for and self.places[source].is_foreign]
+        own = [source for source in self.sources if source not in foreign and not self.places[source].is_spare]
+        if self.run.reasons or any(self.listed.get(source) for source in own):
+            return
+        if foreign and not own:
+            self.run.reasons.append(owners.refuse_foreign_places([source.label for source in foreign]))
+            return
+        excluded = [path for source in own for path in source.excluded]
         hint = f" ({len(excluded)} skipped by exclude, the first is {excluded[0]})" if excluded else ""
-        message = f"No backup was found at {', '.join(source.label for source in self.sources)}{hint}."
-        self.run.reasons.add("SOURCE_EMPTY", message, "Check the path, and whether the backup job of DSM has run.")
+        message = f"No backup was found at {', '.join(source.label for source in own or self.sources)}{hint}."
+        # A recovery makes no backups until clients are redirected to it.
+        has_begun = any(manifest.fingerprint == self.mine for manifest in self.history.manifests)
+        if not has_begun and any(map(self._is_active, foreign)):
+            self.run.notes.append(f"SOURCE_EMPTY: {message}")
+        else:
+            remedy = "Check the path, and whether the backup job of DSM has run."
+            self.run.reasons.add("SOURCE_EMPTY", message, remedy)
+
+    def _is_active(self, foreign: Source) -> bool:
+        """Return whether the cluster that a source belongs to runs, or has made a new delivery."""
+        has_delivered = any(delivery.key not in self.history.complete for delivery in self.listed.get(foreign, ()))
+        return has_delivered or time.time() <= self.history.ran_until(self.places[foreign].rival)
+
+    def _count_members(self, delivery: Delivery) -> int:
+        owner = self.find_owner(delivery)
+        cluster = self.options["cluster"] if owner == self.mine else self.recall(owner)
+        return len(cluster["members"])
 
     def _largest(self, host: str, name: str, size: int) -> int:
         directory = host, posixpath.dirname(name)
@@ -166,7 +214,6 @@ class Arrivals:
         refuse_bad_path(source.path)
         found = source.deliveries(*only)
         self.history.look_up({delivery.name for delivery in found})
-        members = len(self.options["cluster"]["members"])
         capacity = self.run.store.capacity()
         for delivery in sorted(found, key=lambda delivery: -delivery.size):
             # Earlier releases counted checksum files for the key.
@@ -175,7 +222,7 @@ class Arrivals:
             largest = self._largest(source.endpoint.host, delivery.name, delivery.size)
             if not any(reason.hard for reason in delivery.reasons):
                 delivery.refuse_small({delivery.name: delivery.size}, largest)
-            if source.layout == "per_node" and delivery.parts < members:
+            if source.layout == "per_node" and delivery.parts < (members := self._count_members(delivery)):
                 delivery.refuse(
                     "PARTS_MISSING", f"{delivery.name} has {delivery.parts} parts, the cluster has {members} members"
                 )
@@ -236,7 +283,7 @@ class Arrivals:
         while True:
             may_wait = self.options["snapshot_started"] and time.monotonic() <= self.deadline
             for source in before or self.sources:
-                with self.run.attempt(f"{source.label}: "):
+                with self.run.warning_unless(self.places[source].is_required), self.run.attempt(f"{source.label}: "):
                     try:
                         self.listed[source] = self._list(source)
                     except DsmError as error:
@@ -244,7 +291,8 @@ class Arrivals:
                         if not (may_wait and may_be_restarting):
                             raise
                         self.listed[source] = before[source]
-            if not may_wait or not self.listed or self._requested_has_arrived():
+            may_arrive = any(self.places[source].is_required for source in self.listed)
+            if not may_wait or not may_arrive or self._requested_has_arrived():
                 return
             before = self.listed
             self.listed = {}
@@ -276,7 +324,7 @@ class Arrivals:
             watched = young
             young = []
             for source in dict.fromkeys(delivery.source for delivery in watched):
-                with self.run.attempt(f"{source.label}: "):
+                with self.run.warning_unless(self.places[source].is_required), self.run.attempt(f"{source.label}: "):
                     settled, unsettled = self._list_again(source, watched)
                     done += settled
                     young += unsettled
@@ -369,12 +417,19 @@ class Arrivals:
         if requested.source.clock_skew is None and requested.newest and was_seen_to_arrive and not is_plausible:
             requested.source.clock_skew = requested.newest - now
 
-    def _is_ours(self, delivery: Delivery) -> bool:
-        """Return whether a new delivery is shipped for this cluster. See also :mod:`.doubts`."""
+    def _has_owner(self, delivery: Delivery) -> bool:
+        """Return whether a new delivery can be filed under a cluster. See also :mod:`.doubts`."""
         place = self.places[delivery.source]
         if self.options["identify_argv"]:
             return True
-        if why := place.why_not(self.written(delivery).earliest, self.created):
+        if place.is_spare:
+            why = "that place is for a recovery, and this store knows of none"
+            self.run.notes.append(f"SOURCE_SKIPPED: {delivery.name} is left at the source: {why}.")
+            return False
+        if self.find_owner(delivery) != self.mine:
+            return True
+        why = place.why_not(self.written(delivery).earliest, self.created.get(self.mine, ""))
+        if why and not delivery.source.named_for:
             self.run.notes.append(f"SHARED_DIRECTORY: {delivery.name} is left at the source: {why}.")
             return False
         return self.run.passes(place.doubt(delivery.name))

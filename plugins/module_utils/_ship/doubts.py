@@ -41,7 +41,7 @@ class Doubts:
     def about(self, delivery: Delivery, content: str) -> list[Problem]:
         """Return why a delivery with this content may be a backup of another cluster."""
         is_vouched_for = self._options["identify_argv"] or suspects.IN_DOUBT in codes(self._options["accept"])
-        if is_vouched_for:
+        if is_vouched_for or self._arrivals.find_owner(delivery) != self._mine:
             return []
         if delivery is self._arrivals.requested:
             why = self._about_requested(delivery, content)

@@ -30,6 +30,7 @@ _NEWEST = 48
 _MOST_UNFIT = 1000
 #: For each name, the time (s) at which it has ended, or None while it lasts
 Ends = t.Dict[str, t.Optional[int]]
+_Row = t.TypeVar("_Row")
 
 
 class Extent(t.NamedTuple):
@@ -44,6 +45,15 @@ class Extent(t.NamedTuple):
         """Return whether a delivery of the same name is smaller, and has no file with another time."""
         is_as_old = self.oldest <= delivery.oldest and 0 < delivery.newest <= self.newest
         return is_as_old and _core_size(delivery) < self.size
+
+
+class Waiting(t.NamedTuple):
+    """A delivery that was seen, and not stored."""
+
+    fingerprint: str
+    earliest: int
+    latest: int
+    size: int
 
 
 class History:
@@ -66,7 +76,7 @@ class History:
         #: digests of deliveries that the store already had under another name or time. If lost, they are fetched again.
         self._repeated = _texts(note.get("deliveries"))
         #: those of them that a deletion can leave a part of, by host and name
-        self._extents = _extents(note.get("extents"))
+        self._extents = _read_rows(note.get("extents"), Extent)
         #: deliveries whose content was refused, each with the code of the reason
         self.unfit = _texts(note.get("unfit"))
         #: schedules of the backups, and clusters that ran beside production, each with the time until which it did
@@ -74,6 +84,8 @@ class History:
         self._running = _numbers(note.get("running"))
         #: seconds by which the clock of each host was ahead when it was last measured
         self.clocks = {host: skew for host, skew in _numbers(note.get("clocks")).items() if skew is not None}
+        #: for each source, the newest delivery that its last shipment has left there
+        self.waiting = _read_rows(note.get("waiting"), Waiting)
         self._noted = self._note()
         names = store.backup_names()
         records = store.ledger.state().backups
@@ -246,6 +258,7 @@ class History:
             "schedules": self._schedules,
             "running": self._running,
             "clocks": dict(self.clocks),
+            "waiting": dict(self.waiting),
         }
 
 
@@ -281,10 +294,10 @@ def _core_size(delivery: Delivery) -> int:
     return sum(item.attributes.size for item in delivery.core)
 
 
-def _extents(table: object) -> dict[str, Extent]:
+def _read_rows(table: object, kind: t.Callable[[str, int, int, int], _Row]) -> dict[str, _Row]:
     rows = table.items() if isinstance(table, dict) else ()
     form = [str, int, int, int]
-    return {place: Extent(*row) for place, row in rows if isinstance(row, list) and list(map(type, row)) == form}
+    return {place: kind(*row) for place, row in rows if isinstance(row, list) and list(map(type, row)) == form}
 
 
 def _texts(table: object) -> dict[str, str]:

@@ -93,6 +93,16 @@ class Intake:
                     replace(reason, message=about + reason.message, remedy=reason.remedy or error.remedy)
                 )
 
+    @contextlib.contextmanager
+    def warning_unless(self, is_required: bool) -> t.Iterator[None]:
+        """Turn the reasons that a block reports into notes, unless the run depends on that block."""
+        before = len(self.reasons)
+        yield
+        if not is_required:
+            for reason in self.reasons[before:]:
+                self.notes.append(f"SOURCE_SKIPPED: {reason.message} ({reason.code}; production does not depend on it)")
+            del self.reasons[before:]
+
     def _disk_failure(self, error: OSError) -> Refused:
         path = str(error.filename or self.store.path)
         if error.errno in disk.FULL:

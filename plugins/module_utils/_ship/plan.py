@@ -13,7 +13,6 @@ import posixpath
 import typing as t
 
 from .._base.names import host_pattern, spellings
-from .._base.offers import adding
 from .._base.reasons import Reason, Reasons
 from .._cluster.event_log import EventLog, names_of
 from .._cluster.log_records import (
@@ -22,11 +21,11 @@ from .._cluster.log_records import (
 )
 from .._store.suspects import IN_DOUBT
 from . import bucket_settings
-from .owners import Place
+from .owners import Place, refuse_foreign_places
 
 Result = t.Mapping[str, t.Any]
 #: Notes of a shipment that begin with these codes are repeated in its summary.
-_IN_SUMMARY = ("SOURCE_SKIPPED", "SUSPECT", "CLOCK_SKEW", "PARTS_MISSING")
+_IN_SUMMARY = ("SOURCE_SKIPPED", "SOURCE_EMPTY", "FORMER_PRODUCTION_DELIVERS", "SUSPECT", "CLOCK_SKEW", "PARTS_MISSING")
 _OPENS = {
     "golden": "can open it (taken while it was a member)",
     "proved": "has opened it",
@@ -150,6 +149,8 @@ def sources(
 ) -> dict[str, t.Any]:
     """The sources of the cluster with ``fingerprint`` (by default production), without those of other clusters.
 
+    Sources from :mod:`.known_sources` all stay, because the module files each of their deliveries under its cluster.
+
     :param given: sources as the inventory has them; one without an address is a directory of the store itself
     :param hosts: the hosts that Ansible manages
     :param login: options that every source at an address has in common
@@ -180,7 +181,7 @@ def sources(
             used.append(source)
         option = _option(source, login)
         skipped = [other for other in skipped if other != option]
-        if place.is_foreign:
+        if place.is_foreign and not source.get("named_for"):
             foreign_places.append(shown)
             skipped.append(option)
             continue
@@ -196,7 +197,7 @@ def sources(
         "places": places,
         "managed": list(managed.values()),
         "used": used,
-        "reasons": [_no_source_left(foreign_places).as_dict()] if all_are_foreign else [],
+        "reasons": [refuse_foreign_places(foreign_places).as_dict()] if all_are_foreign else [],
         "skipped": skipped,
     }
 
@@ -209,18 +210,6 @@ def _measured_at(host: str, hashes: Result | None, skews: Result | None) -> dict
     if skews and host in skews:
         measured["clock_skew"] = skews[host]
     return measured
-
-
-def _no_source_left(foreign_places: t.Sequence[str]) -> Reason:
-    """Return the refusal for a cluster whose sources all belong to another one."""
-    take_over = adding("If it has taken over that place, add", dsm_accept="SHARED_DIRECTORY")
-    return Reason(
-        "FORMER_PRODUCTION_DELIVERS",
-        f"only another cluster has delivered to {', '.join(foreign_places)}, and this one delivers to another place",
-        "set dsm_recovery_sources to where it delivers, and run ship_backups from a controller, which also "
-        f"corrects the timers of the store. {take_over.text}",
-        offers=(take_over,),
-    )
 
 
 def place_of(source: Result) -> tuple[str, str]:
@@ -237,6 +226,8 @@ def _option(source: Result, login: Result) -> dict[str, t.Any]:
         option.update(login, host=source["address"], port=_port(source), user=source.get("user"))
     if source.get("audit_log"):
         option["audit_log"] = source["audit_log"]
+    if source.get("named_for"):
+        option["named_for"] = source["named_for"]
     if source.get("bucket"):
         option["bucket"] = source["bucket"]
     if isinstance(source.get("bucket"), t.Mapping) and login.get("known_hosts"):

@@ -117,13 +117,11 @@ class Screening:
         return list(suspects.differences(_of_delivery(delivery, heads), self._before(delivery.source), self._names))
 
     def _of(self, source: Source) -> list[Manifest]:
-        """Return the trusted backups that this cluster has delivered to a source, oldest first."""
+        """Return the trusted backups that the cluster of a source has delivered there, oldest first."""
         if source not in self._trusted:
-            own = (
-                manifest
-                for manifest in self._history.trusted
-                if manifest.fingerprint == self._options["cluster"]["fingerprint"]
-            )
+            place = self._arrivals.places[source]
+            cluster = place.rival if place.is_foreign and source.named_for else self._arrivals.mine
+            own = (manifest for manifest in self._history.trusted if manifest.fingerprint == cluster)
             at = source.endpoint.host, source.path
             self._trusted[source] = [manifest for manifest in own if owners.is_from(manifest.source, *at)]
         return self._trusted[source]

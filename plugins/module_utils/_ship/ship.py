@@ -40,10 +40,10 @@ from .._store.freshness import schedule_of, scheduled_start
 from .._store.manifest import BACKUP_ID, FileEntry, Manifest, Sealed
 from .._store.space import Room, fitting, with_headroom
 from .._store.store import ClusterStore, identities
-from . import arguments, clocks, loose_parts, owners, skipped, staged_names, sums
+from . import arguments, clocks, loose_parts, other_clusters, owners, skipped, staged_names, sums
 from .deliveries import Arrivals, shown
 from .doubts import Doubts
-from .history import History
+from .history import History, Waiting
 from .intake import Intake, Unfit, read_note
 from .screening import Screening
 from .sources import OVER_LIMIT_REMEDY, Delivery, Source
@@ -87,7 +87,14 @@ def ship(options: arguments.Options, write: bool, identify: Identify) -> tuple[b
         for source, found in run.arrivals.listed.items()
         if not write
     ]
-    returns = run.finish("The transfer", "SHIP_INCOMPLETE", excluded=excluded, at_sources=listed, ahead_of_time=[])
+    returns = run.finish(
+        "The transfer",
+        "SHIP_INCOMPLETE",
+        excluded=excluded,
+        at_sources=listed,
+        ahead_of_time=[],
+        waiting=run.list_waiting(),
+    )
     return run.changed, returns
 
 
@@ -142,6 +149,10 @@ class Shipment(Intake):
         self.arrivals = Arrivals(self, sources, self.history)
         self.cluster = {**options["cluster"], "members": [_member(node) for node in options["cluster"]["members"]]}
         self.observed = [event for event in store.ledger.chain().events if event.kind == "observed_members"]
+        #: the new backups of this run
+        self.filed: dict[Delivery, Manifest] = {}
+        #: the keys of the deliveries that this run has stored, or has found in the store
+        self.settled: set[str] = set()
 
     def go(self) -> None:
         """Ship the new backups, oldest first, so that each is compared with those before it."""
@@ -153,15 +164,18 @@ class Shipment(Intake):
         self.doubts = Doubts(self.options, self.history, self.arrivals, unasked)
         self.suspect: list[Manifest] = []
         ids = self._admit(self._worth_the_room(new))
-        for delivery in found:
-            with self.attempt(f"{delivery.source.label}: "):
+        for delivery in sorted(found, key=self._may_repeat_the_requested):
+            with self.warning_unless(self.arrivals.is_required(delivery)), self.attempt(f"{delivery.source.label}: "):
                 if delivery in ids:
                     with self._remembering_unfit(delivery), self._leaving_archived(delivery, ids[delivery]):
                         self.bring(delivery, ids[delivery])
+                    self.settled.add(delivery.key)
                 elif delivery.key in self.history.stored:
                     self._report(delivery, self.history.stored[delivery.key], already=True)
                     self._check_late_sums(delivery, self.history.stored[delivery.key])
         self._report_suspects()
+        self._report_other_clusters()
+        self._note_waiting()
         self._note_clocks()
         if self.write:
             with self.attempt():
@@ -169,6 +183,45 @@ class Shipment(Intake):
         is_as_observed = bool(self.observed) and self.observed[-1].data == self.cluster
         if self.cluster["members"] and self.history.manifests and not is_as_observed:
             self.record(("observed_members", self.store.identity.cluster_id, self.cluster))
+
+    def _may_repeat_the_requested(self, delivery: Delivery) -> bool:
+        """Return whether a delivery has to wait for the requested one, whose manifest has more facts."""
+        return self.arrivals.requested is not None and _look_alike(delivery, self.arrivals.requested)
+
+    def _report_other_clusters(self) -> None:
+        groups: dict[tuple[Source, str], list[Manifest]] = {}
+        for delivery, manifest in self.filed.items():
+            if manifest.fingerprint not in (self.arrivals.mine, self.arrivals.production):
+                groups.setdefault((delivery.source, manifest.fingerprint), []).append(manifest)
+        for (source, _cluster), filed in groups.items():
+            other_clusters.report_backups(self, self.history, source, filed)
+
+    def _note_waiting(self) -> None:
+        """Note the newest delivery that stays at each source, so that a failover knows of it if its host is lost."""
+        for source, found in self.arrivals.listed.items():
+            if not source.named_for:
+                continue
+            self.history.waiting.pop(source.label, None)
+            if last := next(filter(self._is_waiting, reversed(found)), None):
+                earliest, latest = (int(min(end, time.time())) for end in self.arrivals.written(last))
+                self.history.waiting[source.label] = Waiting(
+                    self.arrivals.find_owner(last), earliest, latest, last.size
+                )
+
+    def _is_waiting(self, delivery: Delivery) -> bool:
+        is_stored = delivery.key in self.settled or delivery.key in self.history.complete
+        is_no_backup = not delivery.size or any(reason.code == "TOO_SMALL" for reason in delivery.reasons)
+        if is_stored or is_no_backup or self.history.whole_of(delivery):
+            return False
+        # One that grew after it was listed is stored with another key.
+        return not any((filed.source, filed.name) == (delivery.source, delivery.name) for filed in self.filed)
+
+    def list_waiting(self) -> list[dict[str, t.Any]]:
+        """Return the result ``waiting``. For a silent source, that is what the last shipment has seen."""
+        found = filter(None, (self.history.waiting.get(source.label) for source in self.arrivals.sources))
+        return [
+            {"fingerprint": one.fingerprint, "taken": [one.earliest, one.latest], "bytes": one.size} for one in found
+        ]
 
     def _note_circumstances(self) -> None:
         """Note the schedule, and the clusters that run beside production. Later deliveries may stem from this time."""
@@ -180,6 +233,7 @@ class Shipment(Intake):
 
     def bring(self, delivery: Delivery, backup_id: str) -> None:
         """Transfer, check, publish and record one backup."""
+        self._add_generation(self.arrivals.find_owner(delivery))
         expected = self._manifest(
             delivery, backup_id, {item.path: delivery.hashes.get(item.source, "") for item in delivery.items}
         )
@@ -216,12 +270,26 @@ class Shipment(Intake):
         self.record(("shipped", backup_id, events.shipped_data(manifest)))
         sums.keep(Path(self.store.backups_path, backup_id), beside)
 
+    def _add_generation(self, fingerprint: str) -> None:
+        """Add a cluster of the event log to ``store.json``, before its first backup is stored."""
+        if self.write and not self.store.identity.generation_of(fingerprint):
+            opened = ClusterStore.open(
+                self.store.root,
+                fingerprint,
+                uid="",
+                members=[],
+                run_id=self.options["run_id"],
+                new_cluster=False,
+                create=True,
+            )
+            self.store.identity = opened.identity
+
     def _with_doubts(self, delivery: Delivery, manifest: Manifest) -> Manifest:
         """Return a manifest as suspect if another cluster may have made the backup. Warns if that is switched off."""
         doubts = self.doubts.about(delivery, manifest.content)
         rival = self.arrivals.places[delivery.source].rival
         is_identified = delivery is self.arrivals.requested or self.identify
-        if rival and not doubts and not is_identified:
+        if rival and manifest.fingerprint == self.arrivals.mine and not doubts and not is_identified:
             self.notes.append(
                 f"SHARED_DIRECTORY: {delivery.name} counts as a backup of this cluster by its time alone. Cluster "
                 f"{rival[:16]} has delivered there, too, and must stay switched off. {owners.REMEDY}"
@@ -298,7 +366,8 @@ class Shipment(Intake):
             remedy = suspects.remedy(self.store.root, self.store.identity.cluster_id, last.id, last.suspect)
             # A run that requests backups goes on until one is beyond doubt.
             is_repeated = problem_codes == (suspects.IN_DOUBT,) and self.arrivals.requested
-            if is_repeated or self.passes([Reason("SUSPECT", what, remedy, hard=False)]):
+            are_of_others = all(manifest.fingerprint != self.arrivals.mine for manifest in alike)
+            if is_repeated or are_of_others or self.passes([Reason("SUSPECT", what, remedy, hard=False)]):
                 self.notes.append(f"SUSPECT: {what}")
 
     def _note_clocks(self) -> None:
@@ -381,7 +450,7 @@ class Shipment(Intake):
         """Return whether the store has these files already, or had this content until retention deleted it."""
         if delivery is self.arrivals.requested:
             return False
-        if stored := self.history.same(manifest.content):
+        if stored := self.history.same(manifest.content) or self._find_twin(delivery, manifest):
             what = f"the same as {stored.id}"
         elif manifest.digest in self.history.deleted:
             what = "a backup that was deleted from the store earlier"
@@ -395,6 +464,11 @@ class Shipment(Intake):
         if self.write:
             self.history.remember(delivery, (stored or manifest).digest)
         return True
+
+    def _find_twin(self, delivery: Delivery, manifest: Manifest) -> Manifest | None:
+        """Return the backup that this run has made of the same files, which it has reached through another source."""
+        alike = (filed for other, filed in self.filed.items() if _look_alike(delivery, other))
+        return next((filed for filed in alike if self.write and filed.content == manifest.content), None)
 
     def _check_number_of_files(self, delivery: Delivery, manifest: Manifest) -> None:
         """Warn if a new backup has fewer files than each of those before it."""
@@ -484,21 +558,22 @@ class Shipment(Intake):
     # -- what is recorded about a backup ----------------------------------------------------------------------------
     def _manifest(self, delivery: Delivery, backup_id: str, sha256: t.Mapping[str, str]) -> Manifest:
         """Return the manifest of a delivery whose files have these hashes. Its structure is not checked yet."""
-        fingerprint = self.cluster["fingerprint"]
+        fingerprint = self.arrivals.find_owner(delivery)
+        cluster = self._describe_cluster(fingerprint)
         generation = self.store.identity.generation_of(fingerprint)
         head = self.store.ledger.chain().head
         snapshot_source = self._snapshot_source(delivery)
         written = self.arrivals.written(delivery)
         skew = self.arrivals.clock_skew(delivery)
         # After an upgrade, a backup may be older than it. A wrong release would hide the backup to go back with.
-        release_is_unsure = self._may_have_another_release(written.earliest) and snapshot_source != "observed"
+        release_is_unsure = self._may_have_another_release(cluster, written.earliest) and snapshot_source != "observed"
         accepted = {reason.code for reason in delivery.reasons}
         if suspects.is_audit_log(delivery.name):
             # The path of the source has asked for such names.
             accepted.add("AUDIT_LOG")
         if (delivery.source, delivery.name) in self.arrivals.copies:
             accepted.add(backup_time.COPIED)
-        sealed_for = [Sealed(**{**node, "joined_at": node["joined_at"] or None}) for node in self.options["sealed_for"]]
+        sealed_for = [Sealed(**{**node, "joined_at": node["joined_at"] or None}) for node in cluster["sealed_for"]]
         files = [FileEntry(path, stat.size, stat.mtime, sha256[path]) for _source, path, stat in delivery.items]
         manifest = Manifest(
             cluster_id=self.store.identity.cluster_id,
@@ -508,8 +583,8 @@ class Shipment(Intake):
             sequence=int(backup_id.split("-")[0]),
             published_at=utc_text(time.time()),
             run_id=self.options["run_id"],
-            version="" if release_is_unsure else self.cluster["version"],
-            members=tuple(self.cluster["members"]),
+            version="" if release_is_unsure else cluster["version"],
+            members=tuple(cluster["members"]),
             snapshot_started=None if snapshot_source == "unknown" else self.options["snapshot_started"],
             snapshot_source=snapshot_source,
             sealed_for=tuple(sealed_for),
@@ -531,13 +606,24 @@ class Shipment(Intake):
             started = started or utc_text(min(written.earliest, time.time()))
         return _with_assumed_start(manifest, started, written.earliest)
 
+    def _describe_cluster(self, fingerprint: str) -> dict[str, t.Any]:
+        """Return the release, the members and the sealed copies of the cluster that made a backup."""
+        if fingerprint == self.arrivals.mine:
+            return {**self.cluster, "sealed_for": self.options["sealed_for"]}
+        recorded = self.arrivals.recall(fingerprint)
+        sealed_for = [{**node, "member": False} for node in recorded["sealed_for"] or self.options["sealed_for"]]
+        return {**recorded, "members": list(map(_member, recorded["members"])), "sealed_for": sealed_for}
+
     def _scheduled_start(self, delivery: Delivery, written: float) -> str | None:
         """Return the last scheduled time before a delivery was written, unless that is the time of another backup."""
         schedule = schedule_of(self.options["cron_schedule"])
         if not schedule or not delivery.newest or written > time.time() + MAX_SKEW:
             return None
         started = scheduled_start(schedule, written)
-        is_taken = any(other.snapshot_started == started for other in self.history.manifests)
+        owner = self.arrivals.find_owner(delivery)
+        is_taken = any(
+            (other.fingerprint, other.snapshot_started) == (owner, started) for other in self.history.manifests
+        )
         return None if is_taken else started
 
     def _snapshot_source(self, delivery: Delivery) -> str:
@@ -547,12 +633,12 @@ class Shipment(Intake):
             return "unknown"
         return "attested" if self.options["there_before"] is None else "observed"
 
-    def _may_have_another_release(self, written: float) -> bool:
+    def _may_have_another_release(self, cluster: arguments.Options, written: float) -> bool:
         """Return whether the cluster had another DSM release at its last record before a time, or at a later one."""
-        records = [event for event in self.observed if event.data.get("fingerprint") == self.cluster["fingerprint"]]
+        records = [event for event in self.observed if event.data.get("fingerprint") == cluster["fingerprint"]]
         earlier = sum(utc_seconds(event.time) <= written for event in records)
         releases = [str(event.data.get("version") or "") for event in records[max(0, earlier - 1) :]]
-        return any(versions.differ(release, self.cluster["version"]) for release in releases)
+        return any(versions.differ(release, cluster["version"]) for release in releases)
 
     def _origin(self, delivery: Delivery, clock_skew: int | None) -> dict[str, t.Any]:
         """Return the field ``source`` of a manifest: where the delivery came from, and what was known of it there."""
@@ -569,6 +655,8 @@ class Shipment(Intake):
     def _report(self, delivery: Delivery, manifest: Manifest, already: bool) -> None:
         if already and self.options["brief"]:
             return
+        if not already:
+            self.filed[delivery] = manifest
         if manifest.suspect and not already:
             self.suspect.append(manifest)
         backup = describe(manifest)
@@ -597,6 +685,14 @@ def _with_start(manifest: Manifest, started: str) -> Manifest:
     """Add a start of the snapshot that no run has observed."""
     sealed_for = tuple(replace(node, member=False) for node in manifest.sealed_for)
     return replace(manifest, snapshot_started=started, snapshot_source="attested", sealed_for=sealed_for)
+
+
+def _look_alike(one: Delivery, other: Delivery) -> bool:
+    """Return whether two sources list a delivery with the same name, size and time. They may be one directory."""
+    if one.source is other.source or not one.source.named_for:
+        return False
+    has_same_name = posixpath.basename(one.name) == posixpath.basename(other.name)
+    return has_same_name and (one.size, one.newest) == (other.size, other.newest)
 
 
 def _wanted_room(delivery: Delivery) -> tuple[str, str, str, Room]:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Looks at the sources that only another cluster has delivered to. DSM may have been told to deliver there again."""
+"""Looks at the option ``skipped_sources``. DSM may have been told to deliver there again."""
 
 from __future__ import annotations
 
@@ -17,11 +17,9 @@ from .deliveries import Arrivals
 from .history import History
 from .intake import Intake
 
-#: Seconds to wait for such a host, which may have been lost in the disaster
-_TIMEOUT = 5.0
 _REMEDY = (
     f"If this cluster delivers there now, accept that once: {command('ship_backups', dsm_accept='SHARED_DIRECTORY')}. "
-    "Otherwise a replaced cluster still runs: switch it off, and take a new backup with -e dsm_backup_now=true."
+    f"Otherwise see which clusters run: {command('cluster_status')}"
 )
 
 
@@ -32,7 +30,7 @@ def report(run: Intake, history: History, arrivals: Arrivals) -> None:
     own = [manifest for manifest in history.manifests if manifest.fingerprint == run.options["cluster"]["fingerprint"]]
     times = [of_manifest(manifest).latest for manifest in own]
     times += [arrivals.written(delivery).latest for found in arrivals.listed.values() for delivery in found]
-    timeout = min(run.options["connect_timeout"], _TIMEOUT)
+    timeout = min(run.options["connect_timeout"], arguments.FORMER_SITE_TIMEOUT)
     options = {**run.options, "sources": run.options["skipped_sources"], "connect_timeout": timeout}
     for source in arguments.sources(options):
         with contextlib.suppress(DsmError), contextlib.closing(source.link):

@@ -78,6 +78,8 @@ class Source:
     clock_skew: int | None = None
     exclude: tuple[str, ...] = sidecar_files.EXCLUDE
     shared_with_audit_log: bool = False
+    #: see :class:`owners.Naming`. If it is empty, deliveries of other clusters stay at the source.
+    named_for: frozenset[str] = frozenset()
 
     def __post_init__(self) -> None:
         self.link = Link(self.endpoint)

@@ -58,6 +58,10 @@ argument_specs:
           bucket:
             description: The bucket that C(path) is in, in place of a host. See C(docs/buckets.md).
             type: dict
+          named_for:
+            description: Private data from the playbooks, which can change at any time.
+            type: list
+            elements: str
           audit_log:
             description: Whether backups of the audit log are delivered to the same place.
             type: bool

@@ -13,8 +13,7 @@ __backup_ship_from: >-
   {{ backup_ship_sources | kmsops.fortanix_dsm.dsm_ship_sources(
        groups['all'], login={'key_file': backup_ship_key_file, 'known_hosts': backup_ship_known_hosts},
        hashes=__backup_ship_hashes | default({}), skews=__backup_ship_skews | default({}), folded=witnesses_ledger.folded | default({}),
-       fingerprint=__backup_ship_seen.fingerprint | default(''), accept=[backup_ship_accept] | select | flatten(levels=1),
-       former=__backup_ship_former | default([])) }}
+       fingerprint=__backup_ship_seen.fingerprint | default(''), accept=[backup_ship_accept] | select | flatten(levels=1)) }}
 # The backups on the delivery hosts before the new backup was started. Not used if a running backup was joined, because it may
 # have been delivered before the list was made. If a backup was discarded and started again, the list counts as unknown.
 __backup_ship_looks_before: >-

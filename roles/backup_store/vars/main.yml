@@ -130,7 +130,7 @@ __backup_store_timer_paths:
   dsm_store_key_file: "{{ backup_store_key_file }}"
   dsm_store_known_hosts: "{{ backup_store_known_hosts }}"
   dsm_store_metrics: "{{ backup_store_metrics }}"
-  dsm_pull_sources: "{{ backup_store_sources }}"
+  dsm_pull_sources: "{{ __backup_store_known_sources | default(backup_store_sources) }}"
 # The systemd units, and the inventory and Ansible settings of the timer jobs.
 __backup_store_timer_files: >-
   {{ [{'path': __backup_store_timer_inventory, 'template': 'timer_inventory.yml.j2'},

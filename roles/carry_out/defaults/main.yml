@@ -8,7 +8,7 @@ carry_out_store: "{{ __dsm_options.carry_out_store | default('', true) or groups
 carry_out_store_datacenter: >-
   {{ __dsm_options.carry_out_store_datacenter | default(hostvars[carry_out_store].dsm_datacenter, true) | default('', true) | string }}
 carry_out_sources: >-
-  {{ groups[__carry_out_sources_group] | default([]) | kmsops.fortanix_dsm.dsm_sources(hostvars) + __carry_out_recovery_sources }}
+  {{ groups[__carry_out_sources_group] | default([]) | kmsops.fortanix_dsm.dsm_sources(hostvars) }}
 carry_out_production: "{{ __dsm_options.carry_out_production | default([], true) }}"
 carry_out_confirm: "{{ 'dsm_confirm' | kmsops.fortanix_dsm._setting | string | trim }}"
 carry_out_accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting | kmsops.fortanix_dsm.dsm_codes }}"
@@ -18,7 +18,7 @@ carry_out_staging: "{{ __dsm_options.carry_out_staging | default('/var/lib/kmsop
 carry_out_host_key_file: "{{ __dsm_options.carry_out_host_key_file | default('/etc/ssh/ssh_host_ed25519_key.pub', true) }}"
 carry_out_forbidden_paths: >-
   {{ __dsm_options.carry_out_forbidden_paths
-     | default(carry_out_sources | map(attribute='path') | map('regex_replace', '/[^/]*[*?\\[].*$', '') | list) }}
+     | default((carry_out_sources + __carry_out_recovery_sources) | map(attribute='path') | map('regex_replace', '/[^/]*[*?\\[].*$', '') | list) }}
 carry_out_prove_timeout: "{{ __dsm_options.carry_out_prove_timeout | default(300) }}"
 carry_out_isolate_become: "{{ __dsm_options.carry_out_isolate_become | default(false) }}"
 carry_out_join_timeout: "{{ __dsm_options.carry_out_join_timeout | default(3600) }}"

@@ -16,7 +16,10 @@
     __carry_out_service_name: "{{ 'dsm_service_name' | kmsops.fortanix_dsm._setting | trim }}"
     # Any node of the inventory may belong to a production that still runs.
     __carry_out_nodes: "{{ (__carry_out_known + carry_out_hosts) | unique }}"
-    __carry_out_sources: "{{ carry_out_sources }}"
+    __carry_out_sources: >-
+      {{ carry_out_sources | kmsops.fortanix_dsm._merge_sources(
+           __carry_out_recovery_sources, 'dsm_former_sources' | kmsops.fortanix_dsm._setting, carry_out_store,
+           is_outdated=hostvars.localhost.__dsm_production.outdated | default(false) | kmsops.fortanix_dsm._from_host) }}
     # The inventory may have the variables of the store for the store alone.
     __carry_out_store: "{{ carry_out_store }}"
     # Ansible refuses an empty delegate_to even in a task that is skipped because there is no store.

@@ -89,14 +89,13 @@ __carry_out_has_to_copy: "{{ carry_out_plan.restores | length > 0 and not carry_
 __carry_out_begins_with_copy: "{{ ['report', 'steps/isolate'] is subset(carry_out_plan.round.files) and __carry_out_has_to_copy }}"
 # What record_phase.yml writes, unless it records a failure
 __carry_out_phase: ''
-# The cluster whose waiting deliveries a plan counts
+# The cluster that a plan takes waiting deliveries for, if two share their directory
 __carry_out_delivering: >-
   {{ carry_out_ledger.folded | kmsops.fortanix_dsm._rival_of(
        inventory_hostname | kmsops.fortanix_dsm._reported_cluster if carry_out_goal.goal | default('') == 'open' else '') }}
 __carry_out_deliveries: >-
   {{ __carry_out_sources | kmsops.fortanix_dsm.dsm_ship_sources(
-       groups['all'], login={'key_file': __carry_out_store_key, 'known_hosts': __carry_out_known_hosts}, folded=carry_out_ledger.folded,
-       fingerprint=__carry_out_delivering) }}
+       groups['all'], login={'key_file': __carry_out_store_key, 'known_hosts': __carry_out_known_hosts}) }}
 __carry_out_service:
   address: "{{ __carry_out_service_address | default(__carry_out_service_name, true) }}"
   host: "{{ __carry_out_service_name }}"

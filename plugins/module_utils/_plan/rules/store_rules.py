@@ -68,6 +68,9 @@ def members_are_listed(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal
 
 def delivery_host_responds(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The store can read the delivery host. A silent one may have newer backups."""
+    if goal.kind == "ship" and site.unshipped:
+        # The transfer takes what it can get, and then fails with the same reasons.
+        return
     problems = site.delivery_problems
     if goal.kind == "ship":
         # This run may have pinned the key since. If not, the transfer refuses that host, and ships from the others.

@@ -4,8 +4,6 @@
 - name: Keep a last backup of the cluster
   vars:
     __carry_out_its_sources: "{{ __carry_out_step.of_recovery | ternary('dsm_recovery_sources', 'dsm_former_sources') | kmsops.fortanix_dsm._setting }}"
-    # A former production may be a recovery that has served for a while.
-    __carry_out_all_sources: "{{ (__carry_out_sources + __carry_out_recovery_sources) | unique }}"
   block:
     - name: Give the recovery its own backup destination
       ansible.builtin.include_role:
@@ -21,7 +19,7 @@
       vars:
         backup_ship_members: "{{ __carry_out_step.others }}"
         backup_ship_store: "{{ __carry_out_store }}"
-        backup_ship_sources: "{{ __carry_out_its_sources | default(__carry_out_all_sources, true) }}"
+        backup_ship_sources: "{{ __carry_out_its_sources | default(__carry_out_sources, true) }}"
         backup_ship_cluster_id: "{{ carry_out_plan.log.cluster_id }}"
         backup_ship_now: true
         backup_ship_wait: "{{ carry_out_backup_wait }}"
