@@ -184,7 +184,7 @@ EXAMPLES = {
     "expand_cluster": Example("recovered", "cluster_join"),
     "join_node": Example("site", "cluster_join"),
     "label_datacenters": Example("site", "datacenter_label", with_variables(my_relabel_steps=[RELABEL])),
-    "node_state": Example("prepared", "backup_info"),
+    "node_state": Example("prepared", "ledger"),
     "open_service": Example("recovered", "backup_run"),
     "preflight": Example("site", "", with_variables(dsm_confirm="dr1")),
     "readiness": Example("prepared", "report_readiness"),

@@ -9,12 +9,13 @@
 - name: Run the tasks of the site
   block:
     # If the file imports another one, Ansible evaluates this path again, without the variables of any host.
+    # Without the loop, it would also evaluate become only once, and not for the host of each task.
     - name: Include the task file
       ansible.builtin.include_tasks:
         file: "{{ __carry_out_task_file }}"
         apply:
           delegate_to: localhost
-          become: "{{ __carry_out_delegate | kmsops.fortanix_dsm._become(hostvars) }}"
+          become: "{{ lookup('kmsops.fortanix_dsm.delegate') | kmsops.fortanix_dsm._become(hostvars) }}"
           vars: {ansible_become: null}
           any_errors_fatal: false
       loop: ["{{ __carry_out_site_step.tasks | kmsops.fortanix_dsm._task_file(__carry_out_inventories) }}"]

@@ -26,7 +26,7 @@
         file: "{{ __carry_out_task_file }}"
         apply:
           delegate_to: localhost
-          become: "{{ __carry_out_delegate | kmsops.fortanix_dsm._become(hostvars) }}"
+          become: "{{ lookup('kmsops.fortanix_dsm.delegate') | kmsops.fortanix_dsm._become(hostvars) }}"
           vars: {ansible_become: null}
           any_errors_fatal: false
           check_mode: true

@@ -17,8 +17,6 @@ __carry_out_automatic_steps: "{{ __carry_out_steps_of_service | kmsops.fortanix_
 __carry_out_isolation_file: >-
   {{ 'dsm_isolation' | kmsops.fortanix_dsm._setting(__carry_out_step.host) | kmsops.fortanix_dsm._isolation_file(__carry_out_inventories) }}
 __carry_out_inventories: "{{ ansible_inventory_sources | default([], true) }}"
-# Where a task of the site runs, which may have a delegate_to of its own
-__carry_out_delegate: "{{ ansible_delegated_vars | default(['localhost'], true) | first }}"
 __carry_out_isolate_host: "{{ 'dsm_isolate_host' | kmsops.fortanix_dsm._setting }}"
 __carry_out_prefix: "{{ 'dsm_prefix' | kmsops.fortanix_dsm._setting | default(0, true) }}"
 __carry_out_recovery_backup: "{{ 'dsm_recovery_backup' | kmsops.fortanix_dsm._setting }}"
