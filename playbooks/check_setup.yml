@@ -17,6 +17,27 @@
       ansible.builtin.include_role:
         name: kmsops.fortanix_dsm.setup_check
 
+    # The checks of other playbooks need hosts that respond, and variables that can be read.
+    - name: Save whether anything blocks the setup so far
+      ansible.builtin.set_fact:
+        __dsm_is_blocked: >-
+          {{ (hostvars | kmsops.fortanix_dsm.dsm_setup_report(groups, __dsm_groups, inventories=ansible_inventory_sources)).reasons | length > 0 }}
+      run_once: true
+
+    - name: Find what the next playbooks would refuse
+      when: not __dsm_is_blocked
+      check_mode: true
+      vars:
+        __dsm_preflight_tasks: collect.yml
+        __dsm_plan_is_not_followed: true
+      block:
+        - name: Run their preflight checks
+          ansible.builtin.include_tasks: private/check_next_playbooks.yml
+
+        - name: Save that these checks have ended
+          ansible.builtin.set_fact:
+            __dsm_preflight_ended: true
+
 # Runs even if no host was checked, which Ansible would report as success.
 - name: Report all setup problems
   hosts: localhost:all

@@ -57,6 +57,8 @@ class ActionModule(ActionBase):
             params.update(accept=accepted, seen=observations)
             shell = Shell(params, self._task.check_mode)
             result.update(result_of(plan.body(shell), shell))
+            if known.get("__dsm_plan_is_not_followed"):
+                result["summary"] = {}
             for after in (result["progress"], result["round"]["after"]):
                 after["window"] = list(window)
             # A module that wipes a host because that was planned asks for this.

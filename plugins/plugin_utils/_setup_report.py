@@ -30,6 +30,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import 
     backup_size,
     check,
     commands,
+    config_search,
     connections,
     derived,
     discovery,
@@ -164,10 +165,12 @@ def report(
         *check.merged(_host_problems(setup) + _standby_problems(setup)),
         *_production_problems(setup),
         *_canary_problems(setup),
+        *_unfinished_checks(setup),
         *lack_of_room,
     ]
     standing, _accepted = split(list(dict.fromkeys(reasons)), accept)
     hard = [reason.as_dict() for reason in standing if reason.hard]
+    hard += check.merge_refusals(_list_refusals(setup))
     # They block nothing here, so no option is offered: in a job template, a bare code accepts too much.
     soft = [wording.explained(reason) for reason in standing if not reason.hard]
     if not soft:
@@ -175,6 +178,29 @@ def report(
     else:
         verdict = ["Also found:" if hard else "Nothing blocks the setup, but look at these findings:"]
     return {"reasons": hard, "notes": notes + soft, "told": verdict + soft + notes}
+
+
+def _list_refusals(setup: _Setup) -> t.Iterator[check.ForeseenRefusal]:
+    """Yield what the checks of the next playbooks have found."""
+    nodes = [host for host in setup.members["dsm_nodes"] if "backup_config_look" in setup.hostvars[host]]
+    configs = [setup.hostvars[host]["backup_config_look"] for host in nodes]
+    path = str(setup.given.get("dsm_config_path") or default_of("dsm_config_path"))
+    for reason in config_search.problems(configs, nodes, path):
+        yield check.ForeseenRefusal("configure_backup", "production", reason)
+    for host in setup.hosts:
+        for collected in setup.hostvars[host].get("__preflight_collected") or ():
+            for reason in collected["reasons"]:
+                yield check.ForeseenRefusal(collected["playbook"], host, reason)
+
+
+def _unfinished_checks(setup: _Setup) -> list[Reason]:
+    """Return a reason if hosts have failed or were lost during the checks of the next playbooks."""
+    begun = [host for host in setup.hosts if not setup.hostvars[host].get("__dsm_is_blocked", True)]
+    unfinished = [host for host in begun if "__dsm_preflight_ended" not in setup.hostvars[host]]
+    if not unfinished:
+        return []
+    message = f"{', '.join(unfinished)}: the checks of the next playbooks have not ended"
+    return [Reason("NOT_READ", message, "repair what has failed there, and run this again")]
 
 
 def _results(variables: Known) -> Known:
@@ -315,7 +341,6 @@ def _production_problems(setup: _Setup) -> list[Reason]:
     return [
         *check.production_problems(clusters),
         *check.place_problems(datacenters, {host: setup.datacenter(host) for host in aside}),
-        *check.label_problems(labels, {host: setup.datacenter(host) for host in setup.members["dsm_dr_nodes"]}),
         *check.secrets_problems(modes, list(filter(None, restore_steps)), setup.backups),
     ]
 

@@ -4,11 +4,13 @@
 
 from __future__ import annotations
 
+import sys
 from pathlib import Path
 
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
-from playbook_site import API_CA, API_KEY, NODES, Site
+from playbook_site import API_CA, API_KEY, NODES, STORE, Site
+from site_appliance import CONFIG_PATH, SETTINGS
 
 READING = {"command", "id", "sh", "stat", "cluster_info", "backup_info", "ledger", "canary"}
 
@@ -26,9 +28,53 @@ def prepare(site: Site) -> None:
 @pytest.mark.core
 def test_a_good_setup_is_good_and_nothing_is_changed(site: Site) -> None:
     prepare(site)
+    site.file("store1", STORE).rmdir()
+    before = {name: file.content for name, file in site.save().files.items()}
     played = site.play("check_setup")
+    assert {name: file.content for name, file in site.save().files.items()} == before
+    assert "join" not in played.summary
     assert played.code == 0 and "Nothing is wrong" in played.output, played.output
-    assert {call.module for call in played.calls if not call.check} <= READING
+    assert {call.module for call in played.calls if not call.check} <= {*READING, sys.executable}
+
+
+def test_an_unknown_login_of_nodetool_blocks_the_setup(site: Site) -> None:
+    site.contradict()
+    settings = {key: value for key, value in SETTINGS.items() if key != "nodetool_login"}
+    site.variables.update(dsm_config_path=CONFIG_PATH, dsm_appliance=settings)
+    site.file("dr1", SETTINGS["recovery_config_path"]).write_text("cluster:\n  name: acme\n")
+    played = site.play("check_setup")
+    assert played.code != 0 and "NODETOOL_FAILS: prepare_dr_node" in played.summary, played.output
+    assert "Nothing blocks" not in played.output
+
+
+def test_the_refusals_of_all_next_playbooks_are_told_at_once(site: Site) -> None:
+    site.groups["dsm_dr_nodes"] = ["dr1", "dr2"]
+    site.variables.update(dsm_isolation=None)
+    site.world.hosts["dc3-n1"].database = False
+    site.file("landing", "/etc/ssh/ssh_host_ed25519_key.pub").unlink()
+    config = site.file("dc2-n1", "/etc/dsm/config.yaml")
+    config.write_text(config.read_text().replace("acme", "acme-2019"))
+    site.file("dc1-n1", "/etc/dsm/config.yaml").chmod(0o644)
+    played = site.play("check_setup")
+    assert played.code != 0
+    for expected in (
+        "CONFIG_DIFFERS: configure_backup",
+        "PASSWORD_EXPOSED: configure_backup",
+        "TEMPLATE_MISSING: test_dr_node",
+        "prepare_dr_node would stop on store1",
+        "OTHER_NODE_DOWN: prepare_dr_node would stop on dr1, dr2",
+    ):
+        assert expected in played.summary
+
+
+def test_a_check_that_has_not_ended_has_not_passed(site: Site) -> None:
+    played = site.play("check_setup", backup_store_drop_user=7)
+    assert played.code != 0 and "NOT_READ: store1" in played.summary and "Nothing blocks" not in played.output
+
+
+def test_the_cluster_of_an_interrupted_rehearsal_is_only_read(cut_off: Site) -> None:
+    played = cut_off.play("check_setup")
+    assert played.ran("canary", "cluster_reset", "unisolate") == [] and "NOT_READ" not in played.codes, played.output
 
 
 def test_thin_spots_are_told_before_a_disaster_finds_them(site: Site) -> None:
@@ -46,7 +92,7 @@ def test_a_dr_node_that_could_not_join_a_labelled_production_is_told(site: Site)
     site.hostvars = {"store1": {"ansible_pipelining": None}}
     played = site.play("check_setup")
     assert "set this for store1: ansible_pipelining: true" in played.summary, played.output
-    assert played.code == 0 and played.codes == {"DATACENTER_MISSING"}, played.output
+    assert played.code != 0 and played.codes == {"DATACENTER_MISSING"}, played.output
 
 
 def test_a_site_without_sgx_needs_its_secrets(site: Site) -> None:

@@ -395,21 +395,23 @@ def place_problems(production: t.Collection[str], standing_by: t.Mapping[str, st
     ]
 
 
-def label_problems(labels: t.Iterable[str], dr_nodes: t.Mapping[str, str]) -> list[Reason]:
-    """Find DR nodes that could not join production, because its nodes have data centre labels and they would get none.
+class ForeseenRefusal(t.NamedTuple):
+    """A reason for which a playbook would stop on a host, as its own checks give it."""
 
-    :param dr_nodes: ``dsm_datacenter`` of each DR node
-    """
-    lacking = [host for host, place in dr_nodes.items() if not place]
-    if not lacking or not any(labels):
-        return []
-    return Reasons.of(
-        "DATACENTER_MISSING",
-        f"production has data centre labels, and dsm_datacenter is not set for {', '.join(lacking)}, which "
-        "prepare_dr_node needs",
-        "set dsm_datacenter for each DR node to the name of its data centre",
-        hard=False,
-    )
+    playbook: str
+    host: str
+    reason: Known
+
+
+def merge_refusals(refusals: t.Iterable[ForeseenRefusal]) -> list[dict[str, t.Any]]:
+    """Return each reason once, with the playbooks and hosts that it would stop."""
+    found = grouped(((refusal.reason["code"], refusal.reason["message"]), refusal) for refusal in refusals)
+    reasons = []
+    for (_code, message), alike in found.items():
+        playbooks = " and ".join(dict.fromkeys(refusal.playbook for refusal in alike))
+        hosts = ", ".join(dict.fromkeys(refusal.host for refusal in alike))
+        reasons.append({**alike[0].reason, "message": f"{playbooks} would stop on {hosts}: {message}"})
+    return reasons
 
 
 def merged(reasons: t.Iterable[Reason]) -> list[Reason]:

@@ -2,17 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Run the preflight checks
-  ansible.builtin.include_role:
-    name: kmsops.fortanix_dsm.preflight
-    rolespec_validate: false
-  vars:
-    preflight_config_path: "{{ backup_config_path }}"
-    preflight_reasons: >-
-      {{ {'dsm_backup': backup_config_backup, 'dsm_audit_backup': backup_config_audit_backup} | kmsops.fortanix_dsm.dsm_value_problems }}
-    preflight_templates:
-      - name: dsm_apply_config_argv
-        value: "{{ backup_config_apply_argv }}"
-        article: fortanix-data-security-manager-cluster-management-quick-reference
+  ansible.builtin.import_tasks: check.yml
 
 - name: Set the backup sections of config.yaml and apply them
   kmsops.fortanix_dsm.backup_config:

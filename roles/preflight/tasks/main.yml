@@ -1,27 +1,8 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Uses raw, because modules need a suitable Python.
-- name: Check the Python version
-  ansible.builtin.raw: "{{ preflight_python | quote }} -c 'import sys; print(\"%d.%d\" % sys.version_info[:2])'"
-  changed_when: false
-  failed_when: false
-  check_mode: false
-  # The reasons say better what to do about a silent host.
-  ignore_unreachable: "{{ preflight_reasons | length > 0 }}"
-  any_errors_fatal: false
-  register: __preflight_python
-
-- name: Check the configuration file
-  ansible.builtin.stat:
-    path: "{{ preflight_config_path }}"
-    get_checksum: false
-    get_attributes: false
-    get_mime: false
-  when:
-    - preflight_config_path | length > 0
-    - __preflight_python.rc | default(1) == 0
-  register: __preflight_config
+- name: Look at the host
+  ansible.builtin.import_tasks: look.yml
 
 - name: Show warnings
   kmsops.fortanix_dsm.show:

@@ -154,13 +154,6 @@ def test_what_one_disaster_takes_is_told_however_the_place_is_written() -> None:
     assert check.place_problems([""], {"dr1": ""}) == []
 
 
-def test_a_dr_node_needs_a_data_centre_only_if_production_has_labels() -> None:
-    (reason,) = check.label_problems(["paris", ""], {"dr1": "", "dr2": "oslo"})
-    assert (reason.code, reason.hard) == ("DATACENTER_MISSING", False)
-    assert "dr1" in reason.message and "dr2" not in reason.message
-    assert check.label_problems([""], {"dr1": ""}) == check.label_problems(["paris"], {"dr1": "oslo"}) == []
-
-
 def test_a_host_without_rights_says_nothing_else() -> None:
     seen = {"user": {"rc": 0, "stdout": "1000"}, "config": {"stat": {"exists": False}}}
     reasons = check.host_problems("a", seen, "/c", True)

@@ -1,0 +1,24 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Collects what the planner and the preflight checks have against carry_out_goal. No step is carried out.
+- name: Plan the steps to the goal
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.carry_out
+    tasks_from: plan.yml
+    rolespec_validate: false
+
+# On a node that has a cluster, a try may write a canary value.
+- name: Try what the steps need, and plan again
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.carry_out
+    tasks_from: try.yml
+    rolespec_validate: false
+  when: carry_out_plan.tries | length > 0 and __setup_check_cluster.membership == 'none'
+
+- name: Run the preflight checks
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.preflight
+    tasks_from: collect.yml
+  vars:
+    preflight_reasons: "{{ carry_out_plan.refusals }}"

@@ -1,0 +1,16 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Run the preflight checks
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.preflight
+    tasks_from: "{{ __dsm_preflight_tasks | default('main.yml') }}"
+    rolespec_validate: false
+  vars:
+    preflight_config_path: "{{ backup_config_path }}"
+    preflight_reasons: >-
+      {{ {'dsm_backup': backup_config_backup, 'dsm_audit_backup': backup_config_audit_backup} | kmsops.fortanix_dsm.dsm_value_problems }}
+    preflight_templates:
+      - name: dsm_apply_config_argv
+        value: "{{ backup_config_apply_argv }}"
+        article: fortanix-data-security-manager-cluster-management-quick-reference
