@@ -45,7 +45,7 @@ options:
     default: true
   timeout:
     description:
-      - Time to wait for one command, in seconds.
+      - Time to wait for one command, in seconds. One that times out is repeated once, with three times as much.
     default: 60
 """
 

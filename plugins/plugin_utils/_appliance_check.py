@@ -61,10 +61,12 @@ def tested(inspected: t.Sequence[Data], host: str, variables: Data, created_in: 
 def _report(content: Data, known: Data) -> t.Any:
     """Texts from hosts are marked, so that Ansible never evaluates them."""
     found, answers = appliance_report.findings(content), appliance_answers.Answers(content)
+    differs = any(finding.verdict == appliance_answers.DIFFERS for finding in found)
     return _variables.never_templated(
         {
             "has_nodes": bool(answers.nodes),
-            "holds": all(finding.verdict != appliance_answers.DIFFERS for finding in found),
+            "holds": not differs and not appliance_report.has_timed_out(content),
+            "gaps": appliance_report.describe_gaps(content),
             "delivery_paths": site_findings.delivery_paths(answers),
             "settings": appliance_report.for_reading(content, found, known.get("dsm_appliance")),
             "config_path": appliance_report.config_path(found),

@@ -105,6 +105,7 @@ def discovered(
     host: str = "localhost",
     wanted: t.Mapping[str, t.Sequence[str]] | None = None,
     appliance: t.Sequence[str] = (),
+    gaps: t.Sequence[str] = (),
 ) -> dict[str, t.Any]:
     """Return the files that ``discover`` writes, or why that is not possible.
 
@@ -114,6 +115,7 @@ def discovered(
     :param host: where the files are written
     :param wanted: the groups of nodes as they should be, if production has other members
     :param appliance: the lines that set ``dsm_appliance``
+    :param gaps: what could not be read for those
     """
     groups = group_names(groups, [*discovery.GROUPS, discovery.HOME])
     common = _common_connection(hostvars, hosts)
@@ -155,6 +157,9 @@ def discovered(
     files = _files_to_write(texts, existing, modes)
     writes_variables = bool(output) or any(file["path"].endswith(discovery.VARIABLES_FILE) for file in files)
     to_do = discovery.appliance_steps(appliance) if writes_variables else []
+    to_do += gaps
+    for name in hosts:
+        to_do += discovery.describe_unanswered(name, hostvars[name])
     return {
         "reasons": [reason.as_dict() for reason in discovery.conflicts(foreign, directory)],
         "others": unnamed,
@@ -268,6 +273,7 @@ def _seen(known: t.Mapping[str, t.Any], host: str, names: t.Iterable[str]) -> di
     """Return the results that role ``discover`` registered for a host."""
     given = {"dsm_datacenter": known.get("dsm_datacenter"), **{name: _reached(known, name) for name in names}}
     given.update(connections.propose_variables(host, known))
+    search_for_dsm = known.get("__discover_dsm") or {}
     return discovery.Seen(
         host,
         str(known.get("ansible_host") or host),
@@ -275,7 +281,7 @@ def _seen(known: t.Mapping[str, t.Any], host: str, names: t.Iterable[str]) -> di
         known.get("__discover_cluster") or {},
         known.get("__discover_config") or {},
         str((known.get("__discover_tls") or {}).get("stdout") or ""),
-        (known.get("__discover_dsm") or {}).get("rc") == 0,
+        search_for_dsm["rc"] == 0 if "rc" in search_for_dsm else None,
         {name: value for name, value in given.items() if value not in (None, "")},
     )
 

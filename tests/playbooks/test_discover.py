@@ -149,3 +149,18 @@ def test_the_groups_are_printed_for_an_inventory_of_another_kind(replaced: Site)
     assert played.code == 0 and "discover did not write it" in played.summary, played.output
     assert "\ndsm_nodes: dr1\n" in played.output and "hunter2" not in played.output
     assert hosts.read_text() == own
+
+
+@pytest.mark.parametrize(("command", "seconds"), [("-pwf", 30), ("jmxremote.password", 3600)])
+def test_an_attempt_that_times_out_is_repeated_or_called_that(undiscovered: Site, command: str, seconds: int) -> None:
+    site = undiscovered
+    site.contradict()
+    site.inventory = "dc1-n1,"
+    site.world.hosts["dc1-n1"].slow_commands[command] = seconds
+    played = site.play("discover", **SIMULATION)
+    assert played.code == 0, played.output
+    written = (site.top / "inventory/group_vars/all/dsm.yml").read_text()
+    if seconds < 60:
+        assert "\n  nodetool_login: [" in written and "Timed out" not in played.summary
+    else:
+        assert "nodetool" not in written and "Timed out twice on dc1-n1: kubectl exec" in played.summary

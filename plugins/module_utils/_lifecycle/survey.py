@@ -18,12 +18,12 @@ from .._api import health
 from .._api.client import Api, Endpoint
 from .._base import appliance_shown, certificate, names
 from .._base.appliance import ASSUMED, Appliance
-from .._base.errors import DsmError
+from .._base.errors import DsmError, TimedOut
 from .._base.guesses import VENDOR_DIRECTORY
 from .._base.module import Shell
 from .._cluster import ca_fingerprint, kubectl, node, pod_roles
 from .._cluster.model import BACKEND, DATABASE, Pod
-from . import survey_disk, tool_output, vendor, vendor_help
+from . import survey_disk, tool_output, vendor_help
 from .workloads import Workloads, without_secrets
 
 Answer = t.Dict[str, t.Any]
@@ -47,6 +47,8 @@ SEARCH = "; ".join(
 _USUAL_PORTS = (443, 8443)
 _PEM = re.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")
 _LONGEST = 500_000
+#: An attempt that has timed out is repeated with more time. These are the factors of the time limit.
+_PATIENCE = (1, 3)
 
 
 class Survey:
@@ -57,6 +59,7 @@ class Survey:
         self._params = shell.params
         self._settings = shell.appliance
         self._host = shell.host_identity()
+        self._timed_out: set[str] = set()
 
     def answers(self) -> Answer:
         """Return all answers of this host."""
@@ -74,7 +77,8 @@ class Survey:
             "is_store": os.path.isdir(self._params["store_path"]),
             "deliveries": {path: survey_disk.deliveries(path) for path in self._params["deliveries"]},
         }
-        return {**found, **self._of_node()} if found["installed"] else found
+        of_node = self._of_node() if found["installed"] else {}
+        return {**found, **of_node, "timed_out": sorted(self._timed_out)}
 
     def _of_node(self) -> Answer:
         paths = self._settings.cluster_paths
@@ -94,7 +98,9 @@ class Survey:
         return found
 
     def _help(self, *command: str) -> str:
-        return tool_output.of_help(vendor.help_of(self._shell, *command))
+        """Only for a host without a cluster: it is not known that the commands do nothing else with ``--help``."""
+        answer = self._run("sdkms-cluster", *command, "--help")
+        return "" if answer["rc"] is None else tool_output.of_help(answer["stdout"] + answer["stderr"])
 
     def _of_member(self) -> Answer:
         found: Answer = {"kubectl": {"nodes": self._get("nodes")}}
@@ -163,11 +169,17 @@ class Survey:
         ports: list[Answer] = []
         for port in dict.fromkeys([self._settings.api_port, *_USUAL_PORTS, *of_pods]):
             endpoint = Endpoint(address, port, self._params["api_host"])
-            answer = Api(endpoint, self._params["ca_path"], 5.0, self._params["ca_pem"]).ask_health("plain")
+            for factor in _PATIENCE:
+                answer = Api(endpoint, self._params["ca_path"], 5.0 * factor, self._params["ca_pem"]).ask_health(
+                    "plain"
+                )
+                if answer.failure != "timeout":
+                    break
             is_api = answer.status in (204, 503) or answer.failure in health.NOT_VERIFIED
             ports.append({"port": port, "status": answer.status, "failure": answer.failure, "is_api": is_api})
             if is_api:
                 return {"ports": ports, **self._of_service(address, port, nodes)}
+        self._timed_out.update(f"port {tried['port']}" for tried in ports if tried["failure"] == "timeout")
         return {"ports": ports}
 
     def _of_service(self, address: str, port: int, nodes: t.Sequence[str]) -> Answer:
@@ -213,18 +225,24 @@ class Survey:
 
     def _run(self, *argv: str, environ: t.Mapping[str, str] | None = None) -> Answer:
         """Return ``rc``, ``stdout`` and ``stderr`` of a command. ``rc`` is None if it did not start, or did not end."""
-        try:
-            done = self._shell.runner.run(
-                argv,
-                timeout=self._params["timeout"],
-                check=False,
-                environ=environ or self._settings.environment,
-                reading=True,
-            )
-        except DsmError as error:
-            # The message may quote the arguments.
-            return {"rc": None, "stdout": "", "stderr": f"{argv[0]} did not start, or did not end ({error.code})"}
-        return {"rc": done.rc, "stdout": done.stdout, "stderr": done.stderr}
+        for factor in _PATIENCE:
+            try:
+                done = self._shell.runner.run(
+                    argv,
+                    timeout=self._params["timeout"] * factor,
+                    check=False,
+                    environ=environ or self._settings.environment,
+                    reading=True,
+                )
+            except TimedOut:
+                continue
+            except DsmError as error:
+                # The message may quote the arguments.
+                return {"rc": None, "stdout": "", "stderr": f"{argv[0]} did not start ({error.code})"}
+            return {"rc": done.rc, "stdout": done.stdout, "stderr": done.stderr}
+        command = " ".join(argv[:2])
+        self._timed_out.add(command)
+        return {"rc": None, "stdout": "", "stderr": f"{command} timed out"}
 
 
 def certified_names(pems: t.Sequence[str]) -> tuple[str, ...]:

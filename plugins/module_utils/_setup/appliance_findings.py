@@ -116,6 +116,8 @@ def _nodetool(answers: Answers) -> t.Iterator[Finding]:
             "nodetool_login": f"nodetool works {'with' if working['nodetool_login'] else 'without'} a login",
         }
         yield from (_compared(answers, key, working[key], works[key]) for key in _NODETOOL_KEYS)
+    elif "kubectl exec" in answers.member.get("timed_out", ()):
+        yield from (Finding(key, UNKNOWN, "a command in the database pod has timed out") for key in _NODETOOL_KEYS)
     else:
         yield from _failing_nodetool(answers, attempts)
 
@@ -138,6 +140,8 @@ def _api_port(answers: Answers) -> Finding:
     tried = [str(listener["port"]) for listener in answers.member.get("ports", ())]
     if not tried:
         return Finding("api_port", UNKNOWN, NO_MEMBER)
+    if any(f"port {port}" in answers.member.get("timed_out", ()) for port in tried):
+        return Finding("api_port", UNKNOWN, "the request to the API has timed out")
     if answers.api_port is None:
         return Finding("api_port", DIFFERS, f"no API answers on the ports {', '.join(tried)}")
     return _compared(answers, "api_port", answers.api_port, f"the API answers on port {answers.api_port}")

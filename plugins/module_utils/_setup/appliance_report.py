@@ -120,7 +120,21 @@ def summary(content: Data, found: t.Sequence[Finding]) -> list[str]:
     lines += [
         _line(finding) for finding in found if finding.name in _ALWAYS_SHOWN and not finding.seen.endswith("shows it")
     ]
-    return lines + [f"{host} was not read: {why}" for host, why in content["unread"].items()]
+    return lines + describe_gaps(content)
+
+
+def describe_gaps(content: Data) -> list[str]:
+    """Return a line for each host that was not read, or on which attempts have timed out."""
+    lines = [f"{host} was not read: {why}" for host, why in content["unread"].items()]
+    for host, answers in content["hosts"].items():
+        if attempts := ", ".join(answers.get("timed_out", ())):
+            lines.append(f"Timed out twice on {host}: {attempts}. Settings may be missing, so run this again.")
+    return lines
+
+
+def has_timed_out(content: Data) -> bool:
+    """Whether an attempt on any host has timed out."""
+    return any(answers.get("timed_out") for answers in content["hosts"].values())
 
 
 def _line(finding: Finding) -> str:

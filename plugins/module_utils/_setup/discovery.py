@@ -63,6 +63,14 @@ _SCHEDULE = ("cron_schedule", "backup_mode", "exclude_auditlog")
 #: The account and the directory on the store that the guide proposes for the backups of a restored cluster
 _RECOVERY_USER, _RECOVERY_PATH = "dsmbackup", "/home/dsmbackup/recovery"
 _RECOVERY_VARIABLES = ("dsm_recovery_backup", "dsm_recovery_sources")
+#: The results that role ``discover`` registers for each host, and what they tell
+_QUESTIONS = {
+    "__discover_cluster": "its cluster",
+    "__discover_dsm": "whether DSM is installed",
+    "__discover_tls": "the certificate of the API",
+    "__discover_config": "config.yaml",
+}
+_EXIT_CODE_OF_TIMEOUT = 124
 _BUCKET_LINES = (
     "# The bucket that DSM delivers to: UNKNOWN, see docs/buckets.md. Its settings in config.yaml stay as they are.",
     "# dsm_backup_source:",
@@ -80,7 +88,7 @@ class Seen(t.NamedTuple):
     :param cluster: result of ``cluster_info``
     :param config: result of ``backup_config`` in check mode
     :param tls: output of ``openssl s_client`` for its API, followed by the CA of the certificate if the host has it
-    :param dsm: whether the software of DSM is installed there
+    :param dsm: whether the software of DSM is installed there; None if it has not answered that
     :param given: variables of the inventory that are kept
     """
 
@@ -90,7 +98,7 @@ class Seen(t.NamedTuple):
     cluster: Result = {}
     config: Result = {}
     tls: str = ""
-    dsm: bool = False
+    dsm: bool | None = False
     given: Result = {}
 
     @property
@@ -289,7 +297,9 @@ def _sort_into_groups(
 def _groups_by_order(others: t.Sequence[Seen], backup: Result | None) -> dict[str, str]:
     """Return the groups of hosts without DSM, if nothing but their order tells them apart."""
     plain = [
-        host.name for host in others if not host.dsm and not host.groups and host.cluster.get("membership") == "none"
+        host.name
+        for host in others
+        if host.dsm is False and not host.groups and host.cluster.get("membership") == "none"
     ]
     if _delivers_to_bucket(backup):
         return dict.fromkeys(plain[:1], "dsm_store")
@@ -386,6 +396,20 @@ def appliance_steps(appliance: t.Sequence[str]) -> list[str]:
     if any(map(_RECOVERY_ADDRESS.match, appliance)):
         steps.append("Set recovery_address in dsm_appliance to a free address at the DR site (docs/appliance.md)")
     return steps
+
+
+def describe_unanswered(host: str, known: Result) -> list[str]:
+    """Return which questions a host has left open after it had responded. ``known``: its variables."""
+    if (known.get("__dsm_appliance_read") or {}).get("unreachable"):
+        return []
+    subjects = [subject for name, subject in _QUESTIONS.items() if _is_unanswered(known.get(name) or {})]
+    if not subjects:
+        return []
+    return [f"No answer in time from {host} about {', '.join(subjects)}. Settings may be missing, so run this again."]
+
+
+def _is_unanswered(result: Result) -> bool:
+    return bool(result.get("unreachable") or result.get("no_response")) or result.get("rc") == _EXIT_CODE_OF_TIMEOUT
 
 
 def files(found: Inventory, directory: str, variables_yaml: str) -> dict[str, str]:
@@ -631,7 +655,7 @@ def _is_node(host: Seen, node: Result) -> bool:
 
 def _guess(host: Seen, target: str, hosts: t.Mapping[str, t.Mapping[str, Result]]) -> str:
     """Guess the group of a host that has none in the inventory. Returns an empty string if the user must choose."""
-    if host.cluster.get("membership") != "none":
+    if host.cluster.get("membership") != "none" or host.dsm is None:
         return ""
     if host.dsm:
         return "dsm_spare_nodes" if hosts["dsm_dr_nodes"] else "dsm_dr_nodes"

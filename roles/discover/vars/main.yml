@@ -21,7 +21,11 @@ __discover_config_path: "{{ __discover_appliance.config_path | default(discover_
 __discover_port: "{{ __discover_appliance.settings | kmsops.fortanix_dsm._api_port | string }}"
 # Servers often do not send their CA. If the system does not trust it, look for its certificate on the node.
 __discover_tls_script: |
-  said=$(timeout 10 openssl s_client -showcerts -port "$2" -host "$1" </dev/null 2>/dev/null)
+  for seconds in 10 30; do
+    said=$(timeout $seconds openssl s_client -showcerts -port "$2" -host "$1" </dev/null 2>/dev/null)
+    [ $? = 124 ] && [ -z "$(printf '%s\n' "$said" | grep 'Verify return code')" ] || break
+    [ $seconds = 10 ] || exit 124
+  done
   printf '%s\n' "$said"
   case $said in *'Verify return code: 0 '*) exit ;; *'BEGIN CERTIFICATE'*) ;; *) exit ;; esac
   find /etc /usr/local/share/ca-certificates -xdev -type f -size -64k \
@@ -38,6 +42,6 @@ __discover_keys_path: "{{ __discover_written.directory }}/group_vars/known_hosts
 __discover_found: >-
   {{ hostvars | kmsops.fortanix_dsm.dsm_discovery(
        ansible_play_hosts_all, discover_groups, __discover_config_path, others=__discover_others.results | default([]),
-       appliance=__discover_appliance.block,
+       appliance=__discover_appliance.block, gaps=__discover_appliance.gaps,
        directory=__discover_directory, output=__discover_output, present=__discover_texts.results | default([]),
        production=__discover_production_hosts, outdated=discover_inventory_outdated, host=discover_files_host, wanted=discover_new_groups) }}

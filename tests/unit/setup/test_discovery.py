@@ -154,3 +154,13 @@ def test_a_destination_that_was_added_below_the_proposal_becomes_that_of_product
     known = yaml.safe_load(discovery.succeeded(text, cluster, discovery.Successor(["dr1"], backup=True)) or "")
     assert known["dsm_backup"] == known["dsm_recovery_backup"] == {"scp": {"path": "/own"}}
     assert known["dsm_keep"] == 3
+
+
+def test_a_host_that_has_not_said_whether_it_has_dsm_gets_no_group() -> None:
+    busy = Seen("dr1", "dr1", cluster=result("dr1", "203.0.113.11"), dsm=None)
+    store = Seen("store1", "store1", cluster=result("store1", "203.0.113.50"))
+    assert "dr1" in discovery.inventory([MEMBER, busy, store], GROUPS).leftover
+    (line,) = discovery.describe_unanswered(
+        "dr1", {"__discover_dsm": {"unreachable": True}, "__discover_tls": {"rc": 124}}
+    )
+    assert "whether DSM is installed, the certificate" in line
