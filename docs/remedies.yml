@@ -82,7 +82,8 @@ Reasons that you can accept:
   SCHEMA_SPLIT: Wait until `nodetool describecluster` shows one schema.
   SECRETS_ENCRYPTED: Decrypt [the secrets](backups.md#sites-without-sgx) first.
   SECRETS_INVALID: Decrypt [the secrets](backups.md#sites-without-sgx) again, with a certificate and a key that match.
-  SECRETS_NOT_KEPT: Set `dsm_secrets_bundle`, and run `escrow_parts`.
+  SECRETS_MISSING: Put [the secrets](backups.md#in-a-disaster) on the DR node, or into the vault.
+  SECRETS_NOT_KEPT: Set `dsm_secrets_bundle`, and run `escrow_parts` once the store has a backup.
   SECRETS_NOT_RESTORED: Add a step with `{secrets}` to `dsm_restore_steps`.
   SERVICE_ANSWERS: Find out which cluster that is before you accept this.
   SHARED_DIRECTORY: Give the recovery [a directory of its own](first-day.md#7-before-the-first-disaster), or take a new backup.
@@ -166,4 +167,5 @@ Other refusals and errors:
   VARIABLE_UNREADABLE: >-
     Add `--ask-vault-pass`. If the password is lost, give each secret with `-e`, or leave it empty:
     `-e vault_dsm_api_key= -e vault_dsm_recovery_scp_password=`. The run then says what you accept without it.
+    Without SGX, also [put the secrets on the DR node](backups.md#in-a-disaster), and add `-e dsm_secrets_content=`.
   WORKFLOW_RUNS: Run `awx_setup` again when the workflow has ended.

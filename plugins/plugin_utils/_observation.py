@@ -129,6 +129,7 @@ def collect_planner_input(task_vars: Variables, settings: Settings, params: Vari
         described.append(_host(host, known[host], report, command_problems[host], address_owner))
     unset = [name for name in _NEEDED if not _is_set(name, command_sources)]
     recovery = _recovery_backups.of_plan(task_vars, settings, params["host"] or "", store, reports["cluster_info"])
+    closed_secrets = _find_closed_secrets(params["host"] or "", settings)
     restore_needs_secrets = any("{secrets}" in str(given.get("dsm_restore_steps")) for given in known.values())
     return {
         "hosts": described,
@@ -138,8 +139,8 @@ def collect_planner_input(task_vars: Variables, settings: Settings, params: Vari
         "runners": _runners(settings, command_sources),
         "redirection_has_parts": any(site_tasks.have_parts(given.get(AWAY_STEPS)) for given in command_sources),
         "redirects_by_tasks": any(site_tasks.automatic(given.get(AWAY_STEPS)) for given in command_sources),
-        "unset": unset,
-        "unreadable": _unreadable(unset, hosts, settings),
+        "unset": unset + [name for name, _reason in closed_secrets],
+        "unreadable": _unreadable(unset, hosts, settings) + closed_secrets,
         "recovery_backup_problems": [reason.as_dict() for reason in recovery.refused],
         "recovery_backup_notes": list(recovery.notes),
         "today": str(today()),
@@ -151,7 +152,7 @@ def collect_planner_input(task_vars: Variables, settings: Settings, params: Vari
             "recovery_directories": list(recovery.directories),
         },
         "has_key": _is_set(CANARY, command_sources),
-        "has_secrets": restore_needs_secrets,
+        "has_secrets": restore_needs_secrets and not closed_secrets,
         "times": _times(known, is_move),
         "this_run": _this_run(reports["cluster_info"]),
     }
@@ -173,6 +174,13 @@ def _unreadable(unset: list[str], hosts: t.Iterable[str], settings: Settings) ->
     for host in hosts:
         errors.update(settings.failures(host, [name for name in unset if name not in errors]))
     return [(name, unreadable.reason(name, error).as_dict()) for name, error in errors.items()]
+
+
+def _find_closed_secrets(host: str, settings: Settings) -> list[VariableProblem]:
+    """Return a problem if the Kubernetes secrets are in a closed vault. They replace the file that a restore needs."""
+    errors = settings.failures(host, [unreadable.SECRETS]).values()
+    closed = filter(unreadable.is_closed_vault, errors)
+    return [("dsm_secrets_path", unreadable.reason(unreadable.SECRETS, error).as_dict()) for error in closed]
 
 
 def _reports(window: Window) -> Reports:

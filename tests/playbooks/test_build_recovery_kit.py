@@ -7,6 +7,7 @@ from __future__ import annotations
 import base64
 import hashlib
 import os
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -201,7 +202,7 @@ def test_secrets_in_plain_text_are_refused_by_name(prepared: Site) -> None:
     prepared.variables.update(dsm_api_key=API_KEY, dsm_backup=BACKUP)
     played = prepared.play("build_recovery_kit")
     assert played.code == 2 and played.codes == {"PLAIN_SECRETS"}
-    assert "dsm.yml: dsm_api_key, password" in played.output
+    assert re.search(r"dsm.yml: dsm_api_key \(line \d+\), password \(line \d+\)", played.output)
     assert API_KEY not in played.output and archives(prepared) == []
 
 

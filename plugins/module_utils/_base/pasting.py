@@ -81,7 +81,9 @@ def is_decision(name: str) -> bool:
 
 def may_be_shown(name: str, value: t.Any) -> bool:
     """Whether a variable is known to hold no secret, and has a plain value."""
-    if name in variables.BY_NAME and value in (None, ""):
+    # People who have lost the password of the vault leave its variables empty.
+    is_a_variable = name in variables.BY_NAME or name.startswith("vault_")
+    if is_a_variable and value in (None, ""):
         return True
     if _repeated_as(name) is Repeated.HIDDEN:
         return False

@@ -15,6 +15,9 @@ CODE = "VARIABLE_UNREADABLE"
 OPTION = "--ask-vault-pass"
 #: The summary adds the option to the commands of a run that has failed with these words.
 OPEN_THE_VAULT = f"run this again with {OPTION}"
+#: The only secret that a recovery cannot do without. The store has a copy.
+SECRETS = "dsm_secrets_content"
+_FROM_THE_STORE = f"put the secrets on the DR node (docs/backups.md, 'In a disaster'), and add -e {SECRETS}="
 #: What ansible-core says about a value that it cannot decrypt, before and since 2.19
 _CLOSED = re.compile(
     r"no vault secrets|undecryptable|decryption failed|vault password must be specified", re.IGNORECASE
@@ -36,7 +39,10 @@ def reason(name: str, error: str) -> Reason:
     """Return why a variable cannot be read. ``error``: the message of Ansible."""
     if is_closed_vault(error):
         message = f"{name} is in a vault, and this run lacks its password"
-        return Reason(CODE, message, f"{OPEN_THE_VAULT} (in AWX, with the credential of the vault)")
+        remedy = f"{OPEN_THE_VAULT} (in AWX, with the credential of the vault)"
+        if name == SECRETS:
+            remedy += f". If the password is lost, {_FROM_THE_STORE} instead"
+        return Reason(CODE, message, remedy)
     undefined = _UNDEFINED.search(error)
     if undefined:
         return Reason(CODE, f"{name} refers to {undefined[1]}, which is not defined", f"define {undefined[1]}")

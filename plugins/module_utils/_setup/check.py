@@ -243,7 +243,8 @@ def secrets_problems(modes: t.Collection[str], steps: t.Any, backups: t.Sequence
     without = "production runs without SGX, where a backup can only be opened with its Kubernetes secrets, and"
     reasons = Reasons()
     if not any((backup.get("parts") or {}).get("secrets") == "ok" for backup in backups):
-        remedy = f"encrypt them, set dsm_secrets_bundle, then store them: {command('escrow_parts')}"
+        remedy = "encrypt them and set dsm_secrets_bundle (docs/backups.md), then store them"
+        remedy += f": {command('escrow_parts')}" if backups else " with escrow_parts, after prepare_dr_node has run"
         reasons.add("SECRETS_NOT_KEPT", f"{without} the store has no copy of them", remedy, hard=False)
     if steps and "{secrets}" not in str(steps):
         remedy = "use {secrets} in dsm_restore_steps, where the vendor's procedure puts them back"
@@ -405,7 +406,9 @@ class ForeseenRefusal(t.NamedTuple):
 
 def merge_refusals(refusals: t.Iterable[ForeseenRefusal]) -> list[dict[str, t.Any]]:
     """Return each reason once, with the playbooks and hosts that it would stop."""
-    found = grouped(((refusal.reason["code"], refusal.reason["message"]), refusal) for refusal in refusals)
+    found: dict[tuple[str, str], list[ForeseenRefusal]] = {}
+    for refusal in refusals:
+        found.setdefault((refusal.reason["code"], refusal.reason["message"]), []).append(refusal)
     reasons = []
     for (_code, message), alike in found.items():
         playbooks = " and ".join(dict.fromkeys(refusal.playbook for refusal in alike))

@@ -23,6 +23,7 @@ from .._base.disk import make_directory, read_bytes, remove_tree, sync_tree, wri
 from .._base.documents import SHA256, Invalid, Problem, utc_text
 from .._base.errors import DsmError, Refused, Unreadable
 from .._base.files import sync_directory
+from .._base.playbooks import prepare
 from .._base.reasons import Reason
 from . import catalogue, events, pins
 from . import manifest as manifests
@@ -36,6 +37,7 @@ from .manifest import BACKUP_ID, CLUSTER_ID, Manifest
 MANIFEST, REMOVED = "manifest.json", "removed.json"
 #: Subdirectory of a backup under repair: the damaged data, kept until the good data is in place.
 BAD = "bad"
+_IF_EMPTY = f"If it had backups, check its path and its mount. A new store gets the first one from this: {prepare()}"
 
 
 def names_in(*path: str) -> list[str]:
@@ -51,8 +53,7 @@ def identities(root: str) -> dict[str, catalogue.StoreIdentity]:
     try:
         names = sorted(os.listdir(root))
     except OSError as error:
-        remedy = "Run role backup_store on this host, or correct the option store."
-        raise Refused(f"The store {root} cannot be listed: {error.strerror}.", "STORE_MISSING", remedy) from None
+        raise Refused(f"The store {root} cannot be listed: {error.strerror}.", "STORE_MISSING", _IF_EMPTY) from None
     found = {}
     for name in filter(CLUSTER_ID.match, names):
         path = os.path.join(root, name, "store.json")
@@ -100,7 +101,9 @@ class ClusterStore:
         """Like :meth:`find`, but raises :class:`Refused` (UNKNOWN_CLUSTER) if there is no such cluster."""
         found = cls.find(root, cluster_id=cluster_id, fingerprint=fingerprint)
         if found is None:
-            known = ", ".join(identities(root)) or "no cluster"
+            known = ", ".join(identities(root))
+            if not known:
+                raise Refused(f"The store {root} has no backup yet.", "UNKNOWN_CLUSTER", _IF_EMPTY)
             wanted = cluster_id or fingerprint[:16]
             message = f"The store {root} has no backups of cluster {wanted}; it has {known}."
             if not wanted:

@@ -49,7 +49,7 @@
 - name: Fetch the encrypted config.yaml from the member
   ansible.builtin.slurp:
     src: "{{ backup_parts_directory }}/config.cms"
-  delegate_to: "{{ __backup_parts_member }}"
+  delegate_to: "{{ __backup_parts_member | default(inventory_hostname, true) }}"
   when:
     - __backup_parts_config_wanted | bool
     - not ansible_check_mode

@@ -18,6 +18,11 @@ _HARMLESS_FILES = (
 _PRIVATE_KEY = re.compile(r"-----BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?-----")
 _IN_ADDRESS = re.compile(r"\w+://[^/\s:@{]+:[^/\s@{]+@")
 _OPTION = re.compile(r"""--[\w-]*(?:password|passphrase|token|secret)["']?[, ]\s*["']?(?![{\s"'-])""", re.IGNORECASE)
+_UNNAMED = {
+    "a private key": _PRIVATE_KEY,
+    "a password in an address": _IN_ADDRESS,
+    "a secret among the arguments of a command": _OPTION,
+}
 _NAMED = re.compile(
     r"""([\w.-]*(?:pass|passwd|password|passphrase|secrets?|token|credentials?|(?:api|secret|access|account|private|shared)[_-]?key))
         ["']?\s*[:=]\s*(?=(\S[^\n]*))""",
@@ -30,6 +35,8 @@ _HARMLESS = re.compile(
         | \#(?:\s|$) | [,}\]] | \{ | \[\s*(?:\]|\{) | ["']?[\w.-]+["']?:(?:\s|$) )""",
     re.IGNORECASE | re.VERBOSE,
 )
+#: What ``discover`` writes in place of a value
+_OF_DISCOVER = re.compile(r"UNKNOWN(?:, |\s*$)|set already\s*$")
 
 #: The path of a private key, which is no secret. A short key in Base64 ends with "=".
 _PATH = re.compile(r"""["']?~?/[\w./~-]{1,200}["']?\s*(?:[,}#]|$)""")
@@ -59,19 +66,19 @@ def labels(data: bytes) -> dict[str, bytes]:
 
 
 def in_plain_text(data: bytes) -> list[str]:
-    """Return the names of the secrets in plain text. The list is empty for encrypted and binary files."""
+    """Return the name and line of each secret in plain text. The list is empty for encrypted and binary files."""
     if is_encrypted(data):
         return []
     try:
         text = data.decode("utf-8")
     except UnicodeDecodeError:
         return []
-    found = ["a private key"] if _PRIVATE_KEY.search(text) else []
-    if _IN_ADDRESS.search(text):
-        found.append("a password in an address")
-    if _OPTION.search(text):
-        found.append("a secret among the arguments of a command")
-    for name, value in _NAMED.findall(text):
-        if not _HARMLESS.match(value) and not (name.lower().endswith("private_key") and _PATH.match(value)):
-            found.append(str(name))
-    return list(dict.fromkeys(found))
+    found = [(match.start(), name) for name, pattern in _UNNAMED.items() for match in pattern.finditer(text)]
+    found += [(match.start(), match[1]) for match in _NAMED.finditer(text) if _is_secret(match[1], match[2])]
+    lines = [(name, text.count("\n", 0, start) + 1) for start, name in sorted(found)]
+    return [f"{name} (line {line})" for name, line in dict.fromkeys(lines)]
+
+
+def _is_secret(name: str, value: str) -> bool:
+    is_path_of_key = name.lower().endswith("private_key") and _PATH.match(value)
+    return not (_HARMLESS.match(value) or _OF_DISCOVER.match(value) or is_path_of_key)

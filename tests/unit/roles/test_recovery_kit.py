@@ -62,12 +62,14 @@ def own_imports() -> Iterator[None]:
         ("url: https://ada:hunter2@example.test/", ["a password in an address"]),
         ("-----BEGIN OPENSSH PRIVATE KEY-----\nAAAA", ["a private key"]),
         ("-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA", ["a private key"]),
+        ("password: UNKNOWN4ever", ["password"]),
+        ("# dsm_api_key: UNKNOWN, ask with password: hunter2", ["password"]),
         ("# old password: hunter2", ["password"]),
         ("private_key: /Qk9B7mWfNqT3xVbY1cZ0aLsDgHjKpEuRiOtMwXvC4=", ["private_key"]),
     ],
 )
 def test_a_secret_in_plain_text_is_named_and_its_value_is_not(text: str, names: list[str]) -> None:
-    assert kit_secrets.in_plain_text(text.encode()) == names
+    assert kit_secrets.in_plain_text(f"---\n{text}".encode()) == [f"{name} (line 2)" for name in names]
 
 
 @pytest.mark.parametrize(
@@ -79,6 +81,8 @@ def test_a_secret_in_plain_text_is_named_and_its_value_is_not(text: str, names: 
         'password: ""\nother: 1',
         "dsm_api_key:\nother: 1",
         "token: null",
+        "# dsm_api_key: UNKNOWN, the API key of the app",
+        "# dsm_api_key: set already\r\nother: 1",
         "credentials:\n  user: ada",
         "ansible_ssh_private_key_file: ~/.ssh/id_ed25519",
         "scp: {authmode: password, username: ada}",
