@@ -19,6 +19,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation i
     accepted_by_name,
     accepted_now,
     collect_planner_input,
+    expect_new_store,
     today,
     window_of,
 )
@@ -53,6 +54,8 @@ class ActionModule(ActionBase):
             settings = Settings(known, self._templar.template)
             window = window_of(params, known)
             observations = collect_planner_input(known, settings, params, window)
+            if self._task.check_mode and params["goal"] == "prepare":
+                expect_new_store(observations, known)
             accepted = accepted_now(codes(params["accept"]), today()) + accepted_by_name(settings)
             params.update(accept=accepted, seen=observations)
             shell = Shell(params, self._task.check_mode)

@@ -48,6 +48,7 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site imp
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.steps.step_table import STEP_KINDS
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import derived
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.brief import unpacked
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.ledger import fold
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _recovery_backups, _task_files, _variables
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._observation_cache import (
     WHOLE_RUN,
@@ -156,6 +157,14 @@ def collect_planner_input(task_vars: Variables, settings: Settings, params: Vari
         "times": _times(known, is_move),
         "this_run": _this_run(reports["cluster_info"]),
     }
+
+
+def expect_new_store(planner_input: PlannerInput, task_vars: Variables) -> None:
+    """For check mode: let a missing store count as empty, if a real run would have created it by now."""
+    store = planner_input["store"]
+    is_missing = (task_vars.get("carry_out_ledger") or {}).get("error_code") == "STORE_MISSING"
+    if is_missing and "directories" in task_vars["hostvars"][store].get("backup_store_plan", ()):
+        planner_input["reports"]["ledger"] = {store: {"known": False, "folded": fold(()).as_dict()}}
 
 
 def _runners(settings: Settings, hosts: t.Collection[Variables]) -> dict[str, str]:

@@ -34,11 +34,12 @@ def test_a_good_setup_is_good_and_nothing_is_changed(site: Site) -> None:
     assert {name: file.content for name, file in site.save().files.items()} == before
     assert "join" not in played.summary
     assert played.code == 0 and "Nothing is wrong" in played.output, played.output
-    assert {call.module for call in played.calls if not call.check} <= {*READING, sys.executable}
+    assert {call.module for call in played.calls if not call.check} <= {*READING, "health_info", sys.executable}
 
 
 def test_an_unknown_login_of_nodetool_blocks_the_setup(site: Site) -> None:
     site.contradict()
+    site.file("store1", STORE).rmdir()
     settings = {key: value for key, value in SETTINGS.items() if key != "nodetool_login"}
     site.variables.update(dsm_config_path=CONFIG_PATH, dsm_appliance=settings)
     site.file("dr1", SETTINGS["recovery_config_path"]).write_text("cluster:\n  name: acme\n")

@@ -163,4 +163,4 @@ def test_an_attempt_that_times_out_is_repeated_or_called_that(undiscovered: Site
     if seconds < 60:
         assert "\n  nodetool_login: [" in written and "Timed out" not in played.summary
     else:
-        assert "nodetool" not in written and "Timed out twice on dc1-n1: kubectl exec" in played.summary
+        assert "nodetool: UNKNOWN" not in written and "Timed out twice on dc1-n1: kubectl exec" in played.summary

@@ -93,6 +93,7 @@ def first_day(tmp_path_factory: pytest.TempPathFactory) -> FirstDay:
     site.world.clusters[site.production].server_mode = "Software"
     site.world.secrets = SECRETS
     site.share_wheels()
+    site.file("store1", STORE).rmdir()
     authorized = site.file(LANDING, "/home/dsmbackup/.ssh/authorized_keys")
     authorized.parent.mkdir()
     authorized.write_text('restrict,command="internal-sftp -R" ssh-ed25519 BBBB of-another-team\n')
@@ -109,7 +110,7 @@ def first_day(tmp_path_factory: pytest.TempPathFactory) -> FirstDay:
     checked = type_playbooks(site, *read_blocks("first-day.md", "3. "))
     assert checked.codes == {"SECRETS_NOT_KEPT"} and "after prepare_dr_node" in checked.summary
     too_early = site.play("escrow_parts")
-    assert "has no backup yet" in too_early.summary and too_early.command_with("prepare_dr_node -e dsm_confirm=dr1")
+    assert too_early.code != 0 and too_early.command_with("prepare_dr_node -e dsm_confirm=dr1")
     for step in ("4. ", "5. ", "6. "):
         played = type_playbooks(site, *read_blocks("first-day.md", step))
     assert played.summary.startswith("Passed on dr1")

@@ -103,7 +103,8 @@
   ansible.builtin.include_tasks: try_connections.yml
   vars:
     __discover_responding: >-
-      {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('__discover_dsm.rc', 'defined') | map(attribute='inventory_hostname') | list
+      {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('__discover_dsm.rc', 'defined')
+         | map(attribute='inventory_hostname') | list | kmsops.fortanix_dsm._from_host
          + __discover_others.results | default([]) | selectattr('membership', 'defined') | map(attribute='__discover_other') | list }}
 
 - name: Look for existing inventory files

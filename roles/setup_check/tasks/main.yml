@@ -157,7 +157,8 @@
     tasks_from: try_connections.yml
   vars:
     __discover_responding: >-
-      {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('__setup_check_user.stdout', 'defined') | map(attribute='inventory_hostname') | list }}
+      {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('__setup_check_user.stdout', 'defined')
+         | map(attribute='inventory_hostname') | list | kmsops.fortanix_dsm._from_host }}
 
 - name: Save how Ansible is configured to connect
   ansible.builtin.set_fact:
