@@ -1051,6 +1051,12 @@ def test_the_gate_holds_whichever_backup_is_chosen(newest: str) -> None:
     assert any("nobody was asked" in one for one in breaches)
 
 
+def test_a_cluster_is_declared_once_while_the_node_of_the_service_name_restarts() -> None:
+    grown = f"prepare d1; {LOST}; expand s1 with d1; expand d2 with d1"
+    line = f"{grown}; database of d1 restarts; declare d2 accepting CLIENTS_ELSEWHERE:d2"
+    assert wrong(Known("", line, [], "done")) == []
+
+
 def test_stories_are_cut_after_a_step_that_they_name() -> None:
     """With a number, each new step would move the cut, and the story would fail with an unrelated code."""
     files = [Path(__file__), *Path(__file__).parents[1].glob("unit/plan/*.py")]

@@ -157,7 +157,7 @@ def declare(goal: Goal, site: Site) -> Step | None:
     if use_by_clients(cluster, site) is Use.YES and (step := to_lift_isolation(cluster, site)):
         return step
     may_be_behind_the_balancer = site.is_balanced and not site.served_elsewhere
-    if not may_be_behind_the_balancer and not serves_clients(cluster, site):
+    if not may_be_behind_the_balancer and not serves_clients(cluster, site) and not goal.did(ACCEPT):
         return Step(ACCEPT, goal.host, generation=_next_generation(cluster, site))
     if cluster.generation and site.store and site.can_record and site.store.has_missed(cluster.name):
         return Step(ACCEPT, goal.host, generation=cluster.generation)
