@@ -34,6 +34,6 @@ from ansible.plugins.lookup import LookupBase
 
 
 class LookupModule(LookupBase):
-    def run(self, terms: t.Any, variables: t.Any = None, **kwargs: t.Any) -> list[str]:
+    def run(self, terms: t.Any, variables: t.Any = None, **kwargs: t.Any) -> list[str]:  # noqa: ARG002
         delegates = variables.get("ansible_delegated_vars") or ["localhost"]
         return [next(iter(delegates))]

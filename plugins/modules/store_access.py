@@ -150,7 +150,7 @@ def main() -> None:
     spec: dict[str, t.Any] = {
         "state": {"type": "str", "choices": ["present", "absent"], "required": True},
         "user": {"type": "str", "required": True},
-        "public_key": {"type": "str", "required": True},
+        "public_key": {"type": "str", "required": True, "no_log": False},
         "staging": {"type": "path"},
         "host_key_file": {"type": "path", "default": "/etc/ssh/ssh_host_ed25519_key.pub"},
         "notes": {"type": "dict", "default": {}},
