@@ -66,7 +66,7 @@ export LC_ALL := C.UTF-8
 
 .PHONY: help demo docs docs-test venv machine rehearsal check test test-system nightly
 .PHONY: ruff types quick-units units core playbooks lint sanity system-units integration redirection compat compat-ends
-.PHONY: search explore conform mutations outputs payload pages bench-test stories lab lab-build lab-down lab-selftest truth bench bench-playbooks bench-store release awx-test lock clean
+.PHONY: search explore conform mutations outputs payload pages bench-test stories lab lab-build lab-down lab-selftest truth bench bench-failover bench-playbooks bench-store release awx-test lock clean
 
 ##@ Start here
 
@@ -225,6 +225,9 @@ truth: machine venv lab-build ## What report_readiness and simulate_quorum predi
 
 bench: venv ## Shipping against scp, sftp, rsync, lftp and rclone on five links (ONLY=lan: one; root; see bench/README.md)
 	@bench/bench --only "$(ONLY)" $(ARGS)
+
+bench-failover: machine venv lab-build ## The time and the SSH runs until clients are served in the lab, against an earlier commit (root)
+	@$(BIN)/python bench/failover $(ARGS)
 
 bench-playbooks: venv ## What the playbooks of a disaster cost on the simulated site, against an earlier commit
 	@$(BIN)/python bench/playbooks $(ARGS)

@@ -8,10 +8,7 @@ ansible:
   cfg:
     defaults:
       inject_facts_as_vars: false
-      localhost_warning: false
       timeout: 30  # a busy machine may take long to log in
-    connection:
-      pipelining: true
   executor:
     backend: ansible-playbook
     args:

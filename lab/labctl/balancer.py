@@ -8,20 +8,19 @@ and its runtime socket enables those that it is to use.
 
 from __future__ import annotations
 
-import contextlib
 import csv
-import os
-import signal
 import socket
 from collections.abc import Collection
 from pathlib import Path
 
 from labctl import namespaces, paths, tls
 from labctl.errors import LabError
-from labctl.process import await_condition, patience, run
+from labctl.process import patience, run
 from labctl.topology import BALANCER_NAMESPACE, SERVICE_ADDRESS, SERVICE_NAME, Host, Topology
 
 SOCKET = "haproxy.sock"
+#: The load balancer has no SSH server, so the store has its directory here, with the socket.
+ON_THE_STORE = "/run/haproxy"
 _BACKEND = "dsm"
 _DISABLED = "MAINT"
 
@@ -80,18 +79,7 @@ def start(topology: Topology) -> None:
 
 def stop() -> None:
     """End HAProxy, if it runs. It is found by its namespace, because an interrupted `up` could not note its ID."""
-    if not namespaces.exists(BALANCER_NAMESPACE):
-        return
-    network = paths.namespace(BALANCER_NAMESPACE).stat().st_ino
-
-    def ended() -> bool:
-        running = namespaces.processes({network})
-        for process in running:
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(process, signal.SIGKILL)
-        return not running
-
-    await_condition("the end of the load balancer", ended, timeout=10)
+    namespaces.end_processes(BALANCER_NAMESPACE)
 
 
 def use(topology: Topology, chosen: Collection[Host]) -> None:

@@ -14,6 +14,7 @@ from collections.abc import Callable, Sequence
 from labctl import (
     balancer,
     clock,
+    controller,
     disks,
     faults,
     hosts,
@@ -107,6 +108,8 @@ def parser() -> argparse.ArgumentParser:
 
     run = add("exec", _exec, "run a command where lab addresses exist (the controller of the site)")
     run.add_argument("argv", nargs=argparse.REMAINDER, metavar="CMD")
+    text = "a shell or a command on the customer's controller of a rehearsal, as its account without sudo"
+    add("controller", _controller, text).add_argument("argv", nargs=argparse.REMAINDER, metavar="CMD")
     shell = add("shell", _shell, "a root shell on a host, or at the controller")
     shell.add_argument("host", nargs="?")
     ssh = add("ssh", _ssh, "log in to a host as its administrator, or run a command there")
@@ -248,6 +251,12 @@ def _exec(arguments: argparse.Namespace) -> int:
     # No name server is in reach of the controller. Without this, each look-up waits seconds for one.
     os.environ["RES_OPTIONS"] = "attempts:0"
     _become(namespaces.command(CONTROLLER_NAMESPACE, *argv))
+    return 1
+
+
+def _controller(arguments: argparse.Namespace) -> int:
+    _topology()
+    _become(controller.build_command(*(arguments.argv or ["bash"])))
     return 1
 
 

@@ -15,7 +15,7 @@ from typing import Any
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ed25519
 
-from labctl import contrary, disks, inventory, namespaces, paths, tls
+from labctl import balancer, contrary, controller, disks, inventory, namespaces, paths, tls
 from labctl.errors import LabError
 from labctl.podman import LABEL, containers, in_container, podman
 from labctl.process import await_condition, each, run
@@ -101,8 +101,10 @@ def prepare(topology: Topology, host: Host, authority: tls.Authority, material: 
     faults_directory(host).mkdir()
     files = seed / "files"
     new_host_key(host)
-    write(files / "home/administrator/.ssh/authorized_keys", f"{material['login_key']}\n", 0o600)
-    (files / "home/administrator/.ssh").chmod(0o700)
+    for user in ("administrator", controller.USER):
+        write(files / "home" / user / ".ssh/authorized_keys", f"{material['login_key']}\n", 0o600)
+        (files / "home" / user / ".ssh").chmod(0o700)
+    write(seed / "sudo-password-hash", material["sudo_password_hash"], 0o600)
     if host.is_dsm:
         (standin / "tls").mkdir()
         authority.write(standin / "tls" / "ca.crt")
@@ -184,7 +186,6 @@ useradd --create-home --shell /bin/bash --password '{material["landing_password_
 install -d -o {user} -g {user} -m 0700 /home/{user}/.ssh
 install -d -o {user} -g {user} -m 0750 {path}
 cat >/home/{user}/.ssh/authorized_keys <<'KEYS'
-{material["pull_key"]}
 {material["delivery_public_key"]}
 KEYS
 chown {user}: /home/{user}/.ssh/authorized_keys
@@ -199,16 +200,18 @@ def start(host: Host, caches: Caches, image: str = "") -> None:
     """Create and boot the container of a host, with a new disk or with the ``image`` of a saved one."""
     mounts = [
         (paths.STATE / "hosts", "/etc/hosts", "ro"),
-        (paths.STATE / "known_hosts", "/etc/ssh/ssh_known_hosts", "ro"),
         (directory(host) / "etc-standin", "/etc/standin", "ro"),
     ]
     if host.is_dsm:
         mounts += [
+            (paths.STATE / "known_hosts", "/etc/ssh/ssh_known_hosts", "ro"),
             (caches.cassandra, "/opt/cassandra", "ro"),
             (caches.kube, "/opt/kube", "ro"),
             (STANDIN_CODE, "/opt/standin/standin", "ro"),
             (faults_directory(host), "/var/lib/standin-faults", "rw"),
         ]
+    if host.role == "store" and balancer.directory().exists():
+        mounts.append((balancer.directory(), balancer.ON_THE_STORE, "ro"))
     own_disk = disks.directory_of(host)
     if own_disk is not None:
         mounts.append((disks.mount_point(host), own_disk, "rw"))

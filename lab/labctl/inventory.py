@@ -53,11 +53,10 @@ def render(
     *,
     state: Path,
     command: Path,
-    host_keys: Mapping[str, str],
     serials: Mapping[str, str],
     schedule: str = "17 3 * * *",
 ) -> str:
-    """Return the inventory as text. ``host_keys`` and ``serials`` are by host name, ``command`` is that of the lab."""
+    """Return the inventory as text. ``serials`` are by host name, ``command`` is that of the lab."""
     dr = topology.by_role("dr")
     rehearsal_host = dr[0].name if dr else ""
     recovered_nodes = [rehearsal_host, *(host.name for host in topology.by_role("spare"))]
@@ -68,6 +67,7 @@ def render(
         "ansible_become": True,
         "ansible_ssh_private_key_file": str(state / "id_ed25519"),
         "ansible_python_interpreter": "/usr/bin/python3",
+        "ansible_pipelining": True,
         "ansible_ssh_common_args": f"-F {state}/ssh_config",
         "dsm_config_path": config_path(topology.members[0]),
         "dsm_api_ca": str(state / "tls" / "ca.crt"),
@@ -114,21 +114,8 @@ def render(
         if host in topology.dsm_hosts:
             values.update(dsm_address=host.address, dsm_serial=serials[host.name])
         if host.role == "landing":
-            values.update(
-                {
-                    "dsm_source_user": LANDING_USER,
-                    "dsm_source_path": LANDING_PATH,
-                    "dsm_source_host_key": host_keys[host.name],
-                    "dsm_source_private_key": str(state / "pull_ed25519"),
-                    "dsm_backup_source": {
-                        "name": host.name,
-                        "address": host.address,
-                        "port": 22,
-                        "user": LANDING_USER,
-                        **_source_path(topology),
-                    },
-                }
-            )
+            login = {"name": host.name, "address": host.address, "port": 22, "user": LANDING_USER}
+            values["dsm_backup_source"] = {**login, **_source_path(topology)}
         children[host.group]["hosts"][host.name] = values
     note = f"# Inventory of the lab, profile {topology.profile}. Run Ansible by `lab/lab exec`.\n"
     document = {"all": {"vars": everywhere, "children": children}}

@@ -10,6 +10,7 @@ from __future__ import annotations
 import contextlib
 import ctypes
 import os
+import signal
 import socket
 import threading
 from collections.abc import Callable
@@ -17,7 +18,7 @@ from pathlib import Path
 from typing import TypeVar
 
 from labctl import paths
-from labctl.process import run
+from labctl.process import await_condition, run
 from labctl.topology import CONTROLLER_NAMESPACE, OUTSIDE_NAMESPACE
 
 Result = TypeVar("Result")
@@ -85,6 +86,22 @@ def processes(networks: set[int]) -> list[int]:
             if (place / "ns" / "net").stat().st_ino in networks:
                 found.append(int(place.name))
     return found
+
+
+def end_processes(name: str) -> None:
+    """Kill the processes in a namespace of the lab, if it exists."""
+    if not exists(name):
+        return
+    network = paths.namespace(name).stat().st_ino
+
+    def ended() -> bool:
+        running = processes({network})
+        for process in running:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(process, signal.SIGKILL)
+        return not running
+
+    await_condition(f"the end of the processes in {name}", ended, timeout=10)
 
 
 def answers(name: str, address: str, port: int, *, timeout: float = 1.0) -> bool:

@@ -449,7 +449,7 @@ def keys_are_pinned() -> str:
     return f"{len(keys)} hosts, as many host keys; secrets are root's alone"
 
 
-_SECRET = ("secrets.yml", "id_ed25519", "pull_ed25519", "delivery_ed25519")
+_SECRET = ("secrets.yml", "id_ed25519", "delivery_ed25519")
 
 
 def hardware_is_replaced() -> str:

@@ -16,6 +16,7 @@ from labctl import (
     balancer,
     cache,
     cassandra,
+    controller,
     disks,
     hosts,
     image,
@@ -25,6 +26,7 @@ from labctl import (
     network,
     paths,
     production,
+    router,
     saved,
     state,
     tls,
@@ -168,6 +170,7 @@ def _take_down(progress: Progress) -> None:
 def _remove() -> None:
     networks = network.inodes()
     balancer.stop()
+    router.stop()
     hosts.remove_all()
     await_condition("the end of every process on the hosts", lambda: _all_ended(networks), timeout=30)
     network.remove()
@@ -192,14 +195,16 @@ def _prepare(topology: Topology) -> None:
     if topology.balancer:
         balancer.prepare(authority)
     password = secrets.token_urlsafe(18)
-    hosts.write(place / "secrets.yml", json.dumps({"dsm_scp_password": password}, indent=2) + "\n", 0o600)
+    sudo_password = secrets.token_urlsafe(18)
+    passwords = {"dsm_scp_password": password, controller.SUDO_PASSWORD: sudo_password}
+    hosts.write(place / "secrets.yml", json.dumps(passwords, indent=2) + "\n", 0o600)
     delivery = hosts.new_key(place / "delivery_ed25519", "dsm delivers")
     material = {
         "login_key": hosts.new_key(place / "id_ed25519", "lab controller"),
-        "pull_key": hosts.new_key(place / "pull_ed25519", "store pulls"),
         "delivery_public_key": delivery,
         "delivery_key": (place / "delivery_ed25519").read_text(encoding="ascii"),
         "landing_password_hash": hosts.password_hash(password),
+        "sudo_password_hash": hosts.password_hash(sudo_password),
     }
     for host in topology.hosts:
         hosts.prepare(topology, host, authority, material)
@@ -220,7 +225,6 @@ def _introduce(topology: Topology, current: State, began: str) -> None:
         topology,
         state=paths.STATE,
         command=COMMAND,
-        host_keys=keys,
         serials={host.name: host.serial(replaced.get(host.name, 0)) for host in topology.hosts},
         schedule=inventory.quiet_schedule(began),
     )

@@ -13,6 +13,10 @@ import threading
 import time
 import typing as t
 
+from labctl import controller
+
+from rehearsal.desk import Desk
+
 CHECKOUT = pathlib.Path(__file__).resolve().parents[2]
 LAB = CHECKOUT / "lab" / "lab"
 STOP_GRACE = 20.0
@@ -89,16 +93,21 @@ class Commands:
         """Run `lab/lab WORDS`, and return its standard output."""
         return self.run([str(LAB), *words], self._log(log))
 
-    def playbook(
-        self, playbook: str, options: t.Sequence[str], variables: dict[str, t.Any], log: str
-    ) -> list[dict[str, t.Any]]:
-        """Run a playbook (a path or an FQCN) in the lab, and return the evidence of its tasks."""
+    def playbook(self, desk: Desk, words: t.Sequence[str], log: str) -> list[dict[str, t.Any]]:
+        """Run `ansible-playbook WORDS` on the customer's controller, and return the evidence of its tasks."""
         path = self._log(log)
-        evidence = path.with_suffix(".jsonl")
-        argv = [str(LAB), "exec", str(CHECKOUT / ".venv" / "bin" / "ansible-playbook"), playbook, *options]
-        argv += ["--extra-vars", json.dumps(variables)]
-        with _Follower(evidence, self.progress):
-            self.run(argv, path, {"KMSOPS_EVIDENCE": str(evidence), **ansible_environment(self.secrets.parent)})
+        evidence = desk.place / path.with_suffix(".jsonl").name
+        evidence.touch()
+        os.chown(evidence, controller.USER_ID, controller.USER_ID)
+        typed = desk.add_passwords(["ansible-playbook", *words])
+        record = f"KMSOPS_EVIDENCE={controller.WORKING_DIRECTORY / evidence.name}"
+        try:
+            with _Follower(evidence, self.progress):
+                self.run([str(LAB), "controller", record, *typed.argv], path, answers=typed.answers)
+        except CommandFailed as failure:
+            raise CommandFailed(typed.argv, failure.rc, path) from None
+        finally:
+            evidence = evidence.rename(path.with_suffix(".jsonl"))
         found = read_evidence(evidence)
         for part, modules in PARTS.items():
             self.spent[part] += spent(found, modules)
@@ -110,7 +119,9 @@ class Commands:
         """The file with the lab's secrets."""
         return pathlib.Path(os.environ.get("KMSOPS_LAB_STATE", "/run/kmsops-lab")) / "secrets.yml"
 
-    def run(self, argv: list[str], log: pathlib.Path, environment: dict[str, str] | None = None) -> str:
+    def run(
+        self, argv: list[str], log: pathlib.Path, environment: dict[str, str] | None = None, answers: bytes = b""
+    ) -> str:
         """Run a command and return its standard output. V=1 also shows the output."""
         said: list[bytes] = []
         with open(log, "ab") as stream:
@@ -118,13 +129,15 @@ class Commands:
                 argv,
                 cwd=CHECKOUT,
                 env={**os.environ, **(environment or {}), TAG: str(CHECKOUT)},
-                stdin=subprocess.DEVNULL,
+                stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=stream if not self.verbose else subprocess.STDOUT,
                 start_new_session=True,
             )
             self.children.add(child)
             try:
+                with child.stdin as prompts:
+                    prompts.write(answers)
                 for line in child.stdout or ():
                     stream.write(line)
                     stream.flush()
@@ -174,7 +187,6 @@ class _Follower:
         self.thread = threading.Thread(target=self._follow, daemon=True)
 
     def __enter__(self) -> _Follower:
-        self.path.touch()
         self.thread.start()
         return self
 
@@ -196,29 +208,6 @@ class _Follower:
                 if running and running == before and running != told:
                     told = running
                     self.progress(running)
-
-
-def ansible_environment(state: pathlib.Path) -> dict[str, str]:
-    """The environment for Ansible: evidence of all results, diffs in the logs, and settings for speed.
-
-    SSH knows the hosts from the configuration file in ``state``, the directory of the running lab.
-    """
-    return {
-        "ANSIBLE_COLLECTIONS_PATH": f"{CHECKOUT}/build/collections:{CHECKOUT}/build/redirection",
-        "ANSIBLE_HOME": str(CHECKOUT / "build" / "ansible"),
-        "ANSIBLE_PIPELINING": "1",
-        # Keep connections open, because the members are queried again minutes later.
-        "ANSIBLE_SSH_ARGS": f"-F {state}/ssh_config -o ControlMaster=auto -o ControlPersist=10m",
-        "ANSIBLE_TIMEOUT": "30",
-        "ANSIBLE_NOCOLOR": "1",
-        "ANSIBLE_DIFF_ALWAYS": "1",
-        "ANSIBLE_RETRY_FILES_ENABLED": "0",
-        "ANSIBLE_LOCALHOST_WARNING": "0",
-        "ANSIBLE_DISPLAY_SKIPPED_HOSTS": "0",
-        "ANSIBLE_INJECT_FACT_VARS": "0",
-        "ANSIBLE_CALLBACK_PLUGINS": str(CHECKOUT / "lab" / "rehearsal" / "callback"),
-        "ANSIBLE_CALLBACKS_ENABLED": "evidence",
-    }
 
 
 def read_evidence(path: pathlib.Path) -> list[dict[str, t.Any]]:

@@ -8,6 +8,7 @@ The values come from the lab's own inventory, which no playbook of such a site r
 from __future__ import annotations
 
 import json
+import os
 import pathlib
 import re
 import secrets
@@ -16,6 +17,7 @@ import sys
 import typing as t
 
 import yaml
+from labctl import balancer, controller, router
 
 #: The names of the page in the order that ``discover`` gets them, and the hosts of the lab
 HOSTS = {"fra-dsm1": "dc1-n1", "oor-dsm1": "dr1", "fra-landing": "landing", "oor-store": "store"}
@@ -36,6 +38,11 @@ class Inventory:
         self.password_file = state / "vault-password"
         self._hosts_file = directory / "hosts.yml"
         self._variables_file = directory / "group_vars" / "all" / "dsm.yml"
+        self.vault_file = self._variables_file.with_name("vault.yml")
+
+    @property
+    def has_balancer(self) -> bool:
+        return (self.state / "balancer").exists()
 
     def fill_in(self, wheelhouse: str) -> None:
         """Do steps 2 and 3 of the page: write the vault, and set what is unknown."""
@@ -54,7 +61,7 @@ class Inventory:
             dsm_rehearsal_allowed=True,
         )
         if "dsm_api_ca" not in found:
-            self.set(dsm_api_ca=lab["dsm_api_ca"])
+            self.set(dsm_api_ca=str(controller.CA_FILE))
         if address := lab.get("dsm_appliance", {}).get("recovery_address"):
             self.set(dsm_appliance={**found["dsm_appliance"], "recovery_address": address})
         audit = found.get("dsm_audit_backup")
@@ -65,15 +72,15 @@ class Inventory:
         for name, host in self.hosts("dsm_backup_sources").items():
             if host["dsm_backup_source"]["layout"] != "single":
                 self._set_host("dsm_backup_sources", name, dsm_backup_source=host["dsm_backup_source"])
-        # The lab has neither a name server nor a package index.
-        self.set(dsm_service_address=lab["dsm_service_address"], dsm_store_wheelhouse=wheelhouse)
+        # The lab has no package index.
+        self.set(dsm_store_wheelhouse=wheelhouse)
 
     def fill_in_for_a_failover(self) -> None:
         """Do the last step of the page: the redirection, the password for the recovery's backups, and spare nodes."""
         lab, found = self.of_the_lab(), self.variables()
         backup = found["dsm_recovery_backup"]
         backup["scp"]["password"] = "{{ vault_dsm_recovery_scp_password }}"
-        self.set(dsm_open_service_steps=self._by_haproxy() or lab["dsm_open_service_steps"], dsm_recovery_backup=backup)
+        self.set(dsm_open_service_steps=self.build_redirection("dsm_dr_nodes"), dsm_recovery_backup=backup)
         layout = lab["dsm_recovery_sources"][0]["layout"]
         if layout != "single":
             (source,) = found["dsm_recovery_sources"]
@@ -82,11 +89,14 @@ class Inventory:
             given = {"ansible_host": host["lab_address"], "dsm_datacenter": host["dsm_datacenter"]}
             self._set_host("dsm_spare_nodes", name, **given)
 
-    def _by_haproxy(self) -> list[dict[str, t.Any]]:
-        """Return the ready step for the load balancer, if the lab has one. Its socket is a file of this machine."""
-        socket = self.state / "balancer" / "haproxy.sock"
-        settings = {"hosts": ["localhost"], "backend": "dsm", "socket": str(socket)}
-        return [{"tasks": "haproxy", "settings": settings}] if socket.exists() else []
+    def build_redirection(self, group: str) -> list[dict[str, t.Any]]:
+        """Return the steps that lead clients to a group: by the load balancer if there is one, else by the router."""
+        if self.has_balancer:
+            socket = f"{balancer.ON_THE_STORE}/{balancer.SOCKET}"
+            settings = {"hosts": list(self.hosts("dsm_store")), "backend": "dsm", "socket": socket}
+            return [{"tasks": "haproxy", "settings": settings}]
+        first_node = next(iter(self.hosts(group)))
+        return [{"name": "lead the service address", "argv": router.build_request(first_node)}]
 
     def schedule_backups(self, cron_schedule: str) -> None:
         """Change the schedule in ``dsm_backup``. Playbook ``configure_backup`` applies it."""
@@ -136,10 +146,12 @@ class Inventory:
             "encrypt_string",
             f"--vault-password-file={self.password_file}",
         ]
-        with open(self._variables_file.with_name("vault.yml"), "w", encoding="utf-8") as vault:
+        with open(self.vault_file, "w", encoding="utf-8") as vault:
             for name, secret in VAULT.items():
                 pasted = f"{known[secret]}\n"  # the page says to press Enter
                 subprocess.run([*argv, f"--stdin-name={name}"], input=pasted, stdout=vault, text=True, check=True)
+        owner = self.directory.stat()
+        os.chown(self.vault_file, owner.st_uid, owner.st_gid)
 
 
 def _read(path: pathlib.Path) -> t.Any:

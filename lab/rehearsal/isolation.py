@@ -9,7 +9,7 @@ import typing as t
 
 from labctl import namespaces
 from labctl.process import await_condition
-from labctl.topology import BALANCER_NAMESPACE, CONTROLLER_NAMESPACE
+from labctl.topology import CONTROLLER_NAMESPACE
 
 from rehearsal.commands import Commands
 
@@ -41,7 +41,7 @@ class Trial:
             "the controller to the API": (CONTROLLER_NAMESPACE, node.address, _API, True),
             "the store to SSH": (store.namespace, node.address, _SSH, True),
             "a client at the same site to the API": (store.namespace, node.address, _API, False),
-            "the load balancer to the API": (BALANCER_NAMESPACE, node.address, _API, False),
+            "a client at another site to the API": (production.namespace, node.address, _API, False),
             "production to the database": (production.namespace, node.address, _DATABASE, False),
             "the node to production": (node.namespace, production.address, _API, False),
             "the node to a delivery host": (node.namespace, store.address, _SSH, False),

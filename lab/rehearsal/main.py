@@ -15,6 +15,8 @@ import sys
 import time
 import typing as t
 
+from labctl.errors import LabError
+
 from rehearsal import report as reports
 from rehearsal.commands import CHECKOUT, PARTS, CommandFailed, Commands, elapsed, end_orphans, slowest
 from rehearsal.plan import NotProven, Plan, Step
@@ -98,7 +100,7 @@ def _rehearse(scenario: str) -> int:
         verdict, reason = reports.PASSED, "all steps were completed and verified"
     except Aborted as request:
         reason = str(request)
-    except (CommandFailed, NotProven, NoWheels) as failure:
+    except (CommandFailed, LabError, NotProven, NoWheels) as failure:
         verdict, reason = reports.FAILED, str(failure)
     except Exception as defect:
         reason = f"crashed with {type(defect).__name__}: {defect}"
@@ -178,5 +180,5 @@ def _table(report: reports.Report, directory: pathlib.Path) -> None:
     print(f"\n  {data['reason']}")
     print(f"  {data['stand_in']}")
     print(f"  {directory / 'report.md'}  {directory / 'report.json'}")
-    for page in sorted(directory.glob("*.html")):
+    for page in sorted(directory.glob("controller/*.html")):
         print(f"  {page}")

@@ -11,14 +11,15 @@ import time
 import typing as t
 from dataclasses import dataclass
 
-from rehearsal import guide, isolation, secrets, wheelhouse
-from rehearsal.commands import CHECKOUT, CommandFailed, Commands, results
+from labctl import balancer, controller
 
-PROVE = CHECKOUT / "lab" / "rehearsal" / "prove.yml"
-WRITE = CHECKOUT / "lab" / "rehearsal" / "write.yml"
-AWAIT_BACKUP = CHECKOUT / "lab" / "rehearsal" / "await_backup.yml"
+from rehearsal import guide, secrets
+from rehearsal.commands import CHECKOUT, CommandFailed, Commands, results
+from rehearsal.desk import AWAIT_BACKUP, PROVE, WHEELHOUSE, WRITE, Desk
+
 NEW_CIPHERTEXTS = 4
 DR_NODE = "dr1"
+PERSON = "the rehearsal"
 HEALTHY_NODES = 3
 PURPOSE = "make rehearsal"
 LAB_ALREADY_RUNNING = 3  # exit code of lab/lab up
@@ -50,9 +51,9 @@ class Plan:
 
     def __init__(self, commands: Commands, owner: pathlib.Path) -> None:
         self.commands = commands
-        self.inventory = guide.Inventory(commands.logs.parent / "inventory", commands.secrets.parent)
+        self.desk = Desk(commands.logs.parent / "controller", commands.secrets.parent)
+        self.inventory = self.desk.inventory
         self.findings: dict[str, t.Any] = {}
-        self.variables: dict[str, t.Any] = {}
         self.disaster_at = 0.0
         self.disaster_clock = 0.0
         self.production: dict[str, t.Any] = {}
@@ -65,10 +66,11 @@ class Plan:
         self._searched: list[str] = []
 
     def steps(self) -> list[Step]:
-        """The steps in the order of the vendor's article."""
+        """The steps in the order of docs/first-day.md and docs/disaster-runbook.md."""
         return [
             Step("site", "Start the site: three data centres, one out-of-region site", self.bring_up),
             Step("load", "Create accounts, keys and ciphertexts in production", self.load),
+            Step("controller", "Install the tarball for an account without sudo", self.set_up_controller),
             Step("inventory", "Let discover write the inventory, and fill in what is unknown", self.write_inventory),
             Step("check_setup", "Check the setup", self.check_setup),
             Step("configure_backup", "Configure the backups of production", self.configure_backup),
@@ -78,10 +80,10 @@ class Plan:
             Step("verify_backups", "Verify the stored backups", self.verify),
             Step("disaster", "Cut the power of all production hosts", self.kill_production),
             Step("no_service", "Check that the load balancer answers 503", self.no_service),
-            Step("fail_over", "Create a new cluster on the DR node and restore the scheduled backup", self.fail_over),
-            Step("isolation", "Try its isolation, also after a flush of its firewall and a reboot", self.try_isolation),
-            Step("expand_cluster", "Join two spare nodes to the restored cluster", self.expand),
-            Step("open_service", "Switch the load balancer to the restored cluster", self.open_service),
+            Step("decide", "Read the status, try to ship, and show the plan of the failover", self.decide),
+            Step("fail_over", "Restore the scheduled backup on the DR node and serve clients", self.fail_over),
+            Step("service", "Decrypt the ciphertexts of production through the load balancer", self.use_service),
+            Step("expand_cluster", "Join two spare nodes, and add them to the load balancer", self.expand),
             Step("prove", "Decrypt the ciphertexts of production through every node", self.prove),
             Step("secrets", "Search logs, reports and hosts for leaked secrets", self.look_for_secrets),
         ]
@@ -94,46 +96,50 @@ class Plan:
             self.commands.lab("down", log="lab-down-leftover")
         self._owner.parent.mkdir(parents=True, exist_ok=True)
         self._owner.write_text("This lab was started by the rehearsal, which also stops it.\n", encoding="utf-8")
-        self.variables["dsm_report_directory"] = str(CHECKOUT / "build" / "rehearsal")
-        self.variables["dsm_run_id"] = time.strftime("rehearsal-%Y%m%dT%H%M%SZ", time.gmtime())
         try:
             self.commands.lab("up", "--profile", self.profile, "--purpose", PURPOSE, log="lab-up")
         except CommandFailed as failure:
             if failure.rc == LAB_ALREADY_RUNNING:
                 self.forget_lab()
             raise
-        return {"profile": self.profile, "run_id": self.variables["dsm_run_id"]}
+        return {"profile": self.profile}
 
     def load(self) -> t.Any:
         """Create accounts, groups, apps, keys, and ciphertexts with a known plaintext."""
         return {"loaded": self.commands.lab("load", log="lab-load").strip().splitlines()[-1:]}
 
+    def set_up_controller(self, checkout: pathlib.Path = CHECKOUT) -> t.Any:
+        """Start a customer's controller. All playbooks run there."""
+        self.desk.set_up(checkout)
+        self.desk.install_recorders()
+        return {"account": controller.USER, "directory": str(self.desk.place)}
+
     def write_inventory(self) -> t.Any:
         """Make the inventory of docs/first-day.md, with its secrets in a vault. All later playbooks use it."""
-        hosts = ["--inventory", f"{','.join(guide.HOSTS.values())},", "--become"]
-        where = {"dsm_discover_directory": str(self.inventory.directory)}
-        self.commands.playbook("kmsops.fortanix_dsm.discover", hosts, where, log="discover")
+        hosts = f"{','.join(guide.HOSTS.values())},"
+        self.commands.playbook(self.desk, ["-i", hosts, "kmsops.fortanix_dsm.discover", "--become"], log="discover")
         discovered = self.inventory.variables()
-        self.inventory.fill_in(str(wheelhouse.provide()))
+        self.inventory.fill_in(str(WHEELHOUSE))
+        self.inventory.set(dsm_report_directory=str(controller.WORKING_DIRECTORY))
         self.inventory.fill_in_for_a_failover()
         filled_in = [name for name, value in self.inventory.variables().items() if value != discovered.get(name)]
         return {"inventory": str(self.inventory.directory), "discovered": list(discovered), "filled_in": filled_in}
 
     def check_setup(self) -> t.Any:
         """Check that nothing blocks the setup."""
-        self._play("check_setup")
+        self.play("check_setup")
         return {"checked": True}
 
     def configure_backup(self) -> t.Any:
         """Write the section `backup` in config.yaml and apply it."""
         begin = time.monotonic()
-        evidence = self._play("configure_backup")
+        evidence = self.play("configure_backup")
         self._configuring = time.monotonic() - begin
         return {"changed": [one["changed"] for one in results(evidence, "backup_config")]}
 
     def prepare(self) -> t.Any:
         """Prepare the DR node: join it, take the golden backup, remove it and wipe it."""
-        evidence = self._play("prepare_dr_node", dsm_confirm=DR_NODE)
+        evidence = self.play("prepare_dr_node", dsm_confirm=DR_NODE)
         joined = last(results(evidence, "cluster_join"), "joined_at")
         shipped = last(results(evidence, "backup_ship"), "backups")
         reset = last(results(evidence, "cluster_reset"), "state")
@@ -156,14 +162,14 @@ class Plan:
         due = time.gmtime(self.backup_due)
         schedule = f"{due.tm_min} {due.tm_hour} * * *"
         self.inventory.schedule_backups(schedule)
-        self._play("configure_backup")
+        self.play("configure_backup")
         self._run(str(AWAIT_BACKUP), "await-backup", lab_backup_due=self.backup_due)
         written = {"canary": self.newest["sequence"], "written_at": self.newest["written_at"], "ciphertexts": more}
         return {**written, "cron_schedule": schedule}
 
     def ship(self) -> t.Any:
         """Ship the scheduled backup."""
-        shipped = last(results(self._play("ship_backups"), "backup_ship"), "backups")
+        shipped = last(results(self.play("ship_backups"), "backup_ship"), "backups")
         new = [one for one in shipped["backups"] if one["published"] and not one["already"]]
         if len(new) != 1 or min(file["mtime"] for file in new[0]["files"]) < self.backup_due:
             raise NotProven(f"instead of the scheduled backup alone, {[one['id'] for one in new]} were shipped")
@@ -172,7 +178,7 @@ class Plan:
 
     def verify(self) -> t.Any:
         """Verify the stored backups."""
-        verdicts = last(results(self._play("verify_backups"), "backup_verify"), "verdicts")["verdicts"]
+        verdicts = last(results(self.play("verify_backups"), "backup_verify"), "verdicts")["verdicts"]
         return {"verdicts": verdicts}
 
     def kill_production(self) -> t.Any:
@@ -191,11 +197,34 @@ class Plan:
             raise NotProven(f"without production, the load balancer answers {''.join(status) or 'nothing'}, not 503")
         return {"asked_from": DR_NODE, "status": 503}
 
+    def decide(self) -> t.Any:
+        """Run what the runbook has before the failover. It says to carry on if shipping fails."""
+        self.play("cluster_status")
+        has_shipped = True
+        try:
+            self.play("ship_backups")
+        except CommandFailed:
+            has_shipped = False
+        self.play("fail_over", "--check", dsm_confirm=DR_NODE)
+        return {"shipping_succeeded": has_shipped}
+
+    def serve_clients(self) -> list[dict[str, t.Any]]:
+        """Run the one command that restores and redirects, and note what it took until clients were served."""
+        began = time.time()
+        evidence = self.play("fail_over", dsm_confirm=DR_NODE, dsm_open_service=True, dsm_accepted_by=PERSON)
+        for entry in evidence:
+            record = entry.get("result", {}).get("drill") or {}
+            if served := record.get("served"):
+                self.findings["served"] = {**served, "ssh_runs": self.desk.count_ssh_runs(began, entry["at"])}
+                return evidence
+        raise NotProven("fail_over has not recorded that clients were served")
+
     def fail_over(self) -> t.Any:
         """Restore the scheduled backup, and check that it has the last values before the disaster."""
-        evidence = self._play("fail_over", dsm_confirm=DR_NODE)
+        evidence = self.serve_clients()
         restored = last(results(evidence, "restore"), "restored_id")["restored_id"]
-        canary = last(results(evidence, "canary"), "proofs")
+        # The first proof is that of the restore. Later ones read what the recovery has written.
+        canary = last(results(evidence, "canary")[::-1], "proofs")
         point = self.disaster_at - _moment(canary["written_at"])
         self.findings.update(restored_backup=restored, recovery_point_seconds=round(point, 1))
         if restored != self.scheduled_backup:
@@ -209,29 +238,15 @@ class Plan:
             )
         return {"restored": restored, "canary": _canary(DR_NODE, canary)}
 
-    def try_isolation(self) -> t.Any:
-        """Check who reaches the restored node, and whom it reaches. No recovery has this step, so it is not timed."""
-        began = time.monotonic()
-        node, production, store = (self._first_of(group) for group in ("dsm_dr_nodes", "dsm_nodes", "dsm_store"))
-        trial = isolation.Trial(self.commands, node, production, store)
-        events = {"the restore": lambda: None, "a flush": trial.flush, "a reboot": trial.reboot}
-        for name, event in events.items():
-            event()
-            if mistakes := trial.mistakes():
-                raise NotProven(f"after {name}, the isolation is wrong for {'; '.join(mistakes)}")
-        self.disaster_clock += time.monotonic() - began
-        return {"holds_after": list(events)}
+    def use_service(self) -> t.Any:
+        """Check that the DR node alone serves clients, before the cluster grows."""
+        return {"balancer": _check_balancer([DR_NODE]), "known_ciphertexts": self.decrypt("service")}
 
     def expand(self) -> t.Any:
         """Join two spare nodes. A cluster of three nodes survives the loss of one."""
-        evidence = self._play("expand_cluster")
+        evidence = self.play("expand_cluster")
         joined = [one["joined_at"] for one in results(evidence, "cluster_join") if one.get("state") == "member"]
-        return {"joined_at": joined}
-
-    def open_service(self) -> t.Any:
-        """Redirect clients to the restored cluster, and check the canary through the service name."""
-        evidence = self._play("fail_over", dsm_confirm=DR_NODE, dsm_open_service=True)
-        return {"through_the_name": _canary("the service name", last(results(evidence, "canary"), "proofs"))}
+        return {"joined_at": joined, "balancer": _check_balancer([DR_NODE, *self._hosts("dsm_spare_nodes")])}
 
     def prove(self) -> t.Any:
         """Check canaries and known ciphertexts through all nodes, and record the members."""
@@ -316,19 +331,25 @@ class Plan:
         """Try to write a canary through a node, and return the result."""
         return results(self._run(str(WRITE), "write", through=through), "canary")[-1]
 
-    def _play(self, name: str, **variables: t.Any) -> list[dict[str, t.Any]]:
-        return self._run(f"kmsops.fortanix_dsm.{name}", name, **variables)
+    def play(self, name: str, *options: str, **variables: t.Any) -> list[dict[str, t.Any]]:
+        """Run a playbook of the collection, and return its evidence."""
+        return self._run(f"kmsops.fortanix_dsm.{name}", name, *options, **variables)
 
-    def _run(self, playbook: str, log: str, **variables: t.Any) -> list[dict[str, t.Any]]:
-        options = [f"--inventory={self.inventory.directory}", f"--vault-password-file={self.inventory.password_file}"]
-        return self.commands.playbook(playbook, options, {**self.variables, **variables}, log=log)
-
-    def _first_of(self, group: str) -> isolation.Place:
-        name = self._hosts(group)[0]
-        return isolation.Place(name, self.inventory.hosts(group)[name]["lab_address"])
+    def _run(self, playbook: str, log: str, *options: str, **variables: t.Any) -> list[dict[str, t.Any]]:
+        # With --diff, the search for secrets covers the diffs, too.
+        words = ["-i", "inventory", playbook, "--diff", *options, "-e", json.dumps(variables)]
+        return self.commands.playbook(self.desk, words, log=log)
 
     def _hosts(self, group: str) -> list[str]:
         return sorted(self.inventory.hosts(group))
+
+
+def _check_balancer(expected: list[str]) -> list[str]:
+    """Return the nodes that the load balancer uses. Raises NotProven unless they are the expected ones."""
+    used = sorted(balancer.nodes())
+    if used != sorted(expected):
+        raise NotProven(f"the load balancer uses {used} instead of {expected}")
+    return used
 
 
 def _is_of_a_rehearsal(state: dict[str, t.Any]) -> bool:

@@ -19,7 +19,8 @@
             address: "{{ node_address }}"
             host: "{{ dsm_service_name }}"
       delegate_to: localhost
-      become: false
+      vars:
+        ansible_become: false
 
     - name: Check the canary keys through every node
       kmsops.fortanix_dsm.canary:
@@ -30,4 +31,5 @@
         api_key: "{{ dsm_api_key }}"
         state: proved
       delegate_to: localhost
-      become: false
+      vars:
+        ansible_become: false

@@ -22,6 +22,7 @@ class ReadOnlyPlan(Plan):
         return [
             Step("site", "Start the site: three data centres with one node each", self.bring_up),
             Step("load", "Create accounts, keys and ciphertexts in production", self.load),
+            Step("controller", "Install the tarball for an account without sudo", self.set_up_controller),
             Step("inventory", "Let discover write the inventory, and fill in what is unknown", self.write_inventory),
             Step("before", "Check that the cluster reads and writes", self.full),
             Step("loss", "Cut the power of two data centres", self.lose),
@@ -63,7 +64,7 @@ class ReadOnlyPlan(Plan):
         begin = time.monotonic()
         for host in LOST:
             self.commands.lab("power", "on", host, log=f"power-on-{host}")
-        self._play("recover_nodes")
+        self.play("recover_nodes")
         self.findings["recovery_time_seconds"] = round(time.monotonic() - begin, 1)
         return {"power_on": LOST}
 
@@ -75,7 +76,7 @@ class ReadOnlyPlan(Plan):
         return {"canary": answer["sequence"]}
 
     def _state(self, expected: str) -> str:
-        evidence = self._play("cluster_status")
+        evidence = self.play("cluster_status")
         found = [
             entry["result"]["ansible_facts"]["cluster_status_found"]["state"]
             for entry in evidence

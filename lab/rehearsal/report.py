@@ -134,7 +134,11 @@ def measures(data: dict[str, t.Any]) -> list[tuple[str, str]]:
             ("ciphertexts decrypted at home", _ciphertexts(data["known_ciphertexts"])),
             ("nodes of production", nodes),
         ]
+    served = data.get("served", {})
     return [
+        ("time of fail_over until clients were served", human(served.get("seconds"))),
+        ("the playbook's share of it", human(served.get("own"))),
+        ("its SSH and SFTP runs until then", str(served.get("ssh_runs", "not proven"))),
         ("time from the power cut until three nodes served clients", human(data["recovery_time_seconds"])),
         ("restored backup", data["restored_backup"] or "not proven"),
         ("age of its newest value at the power cut", human(data["recovery_point_seconds"])),

@@ -16,7 +16,7 @@ from rehearsal.commands import LAB
 
 #: Directories that the collection and the services of a host write to, such as logs and the store. The journal is
 #: searched separately. config.yaml is not searched, because DSM needs the SCP password there.
-HOST_PLACES = ("/var/lib/kmsops", "/var/log", "/srv/dsm-store", "/tmp", "/var/tmp", "/home/administrator")
+HOST_PLACES = ("/var/lib/kmsops", "/var/log", "/srv/dsm-store", "/tmp", "/var/tmp", "/home/administrator", "/home/ada")
 JOIN_TOKEN = re.compile(rb"(?<![a-z0-9.])[a-z0-9]{6}\.[a-z0-9]{16}(?![a-z0-9.])")
 SECRET_NAME = re.compile("_(password|key)$")
 SHORTEST = 8

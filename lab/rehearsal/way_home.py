@@ -8,13 +8,9 @@ import json
 import time
 import typing as t
 
+from rehearsal import isolation
 from rehearsal.commands import results
-from rehearsal.isolation import UNTIL_HEALTHY
-from rehearsal.plan import DR_NODE, NEW_CIPHERTEXTS, NotProven, Plan, Step, last
-
-PERSON = "the rehearsal"
-#: The variables that the first day does not ask for
-FOR_THE_WAY_HOME = ("dsm_home_service_steps", "dsm_replication_steps")
+from rehearsal.plan import DR_NODE, NEW_CIPHERTEXTS, PERSON, NotProven, Plan, Step, last
 
 
 class WayHomePlan(Plan):
@@ -24,11 +20,14 @@ class WayHomePlan(Plan):
     began = 0.0
 
     def steps(self) -> list[Step]:
-        """The shortest failover, then the three commands of the way home."""
+        """A failover in two commands, then the three commands of the way home."""
         same = {step.name: step for step in super().steps()}
+        shared = ("site", "load", "controller", "inventory", "configure_backup", "prepare_dr_node", "disaster")
         return [
-            *(same[name] for name in ("site", "load", "inventory", "configure_backup", "prepare_dr_node", "disaster")),
-            Step("fail_over", "Restore the golden backup on the DR node and redirect clients", self.recover),
+            *(same[name] for name in shared),
+            Step("fail_over", "Restore the golden backup on the DR node", self.recover),
+            Step("isolation", "Try its isolation, also after a flush of its firewall and a reboot", self.try_isolation),
+            Step("open_service", "Redirect clients to the DR node", self.open_service),
             Step("write", "Write values that only the DR node has", self.write),
             Step("return", "Switch the old site on again", self.power_on),
             Step("join", "Wipe the old nodes, join them and copy all data to them", self.join),
@@ -39,10 +38,25 @@ class WayHomePlan(Plan):
         ]
 
     def recover(self) -> t.Any:
-        """Make the DR node production."""
-        evidence = self._play("fail_over", dsm_confirm=DR_NODE)
-        self._play("fail_over", dsm_confirm=DR_NODE, dsm_open_service=True, dsm_accepted_by=PERSON)
+        """Restore the backup. The node stays isolated."""
+        evidence = self.play("fail_over", dsm_confirm=DR_NODE)
         return {"restored": last(results(evidence, "restore"), "restored_id")["restored_id"]}
+
+    def try_isolation(self) -> t.Any:
+        """Check who reaches the restored node, and whom it reaches."""
+        node, production, store = (self._first_of(group) for group in ("dsm_dr_nodes", "dsm_nodes", "dsm_store"))
+        trial = isolation.Trial(self.commands, node, production, store)
+        events = {"the restore": lambda: None, "a flush": trial.flush, "a reboot": trial.reboot}
+        for name, event in events.items():
+            event()
+            if mistakes := trial.mistakes():
+                raise NotProven(f"after {name}, the isolation is wrong for {'; '.join(mistakes)}")
+        return {"holds_after": list(events)}
+
+    def open_service(self) -> t.Any:
+        """Make the DR node production."""
+        self.serve_clients()
+        return self.findings["served"]
 
     def write(self) -> t.Any:
         """Create keys that the old production never had."""
@@ -54,14 +68,16 @@ class WayHomePlan(Plan):
         for host in hosts:
             self.commands.lab("power", "on", host, log=f"power-on-{host}")
         for host in self._hosts("dsm_nodes"):
-            self.commands.lab("ssh", host, UNTIL_HEALTHY, log=f"healthy-{host}")
+            self.commands.lab("ssh", host, isolation.UNTIL_HEALTHY, log=f"healthy-{host}")
         self.commands.lab("fault", "set", "replication", "join=leaves", "remove=leaves", log="knob")
         return {"power_on": hosts}
 
     def join(self) -> t.Any:
         """Join the nodes at home. Clients stay where they are."""
-        lab = self.inventory.of_the_lab()
-        self.inventory.set(**{name: lab[name] for name in FOR_THE_WAY_HOME})
+        self.inventory.set(
+            dsm_home_service_steps=self.inventory.build_redirection("dsm_nodes"),
+            dsm_replication_steps=self.inventory.of_the_lab()["dsm_replication_steps"],
+        )
         self.began = time.monotonic()
         return last(results(self._fail_back(), "cluster_copies"), "copies")["copies"]
 
@@ -87,5 +103,9 @@ class WayHomePlan(Plan):
         self.commands.lab("load", "--more", "1", log="load-more")
         return self.decrypt(*home)
 
+    def _first_of(self, group: str) -> isolation.Place:
+        name = self._hosts(group)[0]
+        return isolation.Place(name, self.inventory.hosts(group)[name]["lab_address"])
+
     def _fail_back(self, **variables: t.Any) -> list[dict[str, t.Any]]:
-        return self._play("fail_back", dsm_confirm=DR_NODE, dsm_attested_by=PERSON, **variables)
+        return self.play("fail_back", dsm_confirm=DR_NODE, dsm_attested_by=PERSON, **variables)

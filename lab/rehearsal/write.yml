@@ -14,5 +14,6 @@
         api_key: "{{ dsm_api_key }}"
         state: written
       delegate_to: localhost
-      become: false
+      vars:
+        ansible_become: false
       failed_when: false

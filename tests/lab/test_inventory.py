@@ -18,7 +18,6 @@ def rendered(profile: str = "small") -> dict:
         site,
         state=Path("/run/kmsops-lab"),
         command=Path("/somewhere/lab/lab"),
-        host_keys={host.name: f"ssh-ed25519 KEY-OF-{host.name}" for host in site.hosts},
         serials={host.name: host.serial() for host in site.hosts},
     )
     return yaml.safe_load(text)["all"]

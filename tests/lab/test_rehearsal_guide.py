@@ -41,7 +41,7 @@ def discovered(place: Path, profile: str, hosts: str = HOSTS) -> guide.Inventory
     """The files of a running lab, and those that discover writes there."""
     site = topology.load(paths.LAB / "topology", profile)
     anything = dict.fromkeys((host.name for host in site.hosts), "anything")
-    text = inventory.render(site, state=place, command=Path("lab"), host_keys=anything, serials=anything)
+    text = inventory.render(site, state=place, command=Path("lab"), serials=anything)
     (place / "inventory.yml").write_text(text)
     (place / "secrets.yml").write_text(json.dumps(SECRETS))
     (place / "inventory/group_vars/all").mkdir(parents=True)
@@ -58,10 +58,10 @@ def filled(tmp_path_factory: pytest.TempPathFactory) -> guide.Inventory:
     return one
 
 
-def test_only_two_variables_are_not_on_the_page(filled: guide.Inventory) -> None:
+def test_only_the_wheelhouse_is_not_on_the_page(filled: guide.Inventory) -> None:
     asked_for = re.findall(r"`(dsm_\w+)`", (paths.CHECKOUT / "docs/first-day.md").read_text("utf-8"))
     added = set(filled.variables()) - set(yaml.safe_load(VARIABLES))
-    assert added - set(asked_for) == {"dsm_service_address", "dsm_store_wheelhouse"}
+    assert added - set(asked_for) == {"dsm_store_wheelhouse"}
 
 
 def test_what_discover_found_is_kept_and_nothing_is_set_twice(filled: guide.Inventory) -> None:

@@ -4,10 +4,12 @@
 
 from __future__ import annotations
 
+import time
 from pathlib import Path
 from typing import Any
 
 import pytest
+from labctl import balancer
 from rehearsal import report
 from rehearsal.plan import NotProven, Plan
 
@@ -30,13 +32,17 @@ class Answers(Commands):
 
     def playbook(self, *_: Any, **__: Any) -> list[dict[str, Any]]:
         return [
-            {"kind": "ok", "action": f"kmsops.fortanix_dsm.{module}", "result": result}
+            {"kind": "ok", "at": time.time(), "action": f"kmsops.fortanix_dsm.{module}", "result": result}
             for module, result in self.results.items()
         ]
 
 
 def plan(tmp_path: Path, **results: dict[str, Any]) -> Plan:
-    one = Plan(Answers(**results), tmp_path / "owner")
+    answers = Answers(**{"drill": {"drill": {"served": {"seconds": 50, "own": 30}}}, **results})
+    answers.logs = tmp_path / "logs"
+    one = Plan(answers, tmp_path / "owner")
+    one.desk.place.mkdir()
+    (one.desk.place / "ssh-runs").touch()
     one.backup_due, one.scheduled_backup, one.newest = float(DUE), SCHEDULED, CANARY
     one.disaster_at = DUE + 120.0
     return one
@@ -59,7 +65,21 @@ def test_an_older_backup_is_not_enough(tmp_path: Path) -> None:
     one = plan(tmp_path, restore={"restored_id": GOLDEN}, canary=older)
     with pytest.raises(NotProven, match=f"{GOLDEN} was restored instead of {SCHEDULED}"):
         one.fail_over()
-    assert one.findings == {"restored_backup": GOLDEN, "recovery_point_seconds": 720.0}
+    assert one.findings["restored_backup"] == GOLDEN
+    assert one.findings["recovery_point_seconds"] == 720.0
+
+
+def test_a_restore_without_served_clients_is_not_enough(tmp_path: Path) -> None:
+    one = plan(tmp_path, restore={"restored_id": SCHEDULED}, canary=CANARY, drill={"drill": {"steps": []}})
+    with pytest.raises(NotProven, match="that clients were served"):
+        one.fail_over()
+
+
+@pytest.mark.parametrize("used", [[], ["dc1-n1", "dr1"]])
+def test_only_the_dr_node_may_get_clients(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, used: list[str]) -> None:
+    monkeypatch.setattr(balancer, "nodes", lambda: dict.fromkeys(used, True))
+    with pytest.raises(NotProven, match="the load balancer uses"):
+        plan(tmp_path).use_service()
 
 
 def test_an_older_canary_is_not_enough(tmp_path: Path) -> None:

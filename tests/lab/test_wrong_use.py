@@ -24,6 +24,7 @@ NEEDS_A_LAB = {
     "status": ["status"],
     "inventory": ["inventory"],
     "exec": ["exec", "true"],
+    "controller": ["controller", "true"],
     "shell": ["shell", "dr1"],
     "ssh": ["ssh", "dr1", "true"],
     "power": ["power", "cut", "dr1"],
@@ -205,9 +206,11 @@ def test_wrong_use_lab_already_running_is_a_failed_rehearsal_that_says_so(
 ) -> None:
     somebody_s_lab(place)
     monkeypatch.setattr(rehearsal, "CHECKOUT", tmp_path)
+    # A real rehearsal of this checkout may be running.
+    monkeypatch.setattr(rehearsal, "LAB_FILES", tmp_path)
+    monkeypatch.setattr(rehearsal, "end_orphans", lambda: 0)
     monkeypatch.setattr(rehearsal, "Commands", lambda *_given: _WithStop(place))
     monkeypatch.setattr(rehearsal.signal, "signal", lambda *_given: None)
-    monkeypatch.setattr(rehearsal, "Plan", lambda commands, _owner: plans.Plan(commands, tmp_path / "of-rehearsal"))
     assert rehearsal.main([]) == rehearsal.FAILED
     said = capsys.readouterr().out
     written = json.loads((tmp_path / "build" / "rehearsal" / "report.json").read_text())

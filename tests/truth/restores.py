@@ -8,6 +8,8 @@ has opened if all known keys, ciphertexts, signatures and MACs of production are
 
 from __future__ import annotations
 
+import json
+import os
 from typing import Any
 
 from labctl import disks, network, paths, proofs_data
@@ -25,10 +27,24 @@ class Controller(commands.Commands):
 
     def __init__(self, node: str) -> None:
         super().__init__(paths.CHECKOUT / "build" / "truth", lambda _text: None, verbose=False)
-        self.variables = {"dsm_confirm": node, "dsm_store_wheelhouse": str(wheelhouse.provide())}
+        self.node = node
 
     def play(self, name: str, **variables: Any) -> list[dict[str, Any]]:
-        return self.playbook(f"kmsops.fortanix_dsm.{name}", {**self.variables, **variables}, name)
+        """Run a playbook as the stories do, and return the evidence of its tasks."""
+        log = self._log(name)
+        evidence = log.with_suffix(".jsonl")
+        evidence.unlink(missing_ok=True)
+        environment = {
+            "ANSIBLE_CALLBACK_PLUGINS": str(paths.LAB / "rehearsal" / "callback"),
+            "ANSIBLE_COLLECTIONS_PATH": str(paths.CHECKOUT / "build" / "collections"),
+            "KMSOPS_EVIDENCE": str(evidence),
+            "KMSOPS_LAB_SECRETS": str(self.secrets),
+            "KMSOPS_WHEELHOUSE": str(wheelhouse.provide()),
+            "PATH": f"{paths.CHECKOUT}/.venv/bin:{os.environ['PATH']}",
+        }
+        words = [f"kmsops.fortanix_dsm.{name}", "--extra-vars", json.dumps({"dsm_confirm": self.node, **variables})]
+        self.run([str(commands.LAB), "exec", "molecule/play", *words], log, environment)
+        return commands.read_evidence(evidence)
 
 
 def make_history(site: Topology, run: Controller) -> None:

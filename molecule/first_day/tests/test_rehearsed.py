@@ -8,7 +8,7 @@ import json
 import os
 import pathlib
 
-PLACE = pathlib.Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"], "first-day", "checkout")
+PLACE = pathlib.Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"], "first-day", "controller")
 
 
 def test_the_rehearsal_passed(host, of):
