@@ -27,6 +27,7 @@ VAULT = {
     "vault_dsm_scp_password": "dsm_scp_password",
     "vault_dsm_recovery_scp_password": "dsm_scp_password",
 }
+_ADVISED = ("ansible_pipelining", "ansible_python_interpreter")
 
 
 class Inventory:
@@ -85,9 +86,12 @@ class Inventory:
         if layout != "single":
             (source,) = found["dsm_recovery_sources"]
             self.set(dsm_recovery_sources=[{"path": f"{source['path']}/*", "layout": layout}])
+        # check_setup asks for the settings that discover has given the other nodes.
+        (dr_node,) = _read(self._hosts_file)["all"]["children"]["dsm_dr_nodes"]["hosts"].values()
+        advised = {name: dr_node[name] for name in _ADVISED if name in dr_node}
         for name, host in self.hosts("dsm_spare_nodes").items():
             given = {"ansible_host": host["lab_address"], "dsm_datacenter": host["dsm_datacenter"]}
-            self._set_host("dsm_spare_nodes", name, **given)
+            self._set_host("dsm_spare_nodes", name, **given, **advised)
 
     def build_redirection(self, group: str) -> list[dict[str, t.Any]]:
         """Return the steps that lead clients to a group: by the load balancer if there is one, else by the router."""
