@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: delegate
 short_description: (Private) Name the host to which the task is delegated
-version_added: 0.3.0
+version_added: 0.4.0
 author:
   - The kmsops.fortanix_dsm contributors (@kmsops)
 description:

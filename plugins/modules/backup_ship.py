@@ -144,7 +144,7 @@ options:
         description: Private data from role C(backup_ship), which can change at any time.
         type: list
         elements: str
-        version_added: 0.3.0
+        version_added: 0.4.0
       port: &port
         description: SSH port.
         type: int
@@ -623,7 +623,7 @@ waiting:
   returned: state is published
   type: list
   elements: dict
-  version_added: 0.3.0
+  version_added: 0.4.0
 ahead_of_time:
   description: Always empty.
   returned: state is published

@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: store_access
 short_description: (Private) Let the store copy a backup to a node
-version_added: 0.3.0
+version_added: 0.4.0
 description:
   - Adds the SSH key of the store to C(authorized_keys) of a user, for SFTP only and for 12 hours, or removes it.
 extends_documentation_fragment:

@@ -74,7 +74,7 @@ def test_a_delivery_stays_known_when_its_host_is_lost_after_the_restore(prepared
     assert prepared.play("fail_over", dsm_confirm="dr1").code == 0
     prepared.lose_production()
     stopped = prepared.play("fail_over", **OPENING)
-    assert stopped.codes == {"NEWER_BACKUP"} and "is out of reach now" in stopped.summary, stopped.output
+    assert stopped.codes == {"NEWER_BACKUP"} and "out of reach" in stopped.summary, stopped.output
 
 
 def test_a_rehearsal_that_falls_back_beyond_the_target_fails_and_cleans_up(prepared: GuideSite) -> None:

@@ -72,7 +72,7 @@ def measure_gap(older: Backup, newer: Backup) -> float:
 def _is_left_to_try(backup: Backup, node: Node, site: Site) -> bool:
     """Return whether a backup can still be fetched, or may open on this node or on an empty one."""
     if backup in (site.unshipped or ()):
-        return True
+        return backup.can_be_fetched
     if backup.is_damaged or node.seal_target.is_in(backup.failed_on):
         return False
     empty = [other for other in site.nodes.values() if not other.cluster]

@@ -99,10 +99,10 @@ def _describe_loss(host: str, recovery: Cluster, loss: Loss, site: Site) -> str:
 def _describe_newest(backup: Backup, node: Node, site: Site) -> str:
     """Return where the newest data is, and what is known against it."""
     taken = backup.taken_text or "an unknown time"
-    if backup in (site.unshipped or ()):
+    if backup in (site.unshipped or ()) and backup.can_be_fetched:
         return f"A backup of {taken} waits at the delivery host"
     if backup not in site.backups:
-        return f"A backup of {taken} was seen earlier, and is out of reach now"
+        return f"A backup of {taken} was seen earlier, and is broken or out of reach"
     if not backup.name:
         return "This run takes a last backup, which is newer"
     if obstacle := why_not_on(backup, node):

@@ -122,6 +122,7 @@ def _read_waiting(entry: Result) -> Backup:
         size=int(entry["bytes"]),
         taken=backup_time.of_described(entry),
         suspect="it was seen at its source, and could not be shipped",
+        can_be_fetched=bool(entry["can_be_fetched"]),
     )
 
 

@@ -151,6 +151,7 @@ class Backup(t.NamedTuple):
     is_last: bool = False  # taken after its cluster was replaced, so that it has all that clients wrote there
     suspect: str = ""  # why it is only restored if a person names it
     is_in_doubt: bool = False  # it is suspect because another cluster may have made it
+    can_be_fetched: bool = True  # false for a delivery that is broken, or whose source has fallen silent
     staged_on: str = ""  # the host that has its copy, if it is only known from there
 
     @property

@@ -159,6 +159,9 @@ class Shipment(Intake):
         self._note_circumstances()
         found = self.arrivals.collect()
         new = [delivery for delivery in found if delivery.key not in self.history.stored]
+        if self.options["brief"] and not self.write:
+            # Only a transfer shows that a delivery is broken. A plan must not take it for good because it makes none.
+            new = [delivery for delivery in new if not self._is_known_as_broken(delivery)]
         unasked = [delivery for delivery in new if delivery is not self.arrivals.requested]
         self.screening = Screening(self.store, self.options, self.history, self.arrivals, unasked)
         self.doubts = Doubts(self.options, self.history, self.arrivals, unasked)
@@ -218,10 +221,22 @@ class Shipment(Intake):
 
     def list_waiting(self) -> list[dict[str, t.Any]]:
         """Return the result ``waiting``. For a silent source, that is what the last shipment has seen."""
-        found = filter(None, (self.history.waiting.get(source.label) for source in self.arrivals.sources))
-        return [
-            {"fingerprint": one.fingerprint, "taken": [one.earliest, one.latest], "bytes": one.size} for one in found
-        ]
+        found = []
+        for source in self.arrivals.sources:
+            if waiting := self.history.waiting.get(source.label):
+                left = filter(self._is_waiting, self.arrivals.listed.get(source, ()))
+                entry = {
+                    "fingerprint": waiting.fingerprint,
+                    "taken": [waiting.earliest, waiting.latest],
+                    "bytes": waiting.size,
+                    "can_be_fetched": not all(map(self._is_known_as_broken, left)),
+                }
+                found.append(entry)
+        return found
+
+    def _is_known_as_broken(self, delivery: Delivery) -> bool:
+        """Return whether an earlier shipment has refused the content of a delivery at a source of the inventory."""
+        return bool(delivery.source.named_for) and delivery.key in self.history.unfit
 
     def _note_circumstances(self) -> None:
         """Note the schedule, and the clusters that run beside production. Later deliveries may stem from this time."""

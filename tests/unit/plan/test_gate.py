@@ -73,6 +73,8 @@ def test_backups_in_the_store(stored, answer):
         "silent source": (None, OPEN),
         "older": ((delivery(1),), OPEN),
         "as old": ((delivery(2),), OPEN),
+        "broken or lost": ((delivery(3, can_be_fetched=False),), OPEN),
+        "broken or lost, beyond the target": ((delivery(5, can_be_fetched=False),), (3, [])),
         "newer": ((delivery(3),), (1, [0])),
         "suspect": ((delivery(3, suspect="flood"),), (1, [0])),
         "without a time": ((delivery(1, taken=None),), (math.inf, [0])),

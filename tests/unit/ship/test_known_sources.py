@@ -197,3 +197,17 @@ def test_a_directory_of_the_store_is_one_source_with_and_without_its_address() -
         {"path": "/drop/*", "named_for": ["production", "recovery"]},
         {**elsewhere, "named_for": ["former"]},
     ]
+
+
+def test_a_plan_sends_nobody_for_a_delivery_that_is_broken_or_lost(sites: Sites) -> None:
+    def list_fetchable() -> list[bool]:
+        known = mock.Mock(names=lambda _members: ())
+        found = observed_backups.unshipped(sites.ship(check=True, brief=True), EventLog({}), known)
+        return [delivery.can_be_fetched for delivery in found]
+
+    sites.deliver("home/2", is_whole=False)
+    assert list_fetchable() == [True]
+    assert sites.ship()["failed"]
+    assert list_fetchable() == [False]
+    shutil.rmtree(sites.top / "home")
+    assert list_fetchable() == [False]
