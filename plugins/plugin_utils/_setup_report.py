@@ -21,10 +21,12 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.event
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.log_records import (
     FoldedLog,
 )
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.node import resolve
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import targets, wording
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan import observed_appliance
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.identities import Host
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.observed import remembered
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.reports import Endpoint
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.site import Node
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import (
     backup_size,
@@ -303,7 +305,21 @@ def _host_problems(setup: _Setup) -> list[Reason]:
             mismatches = module.reported_identity_reasons(identity, serial=serial)
             reasons += [replace(reason, message=f"{host}: {reason.message}") for reason in mismatches]
     reports = {host: setup.results[host]["cluster"] for host in nodes}
-    return reasons + check.create_problems(list(map(setup.described, nodes)), setup.members["dsm_dr_nodes"], reports)
+    described = [setup.described(host) for host in nodes]
+    replaces_an_address = any(map(observed_appliance.recovery_address, reports.values()))
+    service = _resolve_service(setup) if replaces_an_address else []
+    return reasons + check.create_problems(described, setup.members["dsm_dr_nodes"], reports, service)
+
+
+def _resolve_service(setup: _Setup) -> list[Endpoint]:
+    """Return the addresses of the service name, which plans take from DNS unless the inventory has one."""
+    name = str(setup.given.get("dsm_service_name") or "").strip()
+    if not name or setup.given.get("dsm_service_address"):
+        return []
+    try:
+        return [Endpoint(address=address, service=True) for address in resolve(name)]
+    except UnicodeError:  # no name of DNS, such as one with two dots in a row
+        return []
 
 
 def _standby_problems(setup: _Setup) -> list[Reason]:

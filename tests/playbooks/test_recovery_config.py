@@ -75,3 +75,11 @@ def test_the_address_of_the_delivery_host_is_refused_before_anything_changes(sit
     for played in (site.play("check_setup"), site.play("prepare_dr_node", dsm_confirm="dr1")):
         assert played.code != 0 and "which is an address of landing" in played.summary, played.output
     assert not site.world.hosts["dr1"].operations
+
+
+def test_check_setup_finds_the_virtual_address_by_the_service_name(site: Site) -> None:
+    with_virtual_address(site, *NODES)
+    site.world.virtual_address = True
+    site.world.hosts["dc1-n1"].holds = ""
+    played = site.play("check_setup")
+    assert played.code == 0, played.output

@@ -18,7 +18,7 @@ from .._cluster.event_log import EventLog
 from .._plan import observed_appliance
 from .._plan.backups import best, passed_over
 from .._plan.identities import Host, Identities
-from .._plan.reports import NodeReport
+from .._plan.reports import Endpoint, NodeReport
 from .._plan.site import Node, Site
 from .._report.formatting import count
 from .._ship import bucket_settings, one_backup
@@ -159,16 +159,17 @@ def _membership_problems(host: str, cluster: Known) -> list[Reason]:
 
 
 def create_problems(
-    nodes: t.Sequence[Host], dr_nodes: t.Container[str], reports: t.Mapping[str, Known]
+    nodes: t.Sequence[Host], dr_nodes: t.Container[str], reports: t.Mapping[str, Known], service: t.Sequence[Endpoint]
 ) -> list[Reason]:
     """Return what a plan would refuse in the file from which a DR node creates its cluster.
 
     :param reports: results of ``cluster_info`` by host
+    :param service: where the service name leads
     """
     answers = t.cast(t.Mapping[str, NodeReport], {host: one for host, one in reports.items() if "membership" in one})
     known = Identities(nodes, answers, EventLog(None))
     answering = [node for node in nodes if node.name in answers]
-    configs = {node.name: observed_appliance.configs(node, answers, (), known) for node in answering}
+    configs = {node.name: observed_appliance.configs(node, answers, service, known) for node in answering}
     members = [host for host in configs if host not in dr_nodes and answers[host]["membership"] == "member"]
     source = next((host for host in members if configs[host].of_node), "")
     found: list[Reason] = []
@@ -181,7 +182,7 @@ def create_problems(
             objection = own.objection(configs[source].of_node, f"the config.yaml of {source}")
             reasons = [objection] if objection else []
         else:
-            reasons = list(observed_appliance.config_problems(node, answers, (), known))
+            reasons = list(observed_appliance.config_problems(node, answers, service, known))
         found += [replace(reason, message=f"{node.name}: {reason.message}") for reason in reasons]
     return found
 
