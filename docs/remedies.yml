@@ -139,6 +139,7 @@ Other refusals and errors:
   LISTED_TWICE: Delete or rename one of the two objects.
   LOCKED: Wait until the other run has ended.
   MASTER_KEY: Run `ship_backups` after a scheduled backup, then `rehearse`. Or [attest it](readiness.md#where-each-fact-comes-from).
+  NODE_IN_USE: Find out who works on that node, and see its state with `cluster_status`. Or choose another host.
   NODE_MACHINE: Install `dmidecode` on the node, or rehearse. Or [attest it](readiness.md#where-each-fact-comes-from).
   NODE_RELEASE: Set `dsm_version_argv`, or rehearse. Or [attest it](readiness.md#where-each-fact-comes-from).
   NOT_ALL_DATA: Raise the [replication factor](after-the-disaster.md#copies-of-the-data) until each node owns 100 %.
