@@ -480,5 +480,20 @@ def test_only_a_copy_whose_keys_are_elsewhere_gets_a_date(node, facts, opened, e
 @pytest.mark.parametrize("is_first", [True, False])
 def test_a_copy_stays_if_any_attempt_took_it_for_the_only_one(node, is_first):
     node.fail_to_reset(**planned(node, has_nothing_new=not is_first))
-    node.call(**planned(node, has_nothing_new=is_first))
+    assert node.call(**planned(node, has_nothing_new=is_first)).result["kept"]["until"] == ""
     assert [copy.until for copy in node.copies()] == [""]
+
+
+@pytest.mark.parametrize(("second", "noted"), [({"last_backup": "b8"}, "b8"), ({"has_nothing_new": True}, "b7")])
+def test_a_copy_that_is_used_again_relies_on_the_latest_last_backup(node, second, noted):
+    node.fail_to_reset(**planned(node, last_backup="b7"))
+    node.call(**planned(node, **second))
+    assert [copy.last_backup for copy in node.copies()] == [noted]
+
+
+@pytest.mark.parametrize(("linked_at_first", "copies"), [(True, 2), (False, 1)])
+def test_a_copy_with_links_is_not_used_again_where_links_are_unsafe(node, linked_at_first, copies):
+    appliance = node.params["appliance"]
+    node.fail_to_reset(appliance={**appliance, "reset_unlinks": linked_at_first})
+    node.call(appliance={**appliance, "reset_unlinks": False})
+    assert len(node.copies()) == copies

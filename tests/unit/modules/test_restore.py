@@ -425,5 +425,6 @@ def test_without_a_copy_only_the_printed_token_restores(node: Restore, rows: Pat
     (node.root / "kept").touch()
     refused = node.call(accept=["NOT_KEPT"])
     assert (codes(refused), rows.read_text()) == (["NOT_KEPT"], "a key")
+    assert "dr1 was not overwritten" in refused.result["msg"]
     tokens = re.findall(r"-e dsm_accept=(\S+)", refused.result["msg"])
     assert node.call(accept=tokens).result["accepted"][0]["code"] == "NOT_KEPT"

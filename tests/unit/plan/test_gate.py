@@ -29,7 +29,7 @@ def delivery(hour, **fields):
     return Backup(0, "prod", taken=Taken.at(hour * HOUR))._replace(**fields)
 
 
-def ask(stored=(), unshipped=(), waiver=None, origin=None, **of_recovery):
+def ask(stored=(), unshipped=None, waiver=None, origin=None, **of_recovery):
     """Return the lost hours and the numbers of the backups that are left to try, or None if the gate is open."""
     cluster = recovery(**{"restored": "b2", **of_recovery})
     backups = [backup(1), origin or backup(2), *stored]
@@ -135,9 +135,9 @@ def test_the_gap_is_the_longest_that_the_times_allow():
 
 
 def test_the_loss_names_both_ends():
-    site = plan_sites.site(recovery(), backups=[backup(1), backup(2), backup(3)], unshipped=(delivery(2.5),))
+    site = plan_sites.site(recovery(), backups=[backup(1), backup(2), backup(3)], unshipped=(delivery(4),))
     loss = gate.find_unapproved_loss(recovery(), site.nodes["d1"], Waiver(), site)
-    assert (loss.restored.number, loss.newest.number) == (1, 3)
+    assert (loss.restored.number, loss.newest.number) == (1, 0)
 
 
 def test_the_gate_imports_nothing_of_the_choice():
