@@ -432,7 +432,7 @@ def _common(store: ClusterStore | None, chain: Chain, shell: Shell) -> dict[str,
         "head": chain.head.as_dict() if chain.head else None,
         "problems": [{"code": item.code, "message": item.message} for item in chain.problems],
         "folded": shortened(folded) if shell.params["brief"] else folded,
-        "unwritable": unwritable(store.root) if store else "",
+        "unwritable": unwritable(store.root if store else shell.params["store"]),
     }
 
 

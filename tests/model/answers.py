@@ -294,7 +294,7 @@ def ledger(store: Store) -> Result:
         "known": known,
         "head": store.log.head and store.log.head.as_dict(),
         "folded": {**store.log.folded, "pruned": {}},
-        "unwritable": problem if known else "",
+        "unwritable": problem,
     }
 
 

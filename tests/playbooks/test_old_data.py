@@ -4,9 +4,12 @@
 
 from __future__ import annotations
 
+import shutil
+import time
+
 import pytest
 from guide_site import GuideSite
-from playbook_site import NODES, STORE
+from playbook_site import NODES, STORE, Host
 
 HOUR, DAY = 3600, 86400
 OPENING = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada"}
@@ -84,3 +87,37 @@ def test_a_rehearsal_that_falls_back_beyond_the_target_fails_and_cleans_up(prepa
     assert played.code != 0 and "This loses 20" in played.summary, played.output
     assert "Failed on dr1: only an older backup could be restored" in played.summary
     assert not prepared.cluster_on("dr1") and not prepared.world.hosts["dr1"].isolated
+
+
+def test_a_run_with_the_second_store_asks_the_first_one_too(prepared: GuideSite) -> None:
+    prepared.world.hosts["store2"] = Host("store2", "203.0.113.51", False, has_dsm=False)
+    prepared.groups["dsm_second_store"] = ["store2"]
+    shutil.copytree(prepared.file("store1", STORE), prepared.file("store2", STORE))
+    newest = ship(prepared, "not replicated")
+    prepared.lose_production()
+    checked = prepared.play("fail_over", "--check", dsm_store_group="dsm_second_store", **OPENING)
+    assert f"The other store has {newest}" in checked.summary, checked.output
+    assert f"Selected backup {newest}" in prepared.paste(checked.command_with("dsm_store_group=dsm_store")).summary
+
+
+def test_the_store_remembers_the_last_good_time_if_the_node_is_lost(prepared: GuideSite) -> None:
+    prepared.wait(HOUR)
+    last_good = time.strftime("before:%Y-%m-%dT%H:%M:%SZ", time.gmtime(prepared.world.now()))
+    assert prepared.play("fail_over", dsm_confirm="dr1", dsm_backup_id=last_good).code == 0
+    prepared.lose_production()
+    prepared.exchange("dr1")
+    prepared.world.hosts["dr1"].exchanged = 0
+    assert not prepared.file("dr1", "/var/lib/kmsops/requested").exists()
+    refused = prepared.play("fail_over", **OPENING)
+    assert "BACKUP_WAS_CHOSEN" in refused.codes and refused.command_with(last_good), refused.output
+
+
+def test_a_new_backup_of_an_unused_recovery_does_not_hide_the_old_site(replaced: GuideSite) -> None:
+    replaced.bring_production_back()
+    replaced.world.service = replaced.production
+    used = ship(replaced, "made at the old site", after=5 * DAY)
+    replaced.lose_production()
+    again = {"dsm_start_over": True, "dsm_attested_by": "Ada", "dsm_confirm": "dr1"}
+    assert replaced.paste(replaced.play("fail_over", **again).command_with("WAS_OPENED")).code == 0
+    stopped = replaced.play("fail_over", **OPENING)
+    assert "NEWER_BACKUP" in stopped.codes and f"dsm_backup_id={used}" in stopped.summary, stopped.output

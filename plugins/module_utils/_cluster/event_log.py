@@ -180,6 +180,10 @@ class EventLog:
         backup = self._cluster(fingerprint).get("restored") or self.generation(fingerprint).get("backup")
         return str(backup or "")
 
+    def find_last_good_time(self, fingerprint: str) -> str:
+        """Return the time by which a person has chosen the backup of a cluster, or ""."""
+        return self._cluster(fingerprint).get("before", "")
+
     def is_proved(self, fingerprint: str | None) -> bool:
         return bool(self._cluster(fingerprint).get("proved"))
 

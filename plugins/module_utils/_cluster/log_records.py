@@ -84,6 +84,7 @@ class ClusterRecord(t.TypedDict, total=False):
     called_off: bool
     drill: bool | None
     restored: str
+    before: str  # the last good time, if a person has chosen the backup by that
     proved: bool
 
 

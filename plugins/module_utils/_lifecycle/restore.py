@@ -239,7 +239,8 @@ def carry_out(
             raise CommandFailed(
                 f"HALF_DONE: the restore step {name} {how}. The restore is incomplete.",
                 "HALF_DONE",
-                "Read the output, and repair the cause. The next run of the playbook wipes this cluster and restores "
+                "Read the output, and repair the cause. If that is the backup, choose an earlier one with "
+                "dsm_backup_id. The next run of the playbook wipes this cluster and restores "
                 "again; without one, use cluster_reset because: own_trial. If the vendor's support finishes this "
                 "restore by hand, go on with step 3 of the runbook instead, and accept "
                 f"HALF_DONE:{str(entry.get('fingerprint'))[:TYPED_LENGTH]} there.",

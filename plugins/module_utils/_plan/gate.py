@@ -31,7 +31,7 @@ def find_unapproved_loss(recovery: Cluster, node: Node, waiver: Waiver, site: Si
     if not lost:
         return None
     origin = site.origin_of(recovery)
-    newest = max(lost, key=lambda backup: measure_gap(origin, backup))
+    newest = max(lost, key=lambda backup: (measure_gap(origin, backup), backup.number))
     seconds = measure_gap(origin, newest)
     left_to_try = tuple(backup for backup in lost if _is_left_to_try(backup, node, site))
     if not left_to_try and seconds <= site.target_data_loss:
@@ -49,6 +49,9 @@ def list_newer_backups(recovery: Cluster, site: Site) -> list[Backup]:
     def is_newer(backup: Backup) -> bool:
         if generation.get(backup.cluster, 0) > generation.get(origin.cluster, math.inf):
             return True
+        # A recovery goes on making backups if clients have never come, or have gone back.
+        if backup.is_divergent and backup.cluster != origin.cluster:
+            return True
         if backup.content in position and origin.content in position:
             return position[backup.content] > position[origin.content]
         return not backup.taken or not origin.taken or backup.taken.latest > origin.taken.latest
@@ -58,7 +61,7 @@ def list_newer_backups(recovery: Cluster, site: Site) -> list[Backup]:
         can_have_made_it = recovery.makes_backups or backup.is_last
         return backup.cluster == recovery.name and can_have_made_it and not backup.is_in_doubt
 
-    known = (*site.backups, *(site.unshipped or ()), *recovery.passed_over)
+    known = (*site.backups, *site.in_other_store, *(site.unshipped or ()), *recovery.passed_over)
     return [backup for backup in known if is_newer(backup) and not is_its_own(backup)]
 
 

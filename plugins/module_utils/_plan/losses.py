@@ -30,6 +30,7 @@ def record(site: Site, node: Node, chosen: Backup, choice: BackupChoice) -> dict
     return {
         "passed_over": [{"id": other.backup.name, "code": other.code, "why": other.why} for other in newer],
         "lost": _time_lost(chosen, newer) if newer else "",
+        **({"before": choice.before_time} if choice.before_time else {}),
     }
 
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import math
 
-from .._base.documents import utc_seconds
+from .._base.documents import utc_seconds, utc_text
 from .._base.offers import adding
 from .._base.playbooks import command, prepare
 from .._store.freshness import spoken
@@ -71,7 +71,13 @@ def predict_refusal(goal: Goal, site: Site) -> str:
 def judge_fallback(goal: Goal, rehearsal: Cluster, site: Site) -> str:
     """Return why a rehearsal fails that had to take an older backup, or "" if that loses no more than the target."""
     # While production works, another delivery is always on its way.
-    loss = find_loss(goal, goal.host, rehearsal._replace(passed_over=()), site._replace(unshipped=()))
+    site = site._replace(unshipped=(), in_other_store=())
+    if site.store:
+        # No rehearsal would take the backup of a replaced cluster instead of one of production.
+        counting = (site.production().cluster, site.origin_of(rehearsal).cluster)
+        backups = tuple(backup for backup in site.backups if backup.cluster in counting)
+        site = site._replace(store=site.store._replace(backups=backups))
+    loss = find_loss(goal, goal.host, rehearsal._replace(passed_over=()), site)
     if not loss or loss.seconds <= site.target_data_loss:
         return ""
     if loss.newest.is_damaged or loss.newest.suspect:
@@ -101,6 +107,8 @@ def _describe_newest(backup: Backup, node: Node, site: Site) -> str:
     taken = backup.taken_text or "an unknown time"
     if backup in (site.unshipped or ()) and backup.can_be_fetched:
         return f"A backup of {taken} waits at the delivery host"
+    if backup in site.in_other_store:
+        return f"The other store has {backup.name}"
     if backup not in site.backups:
         return f"A backup of {taken} was seen earlier, and is broken or out of reach"
     if not backup.name:
@@ -128,11 +136,14 @@ def _advise(goal: Goal, host: str, recovery: Cluster, loss: Loss, site: Site) ->
         )
     production = site.production().cluster
     better = max(reversed(loss.left_to_try), key=lambda backup: (not backup.suspect, backup.cluster == production))
+    if better in site.in_other_store:
+        return in_words(adding("to go on with the other store, add", dsm_store_group=site.other_store_group))
     if better.cluster != production and loss.restored.cluster == production:
         # No command is offered, because it would lose all that clients have written to production.
+        how = f"start over with dsm_backup_id={better.name}" if better.name else "ship it, and repeat this run"
         return in_words(
-            "that backup is of a cluster that production has replaced. Only if clients used that cluster last, ship "
-            "the backup, and start over with its ID (docs/failover.md). Otherwise accept this"
+            "that backup is of a cluster that production has replaced. Only if clients used that cluster last, "
+            f"{how} (docs/failover.md). Otherwise accept this"
         )
     if better not in site.backups:
         return Remedy(_choose_shipping(host, recovery, site), host)
@@ -170,6 +181,11 @@ def _describe_conditions(better: Backup, host: str, recovery: Cluster, loss: Los
     sentences = []
     if better != loss.newest:
         sentences.append(f"{better.name} is not tried yet, and loses {_format_gap(measure_gap(better, loss.newest))}")
+    if math.isfinite(recovery.waiver.since):
+        sentences.append(
+            f"Somebody has asked for data from before {utc_text(recovery.waiver.since)}. If later data is damaged, do "
+            "not start over, but accept this"
+        )
     if better.suspect:
         sentences.append(f"Only take {better.name} if you know that it is good: {better.suspect}")
     if recovery.stage is Stage.ACCEPTED or recovery.was_opened:

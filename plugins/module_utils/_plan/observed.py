@@ -100,6 +100,7 @@ class _Observer:
             nodes={host.name: self._node(host) for host in self._hosts if host.name in self._cluster_on},
             clusters=clusters,
             store=self._store(clusters),
+            in_other_store=tuple(self._list_other_store()),
             staged=tuple(self._staged(clusters)),
             # Nothing was ever shipped to a new store, which therefore cannot be compared with the deliveries.
             unshipped=unshipped(deliveries, self._log, self._known) if self._log.production else (),
@@ -186,8 +187,19 @@ class _Observer:
             problem=self._sources.ledger.get("unwritable", ""),
             production=self._log.production or "",
             recovery=Accepted(0, recovery, self._known.names(self._log.members(recovery))) if recovery else None,
+            last_good_time=self._log.find_last_good_time(recovery),
             cannot_list_backups=has_backups and self._store_host not in self._reports["backup_info"],
         )
+
+    def _list_other_store(self) -> t.Iterator[Backup]:
+        """Yield the backups of this site that the store of the run lacks, or has only damaged."""
+        good_here = {backup.content for backup in self._sources.backups if not backup.is_damaged}
+        cluster_id = self._sources.ledger.get("cluster_id")
+        for host, result in self._reports["backup_info"].items():
+            if host != self._store_host:
+                catalogue = [entry for entry in result.get("backups") or () if entry.get("cluster_id") == cluster_id]
+                there = stored(catalogue, self._log, self._known, self._sources.times)
+                yield from (backup for backup in there if backup.content not in good_here)
 
     def _staged(self, clusters: t.Mapping[str, Cluster]) -> t.Iterator[Backup]:
         """Yield the backups that wait on hosts. Any wipe deletes them, so they only count where none comes first."""

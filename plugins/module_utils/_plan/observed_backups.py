@@ -78,7 +78,16 @@ def stored(catalogue: t.Iterable[Result], log: EventLog, known: Identities, time
             is_in_doubt=any(why.get("code") == IN_DOUBT for why in entry.get("suspect") or ()),
         )
         found.append(backup)
-    return tuple(found)
+    return tuple(_mark_divergent(found, log))
+
+
+def _mark_divergent(backups: t.Sequence[Backup], log: EventLog) -> t.Iterator[Backup]:
+    """Mark what replaced clusters have made beside production. Clients may have used them, until people saved them."""
+    replaced_at = utc(str(log.generation(log.production).get("accepted_at") or ""))
+    settled = {log.production, *(backup.cluster for backup in backups if backup.is_last)}
+    for backup in backups:
+        came_later = replaced_at and backup.taken and backup.taken.latest > replaced_at.timestamp()
+        yield backup._replace(is_divergent=True) if came_later and backup.cluster not in settled else backup
 
 
 def unshipped(result: Result, log: EventLog, known: Identities) -> tuple[Backup, ...] | None:

@@ -312,7 +312,7 @@ class ObservedCluster:
         if last_good and not self._is_old():
             return Waiver(since, until=math.inf)
         newest_known = self._journal.get("newest_known")
-        return Waiver(since, until=newest_known) if self._journal.get("chosen") and newest_known else Waiver()
+        return Waiver(since, until=newest_known) if self._journal.get("chosen") and newest_known else Waiver(since)
 
     def _is_own(self) -> bool:
         process = self._sources.this_run.process

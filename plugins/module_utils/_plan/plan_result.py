@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._base.reasons import Reason
+from .._base.variables import default_of
 from . import kept_report, last_copies, move_wording, next_look, node_lists, plan_options, plan_wording
 from .identities import Host
 from .next_round import After, Chores, Position, next_round, recovery_serves
@@ -44,6 +45,7 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
     site = observed(hosts, seen["reports"], seen["store"], seen["unset"], times, params["production"], this_run)
     site = site._replace(
         second_store=seen["second_store"],
+        other_store_group=_name_other_store_group(seen),
         redirection_has_parts=seen["redirection_has_parts"],
         redirects_by_tasks=seen["redirects_by_tasks"],
         silent_runners=silent_runners(seen["runners"], seen["reports"], seen["inventory"]["stores"]),
@@ -88,6 +90,12 @@ def result_of_plan(params: Result, check_mode: bool) -> Data:
         **_for_people(run, planned),
         **_for_tasks(run, planned),
     }
+
+
+def _name_other_store_group(seen: PlannerInput) -> str:
+    """Return the group of the store that this run does not use."""
+    uses_the_first = len(seen["inventory"]["stores"]) > 1
+    return seen["second_store"] if uses_the_first else str(default_of("dsm_store_group"))
 
 
 def _as_seen(run: Run, planned: Plan) -> Data:

@@ -10,6 +10,7 @@ from .._base.playbooks import command
 from .._base.run_notes import Planned
 from . import move_wording, plan_notes, plan_wording
 from .copies import ENOUGH
+from .gate import list_newer_backups
 from .goal_facts import sides
 from .plan_types import Goal, Plan
 from .remedies import Action, Remedy
@@ -82,6 +83,8 @@ def _cluster_of(goal: Goal, site: Site) -> Cluster | None:
 
 def _data(cluster: Cluster, site: Site) -> str:
     restored = f"It began with {data_of(cluster, site)}. It lacks later writes."
+    if newer := [backup.name for backup in list_newer_backups(cluster, site) if backup.name]:
+        restored += f" Some are in backup {newer[-1]}."
     sentences = [restored if cluster.restored else "", "Backups run." if cluster.makes_backups else ""]
     return " ".join(filter(None, sentences)) or "Nothing was restored."
 

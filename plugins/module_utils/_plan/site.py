@@ -152,6 +152,7 @@ class Backup(t.NamedTuple):
     suspect: str = ""  # why it is only restored if a person names it
     is_in_doubt: bool = False  # it is suspect because another cluster may have made it
     can_be_fetched: bool = True  # false for a delivery that is broken, or whose source has fallen silent
+    is_divergent: bool = False  # its cluster made it after it was replaced, and no last backup has ended that
     staged_on: str = ""  # the host that has its copy, if it is only known from there
 
     @property
@@ -283,6 +284,7 @@ class Store(t.NamedTuple):
     cannot_list_backups: bool = False  # although its event log can be read
     production: str = ""  # the cluster that its event log has accepted last
     recovery: Accepted | None = None  # one that its event log has as restored, and neither as accepted nor as cancelled
+    last_good_time: str = ""  # by which a person has chosen the backup of that recovery
 
     def knows(self, cluster: str) -> bool:
         """Return whether the event log says that a cluster has been production."""
@@ -327,6 +329,8 @@ class Site(t.NamedTuple):
     took_canary: frozenset[str] = NONE  # nodes on which production's app has written a value in this run
     seen_isolated: frozenset[str] = NONE  # their own firewall holds, or they are silent to the store alone
     unshipped: tuple[Backup, ...] | None = ()  # deliveries that the store lacks, None if their host is silent
+    in_other_store: tuple[Backup, ...] = ()  # backups of which only the other store has a good copy
+    other_store_group: str = ""
     staged: tuple[Backup, ...] = ()  # copies on hosts that have yet to restore them
     silent: frozenset[str] = NONE  # names in the inventory that do not respond
     silent_runners: tuple[SilentRunner, ...] = ()

@@ -256,6 +256,8 @@ class Folded:
         name = event.subject
         self._note_drill(event)
         self._cluster(fingerprint)["restored"] = event.data["backup"]
+        if last_good_time := event.data.get("before"):
+            self._cluster(fingerprint)["before"] = str(last_good_time)
         if not is_recovery(event) or (event.replicated and self._superseded(fingerprint)):
             return
         self._add_generation(event, event.data["backup"])

@@ -15,6 +15,24 @@
 - name: Read the settings
   ansible.builtin.import_tasks: settings.yml
 
+- name: List the backups in the other store, which may have newer ones
+  kmsops.fortanix_dsm.backup_info:
+    store: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(__carry_out_other_store) }}"
+    cluster_id: "{{ __carry_out_cluster_id | default(omit, true) }}"
+    brief: true
+  delegate_to: "{{ __carry_out_other_store | default(inventory_hostname) }}"
+  loop: "{{ __carry_out_stores | reject('eq', __carry_out_store) | list }}"
+  loop_control:
+    loop_var: __carry_out_other_store
+  when: carry_out_goal.goal in ['fail_over', 'open']
+  failed_when: false
+  ignore_unreachable: true
+  any_errors_fatal: false
+  vars:
+    ansible_ssh_timeout: 5
+    # While dsm_store_group names the second store, the first one is only found in its usual group.
+    __carry_out_stores: "{{ groups.get('dsm_store', [])[:1] + groups.get('dsm_second_store_group' | kmsops.fortanix_dsm._setting, [])[:1] }}"
+
 # Results of nodes from the last minute count, unless a cluster was changed since.
 - name: Ask all hosts that this may be about, and plan the steps to the goal
   ansible.builtin.include_tasks: "{{ __carry_out_part }}.yml"

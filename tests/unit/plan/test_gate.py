@@ -120,6 +120,16 @@ def test_the_last_backup_of_a_former_production_lacks_what_the_later_one_has():
     assert ask(origin=backup(2, of="old"), unshipped=(delivery(1, cluster="other"),)) == (math.inf, [1])
 
 
+def test_what_a_replaced_cluster_has_made_beside_production_is_in_none_of_its_backups():
+    assert ask(unshipped=(delivery(1, cluster="old", is_divergent=True),)) == (math.inf, [0])
+    assert ask(unshipped=(delivery(1, is_divergent=True),)) is OPEN
+
+
+def test_the_other_store_counts():
+    site = plan_sites.site(recovery(), backups=[backup(1)], in_other_store=(backup(2),))
+    assert gate.list_newer_backups(recovery(), site) == [backup(2)]
+
+
 def test_what_was_seen_once_stays_known():
     assert ask(passed_over=(delivery(4),)) is OPEN
     assert ask(passed_over=(delivery(5),)) == (3, [])

@@ -155,11 +155,14 @@ def _last_sealed_release(node: Node, site: Site) -> str | None:
 def choice_is_kept(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
     """The run is asked for a backup if an unfinished failover was. The newest one may have the corrupted data."""
     requested = site.nodes[step.host].requested_backup
+    if not requested and site.store and site.store.last_good_time:
+        # The DR node that was asked for that time may be lost.
+        requested = f"before:{site.store.last_good_time}"
     cluster = site.cluster_on(step.host)
     goes_on_with_it = bool(cluster and cluster.restoring)
     if not requested or goal.kind == "rehearse" or goal.choice.is_given or goes_on_with_it:
         return
-    why = f"the last failover on {step.host} was asked for {requested}, and this run would restore the newest backup"
+    why = f"the last failover was asked for {requested}, and this run would restore the newest backup"
     remedy = in_words(adding("to keep that choice, add", dsm_backup_id=requested))
     yield Refusal("BACKUP_WAS_CHOSEN", step.host, why, remedy, OLDER_DATA)
 

@@ -114,7 +114,7 @@ BACK_UP = StepKind(
 
 
 def _last_backup_stored(step: Step, site: Site) -> Site:
-    last = Backup(0, step.cluster, verified=True, is_last=True)
+    last = Backup(0, step.cluster, verified=True, content=f"last of {step.cluster}", is_last=True)
     return with_backups(site, [*site.backups, *as_stored(site.backups, [last])])
 
 
