@@ -98,10 +98,13 @@ class Intake:
         """Turn the reasons that a block reports into notes, unless the run depends on that block."""
         before = len(self.reasons)
         yield
-        if not is_required:
-            for reason in self.reasons[before:]:
-                self.notes.append(f"SOURCE_SKIPPED: {reason.message} ({reason.code}; production does not depend on it)")
-            del self.reasons[before:]
+        if is_required:
+            return
+        # A plan only looks at the sources. Its run would warn of a lost site again after each step.
+        is_a_look = self.options.get("brief") and not self.write
+        for reason in () if is_a_look else self.reasons[before:]:
+            self.notes.append(f"SOURCE_SKIPPED: {reason.message} ({reason.code}; production does not depend on it)")
+        del self.reasons[before:]
 
     def _disk_failure(self, error: OSError) -> Refused:
         path = str(error.filename or self.store.path)
