@@ -150,7 +150,7 @@ def test_a_backup_of_the_old_site_from_after_a_failed_redirection_is_restored(re
 
     waiting = recovered.play("fail_over", **OPENING)
     assert "NEWER_BACKUP" in waiting.codes, waiting.output
-    recovered.paste(waiting.command_with("save_former_production"))
+    recovered.paste(waiting.command_with("ship_backups"))
     stored = recovered.play("fail_over", **OPENING)
     unnamed = recovered.paste(stored.command_with("dsm_start_over"))
     played = recovered.paste(unnamed.command_with("WAS_OPENED"))
