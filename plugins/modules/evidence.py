@@ -73,7 +73,8 @@ EXAMPLES = r"""
     key: ~/.ssh/dsm-evidence
     statement: "{{ found.statement }}"
   delegate_to: localhost
-  become: false
+  vars:
+    ansible_become: false
   register: signed
 
 - name: Keep the signature
