@@ -92,9 +92,9 @@ def test_whatever_else_goes_wrong_wipes_nothing_and_is_continued(prepared: Site,
 def test_where_removal_deletes_the_key_the_golden_backup_follows_and_then_comes_first(site: Site) -> None:
     site.world.purges = True
     assert site.play("prepare_dr_node", dsm_confirm="dr1").code == 0
-    golden, *_others, newest = ship(site, "monday", "tuesday", "wednesday")
+    golden, _untried, second, newest = ship(site, "monday", "tuesday", "wednesday")
     rehearsed = site.play("rehearse", dsm_rehearsal_host="dr1")
-    assert rehearsed.code == 0 and attempts(rehearsed) == [newest, golden], rehearsed.output
+    assert rehearsed.code == 0 and attempts(rehearsed) == [newest, second, golden], rehearsed.output
     advice = f"the master key in {newest} could not be opened. A recovery loses all data written since the last"
     advice += " preparation, so prepare it every 3 days"
     assert advice in rehearsed.output
@@ -120,7 +120,7 @@ def test_a_rotation_that_is_recorded_after_a_fallback_brings_back_the_backups_be
     prepared.wait(3600)
     golden, before, after = ship(prepared, "tuesday")
     prepared.lose_production()
-    played = prepared.play("fail_over", dsm_confirm="dr1")
+    played = prepared.play("fail_over", dsm_confirm="dr1", dsm_tries=2)
     assert played.code == 0 and attempts(played) == [after, golden], played.output
     assert re.findall(r"It has backup ([\w-]+)", played.summary) == [golden]
     assert f"skipped (KEY_DID_NOT_OPEN): {after}, because" in played.summary
