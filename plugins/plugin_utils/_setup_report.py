@@ -189,10 +189,13 @@ def _list_refusals(setup: _Setup) -> t.Iterator[check.ForeseenRefusal]:
     path = str(setup.given.get("dsm_config_path") or default_of("dsm_config_path"))
     for reason in config_search.problems(configs, nodes, path):
         yield check.ForeseenRefusal("configure_backup", "production", reason)
+    # On the first day, configure_backup runs before the preparation.
+    ended_before = ("BACKUP_NOT_CONFIGURED", "BACKUP_NOT_APPLIED") if nodes else ()
     for host in setup.hosts:
         for collected in setup.hostvars[host].get("__preflight_collected") or ():
             for reason in collected["reasons"]:
-                yield check.ForeseenRefusal(collected["playbook"], host, reason)
+                if reason["code"] not in ended_before:
+                    yield check.ForeseenRefusal(collected["playbook"], host, reason)
 
 
 def _unfinished_checks(setup: _Setup) -> list[Reason]:

@@ -37,6 +37,15 @@ def test_a_good_setup_is_good_and_nothing_is_changed(site: Site) -> None:
     assert {call.module for call in played.calls if not call.check} <= {*READING, "health_info", sys.executable}
 
 
+def test_a_destination_that_configure_backup_has_yet_to_write_blocks_nothing(site: Site) -> None:
+    for name in NODES:
+        config = site.file(name, "/etc/dsm/config.yaml")
+        config.write_text("cluster:\n  name: acme\n")
+        config.chmod(0o600)
+    played = site.play("check_setup")
+    assert played.code == 0, played.output
+
+
 def test_an_unknown_login_of_nodetool_blocks_the_setup(site: Site) -> None:
     site.contradict()
     site.file("store1", STORE).rmdir()
