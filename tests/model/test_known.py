@@ -1057,6 +1057,12 @@ def test_a_cluster_is_declared_once_while_the_node_of_the_service_name_restarts(
     assert wrong(Known("", line, [], "done")) == []
 
 
+def test_a_recovery_whose_isolation_nobody_sees_may_have_been_written_to() -> None:
+    used = f"the store reaches no API; {BOTH}; power lost at A; fail_over d1; clients write to d1"
+    line = f"{used}; power back at A; clients led to a1; power lost at A; open d2 accepting IS_IT_OFF:c1"
+    assert wrong(Known("", line, [], "refused NEWER_RECOVERY")) == []
+
+
 def test_stories_are_cut_after_a_step_that_they_name() -> None:
     """With a number, each new step would move the cut, and the story would fail with an unrelated code."""
     files = [Path(__file__), *Path(__file__).parents[1].glob("unit/plan/*.py")]

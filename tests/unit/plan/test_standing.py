@@ -119,6 +119,7 @@ def test_a_survivor_without_a_majority_is_just_switched_off():
 def test_clients_may_have_written_to_another_recovery_of_the_same_backup(reached, codes):
     both = recovery(keys_proved=True), recovery("d2", name="other")
     seen = site(*both, isolated="d1 d2", silent=ALL, backups=BACKUPS, reached_by_store=names(reached))
+    seen = seen._replace(seen_isolated=names("d1 d2"))
     assert [refusal.code for refusal in plan(OPEN, seen).refusals] == codes
 
 

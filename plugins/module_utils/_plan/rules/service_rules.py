@@ -212,7 +212,7 @@ def no_recovery_is_newer(goal: Goal, step: Step, site: Site) -> t.Iterator[Refus
 
 
 def no_recovery_was_reached(goal: Goal, step: Step, site: Site) -> t.Iterator[Refusal]:
-    """No other recovery for the same production has lost its isolation. Clients may have written there."""
+    """Each other recovery with the same backup is seen to be isolated. Otherwise clients may have written there."""
     cluster = site.cluster_on(step.host)
     if goal.kind != "open" or not cluster or serves_clients(cluster, site):
         return
@@ -220,7 +220,8 @@ def no_recovery_was_reached(goal: Goal, step: Step, site: Site) -> t.Iterator[Re
         other = site.cluster_on(host)
         if not other or other == cluster or other.stage is not Stage.RESTORED or not other.has_quorum:
             continue
-        if other.restored == cluster.restored and (other.was_opened or node.name in site.reached_by_store):
+        is_seen_isolated = node.name in site.seen_isolated - site.reached_by_store
+        if other.restored == cluster.restored and (other.was_opened or not is_seen_isolated):
             why = f"the recovery on {host} has the same backup, and clients can have written there"
             yield Refusal("NEWER_RECOVERY", host, why, Remedy(Action.OPEN, host), OLDER_DATA)
 
