@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
-from playbook_site import API_CA, API_KEY, NODES, STORE, Site
+from playbook_site import API_CA, API_KEY, BACKUP, NODES, STORE, Site
 from site_appliance import CONFIG_PATH, SETTINGS
 
 READING = {"command", "id", "sh", "stat", "cluster_info", "backup_info", "ledger", "canary"}
@@ -42,6 +42,7 @@ def test_a_destination_that_configure_backup_has_yet_to_write_blocks_nothing(sit
         config = site.file(name, "/etc/dsm/config.yaml")
         config.write_text("cluster:\n  name: acme\n")
         config.chmod(0o600)
+    site.variables["dsm_backup"] = {**BACKUP, "scp": {**BACKUP["scp"], "password": "of-dsmbackup"}}
     played = site.play("check_setup")
     assert played.code == 0, played.output
 
