@@ -3,7 +3,8 @@
 """The load balancer of a profile that has one: this machine's HAProxy, in a network namespace of the lab.
 
 It has the service address, terminates TLS, and answers 503 if none of its nodes is healthy. It knows all DSM hosts,
-and its runtime socket enables those that it is to use.
+and its runtime socket enables those that it is to use. A second port, that of KMIP, has a backend of its own, which
+passes TLS through. The stand-in speaks no KMIP, so that port leads to its API, too.
 """
 
 from __future__ import annotations
@@ -21,7 +22,10 @@ from labctl.topology import BALANCER_NAMESPACE, SERVICE_ADDRESS, SERVICE_NAME, H
 SOCKET = "haproxy.sock"
 #: The load balancer has no SSH server, so the store has its directory here, with the socket.
 ON_THE_STORE = "/run/haproxy"
-_BACKEND = "dsm"
+API_BACKEND = "dsm"
+KMIP_BACKEND = "kmip"
+BACKENDS = (API_BACKEND, KMIP_BACKEND)
+_KMIP_PORT = 5696
 _DISABLED = "MAINT"
 
 
@@ -58,13 +62,19 @@ defaults
 
 frontend service
     bind {SERVICE_ADDRESS}:443 ssl crt {directory() / "service.crt"}
-    default_backend {_BACKEND}
+    default_backend {API_BACKEND}
 
-backend {_BACKEND}
+backend {API_BACKEND}
     balance roundrobin
     option httpchk GET /sys/v1/health
     http-check expect status 204
     default-server ssl verify required ca-file {paths.STATE / "tls" / "ca.crt"} verifyhost {SERVICE_NAME}
+    default-server check inter 2s fall 3 rise 1
+{servers}
+
+listen {KMIP_BACKEND}
+    mode tcp
+    bind {SERVICE_ADDRESS}:{_KMIP_PORT}
     default-server check inter 2s fall 3 rise 1
 {servers}
 """
@@ -85,17 +95,18 @@ def stop() -> None:
 def use(topology: Topology, chosen: Collection[Host]) -> None:
     """Send clients to the healthy ones of these hosts, and to no others."""
     # The others go first, so that clients are never spread over two clusters.
-    commands = [f"disable server {_BACKEND}/{host.name}" for host in topology.dsm_hosts if host not in chosen]
-    commands += [f"enable server {_BACKEND}/{host.name}" for host in chosen]
+    others = [host for host in topology.dsm_hosts if host not in chosen]
+    commands = [f"disable server {backend}/{host.name}" for backend in BACKENDS for host in others]
+    commands += [f"enable server {backend}/{host.name}" for backend in BACKENDS for host in chosen]
     refusal = _ask("; ".join(commands))
     if refusal:
         raise LabError(f"the load balancer did not change its nodes: {refusal}", "lab/lab down, then lab/lab up")
 
 
-def nodes() -> dict[str, bool]:
-    """The names of the hosts that it uses, and whether it takes each for healthy."""
+def nodes(backend: str = API_BACKEND) -> dict[str, bool]:
+    """The names of the hosts that a backend uses, and whether it takes each for healthy."""
     rows = csv.DictReader(_ask("show stat").splitlines())
-    servers = [row for row in rows if row["svname"] not in ("FRONTEND", "BACKEND")]
+    servers = [row for row in rows if row["# pxname"] == backend and row["svname"] not in ("FRONTEND", "BACKEND")]
     return {row["svname"]: row["status"].startswith("UP") for row in servers if row["status"] != _DISABLED}
 
 

@@ -82,7 +82,11 @@ class Plan:
             Step("no_service", "Check that the load balancer answers 503", self.no_service),
             Step("decide", "Read the status, try to ship, and show the plan of the failover", self.decide),
             Step("fail_over", "Restore the scheduled backup on the DR node and serve clients", self.fail_over),
-            Step("service", "Decrypt the ciphertexts of production through the load balancer", self.use_service),
+            Step(
+                "service",
+                "Decrypt the ciphertexts of production through both ports of the load balancer",
+                self.use_service,
+            ),
             Step("expand_cluster", "Join two spare nodes, and add them to the load balancer", self.expand),
             Step("prove", "Decrypt the ciphertexts of production through every node", self.prove),
             Step("secrets", "Search logs, reports and hosts for leaked secrets", self.look_for_secrets),
@@ -240,7 +244,7 @@ class Plan:
 
     def use_service(self) -> t.Any:
         """Check that the DR node alone serves clients, before the cluster grows."""
-        return {"balancer": _check_balancer([DR_NODE]), "known_ciphertexts": self.decrypt("service")}
+        return {"balancer": _check_balancer([DR_NODE]), "known_ciphertexts": self.decrypt("service", "kmip")}
 
     def expand(self) -> t.Any:
         """Join two spare nodes. A cluster of three nodes survives the loss of one."""
@@ -346,10 +350,11 @@ class Plan:
 
 def _check_balancer(expected: list[str]) -> list[str]:
     """Return the nodes that the load balancer uses. Raises NotProven unless they are the expected ones."""
-    used = sorted(balancer.nodes())
-    if used != sorted(expected):
-        raise NotProven(f"the load balancer uses {used} instead of {expected}")
-    return used
+    for backend in balancer.BACKENDS:
+        used = sorted(balancer.nodes(backend))
+        if used != sorted(expected):
+            raise NotProven(f"the load balancer uses {used} instead of {expected} in the backend {backend}")
+    return sorted(expected)
 
 
 def _is_of_a_rehearsal(state: dict[str, t.Any]) -> bool:

@@ -22,6 +22,7 @@ dsm,dc2-n1,UP 1/3,
 dsm,dc3-n1,DOWN,
 dsm,dr1,MAINT,
 dsm,BACKEND,UP,
+kmip,dr1,UP,
 """
 
 
@@ -61,15 +62,17 @@ def test_haproxy_takes_the_configuration(tmp_path: Path, monkeypatch: pytest.Mon
 
 def test_it_begins_with_the_members() -> None:
     servers = [line.split() for line in balancer.configuration(BALANCED).splitlines() if line.startswith("    server ")]
-    assert [words[1] for words in servers if words[-1] == "enabled"] == ["dc1-n1", "dc2-n1", "dc3-n1"]
-    assert [words[1] for words in servers if words[-1] == "disabled"] == ["dr1", "spare1", "spare2"]
+    assert [words[1] for words in servers if words[-1] == "enabled"] == ["dc1-n1", "dc2-n1", "dc3-n1"] * 2
+    assert [words[1] for words in servers if words[-1] == "disabled"] == ["dr1", "spare1", "spare2"] * 2
 
 
 def test_the_old_nodes_go_before_the_new_ones_come(asked: list[str]) -> None:
     assert cli.main(["balancer", "dr1", "spare1"]) == 0
     assert asked == [
         *(f"disable server dsm/{name}" for name in ("dc1-n1", "dc2-n1", "dc3-n1", "spare2")),
+        *(f"disable server kmip/{name}" for name in ("dc1-n1", "dc2-n1", "dc3-n1", "spare2")),
         *(f"enable server dsm/{name}" for name in ("dr1", "spare1")),
+        *(f"enable server kmip/{name}" for name in ("dr1", "spare1")),
     ]
 
 
@@ -96,6 +99,7 @@ def test_a_refused_switch_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_its_nodes_are_the_enabled_servers(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(balancer, "_ask", lambda _line: STATISTICS)
     assert balancer.nodes() == {"dc1-n1": True, "dc2-n1": True, "dc3-n1": False}
+    assert balancer.nodes("kmip") == {"dr1": True}
 
 
 def test_a_balancer_that_is_gone_is_an_error() -> None:

@@ -75,9 +75,11 @@ def test_a_restore_without_served_clients_is_not_enough(tmp_path: Path) -> None:
         one.fail_over()
 
 
-@pytest.mark.parametrize("used", [[], ["dc1-n1", "dr1"]])
-def test_only_the_dr_node_may_get_clients(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, used: list[str]) -> None:
-    monkeypatch.setattr(balancer, "nodes", lambda: dict.fromkeys(used, True))
+@pytest.mark.parametrize("wrong", [{"dsm": []}, {"dsm": ["dc1-n1", "dr1"]}, {"kmip": ["dc1-n1"]}])
+def test_only_the_dr_node_may_get_clients(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, wrong: dict[str, list[str]]
+) -> None:
+    monkeypatch.setattr(balancer, "nodes", lambda backend: dict.fromkeys(wrong.get(backend, ["dr1"]), True))
     with pytest.raises(NotProven, match="the load balancer uses"):
         plan(tmp_path).use_service()
 
