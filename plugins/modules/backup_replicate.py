@@ -10,8 +10,8 @@ module: backup_replicate
 short_description: Replicate backups to a second store and repair damaged copies
 version_added: 0.1.0
 description:
-  - Runs on the second store and pulls from the first one. The login on the first store only needs to read
-    (C(command="internal-sftp -R",restrict) before its key in C(authorized_keys)).
+  - Runs on the second store and pulls from the first one. The login on the first store only needs to read the
+    directory of that store over SFTP. Role P(kmsops.fortanix_dsm.backup_store#role) sets up a key that can do no more.
   - Backups keep their ids and manifests. Each is checked against the manifest of the other store during the transfer,
     and read again from disk before it is published. Bundles (M(kmsops.fortanix_dsm.backup_part)) and the records of
     drills (M(kmsops.fortanix_dsm.drill)) are replicated as well.

@@ -7,10 +7,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: store_access
-short_description: (Private) Let the store copy a backup to a node
+short_description: (Private) Let a store use one directory of a host
 version_added: 0.4.0
 description:
-  - Adds the SSH key of the store to C(authorized_keys) of a user, for SFTP only and for 12 hours, or removes it.
+  - Adds the SSH key of a store to C(authorized_keys) of a user, or removes it.
+  - The key can only run an SFTP server for one directory, which is installed beside that file. If the user cannot run
+    commands, the key gets the SFTP server of sshd, and the module warns.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.attributes
   - kmsops.fortanix_dsm.attributes.node_group
@@ -33,7 +35,12 @@ options:
     type: str
     required: true
   staging:
-    description: The directory for the copy, which is given to O(user). Required with O(state=present).
+    description:
+      - The directory for the copy of a backup, which is given to O(user). The key may write there for 12 hours.
+      - This or O(store) is required with O(state=present).
+    type: path
+  store:
+    description: The directory of a store on this host, which the key may read from now on.
     type: path
   host_key_file:
     description: A public SSH host key of the node. The others are looked for beside it.
@@ -63,14 +70,21 @@ host_keys:
 
 import contextlib
 import glob
+import inspect
 import os
 import pwd
+import shlex
+import sys
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import files, texts
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import CommandFailed, Refused, TimedOut
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._lifecycle import left_behind, notes
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import confined_server
+
+#: The copy of ``confined_server`` in ``.ssh``, which its user can read whatever the modes of other directories are
+SERVER = "kmsops-sftp.py"
 
 
 def find_user(name: str) -> pwd.struct_passwd:
@@ -120,23 +134,72 @@ def read_host_keys(named: str) -> str:
     return texts.decode(b"\n".join(lines))
 
 
+def can_run_python(shell: Shell, user: str) -> bool:
+    """Return False if the shell of a user is seen not to start Python. sshd runs a forced command with that shell."""
+    if os.geteuid() != 0:
+        return True
+    argv = ["/sbin/runuser", user, "-c", shlex.join([sys.executable, "-I", "-c", "print('STARTED'.lower())"])]
+    try:
+        return "started" in shell.runner.run(argv, timeout=30, check=False, reading=True).stdout
+    except (CommandFailed, TimedOut):
+        return True
+
+
+def choose_command(shell: Shell, server: str) -> str:
+    """Return the forced command of the key, escaped for ``authorized_keys``."""
+    user, store = shell.params["user"], shell.params["store"]
+    directory = store or shell.params["staging"]
+    if not can_run_python(shell, user):
+        shell.warn(
+            f"{user} cannot run {sys.executable}, so the key of the store is not confined to {directory}. It reaches "
+            "all files of that user over SFTP. Give the user a login shell, or a ChrootDirectory in sshd."
+        )
+        return "internal-sftp -R" if store else "internal-sftp"
+    return shlex.join([sys.executable, "-I", server, "read" if store else "write", directory]).replace('"', '\\"')
+
+
+def compose_line(shell: Shell, server: str) -> bytes:
+    """Return the line that lets the store in."""
+    expiry = "" if shell.params["store"] else f'expiry-time="{compute_expiry(shell)}",'
+    line = f'restrict,{expiry}command="{choose_command(shell, server)}" {shell.params["public_key"].strip()}'
+    if len(line.splitlines()) > 1:
+        raise Refused("The directory or the public key has a line break.", "BAD_ARGUMENTS", "Remove it.")
+    return os.fsencode(line)
+
+
+def is_replaced(line: bytes, shell: Shell) -> bool:
+    """Return whether a line is an earlier form of this access. A temporary key leaves other uses of that key alone."""
+    has_key = set(shell.params["public_key"].encode().split()[:2]) <= set(line.split())
+    is_temporary = line.startswith((b"restrict,expiry-time=", b'restrict,command="internal-sftp" '))
+    return has_key and (is_temporary or bool(shell.params["store"]))
+
+
 def update_key(shell: Shell) -> bool:
-    """Add or remove the line of the store, leave all others, and return whether that changes the file."""
+    """Add or remove the line of the store and its server, leave all other lines, and return whether that changes."""
     user = find_user(shell.params["user"])
-    path = os.path.join(user.pw_dir, ".ssh", "authorized_keys")
-    is_wanted = shell.params["state"] == "present"
-    key = f'command="internal-sftp" {shell.params["public_key"].strip()}'
+    directory = os.path.join(user.pw_dir, ".ssh")
+    path, server = os.path.join(directory, "authorized_keys"), os.path.join(directory, SERVER)
+    wanted = [compose_line(shell, server)] if shell.params["state"] == "present" else []
     before = read_lines(path)
-    after = [line for line in before if key.encode() not in line]
-    if is_wanted:
-        after.append(f'restrict,expiry-time="{compute_expiry(shell)}",{key}'.encode())
-    if is_wanted and not shell.check_mode:
-        give_directory(os.path.dirname(path), user)
+    after = [line for line in before if line in wanted or not is_replaced(line, shell)]
+    after += [line for line in wanted if line not in after]
+    is_server_needed = any(SERVER.encode() in line for line in after)
+    source = inspect.getsource(confined_server).encode() if is_server_needed else None
+    is_server_right = notes.read_file(server) == source
+    if shell.check_mode:
+        return after != before or not is_server_right
+    if wanted:
+        give_directory(directory, user)
+    if wanted and shell.params["staging"]:
         give_directory(shell.params["staging"], user)
         note_key_file(path)
-    if after != before and not shell.check_mode:
+    if source and not is_server_right:
+        files.write_atomic(server, source, owner=user.pw_uid)
+    if after != before:
         files.write_atomic(os.path.realpath(path), join_lines(after), owner=user.pw_uid)
-    return after != before
+    if not source and not is_server_right:
+        files.remove(server)
+    return after != before or not is_server_right
 
 
 def body(shell: Shell) -> Outcome:
@@ -152,10 +215,12 @@ def main() -> None:
         "user": {"type": "str", "required": True},
         "public_key": {"type": "str", "required": True, "no_log": False},
         "staging": {"type": "path"},
+        "store": {"type": "path"},
         "host_key_file": {"type": "path", "default": "/etc/ssh/ssh_host_ed25519_key.pub"},
         "notes": {"type": "dict", "default": {}},
     }
-    run_module(spec, body, required_if=[("state", "present", ["staging"])])
+    directories = ["staging", "store"]
+    run_module(spec, body, required_if=[("state", "present", directories, True)], mutually_exclusive=[directories])
 
 
 if __name__ == "__main__":

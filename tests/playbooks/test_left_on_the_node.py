@@ -34,7 +34,8 @@ def test_the_key_of_the_store_expires_and_the_next_run_removes_it(prepared: Guid
         prepared.fail("backup_ship", "store1", "SOURCE_UNREADABLE")
     prepared.kill_before("backup_ship", "store1")
     assert prepared.play("rehearse", dsm_rehearsal_host="dr1").code != 0
-    assert re.fullmatch(r'restrict,expiry-time="\d{12}",command="internal-sftp" ssh-\S+ \S+', authorized(prepared)[1])
+    command = r"\S+ -I /home/0/.ssh/kmsops-sftp.py write /var/lib/kmsops-staging"
+    assert re.fullmatch(rf'restrict,expiry-time="\d{{12}}",command="{command}" ssh-\S+ \S+', authorized(prepared)[1])
 
     played = prepared.play(following, dsm_confirm="dr1", dsm_attested_by="Ada")
     assert played.code == 0, played.output

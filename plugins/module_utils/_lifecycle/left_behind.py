@@ -15,7 +15,7 @@ from .._store.bundle_rules import is_encrypted
 #: Lists each ``authorized_keys`` to which a run has added the key of the store, for the copy of a backup.
 STORE_KEY_NOTE = "/var/lib/kmsops/store-key-files"
 #: The line of that key, as module ``store_access`` writes it
-STORE_KEY = r'^restrict,expiry-time="\d+",command="internal-sftp" '
+STORE_KEY = r'^restrict,expiry-time="\d+",command="(internal-sftp" |.*/kmsops-sftp\.py)'
 _MOST_BYTES = 1 << 20
 
 

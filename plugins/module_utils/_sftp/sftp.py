@@ -10,6 +10,7 @@ Specification: draft-ietf-secsh-filexfer-02, and OpenSSH's PROTOCOL for the exte
 
 from __future__ import annotations
 
+import contextlib
 import errno
 import os
 import posixpath
@@ -31,6 +32,8 @@ LONGEST, SHORTEST = 255 << 10, 32 << 10
 AHEAD, TOGETHER = 10 * LONGEST, 64
 #: Limit for the names in one directory, in bytes with 64 more for each: endless listings must not fill the memory.
 LONGEST_LISTING = 128 << 20
+#: Bytes that a login shell may print before it starts the server
+_LONGEST_BANNER = 64 << 10
 #: The first character of a line that ``ls -l`` prints, and the type of the file
 _TYPES = {b"-": stat.S_IFREG, b"d": stat.S_IFDIR, b"l": stat.S_IFLNK}
 
@@ -152,6 +155,7 @@ class Sftp:
         #: whether the server has refused to open a file, which may be because another one was open
         self._one_at_a_time = False
         channel.sendall(struct.pack(">IBI", 5, _INIT, 3))
+        self._skip_banner()
         kind, body = self._packet()
         if kind != _VERSION or body.number() != 3:
             raise ProtocolError("the response is not from a server for SFTP version 3")
@@ -175,6 +179,18 @@ class Sftp:
             have += len(parts[-1])
         if len(parts) > 1:
             self._data = memoryview(b"".join(parts))
+
+    def _skip_banner(self) -> None:
+        """Drop the text that the user's shell prints before it starts the server. A packet begins with a zero."""
+        self._fill(1)
+        # If the session ends or stalls instead, that text says why.
+        with contextlib.suppress(Exception):
+            while 0 not in self._data and len(self._data) < _LONGEST_BANNER:
+                self._fill(len(self._data) + 1)
+        banner, zero, _rest = bytes(self._data).partition(b"\0")
+        if not zero:
+            raise ProtocolError(f"the response is not from an SFTP server: {printed(banner)}")
+        self._data = self._data[len(banner) :]
 
     def _packet(self) -> tuple[int, _Body]:
         self._fill(5)

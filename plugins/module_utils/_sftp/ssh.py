@@ -43,7 +43,7 @@ _NO_SFTP = (
     "The log of sshd on that host has the cause (journalctl -t sshd -t sshd-session -n 20). If it says 'bad ownership "
     "or modes', ChrootDirectory and all directories above it must belong to root, and nobody else may write there. If "
     "sshd_config has no Subsystem sftp, add 'Subsystem sftp internal-sftp' and reload sshd. The user's shell must "
-    "print nothing when it is not interactive."
+    "be able to start that server."
 )
 _AGAIN = "then run this again: transferred data is kept, and checked before it is used."
 
@@ -245,7 +245,8 @@ class Connection:
                 if stderr:
                     what = f"{target.label} accepts the key, but ends the session: {stderr}."
                     raise Refused(what, "SESSION_ENDED", "Correct that on that host, then run this again.") from None
-                if isinstance(error, socket.timeout) or not self.transport.is_active():
+                is_lost = isinstance(error, socket.timeout) or not self.transport.is_active()
+                if is_lost and not isinstance(error, ProtocolError):
                     raise self._lost(socket.timeout() if time.monotonic() >= deadline else error) from None
             if channel is None:
                 what = f"{target.label} accepts the login, but refuses to open a session."

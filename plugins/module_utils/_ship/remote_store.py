@@ -39,7 +39,10 @@ class Remote:
         except FileNotFoundError:
             return None
         except OSError as error:
-            remedy = "Correct other.path, and make sure that other.user can read everything in the store there."
+            remedy = (
+                "Correct other.path, and make sure that other.user can read everything in the store there. The key "
+                "that replicate_backups adds follows no symbolic link in the store: mount other disks there instead."
+            )
             raise Unreadable(f"{error.filename} there: {error.strerror}.", "OTHER_UNREADABLE", remedy) from None
 
     def names(self) -> list[str]:

@@ -40,6 +40,8 @@ _PULLING = ("ship", "replicate")
 _ACCOUNT = re.compile(r"[a-z_][a-z0-9_-]{0,31}")
 _DIRECTORY = re.compile(r"(/[A-Za-z0-9_][A-Za-z0-9._-]*){2,}")
 _PUBLIC_KEY = re.compile(r"(ssh-ed25519|ssh-rsa|ecdsa-sha2-[a-z0-9-]+|sk-[a-z0-9@.-]+) [A-Za-z0-9+/]+=*( [^\n]*)?$")
+#: The line of a store that may read all files of its user, and the key in it
+_UNCONFINED = re.compile(r'(?m)^restrict,command="internal-sftp -R" ([\w@.-]+ [\w+/=]+ kmsops pull from [\w.:-]+)$')
 _INCLUDE = re.compile(r"(?mi)^\s*Include\s+(\S+\s+)*/etc/ssh/sshd_config\.d/\*\.conf")
 
 
@@ -72,7 +74,7 @@ def plan(wish: Result, seen: Result) -> dict[str, t.Any]:
     :param seen: results of the modules that checked the store, the sources and the controller; empty where there was
         nothing to check
     :returns: the ``steps``, the ``reasons`` against them, the lines of ``known_hosts``, ``changed_keys``: why the
-        store refuses some of its sources, and ``leftovers``: units of timers that are not wanted
+        store refuses some of its sources, ``leftovers``: units of timers that are not wanted, and ``unconfined_keys``
     """
     known_hosts, changes = _known_hosts(wish, seen)
     changed_keys = list(map(_changed_key, changes))
@@ -80,17 +82,20 @@ def plan(wish: Result, seen: Result) -> dict[str, t.Any]:
     refused = {change.name for change in changes}
     has_other_sources = any(source.get("name") not in refused for source in wish["sources"])
     leftovers = _leftovers(wish, seen)
+    unconfined_keys = _unconfined_keys(wish, seen)
     needed = {
         "directories": any(map(_is_badly_kept, seen["directories"])),
         "python": _failed(seen["python"]),
         "key": _failed(seen["key"]),
         "introduce": _is_stranger(wish, seen, known_hosts),
+        "let_in": _lacks_access(wish, seen),
         "drop_box": _wants_box(wish) and not _has_box(wish, seen),
         "no_drop_box": bool(wish["drop_user"])
         and not _wants_box(wish)
         and (_home(seen) != "" or any(_texts(seen["drop_files"])[:2])),
         "timers": bool(wish["timers"]) and not _has_timers(seen),
         "no_timers": bool(leftovers) and not wish["leave_timers"],
+        "confine": bool(unconfined_keys),
     }
     reasons = (
         _file_system_reasons(seen)
@@ -107,6 +112,7 @@ def plan(wish: Result, seen: Result) -> dict[str, t.Any]:
         "known_hosts": known_hosts,
         "changed_keys": list(map(_with_token, changed_keys)),
         "leftovers": leftovers,
+        "unconfined_keys": unconfined_keys,
     }
 
 
@@ -216,8 +222,24 @@ def _is_stranger(wish: Result, seen: Result, known_hosts: list[str]) -> bool:
     return (
         _failed(seen["key"])
         or set(_text(seen["known_hosts"]).splitlines()) != set(known_hosts)
-        or (wish["authorize"] and not all(lets_in))
+        or (wish["authorize"] and not wish["second"] and not all(lets_in))
     )
+
+
+def _lacks_access(wish: Result, seen: Result) -> bool:
+    """Return whether the other store has yet to admit the key of a second store, confined to its directory."""
+    if not (wish["second"] and wish["authorize"] and seen["host_keys"]):
+        return False
+    return _failed(seen["key"]) or any(result.get("changed") for result in seen.get("access", ()))
+
+
+def _unconfined_keys(wish: Result, seen: Result) -> list[str]:
+    """Return the keys of other stores that can read all files of this host, and need only the store."""
+    logins = [(source.get("name"), source.get("user")) for source in wish.get("deliveries", ())]
+    serves_deliveries_as_root = (wish.get("name"), "root") in logins
+    if serves_deliveries_as_root or not wish["authorize"]:
+        return []
+    return _UNCONFINED.findall(_text(seen.get("keys_of_root", {})))
 
 
 # -- the drop box --
@@ -403,5 +425,6 @@ def _wheel_reasons(wish: Result, seen: Result) -> list[Reason]:
         "WHEELHOUSE_EMPTY",
         f"{directory} on the controller has no wheel of {' and '.join(lacking)}",
         "fill it on a host with internet access: pip download --require-hashes --only-binary :all: -d "
-        f"{shlex.quote(directory)} {lists} (lists of role backup_store), for the Python of the store",
+        f"{shlex.quote(directory)} {lists} (lists of role backup_store), on a host with the Python, the architecture "
+        "and the operating system of the store",
     )

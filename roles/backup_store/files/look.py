@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Prints the state of a store as JSON: directories, Python packages, key, pinned host keys and systemd units.
+"""Prints the state of a store as JSON: directories, Python packages, key, pinned host keys, SFTP logins and units.
 
 Usage: look.py PYTHON PROGRAM KEY KNOWN_HOSTS DIRECTORY... where PYTHON runs PROGRAM to check the packages. Each result
 has the form that the module stat, command, slurp or find would return. With --try as the last argument, it also tries
@@ -36,10 +36,11 @@ def stat(path: str) -> dict[str, t.Any]:
     return {"stat": {"exists": True, "mode": f"{found.st_mode & 0o7777:04o}", "uid": found.st_uid}}
 
 
-def read(path: str) -> dict[str, str]:
+def read(path: str, containing: bytes = b"") -> dict[str, str]:
+    """Return the lines of a file that contain this."""
     try:
         with open(path, "rb") as file:
-            return {"content": base64.b64encode(file.read()).decode()}
+            return {"content": base64.b64encode(b"".join(line for line in file if containing in line)).decode()}
     except OSError:
         return {}
 
@@ -117,6 +118,7 @@ found = {
     "python": run(python, "-c", probe),
     "key": run("ssh-keygen", "-y", "-f", key_file),
     "known_hosts": read(known_hosts),
+    "keys_of_root": read(os.path.expanduser("~root/.ssh/authorized_keys"), containing=b"internal-sftp"),
     "file_system": tried(directories[0]) if tries else {},
     "units": [
         {"path": path}

@@ -93,7 +93,8 @@ argument_specs:
         type: dict
         no_log: true
       backup_store_authorize:
-        description: Whether to add the store's public key to C(authorized_keys) on the delivery hosts.
+        description: Whether to add the store's public key to C(authorized_keys) on the delivery hosts, or on the other
+          store.
         type: bool
         default: true
       backup_store_datacenter:

@@ -16,11 +16,10 @@
     owner: "{{ __backup_store_source.user }}"
     mode: '0700'
   delegate_to: "{{ __backup_store_source.name }}"
-  loop: "{{ __backup_store_answering }}"
+  loop: "{{ __backup_store_delivering }}"
   loop_control:
     loop_var: __backup_store_source
     label: "{{ __backup_store_source.name }}"
-  when: backup_store_authorize | bool
 
 - name: Allow the store to read on every delivery host
   ansible.builtin.lineinfile:
@@ -31,8 +30,7 @@
     regexp: "{{ __backup_store_public_key.split(' ')[1] | regex_escape }}"
     line: "{{ __backup_store_line }}"
   delegate_to: "{{ __backup_store_source.name }}"
-  loop: "{{ __backup_store_answering }}"
+  loop: "{{ __backup_store_delivering }}"
   loop_control:
     loop_var: __backup_store_source
     label: "{{ __backup_store_source.name }}"
-  when: backup_store_authorize | bool

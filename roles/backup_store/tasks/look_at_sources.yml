@@ -25,3 +25,18 @@
   ignore_unreachable: true
   any_errors_fatal: false
   register: __backup_store_host_keys
+
+- name: Check what this store may read on the other one
+  kmsops.fortanix_dsm.store_access:
+    state: present
+    user: "{{ __backup_store_source.user }}"
+    public_key: "{{ __backup_store_public_key }}"
+    store: "{{ __backup_store_source.path }}"
+  delegate_to: "{{ __backup_store_source.name }}"
+  loop: "{{ __backup_store_others }}"
+  loop_control:
+    loop_var: __backup_store_source
+    label: "{{ __backup_store_source.name }}"
+  check_mode: true
+  register: __backup_store_access
+  when: __backup_store_public_key | length > 0

@@ -7,10 +7,12 @@ __backup_store_words:
   python: install its Python environment
   key: create its SSH key
   introduce: give it read access to the delivery hosts
+  let_in: let it read the directory of the other store
   drop_box: create the delivery account
   no_drop_box: remove the delivery account
   timers: install the timers
   no_timers: remove the timers that are no longer wanted
+  confine: confine the keys of other stores to the directory of this one
 __backup_store_directories: "{{ [backup_store_path, backup_store_etc] }}"
 __backup_store_python: "{{ backup_store_venv }}/bin/python3"
 __backup_store_pip_args: >-
@@ -41,6 +43,9 @@ __backup_store_line: "{{ __backup_store_restriction }} {{ __backup_store_public_
 __backup_store_remote: "{{ backup_store_sources | selectattr('name', 'defined') | list }}"
 __backup_store_answering: >-
   {{ __backup_store_host_keys.results | selectattr('stdout', 'defined') | map(attribute='__backup_store_source') | list }}
+# Where the role adds the key of this store: on another store as root, confined, and on delivery hosts as DSM's account.
+__backup_store_others: "{{ __backup_store_answering if backup_store_second | bool and backup_store_authorize | bool else [] }}"
+__backup_store_delivering: "{{ __backup_store_answering if backup_store_authorize | bool and not backup_store_second | bool else [] }}"
 
 # -- the plan -------------------------------------------------------------------------------------------------------
 __backup_store_decided: "{{ __backup_store_looked | kmsops.fortanix_dsm.dsm_store_plan(__backup_store_wish) }}"
@@ -49,6 +54,9 @@ __backup_store_wish:
   sources: "{{ backup_store_sources }}"
   buckets: "{{ __backup_store_reads_buckets | bool }}"
   authorize: "{{ backup_store_authorize | bool }}"
+  name: "{{ inventory_hostname }}"
+  # The playbooks know those of all stores. They only matter if root lets a key in for SFTP.
+  deliveries: "{{ __dsm_known_sources | default(backup_store_sources) if __backup_store_here.keys_of_root.content | default('') else [] }}"
   accept: "{{ 'dsm_accept' | kmsops.fortanix_dsm._setting }}"
   second: "{{ backup_store_second | bool }}"
   wheelhouse: "{{ backup_store_wheelhouse }}"
@@ -71,6 +79,8 @@ __backup_store_looked:
   file_system: "{{ __backup_store_here.file_system | default({}) }}"
   key_line: "{{ __backup_store_line }}"
   host_keys: "{{ __backup_store_host_keys.results if __backup_store_remote else [] }}"
+  access: "{{ __backup_store_access.results | default([]) if backup_store_second | bool else [] }}"
+  keys_of_root: "{{ __backup_store_here.keys_of_root | default({}) }}"
   known_hosts: "{{ __backup_store_here.known_hosts | default({}) }}"
   drop_account: "{{ __backup_store_drop_account if backup_store_drop_user else {} }}"
   drop_files: "{{ __backup_store_drop_told.results if backup_store_drop_user else [] }}"

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import errno
 import os
+import sys
 from pathlib import Path
 from unittest import mock
 
@@ -38,11 +39,28 @@ def test_the_key_is_renewed_and_removed_and_all_others_stay(tmp_path: Path, monk
     node.call()
     node.answers["env", "-u", "TZ", "date"] = "203001021200\n"
     node.call()
-    line = b'restrict,expiry-time="203001021200",command="internal-sftp" ssh-ed25519 AAAA'
+    command = f"{sys.executable} -I {link.parent}/kmsops-sftp.py write {tmp_path}/staging"
+    line = f'restrict,expiry-time="203001021200",command="{command}" ssh-ed25519 AAAA'.encode()
     assert keys.read_bytes() == b"\n".join([own, line, b""])
     assert left_behind.store_keys() == [str(link)]
     node.call(state="absent")
     assert (keys.read_bytes(), left_behind.store_keys()) == (own + b"\n", [])
+    assert os.listdir(link.parent) == ["authorized_keys"]
+
+
+def test_a_user_without_a_shell_gets_the_server_of_sshd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    node, keys = StoreAccess(tmp_path, monkeypatch), tmp_path / "ada/.ssh/authorized_keys"
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    node.call()
+    node.answers["/sbin/runuser",] = (1, "This account is currently not available.\n", "")
+    assert "is not confined" in str(node.call())
+    assert keys.read_text() == 'restrict,expiry-time="203001011200",command="internal-sftp" ssh-ed25519 AAAA\n'
+    assert left_behind.store_keys() == [str(keys)]
+
+
+def test_a_directory_cannot_add_a_line(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    refused = StoreAccess(tmp_path, monkeypatch).call(staging=f"{tmp_path}/a\nssh-ed25519 BBBB")
+    assert refused.result["error_code"] == "BAD_ARGUMENTS" and not (tmp_path / "ada").exists()
 
 
 def test_all_host_keys_are_read_even_without_the_named_one(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -1,0 +1,16 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+- name: Allow this store to read the directory of the other one
+  kmsops.fortanix_dsm.store_access:
+    state: present
+    user: "{{ __backup_store_source.user }}"
+    public_key: "{{ __backup_store_public_key }}"
+    store: "{{ __backup_store_source.path }}"
+  delegate_to: "{{ __backup_store_source.name }}"
+  loop: "{{ __backup_store_others }}"
+  loop_control:
+    loop_var: __backup_store_source
+    label: "{{ __backup_store_source.name }}"
+  # Several second stores write to the same file.
+  throttle: 1
