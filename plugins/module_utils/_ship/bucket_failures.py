@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from .._base.errors import DsmError, Refused
 from .._sftp.endpoint import changed
 from .._sftp.sftp import ConnectionLost
-from . import bucket_credentials
+from . import bucket_credentials, bucket_settings
 from .bucket_access import Access, missing_package
 
 #: In place of a code of the server: its answer is not what S3 or Azure would send.
@@ -85,6 +85,12 @@ _NO_READ = _Kind(
     "Allow s3:GetObject for it, and kms:Decrypt if it has a KMS key, or use a SAS token with the permission read. "
     f"{_NEW_ONES}",
 )
+_NO_ROLE = _Kind(
+    "BUCKET_DENIED",
+    "may not be read by the managed identity of the store",
+    "Give that identity the role Storage Blob Data Reader for the container. Owner and Contributor do not include it, "
+    "and a new role can take some minutes to apply.",
+)
 _PROXY = _Kind(
     "BUCKET_DENIED",
     "is behind a proxy that refuses the store",
@@ -94,6 +100,11 @@ _ADDRESS = _Kind(
     "SOURCE_UNREADABLE",
     "cannot be listed at this endpoint",
     "Set endpoint of the bucket to the URL of the API, not to that of a web console, and check its type and name.",
+)
+_NAMED_TWICE = _Kind(
+    "SOURCE_UNREADABLE",
+    "cannot be listed at an endpoint that ends with its name",
+    "Remove that name from the end of endpoint. The store adds it to each request.",
 )
 _NETWORK = _Kind(
     "BUCKET_DENIED",
@@ -157,7 +168,7 @@ def explained(access: Access, path: str, is_listing: bool) -> t.Iterator[None]:
 
 def _of_answer(access: Access, path: str, answer: Rejected, is_listing: bool) -> DsmError | OSError:
     said = access.quoted(str(answer))
-    kind = _kind(answer, is_listing)
+    kind = _kind_by_settings(access.bucket, answer, is_listing) or _kind(answer, is_listing)
     if kind is _OTHER and answer.status == 404:
         return FileNotFoundError(errno.ENOENT, f"there is no such bucket or object ({said})", path)
     if kind is _OTHER and answer.status in _REPLACED and not is_listing:
@@ -169,6 +180,16 @@ def _of_answer(access: Access, path: str, answer: Rejected, is_listing: bool) ->
     expiry = bucket_credentials.expiry(access.credentials) if kind in (_CREDENTIALS, _NO_LIST, _NO_READ) else ""
     until = f" The expiry of the SAS token is {expiry}." if expiry else ""
     return Refused(f"{access.label}{path} {kind.meaning}{where} ({said}).{until}", kind.code, kind.remedy)
+
+
+def _kind_by_settings(bucket: bucket_settings.Bucket, answer: Rejected, is_listing: bool) -> _Kind | None:
+    """Return the cause of an answer that would mean something else with other settings."""
+    kind = _kind(answer, is_listing)
+    is_not_found = kind is _ADDRESS or (kind is _OTHER and answer.status in (400, 404))
+    if is_listing and is_not_found and bucket_settings.is_named_twice(bucket):
+        return _NAMED_TWICE
+    has_managed_identity = bucket["type"] == "azure" and bucket_settings.uses_instance_role(bucket)
+    return _NO_ROLE if has_managed_identity and kind in (_NO_LIST, _NO_READ) else None
 
 
 def _kind(answer: Rejected, is_listing: bool) -> _Kind:

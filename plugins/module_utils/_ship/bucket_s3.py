@@ -118,24 +118,32 @@ class S3:
         return Page(objects, following, answer["ResponseMetadata"]["HTTPHeaders"].get("date", ""))
 
     def read(self, listed: Attributes, start: int, end: int) -> t.Iterator[bytes]:
-        from botocore.auth import S3SigV4Auth
-        from botocore.awsrequest import AWSRequest
-
-        address = t.cast(Address, self._address)
         headers = {"Range": f"bytes={start}-{end - 1}"}
-        if listed.etag:
-            headers["If-Match"] = listed.etag
-        request = AWSRequest("GET", f"{address.url}/{quote(listed.key, safe='/~')}", headers, stream_output=True)
-        S3SigV4Auth(self._credentials.get_frozen_credentials(), "s3", address.region).add_auth(request)
-        answer = self._connections.send(request.prepare())
+        answer = self._get(listed.key, {**headers, "If-Match": listed.etag} if listed.etag else headers)
+        is_condition_refused = answer.status_code == 412
+        if is_condition_refused:
+            # Some servers refuse the very ETag that they list. That of the answer tells whether the object has changed.
+            answer.raw.close()
+            answer = self._get(listed.key, headers)
         try:
             if answer.status_code >= 300:
                 raise _rejected(_parsed_error(answer))
+            if is_condition_refused and not answer.headers.get("ETag"):
+                raise Rejected(412, "", "the server refuses If-Match, and sends no ETag to compare")
             _check(answer.status_code, answer.headers, listed, start, end)
             yield from answer.raw.stream(PART, decode_content=False)
         finally:
             # A connection whose answer was read to its end is back in the pool, and stays open.
             answer.raw.close()
+
+    def _get(self, key: str, headers: t.Mapping[str, str]) -> t.Any:
+        from botocore.auth import S3SigV4Auth
+        from botocore.awsrequest import AWSRequest
+
+        address = t.cast(Address, self._address)
+        request = AWSRequest("GET", f"{address.url}/{quote(key, safe='/~')}", headers, stream_output=True)
+        S3SigV4Auth(self._credentials.get_frozen_credentials(), "s3", address.region).add_auth(request)
+        return self._connections.send(request.prepare())
 
     def _new_client(self, endpoint: str, style: str) -> t.Any:
         """Return a client that knows only the settings of the bucket, and not those of the user of this process."""

@@ -58,6 +58,11 @@ def without_bucket(endpoint: str, name: str) -> str:
     return endpoint.replace(f"://{name}.", "://", 1)
 
 
+def is_named_twice(bucket: Bucket) -> bool:
+    """Return whether the path of the endpoint ends with the name. That is right if an account has the same name."""
+    return urlsplit(str(bucket.get("endpoint") or "")).path.rstrip("/").endswith(f"/{bucket['name']}")
+
+
 def has_proxy_user(bucket: Bucket) -> bool:
     proxy = _PROXY.fullmatch(str(bucket.get("proxy") or ""))
     return bool(proxy and proxy["user"])

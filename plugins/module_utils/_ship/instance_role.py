@@ -22,6 +22,8 @@ from .._base.errors import Refused
 ADDRESS = ("169.254.169.254", 80)
 #: Seconds to wait for an answer, and before its end that a token is replaced
 TIMEOUT, MARGIN = 5.0, 300
+#: Statuses of a service that is busy or being updated, and seconds between the attempts. Azure asks for 70 in all.
+_BUSY, _PAUSES = (410, 429, 500, 502, 503, 504), (1, 2, 4, 8, 16, 40)
 _ROLES = "/latest/meta-data/iam/security-credentials/"
 
 
@@ -63,12 +65,28 @@ class ManagedIdentity:
 
 
 def _ask(method: str, path: str, headers: t.Mapping[str, str]) -> str:
+    status, body = _send(method, path, headers)
+    for pause in _PAUSES:
+        if status not in _BUSY:
+            break
+        time.sleep(pause)
+        status, body = _send(method, path, headers)
+    if status in _BUSY:
+        raise Refused(
+            f"The metadata service of the store's machine has been unavailable for {sum(_PAUSES)} s (HTTP {status}).",
+            "BUCKET_CREDENTIALS",
+            "Run this again later. If it lasts, check the state of that machine with its cloud provider.",
+        )
+    if status != 200:
+        raise OSError(f"HTTP {status}")
+    return body.decode()
+
+
+def _send(method: str, path: str, headers: t.Mapping[str, str]) -> tuple[int, bytes]:
     with contextlib.closing(http.client.HTTPConnection(*ADDRESS, timeout=TIMEOUT)) as connection:
         connection.request(method, path, headers=headers)
         answer = connection.getresponse()
-        if answer.status != 200:
-            raise OSError(f"HTTP {answer.status}")
-        return answer.read(1 << 20).decode()
+        return answer.status, answer.read(1 << 20)
 
 
 @contextlib.contextmanager

@@ -22,8 +22,14 @@ import module_run
 import pytest
 from bucket_mock import KEYS, NAME, Answer, Asked, Bucket, Metadata, error
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import Refused
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import endpoint
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import bucket_requests, instance_role
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship import (
+    bucket_failures,
+    bucket_requests,
+    instance_role,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._ship.bucket_access import Access
 
 only_s3 = pytest.mark.parametrize("place", ["s3"], indirect=True)
 only_azure = pytest.mark.parametrize("place", ["azure"], indirect=True)
@@ -552,3 +558,48 @@ def test_a_managed_identity_is_asked_for_one_token(roles: Metadata) -> None:
         BearerTokenCredentialPolicy(identity, "scope").on_request(request)
         assert request.http_request.headers["Authorization"] == "Bearer canary-token"
     assert len(roles.asked) == 1
+
+
+def test_a_busy_metadata_service_is_asked_again_for_70_seconds(
+    roles: Metadata, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    pauses: list[float] = []
+    statuses, answer = [410, 429, 503], roles.answer
+    monkeypatch.setattr(instance_role.time, "sleep", pauses.append)
+    monkeypatch.setattr(roles, "answer", lambda request: error(statuses.pop(), "") if statuses else answer(request))
+    assert instance_role.ManagedIdentity().get_token().token == "canary-token"
+    pauses.clear()
+    statuses.extend([410] * 100)
+    with pytest.raises(Refused, match="unavailable"):
+        instance_role.of_amazon()
+    assert sum(pauses) >= 70
+
+
+@pytest.mark.parametrize("is_listing", [True, False])
+def test_a_managed_identity_is_told_its_role(is_listing: bool) -> None:
+    bucket = {"type": "azure", "name": NAME, "endpoint": "https://blob.test", "use_instance_role": True}
+    with pytest.raises(Refused) as caught, bucket_failures.explained(Access(bucket, {}, 5, 5), "/", is_listing):
+        raise bucket_failures.Rejected(403, "AuthorizationPermissionMismatch")
+    assert "Storage Blob Data Reader" in caught.value.remedy
+
+
+@pytest.mark.parametrize("answer", [error(400, "InvalidUri"), error(404, "NoSuchKey")])
+def test_an_endpoint_that_ends_with_the_bucket_is_named(filled: Place, answer: Answer) -> None:
+    filled.refuse_reads(answer)
+    assert "from the end of endpoint" in filled.ship(settings={"endpoint": f"{filled.bucket.url}/{NAME}/"})["remedy"]
+
+
+@only_s3
+@pytest.mark.parametrize("etag", [None, '"other"', ""])
+def test_if_the_condition_is_refused_the_etag_of_the_answer_decides(filled: Place, etag: str | None) -> None:
+    def refuse_conditions(asked: Asked) -> Answer | None:
+        if asked.headers["If-Match"]:
+            return error(412, "PreconditionFailed")
+        if not asked.key or etag is None:
+            return None
+        answer = filled.bucket.read(asked)
+        return Answer(answer.status, answer.body, {**answer.headers, "ETag": etag})
+
+    filled.bucket.instead = refuse_conditions
+    filled.ship()
+    assert list(filled.stored().values()) == ([content(1)] if etag is None else [])
