@@ -37,9 +37,9 @@ options:
   staging:
     description:
       - The directory for the copy of a backup, which is given to O(user). The key may write there for 12 hours.
-      - This or O(store) is required with O(state=present).
+      - This or O(readable) is required with O(state=present).
     type: path
-  store:
+  readable:
     description: The directory of a store on this host, which the key may read from now on.
     type: path
   host_key_file:
@@ -147,12 +147,12 @@ def can_run_python(shell: Shell, user: str) -> bool:
 
 def choose_command(shell: Shell, server: str) -> str:
     """Return the forced command of the key, escaped for ``authorized_keys``."""
-    user, store = shell.params["user"], shell.params["store"]
+    user, store = shell.params["user"], shell.params["readable"]
     directory = store or shell.params["staging"]
     if not can_run_python(shell, user):
         shell.warn(
             f"{user} cannot run {sys.executable}, so the key of the store is not confined to {directory}. It reaches "
-            "all files of that user over SFTP. Give the user a login shell, or a ChrootDirectory in sshd."
+            "all files of that user over SFTP. Give the user a shell that can start this Python."
         )
         return "internal-sftp -R" if store else "internal-sftp"
     return shlex.join([sys.executable, "-I", server, "read" if store else "write", directory]).replace('"', '\\"')
@@ -160,7 +160,7 @@ def choose_command(shell: Shell, server: str) -> str:
 
 def compose_line(shell: Shell, server: str) -> bytes:
     """Return the line that lets the store in."""
-    expiry = "" if shell.params["store"] else f'expiry-time="{compute_expiry(shell)}",'
+    expiry = "" if shell.params["readable"] else f'expiry-time="{compute_expiry(shell)}",'
     line = f'restrict,{expiry}command="{choose_command(shell, server)}" {shell.params["public_key"].strip()}'
     if len(line.splitlines()) > 1:
         raise Refused("The directory or the public key has a line break.", "BAD_ARGUMENTS", "Remove it.")
@@ -171,7 +171,7 @@ def is_replaced(line: bytes, shell: Shell) -> bool:
     """Return whether a line is an earlier form of this access. A temporary key leaves other uses of that key alone."""
     has_key = set(shell.params["public_key"].encode().split()[:2]) <= set(line.split())
     is_temporary = line.startswith((b"restrict,expiry-time=", b'restrict,command="internal-sftp" '))
-    return has_key and (is_temporary or bool(shell.params["store"]))
+    return has_key and (is_temporary or bool(shell.params["readable"]))
 
 
 def update_key(shell: Shell) -> bool:
@@ -215,11 +215,11 @@ def main() -> None:
         "user": {"type": "str", "required": True},
         "public_key": {"type": "str", "required": True, "no_log": False},
         "staging": {"type": "path"},
-        "store": {"type": "path"},
+        "readable": {"type": "path"},
         "host_key_file": {"type": "path", "default": "/etc/ssh/ssh_host_ed25519_key.pub"},
         "notes": {"type": "dict", "default": {}},
     }
-    directories = ["staging", "store"]
+    directories = ["staging", "readable"]
     run_module(spec, body, required_if=[("state", "present", directories, True)], mutually_exclusive=[directories])
 
 

@@ -8,7 +8,7 @@
         state: present
         user: root
         public_key: "{{ __backup_store_other_key }}"
-        store: "{{ backup_store_path }}"
+        readable: "{{ backup_store_path }}"
       loop: "{{ __backup_store_decided.unconfined_keys }}"
       loop_control:
         loop_var: __backup_store_other_key

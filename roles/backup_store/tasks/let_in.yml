@@ -6,7 +6,7 @@
     state: present
     user: "{{ __backup_store_source.user }}"
     public_key: "{{ __backup_store_public_key }}"
-    store: "{{ __backup_store_source.path }}"
+    readable: "{{ __backup_store_source.path }}"
   delegate_to: "{{ __backup_store_source.name }}"
   loop: "{{ __backup_store_others }}"
   loop_control:

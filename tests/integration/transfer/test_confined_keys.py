@@ -90,7 +90,7 @@ def test_a_store_is_replicated_and_repaired_with_confined_keys(site: Site, host:
     site.deliver()
     site.ship()
     host.keys.write_text(f'restrict,command="internal-sftp -R" {host.public_key}\n' * 2)
-    assert host.grant(store=site.store) and not host.grant(store=site.store)
+    assert host.grant(readable=site.store) and not host.grant(readable=site.store)
     assert "internal-sftp" not in host.keys.read_text()
     assert second.do("backup_replicate", other=host.sshd.login(path=f"{site.store}/")).bytes > 300_000
 
@@ -98,7 +98,7 @@ def test_a_store_is_replicated_and_repaired_with_confined_keys(site: Site, host:
     assert site.verdicts() == ["failed"]
     other = host.sshd.login(path=str(second.store))
     assert site.do("backup_replicate", other=other, state="repaired").error_code == "OTHER_UNREADABLE"
-    host.grant(store=second.store)
+    host.grant(readable=second.store)
     assert site.do("backup_replicate", other=other, state="repaired").changed
     assert site.verdicts() == ["ok"]
 
@@ -110,7 +110,7 @@ def test_the_key_of_another_store_reads_nothing_else_and_writes_nothing(host: Ho
         file.write_text(file.name)
     os.mkfifo(store / "pipe")
     paths = [*ways_out(store, secret), ".ssh/key", "inner/../.ssh/key", "pipe"]
-    host.grant(store=store)
+    host.grant(readable=store)
     with host.log_in() as sftp:
         assert sftp.open(f"{store}/inner/../backup").read() == b"backup"
         assert sorted(sftp.listdir(str(store))) == ["backup", "inner", "pipe", "to-file"]
