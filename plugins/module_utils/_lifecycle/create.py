@@ -15,12 +15,12 @@ import typing as t
 from .._base import texts
 from .._base.appliance import named
 from .._base.documents import utc_text
-from .._base.errors import Refused, TimedOut, Unreadable, reasons_of, refuse_unless_accepted
+from .._base.errors import CommandFailed, Refused, TimedOut, Unreadable, reasons_of, refuse_unless_accepted
 from .._base.files import write_atomic
 from .._base.module import Outcome, Shell, prefix_of
 from .._base.playbooks import prepare
 from .._base.reasons import Reason, Reasons
-from .._cluster import config_addresses, misfits, topology
+from .._cluster import config_addresses, misfits, node, topology
 from .._cluster.cluster_reader import reader_of, wait_until
 from .._cluster.config_file import ConfigFile
 from .._cluster.config_yaml import ConfigTextError, settings_besides
@@ -37,6 +37,10 @@ _RUN_ID = re.compile(r"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}\Z")
 _POLL = 2.0
 #: Seconds that a cluster gets to become complete after its command failed. A kubelet reports every ten seconds.
 _LAST_CHANCE = 15.0
+_IF_ISOLATED = (
+    "This node is isolated. If DSM attests online, add its attestation service to dsm_isolation_allow, or let it "
+    "through the firewall of your site."
+)
 
 
 class Creating:
@@ -90,7 +94,12 @@ class Creating:
         elif not under_way:
             self._write_config()
         started = time.monotonic()
-        self._start_and_wait()
+        try:
+            self._start_and_wait()
+        except (CommandFailed, TimedOut) as error:
+            if node.present_state([node.ISOLATED_MARKER]):
+                error.remedy = f"{_IF_ISOLATED} {error.remedy or error.default_remedy}"
+            raise
         self._command_seconds = time.monotonic() - started
         return self._settle(marker or {}, before, None)
 

@@ -992,6 +992,15 @@ def test_an_endpoint_that_refuses_may_be_accepted(make, monkeypatch):
     assert world.call(accept=["ISOLATION_UNPROVED"]).result["changed"] is True
 
 
+def test_a_failed_create_on_an_isolated_node_hints_at_attestation(make):
+    world = make(ClusterCreate)
+    world.operations = FakeOperations(ends={"create": 1})
+    world.answers[("kubectl", "get", "nodes")] = REFUSED
+    assert "dsm_isolation_allow" not in world.call().result["remedy"]
+    (world.state / "isolated").write_text("")
+    assert "attestation service to dsm_isolation_allow" in world.call().result["remedy"]
+
+
 def test_a_half_done_create_goes_on_under_the_same_run_only(make):
     world = make(ClusterCreate)
     world.operations = FakeOperations(
