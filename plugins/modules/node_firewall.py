@@ -11,6 +11,7 @@ short_description: (Private) Isolate a DR node with its own firewall
 version_added: 0.3.0
 description:
   - Drops all packets between this node, with its pods, and other hosts. SSH, DNS, NTP and DHCP go on working.
+    The node still hears VRRP.
   - Uses C(nft) if the node has it, else C(iptables). The service C(kmsops-isolation) keeps the rules in the kernel.
 extends_documentation_fragment:
   - kmsops.fortanix_dsm.appliance
@@ -24,6 +25,7 @@ options:
   state:
     description:
       - V(present) loads the rules, and V(confirmed) keeps provisional ones. V(absent) removes rules and service.
+        That includes rules that others have saved in C(/etc), or have loaded again.
       - V(source) runs on a host that checks the API of the node, and only reads how it gets there.
     type: str
     choices: [present, confirmed, absent, source]
@@ -46,6 +48,14 @@ options:
     type: list
     elements: str
     default: []
+  kept_from:
+    description:
+      - Hosts that the node should not reach, each with C(what) it is, its C(address), and a C(port) or 0 for all.
+      - RV(note) names those that O(allowed) has.
+    type: list
+    elements: dict
+    default: []
+    version_added: 0.4.0
   provisional:
     description: Whether the node removes the rules again unless O(state=confirmed) follows.
     type: bool
@@ -74,8 +84,8 @@ EXAMPLES = r"""
 
 RETURN = r"""
 note:
-  description: A sentence about names in O(allowed) that have no address, or an empty text.
-  returned: with O(state=present)
+  description: Warnings about entries of O(allowed), or about a file with saved rules that stays. It may be empty.
+  returned: with O(state=present) and O(state=absent)
   type: str
 other_client:
   description: The address from which SSH arrives, unless it is one of O(checkers). It is a jump host or a gateway.
@@ -107,6 +117,7 @@ is_translated:
 
 import socket
 import typing as t
+from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import module
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._cluster.node import try_connection
@@ -126,13 +137,20 @@ def source_towards(address: str) -> str:
         return ""
 
 
-def source(shell: module.Shell) -> module.Outcome:
-    address, ports = shell.params["address"], shell.params["ports"]
+def reaches_only_ssh(address: str, ports: t.Mapping[str, t.Any]) -> bool:
+    """Return whether SSH answers and the API does not. Behind a jump host neither does, so both are tried at once."""
 
     def answers(service: str) -> bool:
         return try_connection(address, int(ports[service]), _SECONDS_TO_CONNECT).outcome in ("open", "refused")
 
-    is_translated = bool(ports) and not answers("api") and answers("ssh")
+    with ThreadPoolExecutor(max_workers=2) as pool:
+        api_answers, ssh_answers = pool.map(answers, ("api", "ssh"))
+    return ssh_answers and not api_answers
+
+
+def source(shell: module.Shell) -> module.Outcome:
+    address, ports = shell.params["address"], shell.params["ports"]
+    is_translated = bool(ports) and reaches_only_ssh(address, ports)
     return module.Outcome(False, source=source_towards(address), is_translated=is_translated)
 
 
@@ -152,6 +170,7 @@ def main() -> None:
         "peers": texts,
         "checkers": texts,
         "allowed": texts,
+        "kept_from": {"type": "list", "elements": "dict", "default": []},
         "provisional": {"type": "bool", "default": False},
         "except_for": {"type": "list", "elements": "dict", "default": []},
         "ports": {"type": "dict"},

@@ -24,7 +24,7 @@ from .._base.module import Outcome, Shell
 from .._cluster.node import resolve
 from . import firewall_guard as guard
 from . import firewall_policy, firewall_syntax
-from .firewall_policy import Network, Policy
+from .firewall_policy import KeptFrom, Network, Policy
 from .firewall_state import running_with
 
 SECONDS_TO_CONFIRM = 120
@@ -69,7 +69,7 @@ def isolate(shell: Shell) -> Outcome:
         pod_interfaces=shell.appliance.pod_interfaces.split(),
         ssh_ports=sorted({22, session.port, *_ports_of_sshd(shell)}),
         api_port=shell.appliance.api_port,
-        peers=_networks(params["peers"]),
+        peers=_networks(_peers(shell)),
         checkers=_networks(params["checkers"]),
         allowed=allowed,
     )
@@ -79,14 +79,25 @@ def isolate(shell: Shell) -> Outcome:
     if not shell.check_mode:
         confirm_by = time.time() + SECONDS_TO_CONFIRM if params["provisional"] else 0
         _start(shell, choices, before, confirm_by)
-    note = f"The node finds no address of {', '.join(unresolved)}, so its isolation blocks that (dsm_isolation_allow)."
+    warnings = [firewall_policy.warn_of_openings(allowed, _kept_from(params["kept_from"])) if allowed else ""]
+    if unresolved:
+        warnings.append(
+            f"The node finds no address of {', '.join(unresolved)}, so its isolation blocks that (dsm_isolation_allow)."
+        )
     return Outcome(
         is_changed,
-        note=note if unresolved else "",
+        note=" ".join(filter(None, warnings)),
         other_client="" if session.client in names.spellings(params["checkers"]) else session.client,
         ports={"ssh": session.port, "api": policy.api_port},
         seconds_to_confirm=SECONDS_TO_CONFIRM,
     )
+
+
+def _peers(shell: Shell) -> list[str]:
+    """Return the other nodes of the recovery, and the virtual address that one of them may hold."""
+    nodes: list[str] = shell.params["peers"]
+    virtual = names.host(shell.appliance.recovery_address)
+    return [*nodes, virtual] if nodes and virtual else nodes
 
 
 def confirm(shell: Shell) -> Outcome:
@@ -102,22 +113,30 @@ def confirm(shell: Shell) -> Outcome:
 
 
 def lift(shell: Shell) -> Outcome:
-    """Remove all that :func:`isolate` has made, and return the destinations that were blocked."""
-    if not os.path.exists(guard.DIRECTORY):
-        return Outcome(False, blocked=[])
-    if shell.check_mode:
-        return Outcome(True, blocked=[])
+    """Remove all that :func:`isolate` has made, also rules that were saved, and return what was blocked."""
     run = running_with(shell.runner)
+    record = guard.read_record()
+    tables = record.tables if record else _tables_without_record(shell, run)
+    is_changed = bool(tables or os.path.exists(guard.DIRECTORY) or guard.find_saved_rules())
+    if shell.check_mode or not is_changed:
+        return Outcome(is_changed, blocked=[], note="")
+    os.makedirs(os.path.dirname(guard.DIRECTORY), mode=0o700, exist_ok=True)
     with guard.locked():
-        record = guard.read_record()
-        blocked = guard.note_blocked("\n".join(table.listing(run) for table in record.tables) if record else "")
+        blocked = guard.note_blocked("\n".join(table.listing(run) for table in tables))
         try:
-            guard.lift(record, run)
+            warning = guard.lift(tables, run)
         except guard.Failed as error:
             remedy = "Repair that on the node, then run this again."
             raise CommandFailed(f"The isolation could not be lifted: {error}", remedy=remedy) from None
-    probed = _probed(shell.params["except_for"])
-    return Outcome(True, blocked=[destination for destination in blocked if destination not in probed])
+    probed = _probed(shell.params["except_for"]) if blocked else set()
+    return Outcome(True, blocked=[destination for destination in blocked if destination not in probed], note=warning)
+
+
+def _tables_without_record(shell: Shell, run: guard.Run) -> list[guard.Table]:
+    """Return the tables in the kernel that have our rules, because somebody has saved them and loaded them again."""
+    programs = ["nft", *(program for program, _version in _programs_of_iptables(shell))]
+    tables = [guard.Table(program, rules="", count_of_rules=0) for program in programs]
+    return [table for table in tables if table.has_traces_in(table.listing(run))]
 
 
 def _probed(endpoints: t.Iterable[t.Mapping[str, t.Any]]) -> set[str]:
@@ -149,18 +168,28 @@ def _start(shell: Shell, choices: list[list[guard.Table]], before: guard.Record 
     except guard.Failed as error:
         if before is None:
             with guard.locked(), contextlib.suppress(guard.Failed):
-                guard.lift(None, run)
+                guard.lift((), run)
         remedy = f"The node needs systemd, and nft or iptables with ip6tables. {_OTHER_WAY}"
         raise CommandFailed(f"The firewall of this node cannot isolate it: {error}", remedy=remedy) from None
 
 
 def _install_service(run: guard.Run, record: guard.Record) -> None:
+    """Start the service. One that has loaded rules from the same files needs no reload of systemd, and no restart."""
+    program = inspect.getsource(guard).encode()
+    unit = _UNIT.format(python=sys.executable).encode()
+    if record.tables and _has(_PROGRAM, program) and _has(guard.UNIT_FILE, unit):
+        run(["systemctl", "start", guard.UNIT], "")
+        return
     _write(record)
-    write_atomic(_PROGRAM, inspect.getsource(guard).encode())
+    write_atomic(_PROGRAM, program)
     os.makedirs(os.path.dirname(guard.UNIT_FILE), exist_ok=True)
-    write_atomic(guard.UNIT_FILE, _UNIT.format(python=sys.executable).encode(), mode=0o644)
+    write_atomic(guard.UNIT_FILE, unit, mode=0o644)
     run(["systemctl", "enable", guard.UNIT], "")
     run(["systemctl", "restart", guard.UNIT], "")
+
+
+def _has(path: str, content: bytes) -> bool:
+    return os.path.exists(path) and Path(path).read_bytes() == content
 
 
 def _load_first(
@@ -248,10 +277,20 @@ def _session() -> Session:
 def _allowed(entries: t.Sequence[str]) -> tuple[list[tuple[Network, int]], list[str]]:
     """Return the networks with their ports, and the names without an address. No recovery waits for a lost DNS."""
     destinations = list(filter(None, map(firewall_policy.destination, entries)))
-    with ThreadPoolExecutor(max_workers=len(destinations) or 1) as pool:
-        found = list(pool.map(_networks, ([destination.host] for destination in destinations)))
+    found = _networks_of_each([destination.host for destination in destinations])
     allowed = [(network, one.port) for one, networks in zip(destinations, found) for network in networks]
     return allowed, [one.host for one, networks in zip(destinations, found) if not networks]
+
+
+def _kept_from(hosts: t.Sequence[t.Mapping[str, t.Any]]) -> list[KeptFrom]:
+    found = _networks_of_each([host["address"] for host in hosts])
+    return [KeptFrom(host["what"], one, int(host["port"])) for host, networks in zip(hosts, found) for one in networks]
+
+
+def _networks_of_each(hosts: t.Sequence[str]) -> list[list[Network]]:
+    """Return the networks of each host. Names are resolved at the same time."""
+    with ThreadPoolExecutor(max_workers=len(hosts) or 1) as pool:
+        return list(pool.map(_networks, ([host] for host in hosts)))
 
 
 def _networks(hosts: t.Iterable[str]) -> list[Network]:

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import contextlib
 import fcntl
+import glob
 import ipaddress
 import json
 import os
@@ -33,10 +34,28 @@ UNIT_FILE = f"/etc/systemd/system/{UNIT}"
 TABLE = "kmsops"
 #: Our chains in the table ``mangle`` of iptables, by the chains that lead there
 CHAINS = {"PREROUTING": "KMSOPS-IN", "POSTROUTING": "KMSOPS-OUT"}
+#: Where services such as netfilter-persistent save all rules, to load them at the next boot
+SAVED_IN = "/etc"
+_SAVED_AS = ("*tables*", "*tables*/*", "sysconfig/*tables*")
 #: Seconds between two looks at the rules
 INTERVAL = 0.5
 
 _RULE_OF_NFT = re.compile(r"(?m)^\s*(?!\s|table |set |chain ).* # handle \d+$")
+_JUMPS = {f"-A {hook} -j {chain}" for hook, chain in CHAINS.items()}
+_SAVED = re.compile(
+    "|".join(
+        [
+            # As iptables-save prints our chains, their rules, and those that lead there
+            r"^(?::|(?:\[\d+:\d+\] )?-A (?:\w+ -j )?)KMSOPS-(?:IN|OUT)\b.*\n",
+            # As nft prints our table
+            rf"^table inet {TABLE} \{{.*\n(?:\t.*\n|\n)*\}}$\n?",
+            # As nft prints the chains of iptables-nft, and the rules that lead there
+            r"^\tchain KMSOPS-(?:IN|OUT) \{.*\n(?:\t\t.*\n)*\t\}\n",
+            r"^\t\t.*\bjump KMSOPS-(?:IN|OUT)\b.*\n",
+        ]
+    ).encode(),
+    re.MULTILINE,
+)
 _NOTED_BY_NFT = re.compile(r"([0-9a-f.:]+) \. (\w+) \. (\d+)")
 _NOTED_BY_IPTABLES = re.compile(r"->([0-9a-f.:]+):(\d+) ")
 _PROTOCOLS = {"6": "tcp", "17": "udp"}
@@ -59,10 +78,16 @@ class Table(t.NamedTuple):
 
     def listing(self, run: Run) -> str:
         """Return the rules that the kernel has. It is empty if the table does not exist."""
-        of_nft = ["-a", "-n", "list", "table", "inet", TABLE]
+        of_nft = ["nft", "-a", "-n", "list", "table", "inet", TABLE]
+        # "iptables -S" would take the lock, on which the commands of others fail unless they wait for it.
+        of_iptables = [f"{self.program}-save", "-t", "mangle"]
         with contextlib.suppress(Failed):
-            return run([self.program, *(of_nft if self.program == "nft" else ["-w", "-t", "mangle", "-S"])], "")
+            return run(of_nft if self.program == "nft" else of_iptables, "")
         return ""
+
+    def has_traces_in(self, listing: str) -> bool:
+        """Return whether the kernel has our table, or one of our chains."""
+        return f"table inet {TABLE} " in listing or any(f":{chain} " in listing for chain in CHAINS.values())
 
     def is_whole_in(self, listing: str) -> bool:
         """Return whether no rule is missing or was added, and whether they come before all others."""
@@ -91,8 +116,7 @@ class Table(t.NamedTuple):
 
     def _change_chains(self, run: Run, changes: t.Sequence[str]) -> None:
         """Empty our chains, delete the rules that lead there, and make these changes, all at once."""
-        jumps = {f"-A {hook} -j {chain}" for hook, chain in CHAINS.items()}
-        deletions = [line.replace("-A", "-D", 1) for line in self.listing(run).splitlines() if line in jumps]
+        deletions = [line.replace("-A", "-D", 1) for line in self.listing(run).splitlines() if line in _JUMPS]
         lines = ["*mangle", *(f":{chain} - [0:0]" for chain in CHAINS.values()), *deletions, *changes, "COMMIT", ""]
         run([f"{self.program}-restore", "-w", "--noflush"], "\n".join(lines))
 
@@ -166,19 +190,59 @@ def _text_of(path: str) -> str:
         return ""
 
 
-def lift(record: Record | None, run: Run) -> None:
-    """Remove the rules, the service and all files. The record goes last, and the service ends when it is gone."""
+def find_saved_rules() -> list[str]:
+    """Return the files in which somebody has saved our rules with all others. They would come back at a boot."""
+    paths = {os.path.realpath(path) for name in _SAVED_AS for path in glob.glob(f"{SAVED_IN}/{name}")}
+    found = []
+    for path in sorted(filter(os.path.isfile, paths)):
+        with contextlib.suppress(OSError):
+            found += [path] if _SAVED.search(Path(path).read_bytes()) else []
+    return found
+
+
+def _remove_saved_rules(path: str) -> None:
+    """Take our rules out of a file. Its other lines, its owner and its mode stay."""
+    before = os.stat(path)
+    directory, name = os.path.split(path)
+    temporary = f"{directory}/.{name}.{TABLE}"
+    try:
+        with open(temporary, "wb") as file:
+            os.fchown(file.fileno(), before.st_uid, before.st_gid)
+            os.fchmod(file.fileno(), before.st_mode)
+            file.write(_SAVED.sub(b"", Path(path).read_bytes()))
+            file.flush()
+            os.fsync(file.fileno())
+        os.replace(temporary, path)
+    finally:
+        Path(temporary).unlink(missing_ok=True)
+
+
+def lift(tables: t.Iterable[Table], run: Run) -> str:
+    """Remove the rules, the service and all files. The record goes last, and the service ends when it is gone.
+
+    Return a warning about saved rules that stay, or an empty text.
+    """
     if os.path.exists(UNIT_FILE):
         # Deleting the file is enough, so these two commands may fail.
         with contextlib.suppress(Failed):
-            run(["systemctl", "disable", UNIT], "")
+            run(["systemctl", "disable", "--no-reload", UNIT], "")
         os.unlink(UNIT_FILE)
         with contextlib.suppress(Failed):
             run(["systemctl", "daemon-reload"], "")
-    for table in record.tables if record else ():
+    for table in tables:
         table.remove(run)
+    warnings = []
+    for path in find_saved_rules():
+        try:
+            _remove_saved_rules(path)
+        except OSError as error:
+            warnings.append(
+                f"{path} has the rules of the isolation, and cannot be changed ({error.strerror}). They would drop "
+                "all clients after the next boot. What to do: save the present rules there."
+            )
     if os.path.exists(DIRECTORY):
         shutil.rmtree(DIRECTORY)
+    return " ".join(warnings)
 
 
 def _say(line: str) -> None:
@@ -202,8 +266,8 @@ def _look_once(wish: str) -> bool:
         record = read_record()
         is_unconfirmed = record is not None and 0 < record.confirm_by < time.time()
         if wish == "lift" or is_unconfirmed:
-            lift(record, _run)
-            _say("The isolation is lifted.")
+            warning = lift(record.tables if record else (), _run)
+            _say(f"The isolation is lifted. {warning}".strip())
             return False
         if record:
             repair(record, _run)

@@ -31,6 +31,9 @@ _DHCP = ((68, 67), (546, 547))
 _ERRORS = {4: (3, 11), 6: (1, 2, 3)}
 #: Types of ICMPv6 that do the work of ARP: multicast listeners, routers, and neighbours
 _DISCOVERY = (130, 131, 132, 133, 134, 135, 136, 143)
+#: Where the holder of a virtual address says so, with VRRP. No router forwards these groups.
+_VRRP_GROUPS = (ipaddress.ip_network("224.0.0.18"), ipaddress.ip_network("ff02::12"))
+_VRRP = 112
 
 
 class Destination(t.NamedTuple):
@@ -39,6 +42,19 @@ class Destination(t.NamedTuple):
     #: a name, an address or a network
     host: str
     port: int = 0  # 0 stands for all
+
+
+class KeptFrom(t.NamedTuple):
+    """A host that an isolated node should not reach."""
+
+    what: str  # as a message calls it
+    address: Network
+    port: int = 0  # 0 stands for all
+
+    def is_opened_by(self, allowed: Network, port: int) -> bool:
+        """Return whether an allowed network and its port lead there."""
+        has_port = 0 in (port, self.port) or port == self.port
+        return has_port and self.address.network_address in allowed
 
 
 class Policy(t.NamedTuple):
@@ -61,6 +77,8 @@ class Rule(t.NamedTuple):
 
     interface: str = ""  # with * at its end, the beginning of a name
     remote: Network | None = None
+    group: Network | None = None  # of multicast, to which it is sent
+    protocol_number: int = 0  # of a protocol without ports
     protocol: t.Literal["", "tcp", "udp"] = ""
     local_port: int = 0
     remote_port: int = 0
@@ -71,8 +89,8 @@ class Rule(t.NamedTuple):
     @property
     def version(self) -> int:
         """The version of IP that it is about, or 0 for both."""
-        if self.remote:
-            return self.remote.version
+        if addresses := self.remote or self.group:
+            return addresses.version
         return self.icmp[0] if self.icmp else 0
 
 
@@ -81,7 +99,9 @@ def incoming(policy: Policy) -> list[Rule]:
     errors = [Rule(icmp=(version, kind)) for version, kinds in _ERRORS.items() for kind in kinds]
     replies = [rule._replace(is_reply=True) for rule in _connections(policy)]
     checks = [Rule(remote=checker, protocol="tcp", local_port=policy.api_port) for checker in policy.checkers]
-    return [*_both_ways(policy), *_ssh(policy), *checks, *replies, *errors]
+    # A node that does not hear the holder of a virtual address takes it, with ARP, which no rule sees.
+    of_holders = [Rule(protocol_number=_VRRP), *_vrrp_groups()]
+    return [*_both_ways(policy), *_ssh(policy), *checks, *replies, *errors, *of_holders]
 
 
 def outgoing(policy: Policy) -> list[Rule]:
@@ -92,7 +112,14 @@ def outgoing(policy: Policy) -> list[Rule]:
     of_ssh = [rule._replace(opens_nothing=True) for rule in _ssh(policy)]
     # Here, an answer of the API still has the port of its pod.
     of_api = [Rule(remote=checker, is_reply=True) for checker in policy.checkers]
-    return [*_both_ways(policy), *of_ssh, *of_api, *_connections(policy)]
+    # Peers have to agree on who holds their virtual address. A node that stays alone has nobody to tell.
+    to_peers = _vrrp_groups() if policy.peers else []
+    return [*_both_ways(policy), *of_ssh, *of_api, *_connections(policy), *to_peers]
+
+
+def _vrrp_groups() -> list[Rule]:
+    """Return the rules for VRRP by multicast. They name no protocol, because keepalived may wrap it in IPsec's AH."""
+    return [Rule(group=group) for group in _VRRP_GROUPS]
 
 
 def _both_ways(policy: Policy) -> list[Rule]:
@@ -151,6 +178,24 @@ def _host_and_port(text: str) -> tuple[str, int | None]:
     if found := _WITH_PORT.fullmatch(text):
         return found["v6"] or found["other"], int(found["port"])
     return text.strip("[]"), None
+
+
+def warn_of_openings(allowed: t.Sequence[tuple[Network, int]], kept_from: t.Sequence[KeptFrom]) -> str:
+    """Return a warning if the allowed networks have production or its delivery host, or an empty text."""
+    opened: dict[str, dict[str, None]] = {}
+    wide: dict[str, None] = {}
+    for host in kept_from:
+        for addresses, port in allowed:
+            if host.is_opened_by(addresses, port):
+                opened.setdefault(host.what, {})[str(host.address.network_address)] = None
+                wide[str(addresses)] = None
+    if not opened:
+        return ""
+    hosts = " and ".join(f"{what} ({', '.join(addresses)})" for what, addresses in opened.items())
+    return (
+        f"{VARIABLE} has {', '.join(wide)}, so the isolated node can reach {hosts}. A restored cluster could write "
+        "there. What to do: list only the hosts that DSM needs, each with its port."
+    )
 
 
 def problems(entries: t.Iterable[t.Any]) -> list[Reason]:

@@ -22,8 +22,9 @@ def running_with(runner: Runner) -> guard.Run:
     """Return how a module runs the commands of the guard."""
 
     def run(argv: t.Sequence[str], text: str) -> str:
+        is_listing = "list" in argv or argv[0].endswith("-save")
         try:
-            return runner.run(argv, stdin=text, timeout=30, reading="list" in argv or "-S" in argv).stdout
+            return runner.run(argv, stdin=text, timeout=30, reading=is_listing).stdout
         except DsmError as error:
             raise guard.Failed(error.details.get("stderr", "").strip() or error.message) from None
 

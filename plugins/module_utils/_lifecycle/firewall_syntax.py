@@ -50,6 +50,10 @@ def _nft(rule: Rule, arrives: bool) -> str:
         words.append(f'{"iifname" if arrives else "oifname"} "{rule.interface}"')
     if rule.remote:
         words.append(f"{_NFT_IP[rule.version]} {remote}addr {rule.remote}")
+    if rule.group:
+        words.append(f"{_NFT_IP[rule.version]} daddr {rule.group}")
+    if rule.protocol_number:
+        words.append(f"meta l4proto {rule.protocol_number}")
     if rule.local_port:
         words.append(f"{rule.protocol} {local}port {rule.local_port}")
     if rule.remote_port:
@@ -87,8 +91,10 @@ def _iptables(rule: Rule, arrives: bool) -> str:
         words.append(f"{'-i' if arrives else '-o'} {rule.interface.replace('*', '+')}")
     if rule.remote:
         words.append(f"-{remote} {rule.remote}")
-    if rule.protocol:
-        words.append(f"-p {rule.protocol}")
+    if rule.group:
+        words.append(f"-d {rule.group}")
+    if protocol := rule.protocol or rule.protocol_number:
+        words.append(f"-p {protocol}")
     if rule.local_port:
         words.append(f"--{local}port {rule.local_port}")
     if rule.remote_port:

@@ -35,5 +35,6 @@ def reasons(path: str, in_config: t.Iterable[str], service: t.Iterable[str], nod
     """
     taken = sorted(names.spellings(in_config) & names.spellings(service) - names.spellings(nodes))
     message = f"{path} has the service address {', '.join(taken)}, which a cluster that is created from it would take"
+    message += ". In production's subnet, that can cut off its clients although the node is isolated"
     remedy = _REMEDY_FOR_DERIVED if path == DERIVED_CONFIG else REMEDY
     return [Reason(CODE, message, remedy, hard=False)] if taken else []

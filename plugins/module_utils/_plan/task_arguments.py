@@ -211,16 +211,22 @@ def _after_a_wipe(run: Run, host: str, cluster: Cluster) -> Data:
 # -- isolation ---------------------------------------------------------------------------------------------------------
 
 
+def _is_trial(run: Run) -> bool:
+    return run.goal.kind in ("rehearse", "test_node")
+
+
 def _of_isolation(run: Run, step: Step) -> Data:
     uses_firewall = run.site.nodes[step.host].uses_firewall
     return {
         "for_tasks": node_lists.of_host(run, step.host),
         "firewall": node_lists.firewall(run, step.host) if uses_firewall else {},
+        "is_trial": _is_trial(run),
+        "production": _endpoints_of_production(run) if _is_trial(run) else [],
     }
 
 
 def _of_lifting(run: Run, step: Step) -> Data:
-    reports_blocked = run.goal.kind in ("rehearse", "test_node")
+    reports_blocked = _is_trial(run)
     return {
         "for_tasks": node_lists.of_host(run, step.host),
         "has_firewall": bool(run.site.nodes[step.host].firewall),

@@ -26,6 +26,12 @@ def addresses_of_others(stores: t.Mapping[str, Known], delivery_hosts: t.Mapping
     return found + [(host, str(source(host, known).get("address") or "")) for host, known in delivery_hosts.items()]
 
 
+def delivery_address(known: Known) -> str:
+    """Return the server to which ``dsm_backup`` has DSM deliver by SCP, or an empty text."""
+    destination = _destination(known.get("dsm_backup"))
+    return destination[0] if destination else ""
+
+
 def source(host: str, known: Known) -> dict[str, t.Any]:
     """Return ``dsm_backup_source``. The default is the destination in ``dsm_backup.scp``, if that has path and user.
 

@@ -24,6 +24,7 @@
     peers: "{{ __carry_out_firewall.peers }}"
     checkers: "{{ __carry_out_sources_of_checks + __carry_out_gateways | default([]) }}"
     allowed: "{{ 'dsm_isolation_allow' | kmsops.fortanix_dsm._setting(__carry_out_firewall.host) | kmsops.fortanix_dsm.dsm_items }}"
+    kept_from: "{{ __carry_out_kept_from | default([]) }}"
     provisional: "{{ __carry_out_firewall.is_empty }}"
     appliance: "{{ 'dsm_appliance' | kmsops.fortanix_dsm._setting(__carry_out_firewall.host) }}"
   delegate_to: "{{ __carry_out_firewall.host }}"
@@ -48,7 +49,7 @@
   delegate_to: "{{ __carry_out_firewall.host }}"
   when: __carry_out_route.is_translated | default(false)
 
-- name: Show what the rules leave out
+- name: Show what is wrong with dsm_isolation_allow
   kmsops.fortanix_dsm.show:
     warning: "{{ __carry_out_loaded.note }}"
   when: __carry_out_loaded.note | length > 0
@@ -59,7 +60,7 @@
     state: confirmed
   delegate_to: "{{ __carry_out_firewall.host }}"
   vars:
-    ansible_control_path: none
+    __dsm_new_login: true
   when: __carry_out_firewall.is_empty
   ignore_unreachable: true
   any_errors_fatal: false

@@ -26,6 +26,7 @@ NODE, POD = {4: "192.0.2.1", 6: "2001:db8::1"}, {4: "10.244.0.2", 6: "fd00::2"}
 NEIGHBOURS = {"controller": 10, "client": 11, "production": 12, "peer": 13, "hsm": 14}
 #: Starts and stops the service as its unit says.
 SYSTEMCTL = """#!/bin/sh
+echo "$1" >>/var/lib/systemctl.log
 [ "$1" = restart ] || exit 0
 kill "$(cat /var/lib/guard.pid)" 2>/dev/null
 unit=/etc/systemd/system/$2
@@ -47,6 +48,7 @@ class Place:
         self._holder = subprocess.Popen(holding, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         self._holder.stdout.readline()
         self.pid = self._holder.pid
+        self._programs: list[subprocess.Popen[bytes]] = []
         self.sh("ip link set lo up; sysctl -qw net.ipv6.conf.default.accept_dad=0")
 
     def sh(self, script: str, stdin: str = "") -> str:
@@ -55,11 +57,15 @@ class Place:
         assert done.returncode == 0 or done.stdout.strip().startswith("{"), done.stdout + done.stderr
         return done.stdout
 
-    def socket(self, version: int, kind: int = socket.SOCK_STREAM) -> socket.socket:
+    def start(self, *argv: str) -> None:
+        """Start a program, which ends with this place."""
+        self._programs.append(subprocess.Popen(["nsenter", f"--target={self.pid}", "--net", "--mount", *argv]))
+
+    def socket(self, version: int, kind: int = socket.SOCK_STREAM, protocol: int = 0) -> socket.socket:
         def inside() -> socket.socket:
             with open(f"/proc/{self.pid}/ns/net", "rb") as namespace:
                 assert ctypes.CDLL(None).setns(namespace.fileno(), 0) == 0
-            return socket.socket(socket.AF_INET if version == 4 else socket.AF_INET6, kind)
+            return socket.socket(socket.AF_INET if version == 4 else socket.AF_INET6, kind, protocol)
 
         with ThreadPoolExecutor(1) as thread:
             made = thread.submit(inside).result()
@@ -67,6 +73,10 @@ class Place:
         return made
 
     def end(self) -> None:
+        for program in self._programs:
+            program.terminate()
+        for program in self._programs:
+            program.wait()
         self._holder.communicate()
 
 
@@ -75,6 +85,7 @@ class Site:
 
     def __init__(self, program: str) -> None:
         self.node, self.pod, self.outside = Place(), Place(), Place()
+        self.program = program
         self._sockets: list[socket.socket] = []
         back_end = "legacy" if program == "iptables-legacy" else "nft"
         self.iptables = {4: f"iptables-{back_end}", 6: f"ip6tables-{back_end}"}
@@ -82,6 +93,9 @@ class Site:
         self._connect()
 
     def _install(self, program: str, back_end: str) -> None:
+        self.node.sh("""
+            mount -t tmpfs none /run; mkdir /run/etc /run/work
+            mount -t overlay none -o lowerdir=/etc,upperdir=/run/etc,workdir=/run/work /etc""")
         self.node.sh("for path in /var/lib /etc/systemd/system /usr/local/sbin; do mount -t tmpfs none $path; done")
         self.node.sh("cat >/usr/local/sbin/systemctl; chmod +x /usr/local/sbin/systemctl", SYSTEMCTL)
         self.node.sh(f"ln -s /usr/sbin/iptables-{back_end} /usr/local/sbin/iptables")

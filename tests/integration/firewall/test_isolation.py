@@ -9,11 +9,14 @@ import socket
 import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from typing import Any
 
 import pytest
 
 GUARD = "python3 /var/lib/kmsops/firewall/guard.py"
+VIRTUAL = {4: "192.0.2.60", 6: "2001:db8::60"}
+VRRP = 112
 PASSING = [
     ("controller", "node", 443),
     ("controller", "node", 22),
@@ -174,3 +177,105 @@ def test_the_port_of_the_session_stays_open_and_its_client_is_named(site_with: A
         assert site.isolate()["other_client"] == "192.0.2.11"
     assert site.passes("client", "node", 2222)
     assert not site.passes("client", "node", 443)
+
+
+def start_keepalived(place: Any, directory: Path, priority: int) -> None:
+    name = directory / f"keepalived{place.pid}"
+    instances = [
+        f"vrrp_instance v{version} {{\nversion 3\ninterface eth0\nvirtual_router_id 51\nadvert_int 0.1\n"
+        f"priority {priority}\nvirtual_ipaddress {{\n{address}\n}}\n}}\n"
+        for version, address in VIRTUAL.items()
+    ]
+    Path(f"{name}.conf").write_text("".join(instances))
+    place.start("keepalived", "-n", "-P", "-G", "-f", f"{name}.conf", "-p", f"{name}.pid", "-r", f"{name}.vrrp")
+
+
+def held_by(place: Any) -> int:
+    addresses = place.sh("ip -o addr")
+    return sum(f" {address}/" in addresses for address in VIRTUAL.values())
+
+
+def test_a_node_that_stays_alone_leaves_the_virtual_address_to_production(site: Any, tmp_path: Path) -> None:
+    site.isolate(peers=[], appliance={"recovery_address": "192.0.2.12"})
+    start_keepalived(site.node, tmp_path, priority=100)
+    until(lambda: held_by(site.node) == 2)
+    start_keepalived(site.outside, tmp_path, priority=150)
+    until(lambda: held_by(site.node) == 0)
+    for address in ("224.0.0.18", "192.0.2.12"):
+        with site.node.socket(4, socket.SOCK_RAW, VRRP) as sender, pytest.raises(PermissionError):
+            sender.setsockopt(socket.SOL_SOCKET, socket.SO_BINDTODEVICE, b"eth0")
+            sender.sendto(bytes(12), (address, 0))
+
+
+def test_peers_agree_on_who_holds_their_virtual_address_and_reach_it(site: Any, tmp_path: Path) -> None:
+    site.isolate(appliance={"recovery_address": "192.0.2.14/24"})
+    assert site.passes("pod", "hsm", 443)
+    assert not site.passes("pod", "production", 443)
+    start_keepalived(site.outside, tmp_path, priority=100)
+    until(lambda: held_by(site.outside) == 2)
+    start_keepalived(site.node, tmp_path, priority=150)
+    until(lambda: (held_by(site.node), held_by(site.outside)) == (2, 0))
+
+
+def save_and_load(site: Any) -> tuple[str, str]:
+    """Return the commands with which a service saves the rules, and loads them at a boot."""
+    if site.program == "nft":
+        saving = "(nft list table inet kmsops; nft list table inet other) >/etc/nftables.conf"
+        return f"nft add table inet other; {saving}", "nft -f /etc/nftables.conf"
+    files = {program: f"/etc/iptables/rules.v{version}" for version, program in site.iptables.items()}
+    saving = "; ".join(f"{program}-save -c >{path}; chmod 640 {path}" for program, path in files.items())
+    return f"mkdir -p /etc/iptables; {saving}", "; ".join(f"{one}-restore -w <{path}" for one, path in files.items())
+
+
+def test_saved_rules_do_not_come_back_and_those_of_others_do(site: Any) -> None:
+    save, load = save_and_load(site)
+    site.isolate()
+    site.node.sh(f"{save}; echo 'iptables -t mangle -D PREROUTING -j KMSOPS-IN' >/etc/iptables.sh")
+    assert site.module(state="absent")["note"] == ""
+    site.node.sh(load)
+    assert "kmsops" not in site.rules().lower()
+    assert ("table inet other" if site.program == "nft" else "MASQUERADE") in site.rules()
+    assert site.node.sh("find /etc/iptables -type f ! -perm 640 || true") == ""
+    assert "KMSOPS-IN" in site.node.sh("cat /etc/iptables.sh")
+    assert not site.module(state="absent")["changed"]
+
+
+def test_rules_that_came_back_without_the_service_are_lifted(site: Any) -> None:
+    save, load = save_and_load(site)
+    site.isolate()
+    site.node.sh(f"{save}; {GUARD} lift; {load}".replace("/etc/", "/run/"))
+    assert site.module(state="absent", _ansible_check_mode=True)["changed"]
+    assert "kmsops" in site.rules().lower()
+    assert site.module(state="absent")["changed"]
+    assert "kmsops" not in site.rules().lower()
+
+
+def test_chains_of_iptables_that_nft_has_saved_are_taken_out(site_with: Any) -> None:
+    site = site_with("iptables-nft")
+    site.isolate()
+    site.node.sh("/usr/sbin/nft list ruleset >/etc/nftables.conf")
+    site.module(state="absent")
+    assert site.node.sh("cat /etc/nftables.conf").split() == site.node.sh("/usr/sbin/nft list ruleset").split()
+
+
+def test_a_saved_file_that_cannot_be_changed_is_named_and_the_node_is_opened(site_with: Any) -> None:
+    site = site_with("iptables-legacy")
+    site.isolate()
+    site.node.sh(f"{save_and_load(site)[0]}; mount --bind -o ro /etc/iptables /etc/iptables")
+    assert "/etc/iptables/rules.v4 has the rules of the isolation" in site.module(state="absent")["note"]
+    assert site.passes("client", "node", 5696)
+
+
+def test_a_look_at_the_rules_takes_no_lock_of_iptables(site_with: Any) -> None:
+    site = site_with("iptables-legacy")
+    site.isolate()
+    assert site.node.sh(f"rm /run/xtables.lock; {GUARD} load; find /run -name xtables.lock") == ""
+
+
+def test_only_another_program_restarts_the_service(site_with: Any) -> None:
+    site = site_with("nft")
+    site.isolate()
+    site.isolate(peers=[])
+    site.node.sh("echo '# of an earlier release' >>/var/lib/kmsops/firewall/guard.py")
+    site.isolate()
+    assert site.node.sh("cat /var/lib/systemctl.log").split() == ["enable", "restart", "start", "enable", "restart"]

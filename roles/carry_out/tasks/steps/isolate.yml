@@ -44,6 +44,11 @@
   ansible.builtin.include_tasks: ../firewall.yml
   vars:
     __carry_out_firewall: "{{ __carry_out_step.firewall }}"
+    # A recovery does not wait until these names are resolved.
+    __carry_out_kept_from: >-
+      {{ hostvars | kmsops.fortanix_dsm._kept_from(
+           __carry_out_step.production + [__carry_out_service], groups[__carry_out_sources_group] | default([]), __carry_out_store)
+         if __carry_out_step.is_trial else [] }}
   when: __carry_out_step.firewall | length > 0
 
 # No run can see the rules of the site's firewall. The node's own only counts with this note, so that no way is left out.

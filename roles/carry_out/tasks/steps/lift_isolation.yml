@@ -17,11 +17,16 @@
 - name: Remove the rules from the firewall of the host
   kmsops.fortanix_dsm.node_firewall:
     state: absent
-    except_for: "{{ __carry_out_step.probed + [__carry_out_service] }}"
+    except_for: "{{ __carry_out_step.probed + [__carry_out_service] if __carry_out_step.reports_blocked else [] }}"
     notes: &outdated {requested: null, isolated: null}
   delegate_to: "{{ __carry_out_step.host }}"
   when: __carry_out_step.has_firewall
   register: __carry_out_lifted
+
+- name: Show which saved rules stay
+  kmsops.fortanix_dsm.show:
+    warning: "On {{ __carry_out_step.host }}, {{ __carry_out_lifted.note }}"
+  when: __carry_out_lifted.note | default('') | length > 0
 
 # A test and a rehearsal say that after their result.
 - name: Save what the firewall has blocked
@@ -29,7 +34,7 @@
     carry_out_blocked:
       - >-
         The isolation of {{ __carry_out_step.host }} has blocked its connections to {{ __carry_out_lifted.blocked | join(', ') }}.
-        If DSM needs one of them to start, add it to dsm_isolation_allow.
+        If DSM needs one of them to start, as for online attestation, add it to dsm_isolation_allow.
   when: __carry_out_step.reports_blocked and __carry_out_lifted.blocked | default([]) | length > 0
 
 - name: Remove the notes of a requested backup and of the isolation
