@@ -48,6 +48,8 @@ BEGINS_OBSERVATION = "__dsm_begins_observation"
 WAITS_FOR_SITE = "__dsm_waits_for_site"
 #: The loop of the task ends with localhost, which may ask while the host before it does.
 CONTROLLER_PROBES_TOO = "__dsm_controller_probes_too"
+#: The task logs in anew, instead of using a connection that SSH has kept open.
+NEW_LOGIN = "__dsm_new_login"
 #: Keys that Ansible adds to the result of a module
 _OF_ANSIBLE = ("deprecations", "diff", "exception", "invocation", "warnings")
 
@@ -79,10 +81,18 @@ class ModuleAction(ActionBase):
         }
         if self._variable(WAITS_FOR_SITE):
             Stopwatch().note_attempt(self._task._uuid)
+        if self._variable(NEW_LOGIN):
+            self._share_no_connection()
         began = time.monotonic()
         result.update(handlers[self._handling.kind]())
         self._note_vendor_time(result, whole_call=time.monotonic() - began)
         return result
+
+    def _share_no_connection(self) -> None:
+        """Put ``-S none`` after all arguments of the user. The last ``-S`` beats each other way to name a socket."""
+        if self._connection.transport == "ssh":
+            of_user = self._connection.get_option("ssh_extra_args") or ""
+            self._connection.set_option("ssh_extra_args", f"{of_user} -S none")
 
     def _note_vendor_time(self, result: Data, whole_call: float) -> None:
         """Note how long a module has waited for DSM. One that has failed does not say, so all of its time counts."""

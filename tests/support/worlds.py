@@ -105,7 +105,7 @@ class World:
         """Replace paths, host name and connections of this machine by those of the world."""
         for name in NODE_FILES:
             monkeypatch.setattr(node, name, str(self.state / os.path.basename(getattr(node, name))))
-        for name in ("DIRECTORY", "RECORD", "BLOCKED", "UNIT_FILE"):
+        for name in ("DIRECTORY", "RECORD", "BLOCKED", "UNIT_FILE", "SAVED_IN"):
             monkeypatch.setattr(firewall_guard, name, f"{self.state}{getattr(firewall_guard, name)}")
         monkeypatch.setattr(notes, "DIRECTORY", str(self.state))
         monkeypatch.setattr(left_behind, "STORE_KEY_NOTE", str(self.state / "store-key-files"))
