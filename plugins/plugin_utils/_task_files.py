@@ -21,6 +21,7 @@ import typing as t
 from pathlib import Path
 
 import yaml
+from ansible.errors import AnsibleError
 from ansible.playbook.task import Task
 from ansible.plugins.loader import action_loader, module_loader
 
@@ -38,6 +39,10 @@ _COPIES_OF_KIT = "site/.task-files.json"
 _OF_CORE = {"ansible.builtin", "ansible.legacy"}
 _BLOCKS = ("block", "rescue", "always")
 _INCLUDE = re.compile(r"(ansible\.(builtin|legacy)\.)?(include|import)_tasks")
+#: The argument of an include in the form ``file=NAME``, with or without quotes
+_FILE_ARGUMENT = re.compile(r"""(?:^|\s)file=(?:"([^"]*)"|'([^']*)'|(\S+))""")
+#: Modules of ansible-core that check mode skips
+_SKIPPED = re.compile(r"(ansible\.(builtin|legacy)\.)?(command|expect|raw|script|shell|uri)")
 _SECRET_NAME = re.compile(r"secret|token|pass|pwd|auth|(^|_)key$", re.IGNORECASE)
 
 
@@ -147,8 +152,12 @@ def _actions(task: Data) -> t.Iterator[tuple[str, t.Any]]:
 
 def _included(including: str, arguments: t.Any) -> str:
     """Return the file that a task includes, or an empty text if only the run can tell."""
-    name = str(arguments.get("file", "") if isinstance(arguments, dict) else arguments)
-    return os.path.normpath(os.path.join(os.path.dirname(including), name)) if name and "{{" not in name else ""
+    name = str(arguments.get("file", "") if isinstance(arguments, dict) else arguments).strip()
+    if not name or "{{" in name:
+        return ""
+    if isinstance(arguments, str) and (named := _FILE_ARGUMENT.search(name)):
+        name = "".join(named.groups(""))
+    return os.path.normpath(os.path.join(os.path.dirname(including), name))
 
 
 def problems(variable: str, value: t.Any, inventories: t.Sequence[str]) -> list[Reason]:
@@ -168,7 +177,19 @@ def _of_file(variable: str, path: str, instead: str) -> list[Reason]:
         modules = contents(path).modules
     except Unusable as error:
         return Reasons.of("STEPS_INVALID", f"{variable}: {error}", f"name a file with Ansible tasks, or {instead}")
-    missing = [module for module in modules if not _is_known(module)]
+    missing, removed = [], Reasons()
+    for module in modules:
+        try:
+            if not _is_known(module):
+                missing.append(module)
+        except AnsibleError as error:
+            said = " ".join(str(error).split()).rstrip(".")
+            message = f"{variable}: {os.path.basename(path)} uses {module}, which Ansible refuses: {said}"
+            removed.add("STEPS_INVALID", message, "replace that module")
+    return [*removed, *_of_missing(variable, path, missing)]
+
+
+def _of_missing(variable: str, path: str, missing: t.Sequence[str]) -> list[Reason]:
     if not missing:
         return []
     collections = sorted({".".join(module.split(".")[:2]) for module in missing if module.count(".") > 1} - _OF_CORE)
@@ -182,6 +203,7 @@ def _of_file(variable: str, path: str, instead: str) -> list[Reason]:
 
 @functools.lru_cache(maxsize=None)
 def _is_known(module: str) -> bool:
+    """Raises :class:`AnsibleError` for a module that was removed."""
     return any(loader.find_plugin_with_context(module).resolved for loader in (module_loader, action_loader))
 
 
@@ -196,6 +218,28 @@ def _of_library(variable: str, name: str) -> list[Reason]:
 def of_steps(steps: t.Any, inventories: t.Sequence[str]) -> list[dict[str, t.Any]]:
     """Return the :func:`problems` of ``dsm_open_service_steps`` for a task."""
     return [reason.as_dict() for reason in problems("dsm_open_service_steps", steps, inventories)]
+
+
+def untried(steps: t.Any, inventories: t.Sequence[str]) -> site_tasks.Findings:
+    """Return what a rehearsal cannot prove of the steps of a site. The ready files say that themselves."""
+    claims = []
+    for number, step in enumerate(site_tasks.listed(steps), 1):
+        kind = site_tasks.kind_of(step)
+        if kind == "command":
+            claims.append(f"that step {number} redirects clients: no rehearsal runs its command")
+        elif kind == "hand":
+            claims.append("that people redirect clients by hand, and how long they take")
+        elif str(step["tasks"]).strip() not in site_tasks.READY:
+            claims.append(_untried_of_own(path_of(step["tasks"], inventories)))
+    return site_tasks.Findings(warnings=[], untried=claims, ttl=0)
+
+
+def _untried_of_own(path: str) -> str:
+    skipped = ", ".join(filter(_SKIPPED.fullmatch, contents(path).modules))
+    return (
+        f"that {os.path.basename(path)} can make its changes: it ran in check mode, "
+        f"which skips {skipped or 'each module that has none'}"
+    )
 
 
 def failure(result: Data, task: Data, steps: t.Any) -> str:

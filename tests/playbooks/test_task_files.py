@@ -77,6 +77,7 @@ def test_a_rehearsal_tries_the_file_and_readiness_says_when_it_worked(prepared: 
     assert prepared.world.service == prepared.production
     assert [call.check for call in played.calls if call.module == "lead"] == [True]
     assert "The redirection was tried without moving a client" in played.summary
+    assert "Not tried: that redirect.yml can make its changes" in played.summary
 
     redirect_by_tasks(prepared, expired=True)
     failed = prepared.play("rehearse", dsm_rehearsal_host="dr1")

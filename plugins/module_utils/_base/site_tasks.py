@@ -31,6 +31,18 @@ class Ready(t.NamedTuple):
     package: str = ""
 
 
+class Findings(t.TypedDict):
+    """What a step leaves open although it has not failed. The record of a rehearsal has it, so it has no secret."""
+
+    #: sentences, each with what to do
+    warnings: list[str]
+    #: claims that begin with "that"
+    untried: list[str]
+    #: for how long clients may keep the old address (s)
+    ttl: int
+
+
+_AWS_LOGIN = ("access_key", "secret_key", "session_token", "endpoint_url")
 READY = {
     "nsupdate": Ready(
         ("server", "key_name", "key_secret"),
@@ -41,7 +53,7 @@ READY = {
     "haproxy": Ready(("hosts", "backend"), ("socket",)),
     "route53": Ready(
         ("zone",),
-        ("private_zone", "record", "ttl", "addresses", "access_key", "secret_key", "session_token", "endpoint_url"),
+        ("private_zone", "hosted_zone_id", "record", "ttl", "addresses", *_AWS_LOGIN),
         "boto3",
         "boto3",
     ),
@@ -75,12 +87,12 @@ def kind_of(step: Given) -> t.Literal["command", "tasks", "hand"]:
 
 def with_tasks(steps: t.Any) -> list[Given]:
     """Return those steps of a variable that name a task file."""
-    return [step for step in _steps(steps) if step.get("tasks")]
+    return [step for step in listed(steps) if step.get("tasks")]
 
 
 def has_commands(steps: t.Any) -> bool:
     """Return whether any step of a variable is a command."""
-    return any(not step.get("tasks") for step in _steps(steps))
+    return any(not step.get("tasks") for step in listed(steps))
 
 
 def automatic(steps: t.Any) -> list[Given]:
@@ -90,7 +102,7 @@ def automatic(steps: t.Any) -> list[Given]:
 
 def have_parts(steps: t.Any) -> bool:
     """Return whether steps are more than one command, so that clients may have moved before the rest has run."""
-    return len(_steps(steps)) > 1 or bool(with_tasks(steps))
+    return len(listed(steps)) > 1 or bool(with_tasks(steps))
 
 
 def follow_the_nodes(steps: t.Any) -> bool:
@@ -107,14 +119,23 @@ def addresses(step: Given) -> list[str]:
 def request(step: Given) -> str:
     """Return what people have to change who redirect clients by hand, from ``dsm_step``."""
     settings, service_name, leaving = step["settings"], step["service_name"], step["leaving"]
-    target = ", ".join(addresses(step)) or _listed(step["nodes"])
-    away = f", and no longer to {_listed(leaving)}" if leaving else ""
+    target = ", ".join(addresses(step)) or _name_nodes(step["nodes"])
+    away = f", and no longer to {_name_nodes(leaving)}" if leaving else ""
     note = f" {str(settings['note']).strip().rstrip('.')}." if settings.get("note") else ""
     return f"lead {service_name or 'clients'} to {target}{away}.{note}"
 
 
-def _listed(nodes: t.Iterable[Given]) -> str:
+def _name_nodes(nodes: t.Iterable[Given]) -> str:
     return ", ".join(f"{node['address']} ({node['name']})" if node["address"] else node["name"] for node in nodes)
+
+
+def merge_findings(by_step: t.Mapping[str, Findings]) -> Findings:
+    """Return the findings of several steps as one."""
+    return Findings(
+        warnings=list(dict.fromkeys(warning for found in by_step.values() for warning in found["warnings"])),
+        untried=list(dict.fromkeys(claim for found in by_step.values() for claim in found["untried"])),
+        ttl=max((found["ttl"] for found in by_step.values()), default=0),
+    )
 
 
 def why_failed(result: Given) -> str:
@@ -129,5 +150,6 @@ def settings_of(step: Given) -> Given:
     return settings if isinstance(settings, t.Mapping) else {}
 
 
-def _steps(value: t.Any) -> list[Given]:
+def listed(value: t.Any) -> list[Given]:
+    """Return the steps of a variable."""
     return [step for step in value if isinstance(step, t.Mapping)] if isinstance(value, (list, tuple)) else []

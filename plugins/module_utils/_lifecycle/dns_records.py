@@ -9,13 +9,19 @@ from __future__ import annotations
 import typing as t
 
 from .._base import names, site_tasks
+from .._base.site_tasks import Findings
 
 Data = t.Mapping[str, t.Any]
 
 _TTL = 60
+#: A longer TTL gets a warning (s).
+_LONG_TTL = 300
+#: What Ansible takes for true
+_TRUE = ("true", "yes", "on", "y", "t", "1")
 #: What to do about the answers of a DNS server, and about the errors of the module ``nsupdate``
 _REMEDIES = {
-    "REFUSED": "allow this key to update the A and AAAA records of that name",
+    "REFUSED": "allow this key to update the A and AAAA records of that name, and thaw the zone if it is frozen",
+    "SERVFAIL": "read the log of the server. BIND must be able to write a journal beside the file of the zone",
     "NOTAUTH": "set server to the primary server of the zone, and check the setting zone",
     "Zone lookup": "set server to the primary server of the zone",
     "PeerBadKey": "check key_name and key_algorithm, and that the server still has this key",
@@ -72,9 +78,13 @@ def _of_name(name: str, zone: str) -> str:
         return "No record is named: set dsm_service_name, or record in the settings of the step."
     if names.address(name):
         return f"{name} is an address, which DNS cannot redirect: set dsm_service_name to the name that clients use."
-    if zone and not f".{name}".endswith(f".{zone}"):
+    if zone and not _is_in(name, zone):
         return f"{name} is not in the zone {zone}: correct the setting zone, or set record to a whole name in it."
     return ""
+
+
+def _is_in(name: str, zone: str) -> bool:
+    return f".{name}".endswith(f".{zone}")
 
 
 def _of_targets(targets: t.Mapping[str, str], are_given: bool) -> str:
@@ -105,12 +115,43 @@ def nsupdate_failure(results: t.Sequence[Data], step: Data) -> str:
     return f"{_name(step)} cannot be updated on the DNS server {step['settings']['server']}: {said}.{remedy}"
 
 
+def nsupdate_findings(trial: Data, step: Data) -> Findings:
+    """Return what a trial leaves open, from the answer of ``roles/carry_out/files/try_dns_update.py``."""
+    name, server = _name(step), step["settings"]["server"]
+    untried = [f"that secondary DNS servers and other views follow a change of {name} on {server}"]
+    if trial["ttl"] is None:
+        untried.append(f"that {server} stores a change of {name}, and that its TTL is short: it shows no such record")
+    elif not trial["is_stored"]:
+        untried.append(f"that {server} stores a change of {name}: it did not show the one that was sent")
+    ttl = trial["ttl"] or 0
+    return Findings(warnings=_warn_of_ttl(ttl, step), untried=untried, ttl=ttl)
+
+
+def _warn_of_ttl(ttl: int, step: Data) -> list[str]:
+    if ttl <= _LONG_TTL:
+        return []
+    if step["trial"]:
+        return [
+            f"{_name(step)} has a TTL of {ttl} seconds, so clients may follow a failover that much later. "
+            f"This counts as recovery time. What to do: lower the TTL to {_TTL}."
+        ]
+    return [
+        f"The old record of {_name(step)} has a TTL of {ttl} seconds, and clients may keep it for that long. "
+        "What to do: flush the caches of their resolvers."
+    ]
+
+
 def _code(result: Data) -> str:
     return str(result.get("dns_rc_str", "NOERROR"))
 
 
-def route53_problem(results: t.Sequence[Data], step: Data) -> str:
-    """Return why the name cannot be redirected, from the module ``route53`` asked to get each type."""
+def route53_problem(results: t.Sequence[Data], step: Data, listing: Data) -> str:
+    """Return why the name cannot be redirected, from the module ``route53`` asked to get each type.
+
+    :param listing: the result of ``route53_info``, which only a trial asks for the zones
+    """
+    if step["trial"] and (problem := _of_zones(listing["hosted_zones"], step["settings"])):
+        return problem
     for result in results:
         if result["set"] and (result["set"].get("alias") or result["set"].get("identifier")):
             kind = "is an alias" if result["set"].get("alias") else "has a routing policy, such as weights"
@@ -121,12 +162,69 @@ def route53_problem(results: t.Sequence[Data], step: Data) -> str:
     return _of_types([result["__carry_out_type"] for result in results if result["set"]], step)
 
 
+def _of_zones(zones: t.Sequence[Data], settings: Data) -> str:
+    meant = _select_zones(zones, settings)
+    if not meant:
+        return f"hosted_zone_id is no zone named {settings['zone']}. What to do: correct one of these settings."
+    if len(meant) > 1:
+        return (
+            f"Route 53 has {len(meant)} zones named {settings['zone']} ({', '.join(meant)}), and a failover would "
+            "change only the first. What to do: write a step for each zone that clients use, with its hosted_zone_id."
+        )
+    return ""
+
+
+def _select_zones(zones: t.Sequence[Data], settings: Data) -> list[str]:
+    """Return the IDs of the zones that fit the settings of a step."""
+    named = [zone for zone in zones if names.spelling(zone["name"]) == names.spelling(str(settings["zone"]))]
+    if wanted := _zone_id(settings.get("hosted_zone_id") or ""):
+        return [wanted for zone in named if _zone_id(zone["id"]) == wanted]
+    is_private = str(settings.get("private_zone")).strip().lower() in _TRUE
+    return [_zone_id(zone["id"]) for zone in named if zone["config"].get("private_zone", False) == is_private]
+
+
+def _zone_id(text: str) -> str:
+    return str(text).strip().rpartition("/")[2]
+
+
+def route53_findings(results: t.Sequence[Data], step: Data, listing: Data, steps: t.Any) -> Findings:
+    """Return what the step leaves open, from the same results.
+
+    :param steps: all that redirect clients. Another one may change another zone.
+    """
+    ttl = max((int(result["set"]["ttl"] or 0) for result in results if result["set"]), default=0)
+    warnings = _warn_of_ttl(ttl, step)
+    if not step["trial"]:
+        return Findings(warnings=warnings, untried=[], ttl=ttl)
+    warnings += _warn_of_other_zones(listing["hosted_zones"], step, steps)
+    untried = f"that the key may change {_name(step)} in Route 53 (ChangeResourceRecordSets): a rehearsal only reads"
+    return Findings(warnings=warnings, untried=[untried], ttl=ttl)
+
+
+def _warn_of_other_zones(zones: t.Sequence[Data], step: Data, steps: t.Any) -> list[str]:
+    """A private zone hides the public one of its name, and a zone hides those above it."""
+    name, own = _name(step), names.spelling(str(step["settings"]["zone"]))
+    of_steps = [site_tasks.settings_of(one) for one in site_tasks.with_tasks(steps) if one["tasks"] == "route53"]
+    changed = {zone_id for settings in of_steps for zone_id in _select_zones(zones, settings)}
+    by_id = {_zone_id(zone["id"]): names.spelling(zone["name"]) for zone in zones}
+    others = [
+        f"{zone} ({zone_id})"
+        for zone_id, zone in by_id.items()
+        if zone_id not in changed and _is_in(name, zone) and _is_in(zone, own)
+    ]
+    warning = (
+        f"Route 53 has other zones that may answer for {name}, and that no step changes: {', '.join(others)}. "
+        "What to do: add a step with the hosted_zone_id of each one that clients use."
+    )
+    return [warning] if others else []
+
+
 def route53_failure(results: t.Sequence[Data], step: Data) -> str:
     """Return what has gone wrong in a loop over the module ``route53``, which does not catch a refused key."""
     failed: Data = next((result for result in results if result.get("failed")), {})
     return (
         f"{_name(step)} cannot be updated in Route 53: {site_tasks.why_failed(failed)}. "
-        "What to do: check the key, its rights, and the settings zone and private_zone."
+        "What to do: check the key, its rights, and the settings zone, private_zone and hosted_zone_id."
     )
 
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Whether the redirection of clients worked when a rehearsal last tried it. Pure."""
+"""Whether the redirection of clients worked when a rehearsal last tried it, and what that left open. Pure."""
 
 from __future__ import annotations
 
@@ -10,44 +10,102 @@ import typing as t
 
 from .._base.documents import utc_text
 from .._base.playbooks import rehearse
-from .._report.formatting import when
-from .situation import AT_RISK, GOOD, PROVED, Fact, Result
+from .._report.formatting import duration, when
+from .situation import AT_RISK, GOOD, PROVED, UNKNOWN, Fact, Result
+
+#: The least and the most time of a recovery (s), and what they are based on
+Estimate = t.Tuple[t.Optional[int], t.Optional[int], str]
 
 _WORKED = "the task files that redirect clients run in check mode without an error"
 _FAILED = "that clients can be redirected: "
+_NO_TRY = "that clients can be redirected: the last rehearsal had no task file, and none can try a command or people"
 
 
-def tried(drill: Result, now: float, problem: str) -> dict[str, t.Any]:
-    """Return the record of a rehearsal with that try. Its result is about the keys, and stays as it is."""
+def tried(drill: Result, now: float, problem: str, findings: Result) -> dict[str, t.Any]:
+    """Return the record of a rehearsal with that try. Its result is about the keys, and stays as it is.
+
+    :param findings: as :class:`_base.site_tasks.Findings`, or empty
+    """
     problem = " ".join(problem.split()).rstrip(".")
+    untried = [_not_tried(claim) for claim in findings.get("untried") or ()]
     proved = [claim for claim in drill["proved"] if claim != _WORKED]
-    not_proved = [claim for claim in drill["not_proved"] if not claim.startswith(_FAILED)]
+    not_proved = [claim for claim in drill["not_proved"] if not claim.startswith(_FAILED) and claim not in untried]
     return {
         **drill,
-        "redirection": {"tried_at": utc_text(now), "problem": problem},
+        "redirection": {
+            "tried_at": utc_text(now),
+            "problem": problem,
+            "warnings": list(findings.get("warnings") or ()),
+            "untried": untried,
+            "ttl": int(findings.get("ttl") or 0),
+        },
         "proved": proved if problem else [*proved, _WORKED],
-        "not_proved": [*not_proved, _FAILED + problem] if problem else not_proved,
+        "not_proved": [*not_proved, *([_FAILED + problem] if problem else []), *untried],
     }
 
 
 def facts(drills: t.Sequence[Result]) -> list[Fact]:
-    """Return the fact about the last try. It is outdated if a later rehearsal has passed and had nothing to try.
+    """Return the facts about the try of the last rehearsal that has passed. Only a failure lowers the verdict.
 
     :param drills: oldest first
     """
-    passed = [drill for drill in drills if drill.get("result") == "passed" and not _is_recovery(drill)]
-    last = passed[-1].get("redirection") if passed else None
-    if not last:
+    passed = _passed_rehearsals(drills)
+    if not passed:
         return []
-    at, node = last["tried_at"], str(passed[-1]["node"])
+    last, node = passed[-1].get("redirection"), str(passed[-1]["node"])
+    if not last:
+        return [Fact("REDIRECTION", node, GOOD, UNKNOWN, _not_tried(_NO_TRY))]
+    left_open = [*last.get("warnings", ()), *last.get("untried", ())]
+    return [_judge_try(passed), *(Fact("REDIRECTION", node, GOOD, UNKNOWN, message) for message in left_open)]
+
+
+def _not_tried(claim: str) -> str:
+    return f"Not tried: {claim}"
+
+
+def _judge_try(passed: t.Sequence[Result]) -> Fact:
+    last, node = passed[-1]["redirection"], str(passed[-1]["node"])
+    at = last["tried_at"]
     if not last["problem"]:
         message = f"the redirection last worked on {when(at)}, when it was tried without moving a client"
-        return [Fact("REDIRECTION", node, GOOD, PROVED, message, "", at)]
-    tries = [drill["redirection"] for drill in passed if drill.get("redirection")]
-    worked = [one["tried_at"] for one in tries if not one["problem"]]
-    before = f"It last worked on {when(worked[-1])}" if worked else "It has never worked in a rehearsal"
+        return Fact("REDIRECTION", node, GOOD, PROVED, message, "", at)
+    worked = _working_tries(passed)
+    before = f"It last worked on {when(worked[-1]['tried_at'])}" if worked else "It has never worked in a rehearsal"
     message = f"the redirection failed when it was tried on {when(at)}: {last['problem']}. {before}"
-    return [Fact("REDIRECTION", node, AT_RISK, PROVED, message, f"Repair that, then: {rehearse(node)}", at)]
+    return Fact("REDIRECTION", node, AT_RISK, PROVED, message, f"Repair that, then: {rehearse(node)}", at)
+
+
+def _ttl(drills: t.Sequence[Result]) -> int:
+    """Return for how long clients may keep the old address (s). A try that has failed may not have seen that."""
+    passed = _passed_rehearsals(drills)
+    if not passed or not passed[-1].get("redirection"):
+        return 0
+    tries = [*_working_tries(passed)[-1:], passed[-1]["redirection"]]
+    return max(int(one.get("ttl", 0)) for one in tries)
+
+
+def add_ttl(estimate: Estimate, drills: t.Sequence[Result]) -> Estimate:
+    """Return an estimate of the recovery time whose upper end is when the last client has followed."""
+    low, high, based_on = estimate
+    seconds = _ttl(drills)
+    if high is None or not seconds:
+        return estimate
+    return low, high + seconds, f"{based_on}, plus {duration(seconds)} for the TTL of the service name"
+
+
+def advise_on_ttl(drills: t.Sequence[Result]) -> str:
+    """Return how to shorten a recovery by its TTL, with a blank before it, or an empty text."""
+    seconds = _ttl(drills)
+    return f" The TTL of the service name adds {duration(seconds)}: lower it, and rehearse again." if seconds else ""
+
+
+def _passed_rehearsals(drills: t.Sequence[Result]) -> list[Result]:
+    return [drill for drill in drills if drill.get("result") == "passed" and not _is_recovery(drill)]
+
+
+def _working_tries(passed: t.Sequence[Result]) -> list[Result]:
+    tries = [drill["redirection"] for drill in passed if drill.get("redirection")]
+    return [one for one in tries if not one["problem"]]
 
 
 def _is_recovery(drill: Result) -> bool:

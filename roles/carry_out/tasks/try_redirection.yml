@@ -10,6 +10,7 @@
     id: "{{ carry_out_reported.drill.id }}"
     state: redirected
     problem: "{{ __carry_out_trial_record | default('the run has ended while it tried that, perhaps because a host was unreachable.') }}"
+    findings: "{{ __carry_out_findings | default({}) | kmsops.fortanix_dsm._merge_findings }}"
   delegate_to: "{{ __carry_out_store_host }}"
 
 - name: Try the redirection without moving a client
@@ -20,6 +21,11 @@
       when: __carry_out_unusable | length > 0
       vars:
         __carry_out_unusable: "{{ __carry_out_automatic_steps | kmsops.fortanix_dsm._task_file_problems(__carry_out_inventories) }}"
+
+    - name: Say which steps no rehearsal can try
+      ansible.builtin.include_tasks: redirect_findings.yml
+      vars:
+        __carry_out_found_now: "{{ __carry_out_steps_of_service | kmsops.fortanix_dsm._untried_steps(__carry_out_inventories) }}"
 
     - name: Include each task file in check mode
       ansible.builtin.include_tasks:

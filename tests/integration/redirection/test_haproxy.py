@@ -20,7 +20,7 @@ OLD1, OLD2 = node("old1", "127.0.0.11"), node("old2", "127.0.0.12")
 DR1, SPARE = node("dr1", "127.0.0.21"), node("spare1", "192.0.2.22")
 #: That of dr1 has another name than its node, and that of spare1 another address.
 SERVERS = {"old1": "127.0.0.11", "old2": "127.0.0.12", "standby": "127.0.0.21", "spare1": "127.0.0.22"}
-PRODUCTION = ["dsm/old1", "dsm/old2", "web/old1"]
+PRODUCTION = ["dsm/old1", "dsm/old2", "web/old1", "kmip/old1"]
 CONFIGURATION = """
 global
     maxconn 32
@@ -42,6 +42,30 @@ backend dsm
     server spare1 {spare1} disabled
 backend web
     server old1 {old1}
+backend kmip
+    server old1 {old1}
+    server standby {standby} disabled backup
+"""
+#: Each has a fault, or depends on another backend.
+DIFFICULT = """
+backend health
+    server old1 {old1} check
+    server standby {standby} check disabled
+backend tracking
+    server old1 {old1} track health/old1
+    server standby {standby} track health/standby
+backend copied
+    server old1 {old1} check
+    server standby {standby} track copied/old1 disabled
+backend unresolved
+    server old1 {old1}
+    server dr1 dr1.example.test:443 init-addr none disabled
+backend weightless
+    server old1 {old1}
+    server standby {standby} weight 0 disabled
+backend template
+    server old1 {old1}
+    server-template dr 2 dsm.example.test:443 init-addr none
 """
 
 
@@ -50,12 +74,15 @@ class Balancer:
     directory: Path
     port: int
 
-    def enabled(self) -> list[str]:
+    def ask(self, command: str) -> str:
         with socket.socket(socket.AF_UNIX) as client:
             client.connect(str(self.directory / "admin"))
-            client.sendall(b"show stat -1 4 -1\n")
-            rows = [line.split(",") for line in client.makefile().read().splitlines()[1:] if line]
-        return [f"{row[0]}/{row[1]}" for row in rows if row[17] != "MAINT"]
+            client.sendall(f"{command}\n".encode())
+            return client.makefile().read()
+
+    def enabled(self) -> list[str]:
+        rows = [line.split(",") for line in self.ask("show stat -1 4 -1").splitlines()[1:] if line]
+        return [f"{row[0]}/{row[1]}" for row in rows if not row[17].startswith(("MAINT", "DRAIN"))]
 
     def connect(self) -> socket.socket:
         return socket.create_connection(("127.0.0.1", self.port), timeout=30)
@@ -82,18 +109,19 @@ class Site:
 
 
 @pytest.fixture
-def site(controller: Controller) -> Iterator[Site]:
+def site(controller: Controller, request: pytest.FixtureRequest) -> Iterator[Site]:
+    """A parameter is added to the configuration of lb2."""
     with ExitStack() as stack:
         listeners = {name: stack.enter_context(socket.create_server((at, 0))) for name, at in SERVERS.items()}
         servers = {name: "{}:{}".format(*listener.getsockname()) for name, listener in listeners.items()}
-        balancers = {name: start(stack, servers) for name in ("lb1", "lb2")}
+        balancers = {"lb1": start(stack, servers), "lb2": start(stack, servers, getattr(request, "param", ""))}
         yield Site(controller, balancers, listeners, stack.enter_context(closed_port()))
 
 
-def start(stack: ExitStack, servers: dict[str, str]) -> Balancer:
+def start(stack: ExitStack, servers: dict[str, str], more: str = "") -> Balancer:
     # The path of a socket must be short.
     directory, port = Path(stack.enter_context(tempfile.TemporaryDirectory())), free_port()
-    (directory / "haproxy.cfg").write_text(CONFIGURATION.format(directory=directory, port=port, **servers))
+    (directory / "haproxy.cfg").write_text((CONFIGURATION + more).format(directory=directory, port=port, **servers))
     (directory / "python").write_text(f'#!/bin/sh\ncd {directory} && exec {sys.executable} "$@"\n')
     (directory / "python").chmod(0o755)
     argv = ["haproxy", "-db", "-f", str(directory / "haproxy.cfg")]
@@ -105,10 +133,14 @@ def test_clients_move_on_each_balancer_and_a_lost_one_gets_a_warning(site: Site)
     with site.balancers["lb1"].connect() as earlier, site.listeners["old1"].accept()[0] as served:
         served.sendall(b"old")
         assert earlier.recv(3) == b"old"
-        played = site.play([DR1], [OLD1, OLD2], hosts="lost, lb1, lb2")
+        site.balancers["lb2"].ask("set server dsm/standby state drain")
+        played = site.play([DR1], [OLD1, OLD2], hosts="lost, lb1, lb2", backend=["dsm", "kmip"])
         assert played.problem == ""
         assert earlier.recv(1) == b""
-    assert site.enabled() == [["dsm/standby", "web/old1"]] * 2
+    assert site.enabled() == [["dsm/standby", "web/old1", "kmip/standby"]] * 2
+    assert "HAProxy on lb1, lb2 also has the nodes in web, which the step does not switch" in played.output
+    assert "A reload or restart of HAProxy on lb1, lb2 undoes the switch" in played.output
+    assert "sudo ss -tnp 'dst 127.0.0.11 or dst 127.0.0.12 or dst 127.0.0.22'" in played.output
     assert "HAProxy on lost is unreachable and was not switched" in played.output
     site.listeners["standby"].settimeout(30)
     with site.balancers["lb2"].connect() as later, site.listeners["standby"].accept()[0] as served:
@@ -120,6 +152,41 @@ def test_a_trial_changes_nothing(site: Site) -> None:
     played = site.play([DR1], [OLD1, OLD2], trial=True)
     assert (played.problem, played.changed) == ("", False)
     assert site.enabled() == [PRODUCTION] * 2
+    assert "HAProxy on lb1 also has the nodes in web, kmip" in played.output
+    assert "Not tried: that HAProxy reaches the nodes" in played.output
+
+
+@pytest.mark.parametrize("site", [DIFFICULT], indirect=True, ids=["difficult"])
+def test_a_trial_finds_each_server_that_would_get_no_client(site: Site) -> None:
+    backends = "tracking, copied, unresolved, weightless, template"
+    problem = site.play([DR1], [OLD1], trial=True, hosts=["lb1", "lb2"], backend=backends).problem
+    assert "HAProxy on lb1 has no backend tracking" in problem
+    assert "lb2 cannot enable tracking/standby, because it tracks health/standby, which is disabled" in problem
+    assert "lb2 cannot enable copied/standby, because it tracks copied/old1, which this step disables" in problem
+    assert "lb2 cannot enable unresolved/dr1, because dr1.example.test has no address" in problem
+    assert "lb2 would send no client to standby in the backend weightless" in problem
+    assert "lb2 cannot enable template/dr1, because dsm.example.test has no address" in problem
+
+
+@pytest.mark.slow(reason="runs plain Ansible against a real server")
+@pytest.mark.parametrize("site", [DIFFICULT], indirect=True, ids=["difficult"])
+def test_a_server_is_enabled_together_with_the_one_that_it_tracks(site: Site) -> None:
+    assert site.play([DR1], [OLD1], hosts="lb2", backend="tracking, health").problem == ""
+    enabled = site.balancers["lb2"].enabled()
+    assert [path for path in enabled if path.startswith(("health", "tracking"))] == [
+        "health/standby",
+        "tracking/standby",
+    ]
+
+
+@pytest.mark.slow(reason="runs plain Ansible against a real server")
+def test_a_balancer_that_fails_to_enable_keeps_its_old_servers_and_the_other_one_is_switched(site: Site) -> None:
+    python = site.balancers["lb2"].directory / "python"
+    # It answers the first task only.
+    python.write_text(python.read_text().replace("&& exec", "&& mkdir asked && exec"))
+    problem = site.play([DR1], [OLD1, OLD2], hosts=["lb2", "lb1"]).problem
+    assert "HAProxy on lb2 has not enabled dsm/standby" in problem
+    assert site.enabled() == [["dsm/standby", "web/old1", "kmip/old1"], PRODUCTION]
 
 
 def test_a_trial_names_all_that_is_wrong(site: Site) -> None:
@@ -133,9 +200,11 @@ def test_it_can_be_repeated_adds_members_and_leads_home(site: Site) -> None:
     assert site.play([DR1], [OLD1, OLD2]).changed
     repeated = site.play([DR1], [OLD1, OLD2])
     assert (repeated.problem, repeated.changed) == ("", False)
+    assert "undoes the switch" in repeated.output
     assert site.play([DR1, SPARE], []).problem == ""
-    assert site.balancers["lb1"].enabled() == ["dsm/standby", "dsm/spare1", "web/old1"]
-    assert site.play([OLD1, OLD2], [DR1, SPARE]).problem == ""
+    assert site.balancers["lb1"].enabled() == ["dsm/standby", "dsm/spare1", "web/old1", "kmip/old1"]
+    home = site.play([OLD1, OLD2], [DR1, SPARE])
+    assert home.problem == "" and "undoes the switch" not in home.output
     assert site.balancers["lb1"].enabled() == PRODUCTION
 
 
@@ -145,7 +214,7 @@ def test_it_can_be_repeated_adds_members_and_leads_home(site: Site) -> None:
     ("nodes", "settings", "said"),
     [
         ([DR1, node("dr9", "192.0.2.9")], {}, "has no server for dr9 (192.0.2.9) in the backend dsm"),
-        ([DR1], {"backend": "kms"}, "has no backend kms with servers (it has: dsm, web)"),
+        ([DR1], {"backend": "kms"}, "has no backend kms with servers (it has: dsm, kmip, web)"),
         ([DR1], {"socket": "missing"}, "No such file or directory): check that it runs, and the setting socket"),
         ([DR1], {"socket": "operator"}, "add 'level admin'"),
         ([DR1], {"hosts": ["lost"]}, "lost is unreachable"),

@@ -5,15 +5,17 @@
 from __future__ import annotations
 
 import base64
+import runpy
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 import dns.query
+import dns.rrset
 import dns.zone
 import pytest
-from ready_files import SERVICE, Controller, Played, closed_port, free_port, node, running
+from ready_files import ROLE, SERVICE, Controller, Played, closed_port, free_port, node, running
 
 SECRET = base64.b64encode(b"pl4nted secret of the TSIG key 1").decode()
 OTHER_SECRET = base64.b64encode(b"pl4nted secret of the TSIG key 2").decode()
@@ -37,6 +39,7 @@ key dr {{ algorithm hmac-sha256; secret "{secret}"; }};
 key other {{ algorithm hmac-sha512; secret "{other_secret}"; }};
 zone example.test {{ type primary; file "example.test"; allow-update {{ key dr; }}; }};
 zone policy.test {{ type primary; file "policy.test"; update-policy {{ grant other name dsm.policy.test A; }}; }};
+zone full.test {{ type primary; file "full.test"; journal "missing/journal"; allow-update {{ key dr; }}; }};
 """
 ZONE = """$TTL 300
 @ SOA ns hostmaster 1 3600 600 86400 60
@@ -45,6 +48,8 @@ ns A 127.0.0.1
 dsm A 192.0.2.11
 dsm AAAA 2001:db8::12
 alias CNAME dsm
+slow 86400 A 192.0.2.11
+slow 86400 A 192.0.2.12
 """
 OTHER_KEY = {"key_name": "other", "key_secret": OTHER_SECRET, "key_algorithm": "HMAC-SHA512"}
 
@@ -79,7 +84,7 @@ class Bind:
 def bind(controller: Controller, tmp_path: Path) -> Iterator[Bind]:
     port, log, file = free_port(), tmp_path / "named.log", tmp_path / "named.conf"
     file.write_text(CONFIGURATION.format(directory=tmp_path, port=port, secret=SECRET, other_secret=OTHER_SECRET))
-    for zone in ("example.test", "policy.test"):
+    for zone in ("example.test", "policy.test", "full.test"):
         (tmp_path / zone).write_text(ZONE)
     with running(["named", "-g", "-4", "-n", "1", "-c", str(file)], log, lambda: " running\n" in log.read_text()):
         yield Bind(controller, port)
@@ -90,9 +95,29 @@ def test_the_name_gets_the_new_address_and_loses_both_old_ones(bind: Bind) -> No
     assert bind.records() == ["60 A 198.51.100.21"]
 
 
-def test_a_trial_changes_nothing(bind: Bind) -> None:
-    played = bind.play([DR1], trial=True)
+def test_a_trial_stores_a_change_leaves_only_a_new_serial_and_names_a_long_ttl(bind: Bind) -> None:
+    before = bind.zone()
+    played = bind.play([DR1], trial=True, record="slow.example.test")
     assert (played.problem, played.changed) == ("", False)
+    assert "slow.example.test has a TTL of 86400 seconds" in played.output
+    assert "stores a change of" not in played.output
+    after = bind.zone()
+    assert after.get_soa().serial == 3
+    assert after.to_text().splitlines()[1:] == before.to_text().splitlines()[1:]
+
+
+def test_a_trial_finds_a_server_that_takes_the_key_and_cannot_store_a_change(bind: Bind) -> None:
+    assert "it answers SERVFAIL. What to do: read the log" in bind.play([DR1], True, record="dsm.full.test").problem
+    assert bind.records(zone="full.test") == PRODUCTION
+
+
+def test_a_trial_never_undoes_what_somebody_has_written_meanwhile(bind: Bind) -> None:
+    login = {"server": "127.0.0.1", "port": bind.port, "key_name": "dr", "key_secret": SECRET}
+    script = runpy.run_path(str(ROLE / "files" / "try_dns_update.py"))
+    name = script["Name"]({**login, "key_algorithm": "hmac-sha256", "zone": "example.test", "record": f"{SERVICE}."})
+    outdated = dns.rrset.from_text(f"{SERVICE}.", 300, "IN", "A", "192.0.2.99")
+    assert not script["change_and_restore"](name, "A", outdated)
+    assert not name.remove_nothing("AAAA")
     assert bind.is_untouched()
 
 
@@ -150,8 +175,8 @@ def test_a_trial_finds_a_server_that_is_down(bind: Bind) -> None:
 
 
 @pytest.mark.slow(reason="runs plain Ansible against a real server")
-def test_an_old_address_that_the_key_may_not_remove_fails_the_step(bind: Bind) -> None:
-    """Only a change shows what an ``update-policy`` allows, so the trial passes."""
-    assert bind.play([DR1], trial=True, record="dsm.policy.test", **OTHER_KEY).problem == ""
+def test_an_old_address_that_the_key_may_not_remove_fails_the_trial_and_the_step(bind: Bind) -> None:
+    assert "it answers REFUSED" in bind.play([DR1], trial=True, record="dsm.policy.test", **OTHER_KEY).problem
+    assert bind.records(zone="policy.test") == PRODUCTION
     assert "it answers REFUSED" in bind.play([DR1], record="dsm.policy.test", **OTHER_KEY).problem
     assert bind.records(zone="policy.test") == ["300 AAAA 2001:db8::12", "60 A 198.51.100.21"]

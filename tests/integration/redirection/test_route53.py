@@ -94,6 +94,7 @@ def test_a_trial_changes_nothing_and_a_failover_replaces_both_old_addresses(moto
     zone = moto.add_zone()
     tried = moto.play([DR1], trial=True)
     assert (tried.problem, tried.changed) == ("", False)
+    assert "Not tried: that the key may change dsm.example.test in Route 53" in tried.output
     assert moto.records(zone) == PRODUCTION
     assert moto.play([DR1]).problem == ""
     assert moto.records(zone) == ["60 A 198.51.100.21"]
@@ -118,6 +119,19 @@ def test_a_private_zone_is_told_from_the_public_one(moto: Moto) -> None:
     private = moto.add_zone(HostedZoneConfig={"PrivateZone": True}, VPC={"VPCRegion": REGION, "VPCId": "vpc-1"})
     assert moto.play([DR1], private_zone=True, addresses=["203.0.113.5"]).problem == ""
     assert (moto.records(public), moto.records(private)) == (PRODUCTION, ["60 A 203.0.113.5"])
+
+
+@pytest.mark.slow(reason="runs plain Ansible against a real server")
+def test_of_two_zones_with_one_name_a_step_has_to_name_one(moto: Moto) -> None:
+    first, second = (
+        moto.add_zone(HostedZoneConfig={"PrivateZone": True}, VPC={"VPCRegion": REGION, "VPCId": network})
+        for network in ("vpc-1", "vpc-2")
+    )
+    assert "Route 53 has 2 zones named example.test" in moto.play([DR1], trial=True, private_zone=True).problem
+    tried = moto.play([DR1], trial=True, hosted_zone_id=second)
+    assert tried.problem == "" and f"no step changes: example.test ({first.rpartition('/')[2]})" in tried.output
+    assert moto.play([DR1], hosted_zone_id=second).problem == ""
+    assert (moto.records(first), moto.records(second)) == (PRODUCTION, ["60 A 198.51.100.21"])
 
 
 @pytest.mark.slow(reason="runs plain Ansible against a real server")

@@ -21,8 +21,8 @@ def step(nodes: Any = (DR1,), service_name: str = "DSM.example.com", trial: bool
     return {"service_name": service_name, "nodes": nodes, "leaving": [OLD], "trial": trial, "settings": settings}
 
 
-def server(name: str, address: str, fqdn: str = "-", weight: int = 1) -> str:
-    return f"3 dsm 1 {name} {address} 2 0 {weight} {fqdn}"
+def server(name: str, address: str, fqdn: str = "-", weight: int = 1, backend: str = "dsm", state: int = 0) -> str:
+    return f"3 {backend} 1 {name} {address} 2 {state} {weight} {fqdn}"
 
 
 def balancer(*servers: str, name: str = "lb1") -> dict[str, Any]:
@@ -34,7 +34,7 @@ def balancer(*servers: str, name: str = "lb1") -> dict[str, Any]:
     [
         ([server("a", DR1["address"]), server("b", DR1["address"]), server(DR1["name"], "203.0.113.1")], ["a", "b"]),
         ([server(DR1["name"].upper(), "203.0.113.1")], [DR1["name"].upper()]),
-        ([server("a", "-", fqdn=DR1["name"])], ["a"]),
+        ([server("a", "203.0.113.1", fqdn=DR1["name"])], ["a"]),
         ([server("dsm1", "203.0.113.1")], []),
         ([server(DR1["name"], OLD["address"])], []),
     ],
@@ -75,12 +75,72 @@ def test_one_unusable_balancer_keeps_all_from_being_switched(answer: dict[str, A
             {"state_after": [{"status": "MAINT (resolution)"}]},
             "HAProxy on lb1 has not enabled dsm/a, whose status is MAINT (resolution).",
         ),
+        (
+            "enabled",
+            {"state_after": [{"status": "DRAIN"}]},
+            "HAProxy on lb1 has not enabled dsm/a, whose status is DRAIN.",
+        ),
+        ("enabled", {"msg": "Broken pipe"}, "HAProxy on lb1 has not enabled dsm/a: Broken pipe."),
         ("disabled", {"unreachable": True, "msg": "No route"}, "lb1 has become unreachable: No route."),
     ],
 )
 def test_a_server_that_was_not_switched_is_named(state: Any, result: dict[str, Any], said: str) -> None:
     looped = {"__carry_out_server": {"balancer": "lb1", "backend": "dsm", "name": "a"}, **result}
-    assert haproxy.unswitched({"results": [looped]}, state) == said
+    assert haproxy.unswitched(**{"enabled": {}, "disabled": {}, state: {"results": [looped]}}) == said
+
+
+def test_only_a_backend_that_has_a_new_server_loses_its_old_ones() -> None:
+    old = [haproxy.Server(balancer="lb1", backend=backend, name="old") for backend in ("api", "kmip")]
+    results = [
+        {"__carry_out_server": {**one, "name": "new"}, "state_after": [{"status": status}]}
+        for one, status in zip(old, ("UP", "MAINT"))
+    ]
+    assert haproxy.replaced(old, {"results": results}) == old[:1]
+
+
+@pytest.mark.parametrize(
+    ("other", "is_named"),
+    [
+        (server("a", "203.0.113.1", backend="kmip"), True),
+        (server("a", DR1["address"], backend="kmip", state=5), True),
+        (server("a", OLD["address"], backend="kmip", state=1), False),
+        (server("a", "203.0.113.2", backend="kmip"), False),
+    ],
+    ids=["old node in another network", "disabled new node", "switched by hand", "another service"],
+)
+def test_another_backend_that_has_the_nodes_is_named(other: str, is_named: bool) -> None:
+    answer = balancer(server(OLD["name"], "203.0.113.1"), server("dr1", DR1["address"]), other)
+    warnings = haproxy.switch([answer], step(backend="dsm", trial=True))["findings"]["warnings"]
+    assert ["also has the nodes in kmip" in warning for warning in warnings] == [True] * is_named
+
+
+def test_servers_that_dns_fills_get_a_warning() -> None:
+    slots = [server(f"dsm{at}", one["address"], fqdn="all.example.com") for at, one in enumerate((OLD, DR1))]
+    (warning,) = haproxy.switch([balancer(*slots)], step(backend="dsm", trial=True))["findings"]["warnings"]
+    assert "in place of the server-template" in warning
+
+
+@pytest.mark.parametrize(("ttl", "said"), [(60, "it did not show the one"), (None, "it shows no such record")])
+def test_a_change_that_the_dns_server_does_not_show_is_untried(ttl: int | None, said: str) -> None:
+    findings = dns_records.nsupdate_findings({"ttl": ttl, "is_stored": False}, step(trial=True, server="ns1"))
+    assert said in findings["untried"][-1]
+
+
+def test_zones_that_hide_the_changed_one_are_named_unless_a_step_has_them() -> None:
+    named = {"OWN": "example.com.", "INNER": "example.com.", "BELOW": "dsm.example.com.", "ABOVE": "com."}
+    zones = [
+        {"id": f"/hostedzone/{key}", "name": name, "config": {"private_zone": key != "OWN"}}
+        for key, name in named.items()
+    ]
+    tried, listing = step(trial=True, zone="example.com"), {"hosted_zones": zones}
+    steps = [{"tasks": "route53", "settings": {"zone": "example.com", "private_zone": one}} for one in ("no", "yes")]
+    records = [{"set": {"ttl": "3600"}}, {"set": []}]
+    alone = dns_records.route53_findings(records, tried, listing, steps[:1])
+    assert alone["ttl"] == 3600 and "a TTL of 3600 seconds" in alone["warnings"][0]
+    assert "changes: example.com (INNER), dsm.example.com (BELOW)." in alone["warnings"][1]
+    assert "changes: dsm.example.com (BELOW)." in dns_records.route53_findings([], tried, listing, steps)["warnings"][0]
+    mistyped = step(trial=True, zone="example.com", hosted_zone_id="ABOVE")
+    assert "hosted_zone_id is no zone named example.com" in dns_records.route53_problem([], mistyped, listing)
 
 
 @pytest.mark.parametrize(

@@ -46,6 +46,28 @@ def test_a_file_that_cannot_run_is_named_with_the_cause(tmp_path: Path, text: st
         assert expected in found and "pl4nted" not in found
 
 
+@pytest.mark.parametrize("argument", ["file=more.yml", "file='more.yml'", '"file=more.yml "', "more.yml"])
+def test_each_form_of_an_include_is_followed(tmp_path: Path, argument: str) -> None:
+    (tmp_path / "own.yml").write_text(f"- include_tasks: {argument}\n")
+    (tmp_path / "more.yml").write_text("- debug: {}\n")
+    assert _task_files.contents(str(tmp_path / "own.yml")).modules == ["include_tasks", "debug"]
+
+
+def test_a_removed_module_is_a_reason(tmp_path: Path) -> None:
+    (tmp_path / "own.yml").write_text("- include: more.yml\n")
+    assert "own.yml uses include, which" in said(tmp_path, "dsm_isolation", "own.yml")
+
+
+def test_what_no_rehearsal_can_try_is_named_without_the_arguments(tmp_path: Path) -> None:
+    (tmp_path / "own.yml").write_text("- ansible.builtin.uri: {url: x}\n- debug: {}\n")
+    steps = [{"tasks": "haproxy"}, {"argv": ["lead", "pl4nted"]}, {"tasks": "by_hand"}, {"tasks": "own.yml"}]
+    assert _task_files.untried(steps, [str(tmp_path)])["untried"] == [
+        "that step 2 redirects clients: no rehearsal runs its command",
+        "that people redirect clients by hand, and how long they take",
+        "that own.yml can make its changes: it ran in check mode, which skips ansible.builtin.uri",
+    ]
+
+
 def test_mistyped_names_get_the_right_ones(tmp_path: Path) -> None:
     assert said(tmp_path, "dsm_isolation", "iptables").endswith("or firewall")
     assert "haproxy, route53, by_hand" in said(tmp_path, STEPS, [{"tasks": "dns"}])

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The step "haproxy": leaves the nodes of dsm_step as the only enabled servers of a backend.
+# The step "haproxy": leaves the nodes of dsm_step as the only enabled servers of its backends.
 # No rescue follows a task whose host is unreachable, so these tasks go on, and a later one fails.
 - name: Read the servers of each HAProxy
   ansible.builtin.command:
@@ -13,7 +13,7 @@
         haproxy = socket.socket(socket.AF_UNIX)
         haproxy.settimeout(10)
         haproxy.connect(sys.argv[1])
-        haproxy.sendall(b"show cli level; show servers state\n")
+        haproxy.sendall(b"show cli level; show servers state; show stat -1 4 -1\n")
         print(haproxy.makefile().read())
       - &socket "{{ dsm_step.settings.socket | default('/run/haproxy/admin.sock', true) }}"
   loop: "{{ dsm_step.settings.hosts | kmsops.fortanix_dsm.dsm_items }}"
@@ -28,7 +28,7 @@
   any_errors_fatal: false
   register: __carry_out_balancers
 
-- name: Switch the backend
+- name: Switch the backends
   vars:
     __carry_out_switch: "{{ __carry_out_balancers.results | kmsops.fortanix_dsm._haproxy_switch(dsm_step) }}"
   block:
@@ -37,33 +37,7 @@
         msg: "{{ __carry_out_switch.problem }}"
       when: __carry_out_switch.problem | length > 0
 
-    # On all balancers first, so that no two clusters get clients at the same time
-    - name: Disable the other servers, and end their sessions
-      community.general.haproxy:
-        socket: *socket
-        backend: "{{ __carry_out_server.backend }}"
-        host: "{{ __carry_out_server.name }}"
-        state: disabled
-        shutdown_sessions: true
-        fail_on_not_found: true
-      loop: "{{ __carry_out_switch.disable }}"
-      loop_control: &each_server
-        loop_var: __carry_out_server
-        label: "{{ __carry_out_server.name }}"
-      delegate_to: "{{ __carry_out_server.balancer }}"
-      become: "{{ __carry_out_server.balancer | kmsops.fortanix_dsm._become(hostvars, asked=true) }}"
-      ignore_unreachable: true
-      any_errors_fatal: false
-      register: __carry_out_disabled
-
-    # The module reports success when HAProxy refuses a command.
-    - name: Check that the other servers are disabled
-      ansible.builtin.fail:
-        msg: "{{ __carry_out_unswitched }}"
-      when: __carry_out_unswitched | length > 0
-      vars:
-        __carry_out_unswitched: "{{ __carry_out_disabled | kmsops.fortanix_dsm._haproxy_unswitched('disabled') }}"
-
+    # First, so that a backend whose new servers cannot be enabled keeps its old ones
     - name: Enable the servers of the nodes
       community.general.haproxy:
         socket: *socket
@@ -72,21 +46,41 @@
         state: enabled
         fail_on_not_found: true
       loop: "{{ __carry_out_switch.enable }}"
-      loop_control: *each_server
+      loop_control: &each_server
+        loop_var: __carry_out_server
+        label: "{{ __carry_out_server.backend }}/{{ __carry_out_server.name }}"
       delegate_to: "{{ __carry_out_server.balancer }}"
       become: "{{ __carry_out_server.balancer | kmsops.fortanix_dsm._become(hostvars, asked=true) }}"
+      failed_when: false
       ignore_unreachable: true
       any_errors_fatal: false
       register: __carry_out_enabled
 
-    - name: Check that the servers of the nodes are enabled
+    - name: Disable the other servers, and end their sessions
+      community.general.haproxy:
+        socket: *socket
+        backend: "{{ __carry_out_server.backend }}"
+        host: "{{ __carry_out_server.name }}"
+        state: disabled
+        shutdown_sessions: true
+        fail_on_not_found: true
+      loop: "{{ __carry_out_switch.disable | kmsops.fortanix_dsm._haproxy_replaced(__carry_out_enabled) }}"
+      loop_control: *each_server
+      delegate_to: "{{ __carry_out_server.balancer }}"
+      become: "{{ __carry_out_server.balancer | kmsops.fortanix_dsm._become(hostvars, asked=true) }}"
+      failed_when: false
+      ignore_unreachable: true
+      any_errors_fatal: false
+      register: __carry_out_disabled
+
+    - name: Say what the switch of HAProxy leaves open
+      ansible.builtin.include_tasks: ../redirect_findings.yml
+      vars:
+        __carry_out_found_now: "{{ __carry_out_switch.findings }}"
+
+    - name: Check that all servers are switched
       ansible.builtin.fail:
         msg: "{{ __carry_out_unswitched }}"
       when: __carry_out_unswitched | length > 0
       vars:
-        __carry_out_unswitched: "{{ __carry_out_enabled | kmsops.fortanix_dsm._haproxy_unswitched('enabled') }}"
-
-    - name: Warn of balancers that were not switched
-      kmsops.fortanix_dsm.show:
-        warning: "{{ __carry_out_switch.warning }}"
-      when: __carry_out_switch.warning | length > 0
+        __carry_out_unswitched: "{{ __carry_out_enabled | kmsops.fortanix_dsm._haproxy_unswitched(__carry_out_disabled) }}"

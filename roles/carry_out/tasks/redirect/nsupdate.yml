@@ -9,6 +9,12 @@
     __carry_out_records: "{{ dsm_step | kmsops.fortanix_dsm._dns_records }}"
     # Older releases of the module take no name.
     __carry_out_dns_server: "{{ dsm_step.settings.server | trim | kmsops.fortanix_dsm.dsm_resolved }}"
+    __carry_out_dns_login: &login
+      server: "{{ __carry_out_dns_server }}"
+      port: "{{ dsm_step.settings.port | default(53, true) }}"
+      key_name: "{{ dsm_step.settings.key_name | trim }}"
+      key_secret: "{{ dsm_step.settings.key_secret | string | split | join }}"
+      key_algorithm: "{{ dsm_step.settings.key_algorithm | default('hmac-sha256', true) | trim | lower }}"
   block:
     - name: Check the settings of dynamic DNS
       ansible.builtin.fail:
@@ -26,11 +32,7 @@
         - name: Ask the DNS server which records the name has
           community.general.nsupdate:
             <<: &record
-              server: "{{ __carry_out_dns_server }}"
-              port: "{{ dsm_step.settings.port | default(53, true) }}"
-              key_name: "{{ dsm_step.settings.key_name | trim }}"
-              key_secret: "{{ dsm_step.settings.key_secret | string | split | join }}"
-              key_algorithm: "{{ dsm_step.settings.key_algorithm | default('hmac-sha256', true) | trim | lower }}"
+              <<: *login
               zone: "{{ dsm_step.settings.zone | default('', true) | trim | default(omit, true) }}"
               record: "{{ __carry_out_records.name }}"
               type: "{{ __carry_out_type }}"
@@ -52,6 +54,35 @@
       when: __carry_out_dns_problem | length > 0
       vars:
         __carry_out_dns_problem: "{{ __carry_out_found.results | kmsops.fortanix_dsm._nsupdate_problem(dsm_step) }}"
+
+    - name: Prove that the DNS server stores a change
+      when: dsm_step.trial
+      block:
+        - name: Change the TTL of the name by a second, and put it back
+          ansible.builtin.command:
+            argv: ["{{ ansible_playbook_python }}", "{{ __carry_out_task_file | dirname }}/../../files/try_dns_update.py"]
+            stdin: "{{ __carry_out_dns_login | combine(__carry_out_dns_name) | to_json }}"
+          vars:
+            __carry_out_dns_name:
+              # The module names the zone for a type that the name lacks.
+              zone: "{{ __carry_out_found.results[-1].record.zone }}"
+              record: "{{ __carry_out_records.name }}"
+              types: "{{ __carry_out_records.present | list }}"
+          check_mode: false
+          changed_when: false
+          failed_when: false
+          no_log: true
+          register: __carry_out_dns_trial
+
+        - name: Check that the DNS server has taken the change
+          ansible.builtin.fail:
+            msg: "{{ [__carry_out_dns_trial | combine({'failed': true})] | kmsops.fortanix_dsm._nsupdate_failure(dsm_step) }}"
+          when: __carry_out_dns_trial.rc | default(1) != 0
+
+        - name: Say what the trial of dynamic DNS leaves open
+          ansible.builtin.include_tasks: ../redirect_findings.yml
+          vars:
+            __carry_out_found_now: "{{ __carry_out_dns_trial.stdout | from_json | kmsops.fortanix_dsm._nsupdate_findings(dsm_step) }}"
 
     # In this order, the name always has an address.
     - name: Change the records

@@ -15,13 +15,22 @@
 
     - name: Read the records
       block:
-        - name: Ask Route 53 which records the name has
-          amazon.aws.route53:
-            <<: &record
+        - name: Ask Route 53 which zones there are
+          amazon.aws.route53_info:
+            <<: &login
               access_key: "{{ dsm_step.settings.access_key | default('', true) | trim | default(omit, true) }}"
               secret_key: "{{ dsm_step.settings.secret_key | default('', true) | trim | default(omit, true) }}"
               session_token: "{{ dsm_step.settings.session_token | default('', true) | trim | default(omit, true) }}"
               endpoint_url: "{{ dsm_step.settings.endpoint_url | default('', true) | trim | default(omit, true) }}"
+            query: hosted_zone
+          when: dsm_step.trial
+          register: __carry_out_zones
+
+        - name: Ask Route 53 which records the name has
+          amazon.aws.route53:
+            <<: &record
+              <<: *login
+              hosted_zone_id: "{{ dsm_step.settings.hosted_zone_id | default('', true) | trim | basename | default(omit, true) }}"
               zone: "{{ dsm_step.settings.zone | trim }}"
               private_zone: "{{ dsm_step.settings.private_zone | default(false, true) }}"
               record: "{{ __carry_out_records.name }}"
@@ -43,7 +52,13 @@
         msg: "{{ __carry_out_dns_problem }}"
       when: __carry_out_dns_problem | length > 0
       vars:
-        __carry_out_dns_problem: "{{ __carry_out_found.results | kmsops.fortanix_dsm._route53_problem(dsm_step) }}"
+        __carry_out_dns_problem: "{{ __carry_out_found.results | kmsops.fortanix_dsm._route53_problem(dsm_step, __carry_out_zones) }}"
+
+    - name: Say what Route 53 leaves open
+      ansible.builtin.include_tasks: ../redirect_findings.yml
+      vars:
+        __carry_out_found_now: >-
+          {{ __carry_out_found.results | kmsops.fortanix_dsm._route53_findings(dsm_step, __carry_out_zones, __carry_out_steps_of_service) }}
 
     # In this order, the name always has an address.
     - name: Change the records

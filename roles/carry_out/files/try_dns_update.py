@@ -1,0 +1,123 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Proves that a DNS server stores a change of a name, without moving a client. Private to the role ``carry_out``.
+
+It changes the TTL of the name's addresses by a second, and puts it back. Each update has the addresses as its
+prerequisite, so it cannot undo what somebody else has written meanwhile. The module ``nsupdate`` cannot send that.
+
+The request is JSON on standard input, because it has the key. ``_lifecycle/dns_records.py`` reads the answer.
+"""
+
+from __future__ import annotations
+
+import json
+import sys
+import typing as t
+
+import dns.exception
+import dns.message
+import dns.query
+import dns.rcode
+import dns.rrset
+import dns.tsigkeyring
+import dns.update
+
+TIMEOUT = 10
+#: The answers to an update whose prerequisite does not hold
+OUTDATED = ("NXRRSET", "YXRRSET")
+
+
+class Failed(Exception):
+    """The server has refused an update, or has not answered."""
+
+
+class Name:
+    """A name on a DNS server. Queries are signed as well, because the key may select the view."""
+
+    def __init__(self, request: t.Mapping[str, t.Any]) -> None:
+        self._request = request
+        self._name = request["record"]
+        self._keyring = dns.tsigkeyring.from_text({request["key_name"]: request["key_secret"]})
+        algorithm = request["key_algorithm"]
+        self._algorithm = "hmac-md5.sig-alg.reg.int" if algorithm == "hmac-md5" else algorithm
+
+    def read(self, kind: str) -> dns.rrset.RRset | None:
+        """Return the records of a type, if the server shows them."""
+        query = dns.message.make_query(self._name, kind, flags=0)
+        query.use_tsig(self._keyring, algorithm=self._algorithm)
+        asked = query.question[0]
+        answer = self._send(query).answer
+        return next((found for found in answer if (found.name, found.rdtype) == (asked.name, asked.rdtype)), None)
+
+    def set_ttl(self, records: dns.rrset.RRset, ttl: int) -> bool:
+        """Return false if the name has other addresses by now, and keeps them."""
+        update = self._begin_update()
+        update.present(self._name, *records)
+        update.replace(self._name, ttl, *records)
+        return self._apply(update)
+
+    def remove_nothing(self, kind: str) -> bool:
+        """Use the right to a type. Return false if the name has such records, and keeps them."""
+        update = self._begin_update()
+        update.absent(self._name, kind)
+        update.delete(self._name, kind)
+        return self._apply(update)
+
+    def _begin_update(self) -> dns.update.UpdateMessage:
+        return dns.update.UpdateMessage(self._request["zone"], keyring=self._keyring, keyalgorithm=self._algorithm)
+
+    def _apply(self, update: dns.update.UpdateMessage) -> bool:
+        code = dns.rcode.to_text(self._send(update).rcode())
+        if code not in ("NOERROR", *OUTDATED):
+            raise Failed(f"it answers {code}")
+        return code == "NOERROR"
+
+    def _send(self, message: dns.message.Message) -> dns.message.Message:
+        try:
+            return dns.query.tcp(message, self._request["server"], TIMEOUT, int(self._request["port"]))
+        except (OSError, EOFError, dns.exception.DNSException) as error:
+            raise Failed(f"DNS server error ({type(error).__name__})") from None
+
+
+def change_and_restore(name: Name, kind: str, records: dns.rrset.RRset) -> bool:
+    """Return whether the server has shown the changed TTL."""
+    changed = abs(records.ttl - 1)
+    if not name.set_ttl(records, changed):
+        return False
+    try:
+        seen = name.read(kind)
+    finally:
+        try:
+            name.set_ttl(records, records.ttl)
+        except Failed as error:
+            raise Failed(f"{error}, and the TTL stays {changed} in place of {records.ttl}") from None
+    return seen is not None and seen.ttl == changed
+
+
+def try_update(name: Name, written: t.Collection[str]) -> dict[str, t.Any]:
+    """Try each type that a failover would write or remove.
+
+    :param written: the types of the new addresses
+    """
+    found = {kind: name.read(kind) for kind in ("A", "AAAA")}
+    existing = {kind: records for kind, records in found.items() if records}
+    proofs = [change_and_restore(name, kind, records) for kind, records in existing.items()]
+    proofs += [name.remove_nothing(kind) for kind in written if kind not in existing]
+    return {
+        "ttl": max((records.ttl for records in existing.values()), default=None),
+        "is_stored": bool(existing) and all(proofs),
+    }
+
+
+def main() -> None:
+    request = json.load(sys.stdin)
+    try:
+        json.dump(try_update(Name(request), request["types"]), sys.stdout)
+    except Failed as error:
+        sys.exit(str(error))
+
+
+if __name__ == "__main__":
+    main()
