@@ -128,17 +128,17 @@ def nsupdate_findings(trial: Data, step: Data) -> Findings:
 
 
 def _warn_of_ttl(ttl: int, step: Data) -> list[str]:
-    if ttl <= _LONG_TTL:
-        return []
     if step["trial"]:
-        return [
+        warning = (
             f"{_name(step)} has a TTL of {ttl} seconds, so clients may follow a failover that much later. "
             f"This counts as recovery time. What to do: lower the TTL to {_TTL}."
-        ]
-    return [
-        f"The old record of {_name(step)} has a TTL of {ttl} seconds, and clients may keep it for that long. "
-        "What to do: flush the caches of their resolvers."
-    ]
+        )
+    else:
+        warning = (
+            f"The old record of {_name(step)} has a TTL of {ttl} seconds, and clients may keep it for that long. "
+            "What to do: flush the caches of their resolvers."
+        )
+    return [warning] if ttl > _LONG_TTL else []
 
 
 def _code(result: Data) -> str:

@@ -103,7 +103,8 @@ def test_a_trial_stores_a_change_leaves_only_a_new_serial_and_names_a_long_ttl(b
     assert "stores a change of" not in played.output
     after = bind.zone()
     assert after.get_soa().serial == 3
-    assert after.to_text().splitlines()[1:] == before.to_text().splitlines()[1:]
+    changed = set(after.to_text().splitlines()) ^ set(before.to_text().splitlines())
+    assert [line.split()[3] for line in changed] == ["SOA", "SOA"]
 
 
 def test_a_trial_finds_a_server_that_takes_the_key_and_cannot_store_a_change(bind: Bind) -> None:

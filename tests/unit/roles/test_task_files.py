@@ -6,8 +6,10 @@ from __future__ import annotations
 
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
+from ansible.errors import AnsiblePluginRemovedError
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import site_tasks
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._plan.places import against_away_steps
@@ -53,9 +55,14 @@ def test_each_form_of_an_include_is_followed(tmp_path: Path, argument: str) -> N
     assert _task_files.contents(str(tmp_path / "own.yml")).modules == ["include_tasks", "debug"]
 
 
-def test_a_removed_module_is_a_reason(tmp_path: Path) -> None:
+def test_a_removed_module_is_a_reason(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    # These tests have no loader of collections, which knows what was removed.
+    loader = Mock(**{"find_plugin_with_context.side_effect": AnsiblePluginRemovedError("Use include_tasks.")})
+    monkeypatch.setattr(_task_files, "module_loader", loader)
     (tmp_path / "own.yml").write_text("- include: more.yml\n")
-    assert "own.yml uses include, which" in said(tmp_path, "dsm_isolation", "own.yml")
+    assert "own.yml uses include, which Ansible refuses: Use include_tasks" in said(
+        tmp_path, "dsm_isolation", "own.yml"
+    )
 
 
 def test_what_no_rehearsal_can_try_is_named_without_the_arguments(tmp_path: Path) -> None:

@@ -1,0 +1,59 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What readiness makes of the redirection that a rehearsal has tried."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import judgement, redirection
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.situation import Situation
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import page
+
+NOW = 1_800_000_000
+PASSED: dict[str, Any] = {
+    "id": "drill-1",
+    "node": "dr1",
+    "result": "passed",
+    "began": "2027-01-15T07:00:00Z",
+    "recovery_time": {"seconds": 400},
+    "proved": [],
+    "not_proved": [],
+}
+FINDINGS = {"warnings": ["HAProxy also has the nodes in kmip."], "untried": ["that the key may write"], "ttl": 86400}
+
+
+def judged(*drills: dict[str, Any]) -> dict[str, Any]:
+    return judgement.judge(Situation(now=NOW, cluster_id="c1", drills=drills, recovery_time_target=3600))
+
+
+def test_what_is_left_open_stands_on_the_page_and_is_no_risk() -> None:
+    drill = redirection.tried(redirection.tried(PASSED, NOW, "ended", FINDINGS), NOW, "", FINDINGS)
+    assert drill["not_proved"] == ["Not tried: that the key may write"]
+    assert [(fact.state, fact.source) for fact in redirection.facts([drill])] == [
+        ("good", "proved"),
+        ("good", "unknown"),
+        ("good", "unknown"),
+    ]
+    not_proved = page.page(judged(drill)).partition("What was not proved")[2].partition("Checks that passed")[0]
+    assert not_proved.count("that the key may write") == not_proved.count("the nodes in kmip") == 1
+
+
+def test_a_rehearsal_without_task_files_leaves_the_redirection_untried() -> None:
+    (fact,) = redirection.facts([redirection.tried(PASSED, NOW, "", FINDINGS), PASSED])
+    assert (fact.state, fact.source) == ("good", "unknown") and fact.message.startswith("Not tried")
+
+
+def test_the_ttl_counts_as_recovery_time_until_a_try_sees_a_shorter_one() -> None:
+    slow, failed = redirection.tried(PASSED, NOW, "", FINDINGS), redirection.tried(PASSED, NOW, "refused", {})
+    report = judged(slow, failed)
+    assert [report["recovery_time"][key] for key in ("low", "high", "met")] == [400, 86900, False]
+    (fact,) = (fact for fact in report["facts"] if fact["code"] == "RECOVERY_TIME")
+    assert fact["state"] == "at_risk" and "The TTL of the service name adds" in fact["remedy"]
+    assert judged(slow, redirection.tried(PASSED, NOW, "", {"ttl": 60}))["recovery_time"]["high"] == 560
+
+
+def test_a_record_of_an_earlier_release_still_counts() -> None:
+    old = {**PASSED, "redirection": {"tried_at": "2027-01-15T07:10:00Z", "problem": ""}}
+    assert [fact.source for fact in redirection.facts([old])] == ["proved"]
+    assert judged(old)["recovery_time"]["high"] == 500
