@@ -324,7 +324,8 @@ def _warn_of_old_processes(balancers: t.Iterable[_Balancer], step: Data) -> list
 
     return [
         f"Old processes of HAProxy on {hosts}, from before a reload, keep their clients on the old nodes until "
-        f"hard-stop-after. What to do: end each haproxy that this lists there: sudo ss -tnp '{condition}'"
+        "hard-stop-after. What to do: end each haproxy that this lists there, except the newest: "
+        f"sudo ss -tnp '{condition}'"
         for condition, hosts in _group_balancers(balancers, destinations, " or ")
     ]
 

@@ -69,7 +69,7 @@ class Name:
         return dns.update.UpdateMessage(self._request["zone"], keyring=self._keyring, keyalgorithm=self._algorithm)
 
     def _apply(self, update: dns.update.UpdateMessage) -> bool:
-        code = dns.rcode.to_text(self._send(update).rcode())
+        code: str = dns.rcode.to_text(self._send(update).rcode())
         if code not in ("NOERROR", *OUTDATED):
             raise Failed(f"it answers {code}")
         return code == "NOERROR"
