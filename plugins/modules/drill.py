@@ -74,6 +74,11 @@ options:
     description: Why the current step failed.
     type: str
     default: ''
+  findings:
+    description: Private. What the trial of the redirection leaves open, with O(state=redirected).
+    type: dict
+    default: {}
+    version_added: 0.4.0
   objects:
     description:
       - Number of security objects (RV(kmsops.fortanix_dsm.canary#module:objects)) in production with O(state=begun), in
@@ -223,6 +228,7 @@ def argument_spec() -> dict[str, t.Any]:
         "step": {"type": "str", "choices": list(drill.STEPS)},
         "backup": {"type": "str"},
         "problem": text,
+        "findings": {"type": "dict", "default": {}},
         "objects": {"type": "int"},
         "proved": texts,
         "not_proved": texts,
@@ -272,7 +278,7 @@ def body(shell: Shell) -> Outcome:
         found = drill.end(earlier, now, nodes=nodes, problem=params["problem"], **more)
         found["log"] = _end_of_log(store)
     elif params["state"] == "redirected":
-        found = redirection.tried(earlier, now, params["problem"])
+        found = redirection.tried(earlier, now, params["problem"], params["findings"])
     else:
         found = earlier
     if params["run"]:

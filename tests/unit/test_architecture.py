@@ -57,9 +57,9 @@ FOLDERS = [
 ]
 #: modules of the standard library without input, output or clock
 HARMLESS = """
-    __future__ array base64 binascii bisect calendar codecs collections contextlib copy dataclasses datetime difflib
-    enum errno fnmatch functools hashlib heapq hmac html ipaddress itertools json math numbers operator posixpath re
-    shlex stat statistics string struct textwrap typing unicodedata urllib.parse zlib zoneinfo
+    __future__ array base64 binascii bisect calendar codecs collections contextlib copy csv dataclasses datetime
+    difflib enum errno fnmatch functools hashlib heapq hmac html ipaddress itertools json math numbers operator
+    posixpath re shlex stat statistics string struct textwrap typing unicodedata urllib.parse zlib zoneinfo
 """
 FILES = {str(path.relative_to(UTILS).with_suffix("")).replace("/", "."): path for path in UTILS.rglob("*.py")}
 

@@ -321,7 +321,7 @@ def _nodes(known: Situation) -> list[dict[str, t.Any]]:
 
 
 def _recovery_time(known: Situation, backup: Backup | None) -> dict[str, t.Any]:
-    low, high, based_on = estimate(known.drills, backup.size if backup else 0)
+    low, high, based_on = redirection.add_ttl(estimate(known.drills, backup.size if backup else 0), known.drills)
     target = known.recovery_time_target
     met = None if high is None or target is None else high <= target
     return {"low": low, "high": high, "target": target, "met": met, "based_on": based_on}
@@ -338,7 +338,8 @@ def _recovery_facts(known: Situation, recovery: Result, best: dr_nodes.Candidate
     takes = f"a recovery takes {between(recovery['low'], recovery['high'])}"
     if recovery["met"] is False:
         message = f"{takes}, and the target is {duration(recovery['target'])}"
-        return [Fact("RECOVERY_TIME", known.cluster_id, AT_RISK, PROVED, message, _TOO_SLOW)]
+        remedy = _TOO_SLOW + redirection.advise_on_ttl(known.drills)
+        return [Fact("RECOVERY_TIME", known.cluster_id, AT_RISK, PROVED, message, remedy)]
     return [Fact("RECOVERY_TIME", known.cluster_id, GOOD, PROVED, takes)]
 
 

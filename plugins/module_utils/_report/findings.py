@@ -146,5 +146,5 @@ def proofs(document: Record) -> Html | None:
         not_proved += texts(last.get("not_proved"))
     return join(
         listing("What was proved", [marked("good", _sentence(claim)) for claim in proved]),
-        listing("What was not proved", [marked("unknown", _sentence(claim)) for claim in not_proved]),
+        listing("What was not proved", [marked("unknown", _sentence(claim)) for claim in dict.fromkeys(not_proved)]),
     )
