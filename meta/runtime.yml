@@ -33,6 +33,7 @@ action_groups:
     - kmsops.fortanix_dsm.backup_ship
     - kmsops.fortanix_dsm.backup_table
     - kmsops.fortanix_dsm.backup_verify
+    - kmsops.fortanix_dsm.delivery_trial
     - kmsops.fortanix_dsm.drill
     - kmsops.fortanix_dsm.evidence
     - kmsops.fortanix_dsm.ledger
@@ -72,6 +73,7 @@ plugin_routing:
     cluster_reset: *plain
     cluster_wait_for: *plain
     datacenter_label: *plain
+    delivery_trial: *plain
     drill: *plain
     evidence: *plain
     generation_label: *plain

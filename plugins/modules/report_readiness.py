@@ -184,6 +184,13 @@ report:
       description: What has to follow production after a failover or a move. What is left has a C(remedy).
       type: list
       elements: dict
+    needs:
+      description:
+        - Each credential, host and switch that a failover needs (C(what)), with C(worked_at) and a C(note).
+        - C(result) is V(worked), V(failed), V(untried), or V(untriable) if no run can try it.
+      type: list
+      elements: dict
+      version_added: 0.4.0
     next:
       description: What turns bad next, and when.
       type: list

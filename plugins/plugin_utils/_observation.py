@@ -151,6 +151,8 @@ def collect_planner_input(task_vars: Variables, settings: Settings, params: Vari
             **inventory,
             "destination_problems": [reason.as_dict() for reason in recovery.risks],
             "recovery_directories": list(recovery.directories),
+            "recovery_destination": recovery.destination,
+            "recovery_pulls": list(recovery.pulls),
         },
         "has_key": _is_set(CANARY, command_sources),
         "has_secrets": restore_needs_secrets and not closed_secrets,

@@ -28,6 +28,8 @@ class Problems(t.NamedTuple):
     risks: t.Sequence[Reason] = ()
     directories: t.Sequence[str] = ()  # that have to exist, which only the store can tell
     notes: t.Sequence[str] = ()  # for people who fail over
+    destination: str = ""  # the place of the delivery, and those of the pulls, as their tries name them
+    pulls: t.Sequence[str] = ()
 
 
 def of_plan(task_vars: Known, settings: Settings, host: str, store: str, reports: ByHost) -> Problems:
@@ -57,6 +59,8 @@ def of_plan(task_vars: Known, settings: Settings, host: str, store: str, reports
         risks=recovery_backups.destination_problems(given, known),
         directories=recovery_backups.directories_on_the_store(given),
         notes=recovery_backups.notes_on_second_store(given, known.store) if is_on_second_store else (),
+        destination=recovery_backups.describe_destination(given.get(recovery_backups.BACKUP)),
+        pulls=[recovery_backups.describe_source(source) for source in recovery_backups.sources_on_other_hosts(given)],
     )
 
 

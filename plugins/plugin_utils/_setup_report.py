@@ -65,6 +65,7 @@ _RESULTS = (
     "sections",
     "listings",
     "directories",
+    "delivery",
 )
 
 
@@ -157,6 +158,7 @@ def report(
     setup = _Setup(hostvars, groups, names)
     notes, lack_of_room = _room(setup)
     notes += connections.describe_slow_hosts({host: hostvars[host] for host in setup.hosts})
+    notes += _delivery_notes(setup)
     notes += _host_text.notes()
     reasons = [
         *_inventory_problems(hostvars, groups, setup.names),
@@ -260,7 +262,27 @@ def _recovery_problems(setup: _Setup) -> list[Reason]:
         *(replace(reason, hard=False) for reason in refused if reason.code not in reported),
         *recovery_backups.destination_problems(given, places),
         *check.recovery_directory_problems(setup.store_host, looked),
+        *_failed_deliveries(setup),
     ]
+
+
+def _failed_deliveries(setup: _Setup) -> list[Reason]:
+    """Return the tries of the destination that have failed. A module that could not run has other reasons."""
+    tried = setup.store["delivery"]
+    failed = tried["reasons"] if "worked" in tried else ()
+    return [replace(Reason.from_dict(reason), hard=False) for reason in failed]
+
+
+def _delivery_notes(setup: _Setup) -> list[str]:
+    """Return which tries of the destination have worked, and what is untried."""
+    tried = setup.store["delivery"]
+    if not tried or tried.get("skipped"):
+        return []
+    if "worked" in tried:
+        return [*tried["worked"], *tried["untried"]]
+    if "error_code" in tried:
+        return [f"The delivery to {recovery_backups.BACKUP} is untried, because of {tried['error_code']}."]
+    return [f"The delivery to {recovery_backups.BACKUP} is untried: it needs dsm_store_python, from prepare_dr_node."]
 
 
 def _command_problems(setup: _Setup) -> list[Reason]:

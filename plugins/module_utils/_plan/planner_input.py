@@ -47,6 +47,8 @@ class InventoryInput(InventoryGroups):
 
     destination_problems: list[Result]
     recovery_directories: list[str]
+    recovery_destination: str
+    recovery_pulls: list[str]
 
 
 class People(t.TypedDict):

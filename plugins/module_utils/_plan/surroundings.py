@@ -32,6 +32,8 @@ class Inventory(t.NamedTuple):
     watchers: t.Sequence[str] = ()
     destination_problems: t.Sequence[Result] = ()  # of the backups of a restored cluster, as reasons
     recovery_directories: t.Sequence[str] = ()  # on the store, to which a restored cluster would deliver
+    recovery_destination: str = ""  # the account, host and directory that it would deliver to
+    recovery_pulls: t.Sequence[str] = ()  # the same for its sources on other hosts than the store
 
 
 class Surroundings:
@@ -109,6 +111,8 @@ class Surroundings:
             "destination_problems": list(inventory.destination_problems),
             # Without the store, a second one makes the report.
             "recovery_directories": list(inventory.recovery_directories) if self._site.store else [],
+            "recovery_destination": inventory.recovery_destination,
+            "recovery_pulls": list(inventory.recovery_pulls),
             "unsaved": sorted(name for cluster in former for name in cluster.up),
         }
 

@@ -74,6 +74,6 @@ def adopt(store: ClusterStore, name: str, data: bytes) -> None:
         write(store, theirs)
 
 
-def _progress(drill: t.Mapping[str, t.Any]) -> tuple[str, int, bool, int]:
+def _progress(drill: t.Mapping[str, t.Any]) -> tuple[str, int, bool, int, int]:
     until_the_keys = str(drill.get("ended") or ""), len(drill.get("steps") or ())
-    return (*until_the_keys, bool(drill.get("served")), len(drill.get("runs") or ()))
+    return (*until_the_keys, bool(drill.get("served")), len(drill.get("runs") or ()), len(drill.get("tries") or ()))

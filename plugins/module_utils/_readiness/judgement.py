@@ -23,7 +23,7 @@ from .._report.formatting import between, count, duration, when
 from .._store.backup_time import Taken
 from .._store.freshness import age, is_in_the_future
 from .._store.suspects import END_THE_DOUBT
-from . import dr_nodes, redirection
+from . import delivery_tries, dr_nodes, failover_needs, redirection
 from .duration import against_target, estimate
 from .protection import Protection, changed_at
 from .situation import AT_RISK, BAD, GOOD, OBSERVED, ORDER, PROVED, UNKNOWN, VERDICTS, Fact, Result, Situation
@@ -67,6 +67,7 @@ def judge(known: Situation) -> dict[str, t.Any]:
         "recovery_time": recovery,
         "facts": [_without(fact._asdict(), "then") for fact in facts],
         "protection": [{"message": fact.message, "remedy": fact.remedy} for fact in protection],
+        "needs": [need._asdict() for need in failover_needs.list_needs(known)],
         "next": _ahead(known, facts),
         "nodes": _nodes(known),
         "backups": [_listed(stored, candidates, not_checked) for stored in newest_first(site)[:LISTED][::-1]],
@@ -132,6 +133,7 @@ def _facts(
         *_recovery_facts(known, recovery, opening),
         *_drill_facts(known),
         *redirection.facts(known.drills),
+        *delivery_tries.facts(known),
         *_site_facts(known),
         *_spare_facts(known, best),
         *kit,
@@ -396,6 +398,9 @@ def _spare_facts(known: Situation, best: dr_nodes.Candidate | None) -> list[Fact
         elif reasons := refused.get(spare.state.get("node")):
             problems[spare.name] = str(reasons[0]["message"]).rstrip(".")
             remedies.append(str(reasons[0]["remedy"]).rstrip("."))
+        elif other_release := failover_needs.describe_other_release(known, spare):
+            problems[spare.name] = other_release
+            remedies.append(f"install the release of production on {spare.name}")
     number = len({host.name for host in known.standby if host.role in ("dr", "spare")} - problems.keys())
     if not known.inventory or number >= ENOUGH_NODES:
         return []

@@ -10,6 +10,7 @@ import typing as t
 
 from .._report.formatting import between, duration, when
 from .._report.heading import DEFAULT_DATA_LOSS
+from .situation import UNTRIED
 
 Report = t.Mapping[str, t.Any]
 
@@ -38,8 +39,15 @@ def lines(reports: t.Sequence[Report]) -> list[str]:
     for remedy in dict.fromkeys(fact["remedy"] for fact in wrong):
         printed += dict.fromkeys(f"- {fact['message']}" for fact in wrong if fact["remedy"] == remedy)
         printed.append(f"  {remedy}")
+    printed += _loose_ends(first)
     printed += [f"From {when(change['at'])}: {change['message']}." for change in first["next"][:1]]
     return [*printed, *map(line, reports[1:])]
+
+
+def _loose_ends(report: Report) -> list[str]:
+    """Return a line with what is untried although a run may be able to try it. The page has the whole list."""
+    untried = [need["headline"] for need in report.get("needs", ()) if need["result"] == UNTRIED and need["headline"]]
+    return [f"Untried: {', '.join(dict.fromkeys(untried))}."] if untried else []
 
 
 def protection(report: Report) -> list[str]:

@@ -21,6 +21,8 @@ Result = t.Mapping[str, t.Any]
 GOOD, AT_RISK, BAD = "good", "at_risk", "bad"
 OBSERVED, PROVED, ATTESTED, UNKNOWN = "observed", "proved", "attested", "unknown"
 VERDICTS = {GOOD: "ready", AT_RISK: "at_risk", BAD: "not_ready"}
+#: What came of trying something that a failover needs
+WORKED, FAILED, UNTRIED = "worked", "failed", "untried"
 #: States from the best to the worst.
 ORDER = tuple(VERDICTS)
 

@@ -20,8 +20,15 @@ from .parts import listing, marked, rest, section, table
 SOURCES = {"observed": "observed by this run", "proved": "proved by a restore", "attested": "attested by a person"}
 MOST = 100
 HISTORY = "Rehearsals and recoveries"
+#: What came of trying something -> its icon, and its words
+_RESULTS = {
+    "worked": ("good", "worked"),
+    "failed": ("bad", "failed"),
+    "untried": ("unknown", "untried"),
+    "untriable": ("skipped", "no run can try it"),
+}
 #: First words of messages that can be capitalised. Any other one may be the name of a host or of a variable.
-_ORDINARY_BEGINNING = re.compile(r"(an?|backups|it|no|nothing|production|that|the|there|too|without)\s")
+_ORDINARY_BEGINNING = re.compile(r"(an?|backups|check|from|it|no|nothing|only|production|that|the|there|too|without)\s")
 
 
 def _sentence(message: str) -> str:
@@ -85,6 +92,26 @@ def _fact(fact: Record) -> Html:
     )
 
 
+def needs(document: Record) -> Html | None:
+    """Show what a failover needs, and when each of these things last worked."""
+    rows = []
+    for need in records(document.get("needs"))[: 2 * MOST]:
+        state, word = _RESULTS.get(text(need.get("result")), _RESULTS["untried"])
+        note = text(need.get("note"))
+        rows.append(
+            (
+                tag("span", text(need.get("what"), "unknown"), class_="name"),
+                tag("span", icon(state), " ", word, class_=f"{state} whole"),
+                moment(need["worked_at"], clock=False) if need.get("worked_at") else "no record",
+                tag("span", _sentence(note) if note else "", class_="name soft small"),
+            )
+        )
+    if not rows:
+        return None
+    intro = "In the order of its plan, up to the first new backup and three nodes. What is untried is no finding."
+    return section("What a failover needs", table(("Need", "Result", "Last worked", "Note"), rows), intro=intro)
+
+
 def history(document: Record) -> Html | None:
     """Show earlier drills, and since when a recovery is known to work."""
     if "drills" not in document:
@@ -139,6 +166,9 @@ def proofs(document: Record) -> Html | None:
     """Show what was proved, and what was not."""
     proved = texts(document.get("proved"))
     not_proved = texts(document.get("not_proved"))
+    for one in records(document.get("tries")):
+        if one.get("by") == "rehearse":
+            (proved if one.get("result") == "worked" else not_proved).append(text(one.get("message"), "no message"))
     if not is_drill(document):
         unsure = [fact for fact in records(document.get("facts")) if text(fact.get("source")) not in SOURCES]
         not_proved = [text(fact.get("message")) for fact in unsure]

@@ -46,6 +46,7 @@ def page(document: t.Mapping[str, t.Any]) -> str:
         findings.history(document),
         nodes.openers(document),
         nodes.places(document),
+        findings.needs(document),
         findings.proofs(document),
         findings.checks(document),
         nodes.all_backups(document),

@@ -111,6 +111,24 @@ def directories_on_the_store(given: Known) -> list[str]:
     return [directory for directory in directories if directory.startswith("/") and not _has_wildcard(directory)]
 
 
+def sources_on_other_hosts(given: Known) -> list[Known]:
+    """Return the sources of a restored cluster from which the store pulls over SSH."""
+    return [source for source in sources(given) if source.get("address") and not source.get("bucket")]
+
+
+def describe_source(source: Known) -> str:
+    """Return a source on another host as ``user@host:pattern``."""
+    return f"{source.get('user') or ''}@{source['address']}:{source['path']}".lstrip("@")
+
+
+def describe_destination(backup: t.Any) -> str:
+    """Return where a backup section delivers as ``user@host:directory``, or an empty text if that is no host."""
+    scp = scp_of(backup)
+    if not scp:
+        return ""
+    return describe_source({"user": backup["scp"].get("username"), "address": scp["server_ip"], "path": scp["path"]})
+
+
 def _misspelled(name: str, value: t.Any) -> list[Reason]:
     """Return the wrong keys and types of a backup section. Its schedule is checked with the rest."""
     return [reason for reason in values.wrong(name, value) if not reason.code.startswith("CRON_")]

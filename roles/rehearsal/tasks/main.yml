@@ -83,7 +83,11 @@
     msg: "The keys decrypt on {{ inventory_hostname }}, and it is empty again. {{ carry_out_unrecorded.msg }}"
   when: carry_out_unrecorded.msg is defined
 
-# After the record has ended, so that it neither counts for the recovery time nor keeps the node isolated.
+# After the record has ended, so that these tries neither count for the recovery time nor keep the node isolated.
+- name: Try the destination of a restored cluster's backups
+  ansible.builtin.include_tasks: try_delivery.yml
+  when: carry_out_reported.drill is defined and not ansible_check_mode
+
 - name: Try the task files that redirect clients
   ansible.builtin.include_role:
     name: kmsops.fortanix_dsm.carry_out

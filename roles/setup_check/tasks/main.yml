@@ -104,6 +104,24 @@
       failed_when: false
       register: __setup_check_directories
 
+    # Not the default of this variable: a failed login could lock the account of production.
+    - name: Deliver a file as a restored cluster would, and remove it
+      kmsops.fortanix_dsm.delivery_trial:
+        store: "{{ __setup_check_store_path }}"
+        cluster_id: "{{ __setup_check_known.dsm_cluster_id | default(omit, true) }}"
+        scp: "{{ __setup_check_dr_node.dsm_recovery_backup.scp | default({}, true) }}"
+        sources: "{{ __setup_check_dr_node.dsm_recovery_sources | default([], true) }}"
+        key_file: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_store_key_file') }}"
+        known_hosts: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_store_known_hosts') }}"
+      vars:
+        ansible_python_interpreter: "{{ 'dsm_store_python' | kmsops.fortanix_dsm._setting }}"
+      failed_when: false
+      when:
+        - inventory_hostname == groups[setup_check_groups.dsm_store | default('dsm_store', true)] | default([]) | first | default('')
+        - __setup_check_dr_node.dsm_recovery_backup | default({}, true) is truthy
+        - not ansible_check_mode
+      register: __setup_check_delivery
+
     - name: Read the backup sections of config.yaml
       kmsops.fortanix_dsm.backup_config:
         path: "{{ __setup_check_known | kmsops.fortanix_dsm._setting_in('dsm_config_path') }}"

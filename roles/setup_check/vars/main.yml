@@ -9,6 +9,10 @@ __setup_check_buckets: >-
   {{ ((groups[setup_check_groups.dsm_backup_sources | default('dsm_backup_sources', true)] | default([]) | kmsops.fortanix_dsm.dsm_sources(hostvars)
        + __setup_check_known.dsm_recovery_sources | default([], true) | select('mapping') | list)
       | selectattr('bucket', 'defined') | selectattr('path', 'defined') | kmsops.fortanix_dsm.dsm_ship_sources([])).options }}
+# A recovery has the variables of its DR node.
+__setup_check_dr_node: >-
+  {{ hostvars[groups[setup_check_groups.dsm_dr_nodes | default('dsm_dr_nodes', true)] | default([]) | first | default(inventory_hostname)]
+     | kmsops.fortanix_dsm.dsm_known(setup_check_groups) }}
 # Members of production that respond.
 __setup_check_members: >-
   {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('__setup_check_cluster.membership', 'defined')

@@ -1,0 +1,117 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Whether the backups of a restored cluster could be delivered and pulled when a run last tried that. Pure.
+
+The tries are in the records of rehearsals. ``check_setup`` adds its own to the last one, if they bring news.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._base.playbooks import command
+from .._report.formatting import when
+from .situation import AT_RISK, FAILED, OBSERVED, UNTRIED, WORKED, Fact, Result, Situation
+
+DELIVERY, PULL = "delivery", "pull"
+#: The playbooks that try
+REHEARSE, CHECK_SETUP = "rehearse", "check_setup"
+_CODES = {DELIVERY: "DELIVERY_FAILED", PULL: "SOURCE_UNREADABLE"}
+_VARIABLES = {DELIVERY: "dsm_recovery_backup", PULL: "dsm_recovery_sources"}
+_WAYS = {DELIVERY: "the delivery of a restored cluster's backups", PULL: "the pull of a restored cluster's backups"}
+
+
+class Try(t.NamedTuple):
+    """One try of a ``way``, at a ``place`` such as ``user@host:directory``."""
+
+    way: str
+    place: str
+    result: str
+    why: str = ""
+    remedy: str = ""
+    at: str = ""
+    by: str = ""
+
+    @property
+    def code(self) -> str:
+        return _CODES[self.way]
+
+    @property
+    def message(self) -> str:
+        """What came of it. The part before the colon can be a headline."""
+        way = _WAYS[self.way]
+        if self.result == WORKED:
+            return f"{way} works: {'; '.join(filter(None, (self.place, self.why)))}"
+        outcome = "would fail" if self.result == FAILED else "is untried"
+        named = ", ".join(filter(None, (_VARIABLES[self.way], self.place)))
+        return f"{way} {outcome}: {self.why} ({named})"
+
+    @property
+    def sentence(self) -> str:
+        return f"{self.message[0].upper()}{self.message[1:]}."
+
+    @property
+    def way_on(self) -> str:
+        """The remedy, and the command that tries again."""
+        return f"{self.remedy}. Then: {command(CHECK_SETUP)}"
+
+
+def recorded(drills: t.Iterable[Result]) -> list[Try]:
+    """Return the tries in these records, oldest first. Records of earlier releases have none."""
+    entries = (entry for drill in drills for entry in drill.get("tries") or ())
+    tries = [Try(*(str(entry.get(name) or "") for name in Try._fields)) for entry in entries]
+    return [one for one in tries if one.way in _WAYS]
+
+
+def added(drill: Result, tries: t.Iterable[Try]) -> dict[str, t.Any]:
+    """Return a record with more tries. Its result is about the keys, and stays as it is."""
+    entries = [{**one._asdict(), "message": one.message} for one in tries]
+    return {**drill, "tries": [*(drill.get("tries") or ()), *entries]}
+
+
+def select_news(tries: t.Iterable[Try], earlier: t.Sequence[Try]) -> list[Try]:
+    """Return the tries that have another outcome than the one that counts so far."""
+
+    def is_news(new: Try) -> bool:
+        old = find_decisive(earlier, new.way, new.place)
+        now = find_decisive([*earlier, new], new.way, new.place)
+        return not old or not now or (old.place, old.result, old.why) != (now.place, now.result, now.why)
+
+    return list(filter(is_news, tries))
+
+
+def find_decisive(tries: t.Sequence[Try], way: str, place: str) -> Try | None:
+    """Return the try that counts for a place. A run that could not try changes nothing about an earlier result.
+
+    A restored cluster has one destination, so a failure counts until the next one was tried, too.
+    """
+    of_way = [one for one in tries if one.way == way]
+    here = [one for one in of_way if one.place == place]
+    last = of_way[-1] if of_way else None
+    if way == DELIVERY and last and last.result == FAILED:
+        return last
+    with_result = [one for one in here if one.result != UNTRIED]
+    return next(reversed(with_result or here), None)
+
+
+def list_places(known: Situation) -> list[tuple[str, str]]:
+    """Return each way with its place: as the inventory has them, or else as they were last tried."""
+    around = known.surroundings
+    if "recovery_destination" in around:
+        return [(DELIVERY, around["recovery_destination"]), *((PULL, place) for place in around["recovery_pulls"])]
+    last = {DELIVERY: "", **{one.way: one.place for one in recorded(known.drills)}}
+    return list(last.items())
+
+
+def facts(known: Situation) -> list[Fact]:
+    """Return a fact for each way whose last try has failed."""
+    tries = recorded(known.drills)
+    decisive = (find_decisive(tries, way, place) for way, place in list_places(known))
+    found = []
+    for one in decisive:
+        if one and one.result == FAILED:
+            message = f"{one.message}. That was tried on {when(one.at)}"
+            found.append(Fact(one.code, _VARIABLES[one.way], AT_RISK, OBSERVED, message, one.way_on, one.at))
+    return found

@@ -1,0 +1,246 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""Delivers a small file as DSM delivers a backup: with a password, by SFTP or scp."""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import glob
+import posixpath
+import shlex
+import threading
+import typing as t
+
+from .._base import texts
+from .._base.errors import DsmError
+from . import ssh
+from .known_hosts import Pinned
+from .sftp import ConnectionLost, Sftp, printed
+
+#: Shipping passes over this name, because it is hidden, and because it ends like that of an unfinished file.
+TRIAL_FILE = ".kmsops-trial.tmp"
+#: It needs a block of the disk: some file systems keep shorter contents in the inode.
+_CONTENT = b"A test of kmsops.fortanix_dsm, and no backup. It can be deleted.\n".ljust(8192, b"\n")
+#: The public keys of the host that this runs on
+OWN_HOST_KEYS = "/etc/ssh/ssh_host_*_key.pub"
+
+PASSWORD, ACCOUNT, DIRECTORY, HOST, SPACE = "password", "account", "directory", "host", "space"
+
+
+class Undeliverable(Exception):
+    """DSM could not deliver either. ``cause`` is one of the five above."""
+
+    def __init__(self, cause: str, why: str) -> None:
+        super().__init__(why)
+        self.cause = cause
+
+
+class Session(t.Protocol):
+    """Writes files on another host. Errors of a file are OSError."""
+
+    def write(self, path: str, pieces: t.Iterable[bytes]) -> None:
+        """Write a file."""
+
+    def remove(self, path: str) -> None:
+        """Remove a file."""
+
+    def space(self, path: str) -> tuple[int, int] | None:
+        """Return the free bytes and inodes; None if the host does not tell."""
+
+
+def deliver_trial_file(target: ssh.SshTarget, password: str, directory: str, needed: int) -> bool:
+    """Log in once, write :data:`TRIAL_FILE`, and return whether it could be removed again.
+
+    :param needed: bytes that have to be free
+    :raises Undeliverable: if DSM would fail as well
+    :raises Refused: if nothing can be tried, because the host is out of reach, or its key is unknown
+    """
+    # Both protocols begin a relative path in the home directory, and neither expands a tilde.
+    directory = posixpath.normpath(f".{directory[1:]}" if f"{directory}/".startswith("~/") else directory)
+    try:
+        with open_session(target, password) as session:
+            return _write_and_remove(session, directory, needed)
+    except DsmError as error:
+        if error.code in ("NO_PARAMIKO", "SSH_UNREACHABLE", "UNKNOWN_HOST"):
+            raise
+        raise Undeliverable(HOST, error.message.rstrip(".")) from None
+
+
+def _write_and_remove(session: Session, directory: str, needed: int) -> bool:
+    path = posixpath.join(directory, TRIAL_FILE)
+    # A file that an earlier run has left could be overwritten even if the directory takes no new one.
+    _remove(session, path)
+    try:
+        session.write(path, [_CONTENT])
+    except OSError as error:
+        # SFTP has one error for a full disk, a quota and a file system that is read-only.
+        cause = DIRECTORY if error.errno in (errno.ENOENT, errno.EACCES) else SPACE
+        raise Undeliverable(cause, f"no file can be written in {directory} ({error.strerror})") from None
+    finally:
+        is_removed = _remove(session, path)
+    with contextlib.suppress(OSError):
+        space = session.space(directory)
+        if space and space[0] < needed:
+            raise Undeliverable(SPACE, f"{directory} has {space[0]:,} bytes free, and a backup has {needed:,}")
+    return is_removed
+
+
+def _remove(session: Session, path: str) -> bool:
+    try:
+        session.remove(path)
+    except OSError as error:
+        return error.errno == errno.ENOENT
+    return True
+
+
+@contextlib.contextmanager
+def open_session(target: ssh.SshTarget, password: str) -> t.Iterator[Session]:
+    """Check the key of the host, only then log in, and yield a session of SFTP, or else of scp."""
+    connection = ssh.Connection(ssh.load_paramiko(), target)
+    # paramiko would wait forever for a program to start.
+    timer = threading.Timer(target.connect_timeout + target.stall_timeout, connection.transport.close)
+    timer.daemon = True
+    timer.start()
+    try:
+        _check_host_key(connection)
+        _log_in(connection, password)
+        yield _start_sftp(connection) or _Scp(connection, password)
+    finally:
+        timer.cancel()
+        connection.transport.close()
+
+
+def _check_host_key(connection: ssh.Connection) -> None:
+    """Accept a pinned key, or one of this host: only its own sshd can sign with that, whatever the address."""
+    library, target = connection.library, connection.target
+    own = Pinned(library, "this host", "\n".join(map(_read_keys, sorted(glob.glob(OWN_HOST_KEYS)))))
+    pinned = Pinned(library, target.known_hosts, _read_keys(target.known_hosts), target.host, target.port)
+    shown = connection.negotiate(pinned if pinned.accepted else own)
+    if shown not in own.keys or shown in pinned.revoked:
+        pinned.check(target.place, shown)
+
+
+def _read_keys(path: str) -> str:
+    try:
+        with open(path, "rb") as file:
+            return texts.decode(file.read())
+    except OSError:
+        return ""
+
+
+def _log_in(connection: ssh.Connection, password: str) -> None:
+    """Send the password once, however often the host asks for it."""
+    library, transport, user = connection.library, connection.transport, connection.target.user
+    unsent = [password]
+
+    def answer(_title: str, _instructions: str, prompts: t.Sequence[t.Any]) -> list[str]:
+        if len(prompts) > len(unsent):
+            raise Undeliverable(PASSWORD, "the host asks for more than the password, which may have expired")
+        return [unsent.pop() for _prompt in prompts]
+
+    try:
+        methods = _list_methods(connection)
+        if "password" in methods:
+            further = transport.auth_password(user, password, fallback=False)
+        elif "keyboard-interactive" in methods:
+            further = transport.auth_interactive(user, answer)
+        else:
+            further = methods
+    except connection.failures as error:
+        if isinstance(error, library.AuthenticationException) and transport.is_active():
+            why = "the login is refused. sshd answers the same if the account is missing, locked or not allowed"
+            raise Undeliverable(PASSWORD, why) from None
+        raise Undeliverable(HOST, f"it ended the connection during the login ({type(error).__name__})") from None
+    if further:
+        raise Undeliverable(ACCOUNT, f"sshd does not let it in with a password alone, and asks for {further[0]}")
+
+
+def _list_methods(connection: ssh.Connection) -> list[str]:
+    """Return the ways to log in that the host offers. Asking is no failed login: ``ssh`` begins like this, too."""
+    try:
+        return list(connection.transport.auth_none(connection.target.user))
+    except connection.library.BadAuthenticationType as error:
+        return [printed(method.encode()) for method in error.allowed_types]
+
+
+def _start_sftp(connection: ssh.Connection) -> Sftp | None:
+    """Return a session of SFTP. Unlike ``Connection.open_sftp``, this keeps the login if there is none."""
+
+    def lost(error: BaseException) -> ConnectionLost:
+        return ConnectionLost(f"The connection to {connection.target.label} broke ({type(error).__name__}).")
+
+    failures: tuple[type[Exception], ...] = (*connection.failures, ConnectionLost)
+    with contextlib.suppress(*failures), contextlib.ExitStack() as unused:
+        channel = unused.enter_context(connection.transport.open_session())
+        channel.settimeout(connection.target.connect_timeout)
+        channel.invoke_subsystem("sftp")
+        session = Sftp(channel, lost)
+        unused.pop_all()
+        return session
+    return None
+
+
+class _Scp:
+    """The session of an account that has no SFTP. paramiko has no client for scp, whose protocol is three messages."""
+
+    def __init__(self, connection: ssh.Connection, password: str) -> None:
+        self._connection = connection
+        self._password = password
+
+    def write(self, path: str, pieces: t.Iterable[bytes]) -> None:
+        content = b"".join(pieces)
+        directory, name = posixpath.split(path)
+        try:
+            with self._run("scp", "-d", "-t", _as_argument(directory)) as channel:
+                self._await_consent(channel)
+                for message in (f"C0600 {len(content)} {name}\n".encode(), content + b"\0"):
+                    channel.sendall(message)
+                    self._await_consent(channel)
+        except _ScpError as error:
+            is_full = any(words in str(error).lower() for words in ("no space", "quota", "too large"))
+            raise OSError(errno.ENOSPC if is_full else errno.EACCES, str(error)) from None
+        except self._connection.failures as error:
+            raise Undeliverable(ACCOUNT, f"it has neither SFTP nor scp ({type(error).__name__})") from None
+
+    def remove(self, path: str) -> None:
+        with contextlib.suppress(*self._connection.failures), self._run("rm", "-f", _as_argument(path)) as channel:
+            channel.shutdown_write()
+            # If sshd runs scp in place of any command, that responds, and ends without an error.
+            if not channel.recv(1) and channel.recv_exit_status() == 0:
+                return
+        raise OSError(errno.EACCES, "the account cannot run rm")
+
+    def space(self, path: str) -> None:
+        """scp does not tell."""
+
+    def _run(self, *argv: str) -> t.Any:
+        channel = self._connection.transport.open_session()
+        channel.settimeout(self._connection.target.connect_timeout)
+        channel.exec_command(shlex.join(argv))
+        return channel
+
+    def _await_consent(self, channel: t.Any) -> None:
+        """Read the response of scp: a zero, or another byte and a line with the error."""
+        first = channel.recv(1)
+        if first == b"\0":
+            return
+        if first in (b"\1", b"\2"):
+            raise _ScpError(self._quote(channel.makefile("rb").readline(1000)))
+        said = self._quote(first + channel.recv(1000) if first else channel.makefile_stderr("rb").read(1000))
+        cause = PASSWORD if "password" in said.lower() else ACCOUNT
+        raise Undeliverable(cause, f"the login works, but neither SFTP nor scp does ({said or 'no message'})")
+
+    def _quote(self, said: bytes) -> str:
+        return printed(said.replace(self._password.encode(), b"********"))
+
+
+class _ScpError(Exception):
+    """What scp on the other host has said against a file."""
+
+
+def _as_argument(path: str) -> str:
+    """Return a path that is no option. Restricted shells may refuse ``--``."""
+    return f"./{path}" if path.startswith("-") else path

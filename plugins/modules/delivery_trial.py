@@ -1,0 +1,195 @@
+#!/usr/bin/python
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: delivery_trial
+short_description: (Private) Try the destination of a restored cluster's backups
+version_added: 0.4.0
+description:
+  - Runs on the store. Logs in once with the password, writes the file C(.kmsops-trial.tmp) and removes it. Then lists
+    the sources on other hosts with the key of the store.
+  - The password only goes to the store itself, or to a host whose key is in O(known_hosts).
+  - A try that fails is a result, and no error.
+requirements:
+  - paramiko 3.5 or newer
+extends_documentation_fragment:
+  - kmsops.fortanix_dsm.attributes
+  - kmsops.fortanix_dsm.attributes.store_group
+  - kmsops.fortanix_dsm.store
+  - kmsops.fortanix_dsm.store.cluster
+attributes:
+  check_mode:
+    details: Nothing is tried.
+  diff_mode:
+    support: none
+    details: A record is not reported as a change.
+options:
+  scp:
+    description: The section C(scp) of C(dsm_recovery_backup).
+    type: dict
+    default: {}
+    suboptions:
+      server_ip:
+        description: The host.
+        type: str
+      authmode:
+        description: Only V(password) can be tried.
+        type: str
+      username:
+        description: The account.
+        type: str
+      password:
+        description: Its password.
+        type: str
+      path:
+        description: The directory.
+        type: str
+  sources:
+    description: C(dsm_recovery_sources).
+    type: list
+    elements: raw
+    default: []
+  key_file:
+    description: The SSH key of the store.
+    type: path
+    required: true
+  known_hosts:
+    description: The host keys that the store knows.
+    type: path
+    required: true
+  drill:
+    description:
+      - The rehearsal whose record gets the tries. Without it, the last one that has ended gets those with a new
+        outcome.
+    type: str
+"""
+
+EXAMPLES = r"""
+- name: Try the destination
+  kmsops.fortanix_dsm.delivery_trial:
+    store: /srv/dsm-store
+    scp:
+      server_ip: 203.0.113.50
+      username: dsmbackup
+      password: "{{ vault_dsm_recovery_scp_password }}"
+      path: /home/dsmbackup/recovery
+    key_file: /etc/kmsops/pull_ed25519
+    known_hosts: /etc/kmsops/known_hosts
+"""
+
+RETURN = r"""
+reasons:
+  description: The tries that have failed, with C(code), C(message) and C(remedy).
+  returned: success
+  type: list
+  elements: dict
+untried:
+  description: What could not be tried, and why.
+  returned: success
+  type: list
+  elements: str
+worked:
+  description: What has worked.
+  returned: success
+  type: list
+  elements: str
+drill:
+  description: The record with the tries. It is empty if nothing was recorded.
+  returned: success
+  type: dict
+"""
+
+import time
+import typing as t
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.documents import utc_text
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.errors import DsmError
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.module import Outcome, Shell, run_module
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.reasons import Reason
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import delivery_tries, drills
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.delivery_tries import Try
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.situation import FAILED, UNTRIED, WORKED
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._setup import destination_trial
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp.ssh import SshTarget
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.options import (
+    ONE_NAME,
+    chosen_store,
+    store_spec,
+)
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.store import ClusterStore
+
+Params = t.Mapping[str, t.Any]
+
+
+def find_store(params: Params) -> ClusterStore | None:
+    """Return the part of the store for this cluster. On the first day, there is none."""
+    try:
+        return chosen_store(params)
+    except DsmError:
+        if params["drill"]:
+            raise
+        return None
+
+
+def record(store: ClusterStore, drill_id: str | None, tries: t.Sequence[Try]) -> dict[str, t.Any]:
+    """Add the tries to a record, and return it."""
+    records = drills.read_all(store)
+    if drill_id:
+        candidates = [drill for drill in records if drill["id"] == drill_id]
+    else:
+        candidates = [drill for drill in records if drill.get("ended")]
+        tries = delivery_tries.select_news(tries, delivery_tries.recorded(records))
+    if not candidates or not tries:
+        return {}
+    drill = delivery_tries.added(candidates[-1], tries)
+    drills.write(store, drill)
+    return drill
+
+
+def make_tries(params: Params, store: ClusterStore | None) -> list[Try]:
+    sizes = [(drill.get("backup") or {}).get("bytes") for drill in drills.read_all(store)] if store else []
+    needed = next(filter(None, reversed(sizes)), 0)
+    login = SshTarget("", "", key_file=params["key_file"], known_hosts=params["known_hosts"], connect_timeout=15)
+    tries = destination_trial.try_all(params["scp"], params["sources"], login, needed)
+    playbook = delivery_tries.REHEARSE if params["drill"] else delivery_tries.CHECK_SETUP
+    return [one._replace(at=utc_text(time.time()), by=playbook) for one in tries]
+
+
+def body(shell: Shell) -> Outcome:
+    store = find_store(shell.params)
+    tries = [] if shell.check_mode else make_tries(shell.params, store)
+    failed = [Reason(one.code, one.message, one.way_on) for one in tries if one.result == FAILED]
+    drill: dict[str, t.Any] = {}
+    try:
+        drill = record(store, shell.params["drill"], tries) if store else {}
+    except (OSError, DsmError) as error:
+        shell.warn(f"The try of dsm_recovery_backup is not recorded, so readiness does not know it: {error}")
+    return Outcome(
+        False,
+        reasons=[reason.as_dict() for reason in failed],
+        untried=[one.sentence for one in tries if one.result == UNTRIED],
+        worked=[one.sentence for one in tries if one.result == WORKED],
+        drill=drill,
+    )
+
+
+def main() -> None:
+    scp: dict[str, t.Any] = {name: {"type": "str"} for name in ("server_ip", "authmode", "username", "path")}
+    scp["password"] = {"type": "str", "no_log": True}
+    spec = {
+        **store_spec("cluster"),
+        "scp": {"type": "dict", "default": {}, "options": scp},
+        "sources": {"type": "list", "elements": "raw", "default": []},
+        "key_file": {"type": "path", "required": True, "no_log": False},
+        "known_hosts": {"type": "path", "required": True},
+        "drill": {"type": "str"},
+    }
+    run_module(spec, body, mutually_exclusive=ONE_NAME)
+
+
+if __name__ == "__main__":
+    main()
