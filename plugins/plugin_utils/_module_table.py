@@ -69,7 +69,7 @@ MODULES = {
     "cluster_reset": Handling(Kind.CHANGES_CLUSTER, gets_observations=True, gets_api_ca=True),
     "cluster_wait_for": Handling(Kind.CHANGES_CLUSTER, gets_api_ca=True, vendor_seconds="elapsed"),
     "datacenter_label": Handling(Kind.CHANGES_CLUSTER),
-    "delivery_trial": Handling(Kind.UNRELATED),
+    "delivery_trial": Handling(Kind.CHANGES_STORE),
     "drill": Handling(Kind.CHANGES_STORE),
     "evidence": Handling(Kind.CHANGES_STORE),
     "generation_label": Handling(Kind.UNRELATED),

@@ -9,25 +9,27 @@ The list is in the order of the plan, up to the first new backup and three nodes
 
 from __future__ import annotations
 
+import textwrap
 import typing as t
 
 from .._base.documents import utc_text
 from .._cluster import versions
+from .._report.formatting import when
+from .._report.heading import is_rehearsal
 from . import delivery_tries, redirection
 from .situation import FAILED, GOOD, UNKNOWN, UNTRIED, WORKED, Result, Situation, StandBy
 
 #: No run can try it without the disaster.
 UNTRIABLE = "untriable"
-#: What a rehearsal tries on a DR node, and the step of its record that has succeeded if that works
-_REHEARSED = (
-    ("The store's SSH login to {node}", "copy"),
-    ("Isolating {node}", "create"),
-    ("config.yaml of a recovery, and creating a cluster on {node}", "create"),
-    ("The restore command on {node}", "restore"),
-    ("The Kubernetes secrets on {node}", "prove"),
-    ("The API key and the certificate in the cluster restored on {node}", "prove"),
-    ("Lifting the isolation of {node}", "clean up"),
-)
+#: What a rehearsal tries on an isolated DR node, by the step of its record that has succeeded if that works
+_REHEARSED = {
+    "copy": "The store's SSH login to {node}",
+    "create": "The config.yaml of a recovery, and creating a cluster on {node}",
+    "restore": "The restore command on {node}",
+    "prove": "The API key and the certificate in the cluster restored on {node}",
+    "clean up": "Wiping {node}, and lifting its isolation",
+}
+_NOT_REHEARSED = "No rehearsal there has come this far."
 
 
 class Need(t.NamedTuple):
@@ -58,9 +60,18 @@ def list_needs(known: Situation) -> list[Need]:
 
 def _store(known: Situation) -> Need:
     what = "SSH and sudo on the store, and its disk"
+    for reason in (reason for host in known.standby for reason in _refusals(host)):
+        if reason["code"] == "STORE_UNREADABLE":
+            # This report comes from the second store.
+            return Need(what, FAILED, str(reason["message"]))
     if known.unwritable:
         return Need(what, FAILED, f"It cannot be written, because {known.unwritable}.")
     return Need(what, WORKED, "This run has used them.", utc_text(known.now))
+
+
+def _refusals(host: StandBy) -> list[Result]:
+    """Return why the planner would refuse a failover to a host."""
+    return list((host.state.get("lost") or {}).get("reasons") or ())
 
 
 def _login(known: Situation, host: StandBy) -> Need:
@@ -73,24 +84,32 @@ def _login(known: Situation, host: StandBy) -> Need:
 
 
 def _rehearsed(known: Situation, host: StandBy) -> t.Iterator[Need]:
+    # No cluster is created before the isolation holds, so even a creation that fails shows that.
+    isolated_at = max((str(attempt["began"]) for attempt in _attempts(known, host, "create")), default=None)
+    note = "In a rehearsal." if isolated_at else _NOT_REHEARSED
+    yield Need(f"Isolating {host.name}", WORKED if isolated_at else UNTRIED, note, isolated_at)
     needs_secrets = known.production.get("server_mode") == "Software"
-    for what, step in _REHEARSED:
-        if "secrets" in what and not needs_secrets:
-            continue
-        named = what.format(node=host.name)
-        attempts = _attempts(known, host, step)
-        worked_at = _last_success(known, host, step)
-        if not attempts:
-            yield Need(named, UNTRIED, "No rehearsal there has come this far.")
-        elif attempts[-1]["result"] == "ok":
-            yield Need(named, WORKED, "In a rehearsal or a recovery.", worked_at)
-        else:
-            yield Need(named, FAILED, f"The step '{step}' did not succeed when it last ran.", worked_at)
+    for step, what in _REHEARSED.items():
+        if step == "prove" and needs_secrets:
+            yield _step(known, host, step, f"The Kubernetes secrets on {host.name}")
+        yield _step(known, host, step, what.format(node=host.name))
+
+
+def _step(known: Situation, host: StandBy, step: str, what: str) -> Need:
+    attempts = _attempts(known, host, step)
+    if not attempts:
+        return Need(what, UNTRIED, _NOT_REHEARSED)
+    worked_at = _last_success(known, host, step)
+    if attempts[-1]["result"] == "ok":
+        return Need(what, WORKED, "In a rehearsal.", worked_at)
+    why = textwrap.shorten(str(attempts[-1].get("message") or "no reason was given"), 200)
+    return Need(what, FAILED, f"At the step '{step}' of a rehearsal: {why}", worked_at)
 
 
 def _attempts(known: Situation, host: StandBy, step: str) -> list[Result]:
-    """Return each time that a step has run on a node, oldest first."""
-    steps = (entry for drill in known.drills if drill.get("node") == host.name for entry in drill.get("steps") or ())
+    """Return each time that a rehearsal has run a step on a node, oldest first."""
+    rehearsals = (drill for drill in known.drills if drill.get("node") == host.name and is_rehearsal(drill))
+    steps = (entry for drill in rehearsals for entry in drill.get("steps") or ())
     return [entry for entry in steps if entry.get("name") == step and entry.get("result")]
 
 
@@ -150,7 +169,7 @@ def _tried_way(tries: t.Sequence[delivery_tries.Try], way: str, place: str) -> N
     if not decisive:
         return Need(what, UNTRIED, "No rehearsal has recorded a try.", None, headline)
     worked = [one.at for one in tries if (one.way, one.place, one.result) == (way, place, WORKED)]
-    note = decisive.why or f"In {decisive.by}."
+    note = decisive.why or f"Tried by the playbook {decisive.by}."
     return Need(what, decisive.result, note, max(worked, default=None), headline)
 
 
@@ -163,8 +182,7 @@ def _spare(known: Situation, host: StandBy) -> t.Iterator[Need]:
 
 def _serial(known: Situation, host: StandBy) -> Need:
     what = f"The serial number of {host.name}"
-    refusals = (host.state.get("reasons") or {}).values()
-    for reason in (reason for reasons in refusals for reason in reasons):
+    for reason in _refusals(host):
         if reason["code"] in ("SERIAL_MISMATCH", "SERIAL_UNREADABLE"):
             return Need(what, FAILED, str(reason["message"]))
     serial = host.state.get("platform_id")
@@ -179,25 +197,18 @@ def _release(known: Situation, host: StandBy) -> Need:
     if not release:
         note = "It is unknown, because dsm_version_argv is not set or prints none. Another release cannot join."
         return Need(what, UNTRIED, note, None, "the release of spare nodes (dsm_version_argv)")
-    if other := describe_other_release(known, host):
-        return Need(what, FAILED, other)
-    if not _release_of_production(known):
+    wanted = str(known.production.get("version") or known.event_log.version)
+    if not wanted:
         return Need(what, UNTRIED, f"It is {release}, and that of production is unknown.")
+    if versions.differ(release, wanted):
+        return Need(what, FAILED, f"It is {release}, and production runs {wanted}.")
     return Need(what, WORKED, f"It is {release}, as in production.", utc_text(known.now))
-
-
-def describe_other_release(known: Situation, host: StandBy) -> str:
-    """Return that a node has another release than production, or an empty text."""
-    release, wanted = str(host.state.get("version") or ""), _release_of_production(known)
-    return f"{host.name} runs DSM {release}, and production {wanted}" if versions.differ(release, wanted) else ""
-
-
-def _release_of_production(known: Situation) -> str:
-    return str(known.production.get("version") or known.event_log.version)
 
 
 def _join(known: Situation, dr_nodes: t.Iterable[StandBy]) -> Need:
     joins = (str(known.event_log.joined(host.name).get("joined_at") or "") for host in dr_nodes)
     last = max(joins, default="")
-    note = "A rehearsal has one node." + (f" A DR node last joined production on {last[:10]}." if last else "")
+    note = "A rehearsal has one node." + (
+        f" A DR node last joined production on {when(last, clock=False)}." if last else ""
+    )
     return Need("Joining the other nodes to a restored cluster", UNTRIABLE, note)

@@ -398,9 +398,6 @@ def _spare_facts(known: Situation, best: dr_nodes.Candidate | None) -> list[Fact
         elif reasons := refused.get(spare.state.get("node")):
             problems[spare.name] = str(reasons[0]["message"]).rstrip(".")
             remedies.append(str(reasons[0]["remedy"]).rstrip("."))
-        elif other_release := failover_needs.describe_other_release(known, spare):
-            problems[spare.name] = other_release
-            remedies.append(f"install the release of production on {spare.name}")
     number = len({host.name for host in known.standby if host.role in ("dr", "spare")} - problems.keys())
     if not known.inventory or number >= ENOUGH_NODES:
         return []

@@ -21,7 +21,7 @@
 
 - name: Show whether backups could be delivered
   kmsops.fortanix_dsm.show:
-    outcome: "{{ __rehearsal_delivery.worked | default([]) + __rehearsal_delivery.untried | default([]) }}"
+    msg: "{{ __rehearsal_delivery.worked | default([]) + __rehearsal_delivery.untried | default([]) }}"
     warning: >-
       {{ __rehearsal_delivery.reasons | kmsops.fortanix_dsm.dsm_sentences if __rehearsal_delivery.worked is defined
          else 'The delivery to dsm_recovery_backup is untried, because its task has failed. check_setup finds mistakes in that variable.' }}

@@ -6,7 +6,7 @@ argument_specs:
     short_description: (Building block) Check the setup of a host
     description:
       - Checks the programs, files and permissions that playbooks need on the host, the CA of the DSM API, and the free
-        space on the store. Changes nothing.
+        space on the store. Tries the destination of a restored cluster with a test file, and changes no setting.
     version_added: 0.2.0
     author:
       - The kmsops.fortanix_dsm contributors

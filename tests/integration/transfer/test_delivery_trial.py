@@ -65,7 +65,7 @@ class Destination:
         argv = ["openssl", "passwd", "-6", "-stdin"]
         hashed = subprocess.run(argv, input=PASSWORD, capture_output=True, text=True, check=True).stdout.strip()
         (self._top / "passwd").write_text(f"{Path('/etc/passwd').read_text()}dsmbackup:x:{UID}:{UID}::/mnt:{shell}\n")
-        (self._top / "shadow").write_text(f"dsmbackup:{hashed}:{0 if is_expired else 1}::::::\n")
+        (self._top / "shadow").write_text(f"root:*:1::::::\ndsmbackup:{hashed}:{0 if is_expired else 1}::::::\n")
         mount = "mount -t tmpfs -o size=4k tmpfs /mnt/recovery" if is_full else ""
         starter = self._top / "starter"
         starter.write_text(STARTER.format(top=self._top, mount=mount, sshd=helpers.SSHD, options=options))

@@ -381,7 +381,7 @@ def test_the_examples_have_the_shape_of_a_real_report() -> None:
     assert set(example) == set(found)
     for key in ("cluster", "recovery", "data_loss", "recovery_time", "log"):
         assert set(example[key]) == set(found[key])
-    for key in ("facts", "next", "nodes", "backups"):
+    for key in ("facts", "needs", "next", "nodes", "backups"):
         assert {frozenset(one) for one in example[key]} == {frozenset(one) for one in found[key]}
 
 
