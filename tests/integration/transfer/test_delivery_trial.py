@@ -29,7 +29,8 @@ from ansible_collections.kmsops.fortanix_dsm.tests.integration.transfer.helpers 
 PASSWORD, UID = "canary-7f3a pass'word", 54321
 SFTP_ONLY = ("ChrootDirectory /mnt", "ForceCommand internal-sftp")
 SCP_ONLY = ("Subsystem none",)
-SCP_ALONE = ("ForceCommand scp -t /mnt/recovery",)
+#: scp also runs in place of rm. In place of SFTP, it would keep the test waiting for a time-out.
+SCP_ALONE = ('ForceCommand test "$SSH_ORIGINAL_COMMAND" != internal-sftp && scp -t /mnt/recovery',)
 WITH_PAM = "-o UsePAM=yes -o KbdInteractiveAuthentication=yes"
 PAM_KINDS = ("auth", "account", "password", "session")
 STARTER = """#!/bin/sh
