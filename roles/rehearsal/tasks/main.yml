@@ -85,7 +85,12 @@
 
 # After the record has ended, so that these tries neither count for the recovery time nor keep the node isolated.
 - name: Try the destination of a restored cluster's backups
-  ansible.builtin.include_tasks: try_delivery.yml
+  ansible.builtin.include_role:
+    name: kmsops.fortanix_dsm.carry_out
+    tasks_from: try_delivery.yml
+  vars:
+    carry_out_entry: rehearsal
+    carry_out_goal: {goal: rehearse}
   when: carry_out_reported.drill is defined and not ansible_check_mode
 
 - name: Try the task files that redirect clients
