@@ -454,6 +454,7 @@ The API, the canary and the probe:
 
 Readiness and evidence:
   DATA_LOSS: Reports how much data a recovery would lose, against the target.
+  DELIVERY_FAILED: A restored cluster could not deliver its backups to `dsm_recovery_backup`.
   DRILL_FAILED: The last rehearsal or recovery did not pass.
   EVIDENCE_DAMAGED: A signature was altered.
   EVIDENCE_FOREIGN: A signature does not belong to the event log of this cluster.

@@ -128,6 +128,7 @@ Other refusals and errors:
   CONFIRM_MISSING: Add `-e dsm_confirm=HOST`, as the summary prints it.
   CONNECTION_LOST: Check the network and the proxy, and repeat the run. The transfer resumes.
   DAMAGED: Repair it from the [second store](backups.md#a-second-store), or restore another backup.
+  DELIVERY_FAILED: Repair [what it names](readiness.md#the-destination-of-a-restored-cluster), and run `check_setup`.
   FILE_EXISTS: Move your file away, or add `-e dsm_discover_replace=true`.
   FILE_UNUSABLE: Make the file readable, or rename it if its name has a line break.
   HOST_UNREACHABLE: Repair the connection. If that host runs your commands and is lost, name another one in `dsm_control_host`.

@@ -898,6 +898,17 @@ class ReportReadiness(_WithBackup):
     refused = {"cluster_id": "0" * 16}
 
 
+class DeliveryTrial(_WithBackup):
+    """A destination that no run can try, so that no connection is opened."""
+
+    module = "delivery_trial"
+    refused = {"drill": "drill-1", "cluster_id": "0" * 16}
+
+    def make(self) -> None:
+        super().make()
+        self.params.update(key_file=str(self.root / "key"), known_hosts=str(self.root / "known_hosts"))
+
+
 class DrillRecord(_WithBackup):
     module = "drill"
     refused = {"state": "step", "step": "restore"}
@@ -908,7 +919,7 @@ class DrillRecord(_WithBackup):
 
 
 WORLDS: list[type[World]] = [
-    ApplianceInfo, BackupTable,
+    ApplianceInfo, BackupTable, DeliveryTrial,
     BackupConfig, BackupInfo, BackupPart, BackupPin, BackupPrune, BackupReplicate, BackupRun, BackupShip, BackupVerify,
     CanaryPresent, CanaryWritten, ClusterCreate, ClusterInfo, ClusterJoin, ClusterRemove, ClusterReset, ClusterWaitFor,
     DatacenterLabel, DrillRecord, EvidenceKept, EvidenceRead, EvidenceSigned, GenerationLabel, HealthInfo, JoinToken,
