@@ -97,7 +97,7 @@ class Inventory:
         """Return the steps that lead clients to a group: by the load balancer if there is one, else by the router."""
         if self.has_balancer:
             socket = f"{balancer.ON_THE_STORE}/{balancer.SOCKET}"
-            settings = {"hosts": list(self.hosts("dsm_store")), "backend": "dsm", "socket": socket}
+            settings = {"hosts": list(self.hosts("dsm_store")), "backend": list(balancer.BACKENDS), "socket": socket}
             return [{"tasks": "haproxy", "settings": settings}]
         first_node = next(iter(self.hosts(group)))
         return [{"name": "lead the service address", "argv": router.build_request(first_node)}]
