@@ -89,4 +89,6 @@
         readiness_store_path: "{{ 'dsm_store_path' | kmsops.fortanix_dsm._setting(__dsm_store) }}"
         readiness_cluster_id: "{{ 'dsm_cluster_id' | kmsops.fortanix_dsm._setting(__dsm_store) | string }}"
         __readiness_planned: "{{ carry_out_plan }}"
+        # The summary has the first of these commands, and that leads to the others.
+        __dsm_details_are_extra: true
       when: __dsm_opens | bool and not ansible_check_mode

@@ -9,9 +9,12 @@ from __future__ import annotations
 import typing as t
 
 from ansible.plugins.action import ActionBase
-from ansible.utils.display import Display
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.modules import show
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _output
+
+#: A variable of the task: callback steps leaves out the details, because the summary or its next command has them.
+DETAILS_ARE_EXTRA = "__dsm_details_are_extra"
 
 
 class ActionModule(ActionBase):
@@ -23,6 +26,9 @@ class ActionModule(ActionBase):
     def run(self, tmp: t.Any = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result: dict[str, t.Any] = super().run(tmp, task_vars)
         shown = show.texts(self._task.args)
-        if shown["msg"] and not self._task.no_log:
-            Display().display(shown["msg"])
+        # That callback prints the result itself.
+        if shown["msg"] and not self._task.no_log and not _output.is_steps():
+            _output.tell(shown["msg"])
+        if (task_vars or {}).get(DETAILS_ARE_EXTRA):
+            result["details_are_extra"] = True
         return {**result, "changed": False, **shown}

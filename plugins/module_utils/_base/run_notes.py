@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 
 from .offers import Offer
 from .pasting import Start
+from .screen import COLUMNS
 
 
 class Part(enum.Enum):
@@ -62,6 +63,8 @@ class Planned(t.NamedTuple):
 class Run(Start):
     """The results of a playbook run so far."""
 
+    #: the width of the terminal
+    columns: int = COLUMNS
     #: whether a workflow in AWX goes on by itself
     goes_on: bool = False
     #: whether any task has changed something, also one that ``changes`` omits

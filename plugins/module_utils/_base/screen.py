@@ -14,7 +14,7 @@ from .command_lines import OPTION, Command, Piece
 from .pasting import Start, adapted, left_out
 from .playbooks import THIS_RUN
 
-#: Width of a line. Commands and addresses are never broken.
+#: Width of a line, unless the terminal is narrower. Commands and addresses are never broken.
 COLUMNS = 100
 #: Other text that people copy, which must stay on one line
 _COPIED = re.compile(
@@ -24,9 +24,9 @@ _COPIED = re.compile(
 _COPIED_STOP = re.compile(r"(https://\S+|-e \S+)\.$")
 
 
-def for_the_screen(start: Start, lines: t.Iterable[t.Sequence[Piece]]) -> list[str]:
+def for_the_screen(start: Start, lines: t.Iterable[t.Sequence[Piece]], columns: int) -> list[str]:
     """Return the lines wrapped. If they have commands, a note on the options that those omit follows."""
-    screen = _Screen(start)
+    screen = _Screen(start, columns)
     for line in lines:
         screen.add(line)
     if screen.commands:
@@ -35,8 +35,9 @@ def for_the_screen(start: Start, lines: t.Iterable[t.Sequence[Piece]]) -> list[s
 
 
 class _Screen:
-    def __init__(self, start: Start) -> None:
+    def __init__(self, start: Start, columns: int) -> None:
         self._start = start
+        self._columns = columns
         self.lines: list[str] = []
         #: the sorted words of each command so far, because none is printed twice
         self.commands: set[str] = set()
@@ -50,12 +51,12 @@ class _Screen:
                 continue
             whole = adapted(self._start, piece)
             if self._is_new(whole):
-                self.lines += [*_wrapped(words, indent), f"    {whole}"]
+                self.lines += [*_wrapped(words, indent, self._columns), f"    {whole}"]
                 words = ""
                 indent = "  "
             else:
                 words = f"{words.rstrip()} (see {self._name(piece)} above){piece.end}"
-        self.lines += _wrapped(words, indent)
+        self.lines += _wrapped(words, indent, self._columns)
 
     def _is_new(self, whole: str) -> bool:
         words = " ".join(sorted(whole.split()))
@@ -67,11 +68,11 @@ class _Screen:
         return self._start.playbook if command.playbook == THIS_RUN else command.playbook or "ansible"
 
 
-def _wrapped(words: str, indent: str) -> list[str]:
+def _wrapped(words: str, indent: str, columns: int) -> list[str]:
     """Return text broken into lines. A row of a table would lose its columns."""
     if words.count("  ") > 2 and not indent:
         return [words.rstrip()]
     text = _COPIED_STOP.sub(r"\1", words.strip() if indent else words.rstrip())
     glued = _COPIED.sub(lambda copied: copied[0].replace(" ", "\0"), text)
-    wrapper = textwrap.TextWrapper(COLUMNS, indent, "  ", break_long_words=False, break_on_hyphens=False)
+    wrapper = textwrap.TextWrapper(columns, indent, "  ", break_long_words=False, break_on_hyphens=False)
     return [line.replace("\0", " ") for line in wrapper.wrap(glued)]

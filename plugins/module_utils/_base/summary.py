@@ -20,6 +20,7 @@ from .run_notes import Part, Run
 from .screen import for_the_screen
 from .tables import grouped
 
+BANNER = "SUMMARY " + "*" * 71
 #: Lines of one message that are repeated at most
 LINES = 40
 #: Next steps after playbooks of the first day that have changed something
@@ -83,6 +84,15 @@ def lines(run: Run, failed: t.Collection[str]) -> list[str]:
     :param failed: hosts on which the run has failed
     """
     run = _with_open_vault(run, failed)
+    return for_the_screen(run, _tell(run, failed).lines, run.columns)
+
+
+def texts(run: Run, failed: t.Collection[str]) -> set[str]:
+    """Return the lines of messages and failures that the summary repeats, as they were before it wrapped them."""
+    return _tell(_with_open_vault(run, failed), failed).said
+
+
+def _tell(run: Run, failed: t.Collection[str]) -> _Told:
     told = _Told()
     told.add(_standing(run))
     if failed:
@@ -94,14 +104,14 @@ def lines(run: Run, failed: t.Collection[str]) -> list[str]:
     told.add([f"Report: {page}" for page in dict.fromkeys(run.pages)], list(dict.fromkeys(run.copies)))
     told.add(list(_silence(run, failed)))
     told.add(_after_a_failure(run, failed) if failed else _what_comes_next(run))
-    return for_the_screen(run, told.lines)
+    return told
 
 
 def interruption(run: Run, task: str) -> list[str]:
     """Return what to say after Ctrl-C."""
     again = _STARTED_OVER if run.has_started_over else "Run the same command again: it continues."
     told = [*_standing(run), f"{run.playbook} was interrupted at: {task}", run.last_plan.alarm or again]
-    return for_the_screen(run, map(pieces, told))
+    return for_the_screen(run, map(pieces, told), run.columns)
 
 
 class _Told:
@@ -109,12 +119,12 @@ class _Told:
 
     def __init__(self) -> None:
         self.lines: list[Line] = []
-        self._said: set[str] = set()
+        self.said: set[str] = set()
 
     def add(self, *messages: t.Sequence[str], offers: t.Sequence[Offer] = ()) -> None:
-        for texts in messages:
-            new = [text for text in texts if text.strip() and text not in self._said]
-            self._said.update(new[:LINES])
+        for message in messages:
+            new = [text for text in message if text.strip() and text not in self.said]
+            self.said.update(new[:LINES])
             self.lines += with_remedy_commands(new[:LINES], offers)
             if new[LINES:]:
                 self.lines.append([f"{len(new) - LINES} more lines are in the output above."])

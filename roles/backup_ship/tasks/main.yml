@@ -133,6 +133,7 @@
         backup_verify_max_age: 0
         backup_verify_max_lag: 0
         backup_verify_require: []
+        __dsm_details_are_extra: true
       when:
         - not ansible_check_mode
         - __backup_ship_report.published | length > 0

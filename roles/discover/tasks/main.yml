@@ -188,6 +188,12 @@
   ansible.builtin.include_tasks: host_keys.yml
   when: discover_output | length == 0 and __discover_written.directory | length > 0
 
+- name: Let playbooks show their steps in place of their tasks
+  ansible.builtin.include_tasks: short_output.yml
+  when:
+    - discover_output | length == 0
+    - lookup('ansible.builtin.config', 'DEFAULT_STDOUT_CALLBACK') in ['default', 'ansible.builtin.default']
+
 - name: Show the result
   kmsops.fortanix_dsm.show:
     answer: "{{ __discover_found.told }}"

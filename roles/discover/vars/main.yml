@@ -37,6 +37,7 @@ __discover_tls_script: |
 # playbook. On another host, they start in the home directory.
 __discover_directory: "{{ discover_directory | kmsops.fortanix_dsm.dsm_path_on(discover_files_host) }}"
 __discover_output: "{{ discover_output | kmsops.fortanix_dsm.dsm_path_on(discover_files_host) }}"
+__discover_working_directory: "{{ '.' | kmsops.fortanix_dsm.dsm_path_on('localhost') }}"
 __discover_keys_path: "{{ __discover_written.directory }}/group_vars/known_hosts"
 # The results of all hosts, and the inventory that is generated from them.
 __discover_found: >-

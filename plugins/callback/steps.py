@@ -1,0 +1,94 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+
+"""The stdout callback that shows the steps of a playbook in place of its tasks."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: steps
+type: stdout
+short_description: Show the plan, the steps and the summary of a playbook
+version_added: 0.3.0
+author:
+  - The kmsops.fortanix_dsm contributors (@kmsops)
+description:
+  - For the playbooks of this collection, it prints the plan, a line for each step with its time, warnings, messages of
+    M(ansible.builtin.debug), differences with C(--diff), failures in full, and the summary.
+  - While a step takes long, a line every minute names its task. For the transfer of a backup, that line has the size.
+  - With C(-v), and for all other playbooks, the output is that of P(ansible.builtin.default#callback). The options only
+    apply to that.
+notes:
+  - There is no recap. Scripts that read it need C(ANSIBLE_STDOUT_CALLBACK=default).
+requirements:
+  - C(stdout_callback = kmsops.fortanix_dsm.steps) under C([defaults]) in C(ansible.cfg), or
+    C(ANSIBLE_STDOUT_CALLBACK=kmsops.fortanix_dsm.steps)
+extends_documentation_fragment:
+  - ansible.builtin.default_callback
+  - ansible.builtin.result_format_callback
+"""
+
+import typing as t
+
+from ansible.plugins.callback.default import CallbackModule as UsualOutput
+
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _output
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._step_view import StepView
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._task_results import SHOW, part, shown_by
+
+
+class CallbackModule(UsualOutput):
+    """Passes each event either to the view of the steps or to Ansible's usual output."""
+
+    CALLBACK_VERSION = 2.0
+    CALLBACK_TYPE = "stdout"
+    CALLBACK_NAME = "kmsops.fortanix_dsm.steps"
+
+    _view: StepView | None = None
+
+    def v2_playbook_on_start(self, playbook: t.Any) -> None:
+        """Choose the output for this playbook."""
+        self._view = StepView() if _output.shows_only_steps(playbook) else None
+        self._pass_on("v2_playbook_on_start", playbook)
+
+    def v2_runner_on_ok(self, result: t.Any) -> None:
+        """Module ``show`` leaves the printing to this callback, whichever output it has chosen."""
+        if not self._view and _output.is_steps() and part(result, "task").action == SHOW:
+            for lines in shown_by(result).values():
+                self._display.display("\n".join(lines))
+        self._pass_on("v2_runner_on_ok", result)
+
+    def v2_on_file_diff(self, result: t.Any) -> None:
+        """Differences look as usual."""
+        found = part(result, "result")
+        if self._view and any(one.get("diff") and one.get("changed") for one in found.get("results") or [found]):
+            self._view.make_room()
+        super().v2_on_file_diff(result)
+
+    def _pass_on(self, event: str, *arguments: t.Any, **options: t.Any) -> None:
+        if not self._view:
+            getattr(super(), event)(*arguments, **options)
+            return
+        if event.startswith(("v2_runner_on_", "v2_runner_item_on_")) and event != "v2_runner_on_start":
+            self._print_warnings(self._view, part(arguments[0], "result"))
+        if hasattr(self._view, event):
+            getattr(self._view, event)(*arguments, **options)
+
+    def _print_warnings(self, view: StepView, found: dict[str, t.Any]) -> None:
+        if found.get("warnings") or found.get("deprecations"):
+            view.make_room()
+            self._handle_warnings(found)
+
+
+def _handler_of(event: str) -> t.Callable[..., None]:
+    def handle(self: CallbackModule, *arguments: t.Any, **options: t.Any) -> None:
+        self._pass_on(event, *arguments, **options)
+
+    return handle
+
+
+# Which events the usual output prints depends on the release of ansible-core.
+for _event in vars(UsualOutput):
+    if _event.startswith("v2_") and _event not in vars(CallbackModule):
+        setattr(CallbackModule, _event, _handler_of(_event))

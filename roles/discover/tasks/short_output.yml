@@ -1,0 +1,47 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+---
+# Ansible reads only one ansible.cfg, so a new one would hide the one in use.
+# It only comes with a new inventory, so that it stays deleted if people delete it.
+- name: Write ansible.cfg into the working directory
+  when:
+    - not ansible_config_file | default('', true)
+    - discover_files_host == 'localhost'
+    - __discover_present.results | default([]) | selectattr('stat.exists', 'defined') | selectattr('stat.exists') | list | length == 0
+    - (__discover_written.directory ~ '/').startswith(__discover_working_directory ~ '/')
+  delegate_to: localhost
+  become: false
+  vars: {ansible_become: false}
+  run_once: true
+  block:
+    - name: Read the permissions of the working directory
+      ansible.builtin.stat:
+        path: "{{ __discover_working_directory }}"
+        follow: true
+        get_checksum: false
+        get_mime: false
+        get_attributes: false
+      register: __discover_here_stat
+
+    - name: Write ansible.cfg
+      ansible.builtin.copy:
+        src: ansible.cfg
+        dest: "{{ __discover_working_directory }}/ansible.cfg"
+        mode: '0644'
+        force: false
+      when:
+        - __discover_here_stat.stat.writeable
+        # There, Ansible would ignore the file, and warn of it in each run.
+        - not __discover_here_stat.stat.woth
+      register: __discover_ansible_cfg
+
+- name: Show how playbooks come to show their steps
+  kmsops.fortanix_dsm.show:
+    msg: "{{ (__discover_ansible_cfg is changed) | ternary(__discover_written_cfg, __discover_line_for_cfg) }}"
+  run_once: true
+  vars:
+    __discover_written_cfg: >-
+      {{ ansible_check_mode | ternary('Would write', 'Wrote') }} ansible.cfg: playbooks that start here show their steps, and with -v all tasks.
+    __discover_line_for_cfg:
+      - "To see steps in place of tasks, add this under [defaults] in {{ ansible_config_file | default('your ansible.cfg', true) }}:"
+      - "    stdout_callback = kmsops.fortanix_dsm.steps"
