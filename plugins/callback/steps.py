@@ -10,7 +10,7 @@ DOCUMENTATION = r"""
 name: steps
 type: stdout
 short_description: Show the plan, the steps and the summary of a playbook
-version_added: 0.3.0
+version_added: 0.4.0
 author:
   - The kmsops.fortanix_dsm contributors (@kmsops)
 description:
@@ -60,11 +60,14 @@ class CallbackModule(UsualOutput):
         self._pass_on("v2_runner_on_ok", result)
 
     def v2_on_file_diff(self, result: t.Any) -> None:
-        """Differences look as usual."""
+        """Differences look as usual. No line about the result follows, so their heading has the host."""
+        if not self._view:
+            super().v2_on_file_diff(result)
+            return
         found = part(result, "result")
-        if self._view and any(one.get("diff") and one.get("changed") for one in found.get("results") or [found]):
-            self._view.make_room()
-        super().v2_on_file_diff(result)
+        changed = [one for one in found.get("results") or [found] if one.get("diff") and one.get("changed")]
+        if differences := "".join(self._get_diff(one["diff"]) for one in changed):
+            self._view.print_differences(result, differences)
 
     def _pass_on(self, event: str, *arguments: t.Any, **options: t.Any) -> None:
         if not self._view:

@@ -209,6 +209,12 @@ class StepView(Summarizer):
             self._end_line()
             self._print_messages(repeated=())
 
+    def print_differences(self, result: t.Any, differences: str) -> None:
+        """Print what a task has changed, for ``--diff``."""
+        with self._lock:
+            self.make_room()
+            self._print([f"On {_place(result)}: {_name(result)}", differences.rstrip("\n")])
+
     def _print_messages(self, repeated: t.Collection[str]) -> None:
         for shown in self._waiting:
             lines = [pieces(line) for line in shown.lines if line not in repeated]
@@ -225,17 +231,17 @@ class StepView(Summarizer):
 
     def _note_failure(self, result: t.Any) -> None:
         found, host = part(result, "result"), part(result, "host").name
-        place = host if "{{" in host_of(result) else host_of(result)
-        name = terminal.without_time_limit(terminal.as_text(part(result, "task").name or part(result, "task").action))
-        self._failures.append(Failure(host, place, name, summary.plain(message_of(found)), facts_of(found)))
+        message = summary.plain(message_of(found))
+        self._failures.append(Failure(host, _place(result), _name(result), message, facts_of(found)))
 
     def _print_failures(self, repeated: t.Collection[str], failed: t.Collection[str]) -> None:
         """Print what the failures add to the summary, and to each other. They are red if their host has failed."""
         said = list(repeated)
         for failure in self._failures:
             lines = failure.message.split("\n")
-            is_said = all(any(line in text for text in said) for line in lines)
-            if is_said and not failure.facts:
+            if all(any(line in text for text in said) for line in lines):
+                lines = []
+            if not lines and not failure.facts:
                 continue
             said += lines
             color = constants.COLOR_ERROR if failure.host in failed else constants.COLOR_CHANGED
@@ -272,3 +278,13 @@ class StepView(Summarizer):
             self._has_printed = True
         # A pipe to tee would get the lines only at the end.
         sys.stdout.flush()
+
+
+def _name(result: t.Any) -> str:
+    task = part(result, "task")
+    return terminal.without_time_limit(terminal.as_text(task.name or task.action))
+
+
+def _place(result: t.Any) -> str:
+    """Return the host on which a task ran, or that of the play if a loop had several."""
+    return str(part(result, "host").name if "{{" in host_of(result) else host_of(result))

@@ -20,7 +20,7 @@ DEBUG = ("ansible.builtin.debug", "ansible.legacy.debug", "debug")
 #: Keys that only tell Ansible how a task has ended
 _STATUS = ("changed", "deprecations", "exception", "failed", "invocation", "skipped", "unreachable", "warnings")
 #: Keys of a failure that say the same as its message
-_IN_THE_MESSAGE = ("msg", "error_code", "remedy", "reasons", "offers", "failed_when_result")
+_IN_THE_MESSAGE = ("msg", "remedy", "reasons", "offers", "failed_when_result")
 
 
 def part(result: t.Any, name: str) -> t.Any:
@@ -47,7 +47,11 @@ def facts_of(found: Data) -> list[str]:
     """Return lines with all that a failed result has besides its message, such as the output of a command."""
     if items := _failed_items(found):
         return [line for one in items for line in facts_of(one)]
-    return _lines({key: value for key, value in _reported(found).items() if key not in _IN_THE_MESSAGE and value})
+    facts = _reported(found)
+    if "error_code" in found:
+        # The modules of this collection put all that people need into words. Their figures are for other tasks.
+        facts = {key: value for key, value in (found.get("details") or {}).items() if isinstance(value, str)}
+    return _lines({key: value for key, value in facts.items() if key not in _IN_THE_MESSAGE and value})
 
 
 def shown_by(result: t.Any) -> dict[Part, list[str]]:

@@ -28,6 +28,7 @@ def test_the_demo_ends_with_served_clients_and_pages_that_say_they_are_simulated
     assert done.returncode == 0, done.stdout + done.stderr
     assert "Clients are served by dr1, and payroll-key is there." in done.stdout
     assert "Clients are served by dr1, spare1, spare2, and payroll-key is there." in done.stdout
+    assert "\nStep 1 of " in done.stdout and "TASK [" not in done.stdout
     pages = re.findall(r"^  (/.+\.html)$", done.stdout, re.MULTILINE)
     assert len(pages) == 3
     assert [page for page in pages if "This ran on a simulated site" not in Path(page).read_text("utf-8")] == []

@@ -39,6 +39,7 @@ def test_one_node_is_enough_for_an_inventory(undiscovered: Site) -> None:
     mine = changed.read_text() + "# mine\n"
     changed.write_text(mine)
     site.world.hosts[UNNAMED.name] = UNNAMED
+    (site.top / "ansible.cfg").unlink()
     again = site.play("discover", **SIMULATION)
     assert again.code == 0 and " changed=0 " in again.output, again.output
     changed.write_text(f"# mine\n{mine}")

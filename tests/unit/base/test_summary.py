@@ -213,3 +213,8 @@ def test_a_defused_name_gives_no_command() -> None:
 
     assert playbooks.reads_like_a_command(name) and commands(name)
     assert commands(playbooks.defused(name)) == []
+
+
+def test_a_narrow_terminal_gets_shorter_lines() -> None:
+    run = Run("x", shown=showing(msg=["word " * 30]), columns=80)
+    assert [len(line) for line in summary.lines(run, [])[1:]] == [79, 71]

@@ -1,0 +1,174 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The stdout callback ``steps``, how it comes into use, and other callbacks beside it."""
+
+from __future__ import annotations
+
+import json
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from guide_site import SIMULATION
+from playbook_site import ROOT, Site
+
+LINE = "stdout_callback = kmsops.fortanix_dsm.steps"
+OPEN = {"dsm_confirm": "dr1", "dsm_open_service": True, "dsm_accepted_by": "Ada"}
+RED = re.compile(r"\x1b\[[01];31m")
+SECRET = "pl4nted-token"
+#: Another callback, which writes down what a sign of life would say about each task
+LISTENER = """
+from ansible.plugins.callback import CallbackBase
+from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._sign_of_life import SignOfLife
+class CallbackModule(CallbackBase):
+    CALLBACK_VERSION, CALLBACK_TYPE, CALLBACK_NAME = 2.0, "notification", "listener"
+    def v2_playbook_on_start(self, playbook):
+        SignOfLife.go_on = lambda _sign, task: print(task, file=open("tasks", "a"), flush=True)
+"""
+JSON = """
+from ansible.plugins.callback import CallbackBase
+class CallbackModule(CallbackBase):
+    CALLBACK_VERSION, CALLBACK_TYPE, CALLBACK_NAME = 2.0, "stdout", "document"
+    def v2_playbook_on_stats(self, stats):
+        self._display.display('{"ended": true}')
+"""
+TASK_FILE = """
+- ansible.builtin.debug: {msg: "Call the network team."}
+- ansible.builtin.debug: {var: dsm_step.settings.pool}
+- ansible.builtin.debug: {msg: "Pool {{ item }} is next."}
+  loop: [east, west]
+- ansible.builtin.debug: {msg: "{{ dsm_step.settings.token }}"}
+  no_log: true
+- kmsops.fortanix_dsm.show: {msg: "{{ dsm_step.settings.token }}"}
+  no_log: true
+- block:
+    - name: Log in
+      ansible.builtin.fail: {msg: "{{ dsm_step.settings.token }}"}
+      no_log: true
+  rescue:
+    - name: Ask the balancer
+      ansible.builtin.assert: {that: dsm_step.settings.pool == 'other', fail_msg: It has no such pool.}
+"""
+
+
+def add_callback(site: Site, name: str, source: str) -> None:
+    (site.top / "callbacks").mkdir()
+    (site.top / "callbacks" / f"{name}.py").write_text(source)
+
+
+@pytest.fixture
+def steps(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let all sites show their steps, in colour. It has to follow the fixture of the site."""
+    usual = Site.environment
+    more = {
+        "ANSIBLE_CONFIG": str(ROOT / "roles/discover/files/ansible.cfg"),
+        "ANSIBLE_FORCE_COLOR": "1",
+        "ANSIBLE_NOCOLOR": "0",
+    }
+    monkeypatch.setattr(
+        Site, "environment", lambda site: {**usual(site), **more, "ANSIBLE_CALLBACK_PLUGINS": f"{site.top}/callbacks"}
+    )
+
+
+def plain(output: str) -> str:
+    return re.sub(r"\x1b\[[\d;]*m", "", output)
+
+
+@pytest.mark.core
+def test_a_good_failover_has_50_lines_at_most_and_no_red(prepared: Site, steps: None) -> None:
+    add_callback(prepared, "listener", LISTENER)
+    prepared.lose_production()
+    played = prepared.play("fail_over", **OPEN)
+    output = plain(played.output)
+    assert played.code == 0 and len(output.splitlines()) <= 50, output
+    assert "\x1b[" in played.output and not RED.search(played.output)
+    planned = re.findall(r"(?m)^\d+\. (.+)$", output)
+    assert len(planned) >= 8 and re.findall(r"(?m)^Step \d+ of \d+: (.+) \.\.\. \d+ (?:s|min)", output) == planned
+    assert output.count("SUMMARY") == 1 and "No response from dc1-n1, dc2-n1, dc3-n1" in played.summary
+    assert re.search(r"\([\d.]+ k?B\)\. Its progress", (prepared.top / "tasks").read_text())
+
+
+def test_a_shipment_has_10_lines_at_most(prepared: Site, steps: None) -> None:
+    add_callback(prepared, "listener", LISTENER)
+    prepared.deliver_scheduled("new")
+    played = prepared.play("ship_backups")
+    assert played.code == 0 and len(played.output.splitlines()) <= 10, played.output
+    assert "00000002-" in played.summary
+    assert re.search(r"\([\d.]+ k?B\)\. Its progress", (prepared.top / "tasks").read_text())
+
+
+def test_a_task_file_is_heard_and_its_failure_is_told_in_full(recovered: Site, steps: None) -> None:
+    (recovered.top / "redirect.yml").write_text(TASK_FILE)
+    step = {"tasks": "redirect.yml", "settings": {"pool": "dsm", "token": SECRET}}
+    recovered.variables["dsm_open_service_steps"] = [step]
+    played = recovered.play("fail_over", **OPEN)
+    output = plain(played.output)
+    assert played.code != 0 and RED.search(played.output), output
+    said = "Call the network team.\ndsm_step.settings.pool: dsm\nPool east is next.\nPool west is next.\n"
+    assert re.search(rf"dr1 \.\.\.\n{said}Step \d+ of \d+: .* stopped after ", output), output
+    assert "Failed on localhost: Log in\n" in output and "'no_log: true'" in output
+    assert "Failed on localhost: Ask the balancer\n  assertion: dsm_step.settings.pool == 'other'\n" in output
+    assert "It has no such pool." in played.summary
+    assert SECRET not in output and "None" not in output
+
+
+def test_a_failed_step_says_why_before_the_clean_up(prepared: Site, steps: None) -> None:
+    prepared.fail("cluster_create", "dr1", "BUSY")
+    output = plain(prepared.play("rehearse", dsm_rehearsal_host="dr1").output)
+    assert re.search(r"(?s)create a cluster .* stopped after .*\nFailed on dr1: .*\nStep .*\nSUMMARY", output), output
+
+
+def test_differences_name_their_host(site: Site, steps: None) -> None:
+    site.variables["dsm_backup"] = {**site.setting("dsm_backup"), "cron_schedule": "20 * * * *"}
+    output = plain(site.play("configure_backup", "--check", "--diff").output)
+    assert re.search(r'(?s)On dc2-n1: [^\n]+\n--- before.*\n\+ +"cron_schedule": "20 ', output), output
+    assert "Would change on dc1-n1" in output and "TASK [" not in output
+
+
+def test_the_output_is_as_usual_with_v(site: Site, steps: None) -> None:
+    output = plain(site.play("simulate_quorum", "-v").output)
+    tasks, _banner, summary = output.partition("\nSUMMARY ")
+    assert "TASK [" in tasks and "PLAY RECAP" in tasks and "SUMMARY" not in summary
+    assert tasks.splitlines().count(summary.splitlines()[1]) == 1
+
+
+def test_the_output_of_other_playbooks_is_as_usual(site: Site, steps: None) -> None:
+    tasks = [{"kmsops.fortanix_dsm.show": {"answer": "Shown."}}, {"ansible.builtin.debug": {"msg": "Debugged."}}]
+    (site.top / "own.yml").write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))
+    output = plain(site.play("own.yml").output)
+    assert output.count("\nShown.\n") == 1 and '"msg": "Debugged."' in output and "PLAY RECAP" in output
+
+
+def test_json_stays_json_and_people_read_standard_error(site: Site) -> None:
+    add_callback(site, "document", JSON)
+    (site.top / "ansible.cfg").write_text("[defaults]\ncallback_plugins = callbacks\nstdout_callback = document\n")
+    site.prepare()
+    program = Path(__file__).parents[1] / "support" / "site_playbook.py"
+    argv = [sys.executable, str(program), "-i", site.inventory, "kmsops.fortanix_dsm.simulate_quorum"]
+    done = subprocess.run(
+        argv, cwd=site.top, env=site.environment(), input="", capture_output=True, text=True, check=False
+    )
+    assert json.loads(done.stdout) == {"ended": True}
+    assert "\nSUMMARY " in done.stderr
+
+
+def test_discover_sets_it_up_for_the_next_command(undiscovered: Site) -> None:
+    undiscovered.inventory = "dc1-n1,"
+    assert "Wrote ansible.cfg" in undiscovered.play("discover", **SIMULATION).summary
+    undiscovered.inventory = "inventory"
+    played = undiscovered.play("simulate_quorum", **SIMULATION)
+    assert played.summary and "TASK [" not in played.output
+
+
+@pytest.mark.parametrize("obstacle", ["another file", "everybody can write"])
+def test_discover_prints_the_line_if_a_file_would_do_harm(undiscovered: Site, obstacle: str) -> None:
+    if obstacle == "another file":
+        (undiscovered.top / ".ansible.cfg").write_text("[defaults]\n")
+    else:
+        undiscovered.top.chmod(0o777)
+    undiscovered.inventory = "dc1-n1,"
+    played = undiscovered.play("discover", **SIMULATION)
+    assert f"    {LINE}" in played.summary_lines, played.output
+    assert not (undiscovered.top / "ansible.cfg").exists()
