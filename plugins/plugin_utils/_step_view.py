@@ -36,6 +36,10 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._transfers imp
 
 #: The variable of the loop in which role carry_out includes the files of a round, and the folder of the steps
 ROUND_FILE, STEP_FOLDER = "__carry_out_part", "steps/"
+#: On a terminal, the first line takes its place.
+_PLACEHOLDER = "Asking the hosts ..."
+#: So many characters show that a message repeats another one. It may leave out the remedy at the end.
+_OPENING = 20
 PAUSE = ("ansible.builtin.pause", "ansible.legacy.pause", "pause")
 #: What a role says about its own work. Within a step, the line of that step says it.
 _OF_A_ROLE = (Part.PLAN, Part.ANSWER)
@@ -62,6 +66,12 @@ class Failure(t.NamedTuple):
     task: str
     message: str
     facts: list[str]
+    #: whether a module of this collection has reported it, so that a role may have expected it
+    has_code: bool
+
+    def is_replaced_by(self, host: str, message: str) -> bool:
+        """Return whether a later failure stands in its place."""
+        return self.has_code and not self.facts and self.host == host and self.message[:_OPENING] not in message
 
 
 class Shown(t.NamedTuple):
@@ -90,6 +100,7 @@ class StepView(Summarizer):
         self._failures: list[Failure] = []
         self._transfers = Transfers()
         self._has_printed = False
+        self._has_placeholder = os.isatty(1)
 
     # -- events --------------------------------------------------------------------------------------------------------
 
@@ -97,8 +108,9 @@ class StepView(Summarizer):
         """Somebody who watches should not wait for the time-outs of lost hosts before an empty screen."""
         super().v2_playbook_on_start(playbook)
         self._sign_of_life.begin(self._task)
-        if os.isatty(1):
-            self._print([f"{self._run.playbook}: reading the state of the hosts"])
+        if self._has_placeholder:
+            self._display.display(f"{_PLACEHOLDER}\r", newline=False, screen_only=True)
+            sys.stdout.flush()
 
     def v2_playbook_on_play_start(self, play: t.Any) -> None:
         """No step outlasts its play."""
@@ -164,9 +176,10 @@ class StepView(Summarizer):
         with self._lock:
             if host in self._steps:
                 self._end_step(host, is_done=False)
-            self.make_room()
+            self._end_line()
             # The run goes on, perhaps with a long clean-up. People want to know why.
             self._print_failures(repeated=(), failed=())
+            self.make_room()
             planned = self._plans[host]["round"]
             step = Step(terminal.as_text(planned["title"]), planned["after"]["position"], time.monotonic())
             self._steps[host] = self._open = step
@@ -232,7 +245,10 @@ class StepView(Summarizer):
     def _note_failure(self, result: t.Any) -> None:
         found, host = part(result, "result"), part(result, "host").name
         message = summary.plain(message_of(found))
-        self._failures.append(Failure(host, _place(result), _name(result), message, facts_of(found)))
+        # A role that answers an error of its own module with other words has said what that error means.
+        self._failures = [one for one in self._failures if not one.is_replaced_by(host, message)]
+        failure = Failure(host, _place(result), _name(result), message, facts_of(found), "error_code" in found)
+        self._failures.append(failure)
 
     def _print_failures(self, repeated: t.Collection[str], failed: t.Collection[str]) -> None:
         """Print what the failures add to the summary, and to each other. They are red if their host has failed."""
@@ -255,19 +271,22 @@ class StepView(Summarizer):
     def _print_summary(self, failed: t.Collection[str]) -> None:
         for host in list(self._steps):
             self._end_step(host, is_done=False)
+        self._end_line()
         repeated = summary.texts(self._run, failed)
         self._print_messages(repeated)
         self._print_failures(repeated, failed)
         if self._run.check or context.CLIARGS.get("diff"):
             self._print([row for line in summary.changes(self._run) for row in self._wrapped(line)])
         banner = summary.BANNER if self._has_printed else f"\n{summary.BANNER}"
-        self._print([banner], constants.COLOR_ERROR if failed else None)
-        self._print(summary.lines(self._run, failed))
+        self._print([banner, *summary.lines(self._run, failed)])
 
     def _wrapped(self, line: str) -> list[str]:
         return textwrap.wrap(line, self._run.columns, subsequent_indent="    ", break_on_hyphens=False)
 
     def _end_line(self) -> None:
+        if self._has_placeholder:
+            self._has_placeholder = False
+            self._display.display(f"{' ' * len(_PLACEHOLDER)}\r", newline=False, screen_only=True)
         if self._open:
             self._open = None
             self._display.display("", screen_only=True)

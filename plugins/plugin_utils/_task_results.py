@@ -49,8 +49,8 @@ def facts_of(found: Data) -> list[str]:
         return [line for one in items for line in facts_of(one)]
     facts = _reported(found)
     if "error_code" in found:
-        # The modules of this collection put all that people need into words. Their figures are for other tasks.
-        facts = {key: value for key, value in (found.get("details") or {}).items() if isinstance(value, str)}
+        # The modules of this collection put all else that people need into their message.
+        facts = {"output": (found.get("details") or {}).get("output_tail")}
     return _lines({key: value for key, value in facts.items() if key not in _IN_THE_MESSAGE and value})
 
 

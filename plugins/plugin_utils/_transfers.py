@@ -11,6 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report.formatting import size
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._store.brief import unpacked
 
 SHIP = "kmsops.fortanix_dsm.backup_ship"
 #: The modules that write their progress to the system log
@@ -21,8 +22,8 @@ class Transfers:
     """The sizes that the results of a run have named so far."""
 
     def __init__(self) -> None:
-        #: ID of a backup in the store -> bytes
-        self._stored: dict[str, int] = {}
+        #: the last list of the backups in the store
+        self._listed: t.Mapping[str, t.Any] = {}
         #: ID of the backup that the last plan restores
         self._restored = ""
         #: bytes that wait on the delivery hosts
@@ -31,7 +32,7 @@ class Transfers:
     def note(self, action: str, found: t.Mapping[str, t.Any]) -> None:
         """Note the result of a task."""
         if action == "kmsops.fortanix_dsm.backup_info":
-            self._stored.update({one["id"]: one.get("bytes") or 0 for one in found.get("backups") or ()})
+            self._listed = found
         elif action == "kmsops.fortanix_dsm.plan":
             self._restored = found.get("restores", {}).get("backup", {}).get("id", "")
         elif action == SHIP:
@@ -43,6 +44,10 @@ class Transfers:
         if task.action not in _TRANSFERRING or task.check_mode:
             return ""
         tag = task.action.rpartition(".")[2].replace("_", "-")
-        count = self._stored.get(self._restored) if "push" in task.args else self._waiting
+        count = self._bytes_to_restore() if "push" in task.args else self._waiting
         amount = f" ({size(count)})" if count and task.action == SHIP else ""
         return f"{amount}. Its progress, on the store: journalctl -f -t kmsops-{tag}"
+
+    def _bytes_to_restore(self) -> int:
+        backups = unpacked(self._listed).get("backups") or ()
+        return next((int(one["bytes"]) for one in backups if one["id"] == self._restored), 0)

@@ -114,6 +114,14 @@ def test_a_task_file_is_heard_and_its_failure_is_told_in_full(recovered: Site, s
     assert SECRET not in output and "None" not in output
 
 
+def test_a_run_that_waits_for_people_names_no_failed_task(recovered: Site, steps: None) -> None:
+    recovered.variables["dsm_open_service_steps"] = [{"by_hand": "Call the network team."}]
+    for _run in ("asks", "checks"):
+        played = recovered.play("fail_over", **OPEN)
+        assert "REDIRECT_BY_HAND" in played.summary, played.output
+        assert "Failed on" not in played.output and not RED.search(played.output)
+
+
 def test_a_failed_step_says_why_before_the_clean_up(prepared: Site, steps: None) -> None:
     prepared.fail("cluster_create", "dr1", "BUSY")
     output = plain(prepared.play("rehearse", dsm_rehearsal_host="dr1").output)
