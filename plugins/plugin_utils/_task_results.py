@@ -20,7 +20,7 @@ DEBUG = ("ansible.builtin.debug", "ansible.legacy.debug", "debug")
 #: Keys that only tell Ansible how a task has ended
 _STATUS = ("changed", "deprecations", "exception", "failed", "invocation", "skipped", "unreachable", "warnings")
 #: Keys of a failure that say the same as its message
-_IN_THE_MESSAGE = ("msg", "remedy", "reasons", "offers", "failed_when_result")
+_IN_THE_MESSAGE = ("msg", "remedy", "reasons", "offers", "censored", "failed_when_result")
 
 
 def part(result: t.Any, name: str) -> t.Any:
@@ -37,7 +37,8 @@ def message_of(found: Data) -> str:
     """Return what a failed result says, in a loop what its items say."""
     if items := _failed_items(found):
         return "\n".join(dict.fromkeys(message_of(one) for one in items))
-    message = found.get("msg") or found.get("stderr") or "failed without a message"
+    silence = "no_log hides what the task has said" if "censored" in found else "failed without a message"
+    message = found.get("msg") or found.get("stderr") or silence
     text = terminal.as_text(message)
     remedy = terminal.as_text(found.get("remedy") or "")
     return f"{text} What to do: {remedy}" if remedy and remedy not in text else text

@@ -155,6 +155,7 @@ def test_a_fresh_host_recovers_production_with_it(kit: Kit) -> None:
     for words in (["cluster_status"], ["fail_over", "-e", "dsm_confirm=dr1"]):
         code, output = recover(kit, *words)
         assert code == 0, output
+    assert "\nStep 1 of " in output and "TASK [" not in output
     assert kit.site.events("restored") == [("restored", "dr1")]
     opened_in = [Path(line) for line in (kit.site.top / "opened").read_text().splitlines()]
     assert len(opened_in) == 2 and not any(path.exists() for path in opened_in)

@@ -108,14 +108,14 @@ def test_a_task_file_is_heard_and_its_failure_is_told_in_full(recovered: Site, s
     assert played.code != 0 and RED.search(played.output), output
     said = "Call the network team.\ndsm_step.settings.pool: dsm\nPool east is next.\nPool west is next.\n"
     assert re.search(rf"dr1 \.\.\.\n{said}Step \d+ of \d+: .* stopped after ", output), output
-    assert "Failed on localhost: Log in\n" in output and "'no_log: true'" in output
+    assert "Failed on localhost: Log in\n  no_log hides" in output
     assert "Failed on localhost: Ask the balancer\n  assertion: dsm_step.settings.pool == 'other'\n" in output
     assert "It has no such pool." in played.summary
     assert SECRET not in output and "None" not in output
 
 
 def test_a_run_that_waits_for_people_names_no_failed_task(recovered: Site, steps: None) -> None:
-    recovered.variables["dsm_open_service_steps"] = [{"by_hand": "Call the network team."}]
+    recovered.variables["dsm_open_service_steps"] = [{"tasks": "by_hand"}]
     for _run in ("asks", "checks"):
         played = recovered.play("fail_over", **OPEN)
         assert "REDIRECT_BY_HAND" in played.summary, played.output
