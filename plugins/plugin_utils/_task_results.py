@@ -79,7 +79,7 @@ def _failed_items(found: Data) -> list[Data]:
 
 
 def _of_loop(found: Data) -> Data:
-    names = (found.get("ansible_loop_var"), found.get("ansible_index_var"))
+    names = (found.get("ansible_loop_var", ""), found.get("ansible_index_var", ""))
     return {name: found[name] for name in names if name in found}
 
 

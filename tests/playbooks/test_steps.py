@@ -122,6 +122,7 @@ def test_a_run_that_waits_for_people_names_no_failed_task(recovered: Site, steps
         assert "Failed on" not in played.output and not RED.search(played.output)
 
 
+@pytest.mark.slow(reason="plays a rehearsal and its clean-up")
 def test_a_failed_step_says_why_before_the_clean_up(prepared: Site, steps: None) -> None:
     prepared.fail("cluster_create", "dr1", "BUSY")
     output = plain(prepared.play("rehearse", dsm_rehearsal_host="dr1").output)
