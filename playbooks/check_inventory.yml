@@ -82,6 +82,7 @@
         cluster_id: "{{ hostvars[__dsm_store].dsm_cluster_id | default(omit, true) }}"
         events: false
         brief: true
+        catalogue: "{{ __dsm_needs_backups | default(false) }}"
       delegate_to: "{{ __dsm_store | default('localhost', true) }}"
       when: __dsm_store | length > 0
       run_once: true

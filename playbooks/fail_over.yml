@@ -9,6 +9,8 @@
     dsm_needed_variables:
       dsm_address: ["{{ __dsm_dr_host }}"]
     dsm_runs_on: ["{{ __dsm_dr_host }}"]
+    # The list of backups comes with the event log, which saves a call.
+    __dsm_needs_backups: true
 
 - name: Gather the state of all nodes
   ansible.builtin.import_playbook: private/observe.yml

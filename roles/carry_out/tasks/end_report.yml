@@ -10,8 +10,11 @@
     outcome: "{{ carry_out_reported.drill.sentence }}"
   when: carry_out_reported.drill.ended | default('', true) | length > 0
 
+# Clients do not wait for a page: a run that lets them in writes it afterwards.
 - name: Write the page of the drill or recovery
-  ansible.builtin.import_tasks: page.yml
-  when: carry_out_reported.drill.ended | default('', true) | length > 0
+  ansible.builtin.include_tasks: page.yml
+  when:
+    - carry_out_reported.drill.ended | default('', true) | length > 0
+    - carry_out_goal.goal != 'open'
   vars:
     __carry_out_document: "{{ carry_out_reported.drill }}"

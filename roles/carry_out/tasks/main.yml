@@ -134,3 +134,12 @@
     - name: Fail with the error of the step
       ansible.builtin.fail:
         msg: "{{ __carry_out_failure }}"
+  always:
+    - name: Write the page of a recovery that has no record of served clients
+      ansible.builtin.include_tasks: page.yml
+      when:
+        - carry_out_goal.goal == 'open'
+        - (carry_out_reported.drill | default({})).ended | default('', true) | length > 0
+        - __carry_out_served.drill is not defined
+      vars:
+        __carry_out_document: "{{ carry_out_reported.drill }}"
