@@ -70,7 +70,7 @@ Results of playbooks:
   NOT_RECORDED: The store has no complete record of this rehearsal or recovery.
   REDIRECT_BY_HAND: The run waits for people to redirect clients, and says what to change. Repeat it afterwards.
   REDIRECT_FAILED: A step that redirects clients has failed, or would fail.
-  REDIRECTION: Whether the task files that redirect clients worked when a rehearsal last tried them.
+  REDIRECTION: Whether the task files that redirect clients worked when a rehearsal last tried them, and what that left untried.
   SERVICE_UNREACHABLE: Clients were redirected, and the service does not respond where a client would ask.
   WATCHER_FAILED: The quorum watcher is installed, and its first run failed.
 
