@@ -34,6 +34,12 @@
         __dsm_just_observed: true
       register: __dsm_planned
 
+    - name: Show that production is silent, or delivers nothing
+      kmsops.fortanix_dsm.show:
+        standing: "{{ __dsm_planned.standing }}"
+        warning: "{{ [] if 'dsm_backup_now' | kmsops.fortanix_dsm._setting | bool else __dsm_planned.warning }}"
+      when: __dsm_planned.standing | length > 0 or __dsm_planned.warning | length > 0
+
     - name: Fail if something speaks against it
       kmsops.fortanix_dsm.refuse:
         reasons: "{{ __dsm_planned.refusals }}"

@@ -161,6 +161,7 @@ cluster_seen:
     - State of the cluster as reported on this host. V(null) without O(kubeconfig). C(nodes) with C(name), C(addresses),
       the label C(datacenter) and C(backend), whether its DSM pod is ready. C(ring) with C(address), C(code) and
       C(datacenter) of each node. Both are V(null) if unknown.
+    - C(guest) of a node is V(true) while it is a member only to be prepared as a DR node. New in version 0.4.0.
     - C(database) of a node has C(namespace), C(name) and C(ready) of the pod of its database, or is V(null).
     - C(problems) has the reasons why information is missing.
   returned: success

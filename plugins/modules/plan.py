@@ -282,6 +282,11 @@ restore_notes:
   returned: success
   type: list
   elements: str
+warning:
+  description: Private. The one of RV(notes) that people should read first, or an empty text.
+  returned: success
+  type: str
+  version_added: 0.4.0
 refusal_notes:
   description: Private data for the role C(carry_out).
   returned: success

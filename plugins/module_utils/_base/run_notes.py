@@ -37,7 +37,7 @@ class Message(t.NamedTuple):
 class Planned(t.NamedTuple):
     """What a plan gives to the summary, as the result ``summary`` of module ``plan``."""
 
-    #: Who serves clients. Only a disaster and a move have it.
+    #: The state that the run leaves: who serves clients in a disaster or a move, and who is a guest in a preparation
     standing: t.Sequence[str] = ()
     #: The same while the first step is under way, if that step changes it
     standing_meanwhile: t.Sequence[str] = ()

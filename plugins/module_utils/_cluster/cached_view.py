@@ -58,6 +58,7 @@ def cluster_seen(
                 "name": node.name,
                 "addresses": list(node.addresses),
                 "datacenter": node.datacenter,
+                "guest": node.guest,
                 "backend": _backend(node, pods),
                 "database": _database(node, pods),
             }

@@ -49,13 +49,19 @@ class Finding(enum.Enum):
     #: it may work, but could not be checked
     NOT_TRUSTED = enum.auto()
     NOT_LISTED = enum.auto()
+    GUEST = enum.auto()
     NO_ADDRESS = enum.auto()
     UNCLEAR = enum.auto()
 
     @property
     def is_unchecked(self) -> bool:
         """Whether a node with this finding may well work."""
-        return self in (Finding.NOT_TRUSTED, Finding.NOT_LISTED, Finding.NO_ADDRESS, Finding.UNCLEAR)
+        return self.is_unlisted or self in (Finding.NOT_TRUSTED, Finding.NO_ADDRESS, Finding.UNCLEAR)
+
+    @property
+    def is_unlisted(self) -> bool:
+        """Whether the inventory does not have the node among the members."""
+        return self in (Finding.NOT_LISTED, Finding.GUEST)
 
 
 class DatabasePod(t.NamedTuple):
@@ -218,6 +224,7 @@ class _KubeNode(t.NamedTuple):
     label: str
     backend: bool | None  # whether it is ready
     database_pod: DatabasePod | None
+    is_guest: bool = False
 
 
 def _kubernetes(results: t.Mapping[str, Result]) -> dict[str, _KubeNode]:
@@ -231,6 +238,7 @@ def _kubernetes(results: t.Mapping[str, Result]) -> dict[str, _KubeNode]:
                     str(node["datacenter"] or ""),
                     node.get("backend"),
                     DatabasePod(**node["database"]) if node.get("database") else None,
+                    bool(node.get("guest")),
                 )
                 for node in nodes
             }
@@ -266,12 +274,12 @@ def _not_listed(name: str, seen: _KubeNode, database: _Database) -> Node:
         name,
         datacenter=seen.label,
         works=UNKNOWN,
-        why="not in the inventory, so it was not checked",
+        why="a guest, so it was not checked" if seen.is_guest else "not in the inventory, so it was not checked",
         label=seen.label,
         ring=database.datacenter,
         code=database.code,
         kube=name,
-        finding=Finding.NOT_LISTED,
+        finding=Finding.GUEST if seen.is_guest else Finding.NOT_LISTED,
     )
 
 

@@ -97,6 +97,11 @@ def _not_listed(nodes: t.Sequence[Node]) -> Advice:
     return Advice(cause, f"Add {named(nodes)} to dsm_nodes in the inventory, then run cluster_status again.")
 
 
+def _guests(nodes: t.Sequence[Node]) -> Advice:
+    """The planner has the next step, because it knows the names in the inventory."""
+    return Advice(f"{subject(nodes, 'has joined as a DR node', 'have joined as DR nodes')}, and not left again.", "")
+
+
 def _no_address(nodes: t.Sequence[Node]) -> Advice:
     return Advice(
         f"{named(nodes)} could not be checked: dsm_address is missing, or points to other nodes as well.",
@@ -118,6 +123,7 @@ _EXPLANATIONS: dict[Finding, t.Callable[[t.Sequence[Node]], Advice]] = {
     Finding.API_SILENT: _api_silent,
     Finding.NOT_TRUSTED: _not_trusted,
     Finding.NOT_LISTED: _not_listed,
+    Finding.GUEST: _guests,
     Finding.NO_ADDRESS: _no_address,
     Finding.UNCLEAR: _unclear,
 }

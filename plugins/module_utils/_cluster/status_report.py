@@ -84,7 +84,7 @@ def advice(found: Status, urgent: str = "", alone: bool = False) -> tuple[str, s
     steps = [connection.following, urgent, "" if following == _NOTHING else following]
     cause = f"{connection.cause} {cause}".strip()
     following = " ".join(filter(None, steps)) or _NOTHING
-    listed = [node for node in found.nodes if node.finding is not Finding.NOT_LISTED]
+    listed = [node for node in found.nodes if not node.finding.is_unlisted]
     stopped = [node for node in listed if node.mislabelled and node.code.startswith("D")]
     if not stopped:
         return cause, following

@@ -13,11 +13,12 @@ from __future__ import annotations
 import shlex
 import typing as t
 
-from .._base.playbooks import YOUR_NAME, command
+from .._base.playbooks import YOUR_NAME, command, prepare
 from .overview import ABANDONED, BEGUN, CALLED_OFF, RECOVERED, REPLACED, Overview, Seen
 from .reports import Result
 from .second_cluster import alarm
 from .site import RECOVERY
+from .standing import describe_guest
 
 _DECLARE = command("declare_production", dsm_attested_by=YOUR_NAME)
 _SEE_ABOVE = "Deal with the other cluster first, as described above."
@@ -303,6 +304,9 @@ class _Adviser:
             return Advice(urgent=f"Finish the failover ({'; '.join(undone)}): {finish}")
         if correction := self._overview.correction:
             return Advice(urgent=f"Clients do not use this cluster. What to do: {correction}.")
+        if guests := self._overview.guests:
+            finish = f"Unless a run is still on it, finish its preparation: {prepare(guests[0])}"
+            return Advice(urgent=f"{describe_guest(guests[0])} {finish}")
         return Advice()
 
     def _growth(self) -> Advice | None:

@@ -17,7 +17,7 @@ from .planner import plan
 from .reports import Reports, Result, endpoints_in
 from .rules.goal_rules import hosts_of_recoveries
 from .site import NONE, RECOVERING, RECOVERY, Cluster, Site, Stage
-from .site_facts import current_recovery, is_abandoned, production_works, was_taken_back
+from .site_facts import current_recovery, is_abandoned, list_guests, production_works, was_taken_back
 from .steps.host_steps import LIFT_ISOLATION
 from .steps.service_steps import ENABLE_BACKUPS, REDIRECT
 
@@ -67,6 +67,7 @@ class Overview(t.NamedTuple):
     restarted: t.Sequence[str]  # hosts of a lost production on which a recovery was begun
     kept: t.Sequence[str]  # lines about the copies of wiped databases
     may_join: t.Sequence[str] = ()  # silent hosts, while a recovered production is too small
+    guests: t.Sequence[str] = ()  # hosts whose preparation has left them in production
 
     def as_result(self) -> dict[str, t.Any]:
         """Return it as a module can."""
@@ -105,6 +106,7 @@ def overview(site: Site, hosts: t.Sequence[Host], reports: Reports) -> Overview:
         moving_to=list(site.move.hosts) if site.move else [],
         can_join=_can_join(site),
         may_join=sorted(site.silent) if _is_too_small(site) else [],
+        guests=list_guests(site),
         correction=elsewhere[0].remedy.text if elsewhere else "",
         store=site.store is not None,
         restarted=[] if site.production_cluster() else restarted,

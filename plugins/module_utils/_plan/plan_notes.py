@@ -13,7 +13,7 @@ from .plan_types import Goal, Plan, Step
 from .remedies import Action, Remedy
 from .rules.setup_rules import goes_without_backups, how_to_enable_backups
 from .site import NO_MAJORITY, Site, Stage
-from .site_facts import current_recovery, lacks_last_backup, store_takes_backups
+from .site_facts import current_recovery, has_last_backup, lacks_last_backup, store_takes_backups
 from .steps.host_steps import RESET
 from .steps.member_steps import JOIN, JOIN_AS_GUEST
 from .steps.recovery_steps import CHECK_KEYS, CREATE, RESTORE
@@ -49,10 +49,18 @@ def about_a_step(goal: Goal, step: Step, site: Site) -> list[str]:
     if step.kind is CREATE:
         return recovery_config.notes(step.host, site)
     if step.kind is RESET and holds_last_writes(step.host, goal, site) and not goal.accepts("WRITES_MISSING"):
-        return [f"The former production has no last backup yet. Keep its other nodes until it has: {_SAVE_FORMER}"]
+        return _about_the_last_backup(step, site)
     if step.kind in (JOIN, JOIN_AS_GUEST):
         return [f"With Secure Node Join, a system administrator has to approve {step.host} while it joins."]
     return []
+
+
+def _about_the_last_backup(reset: Step, site: Site) -> list[str]:
+    """Return the note for a host of a former production. If it has an earlier last backup, the refusal says so."""
+    former = site.cluster_on(reset.host)
+    if former and has_last_backup(former, site):
+        return []
+    return [f"The former production has no last backup yet. Keep its other nodes until it has: {_SAVE_FORMER}"]
 
 
 def warning(goal: Goal, planned: Plan, site: Site) -> str:
@@ -61,7 +69,12 @@ def warning(goal: Goal, planned: Plan, site: Site) -> str:
         return f"{two_clusters} {_backups_are_left_out(goal, site)}".strip()
     if planned.refusals:
         return _former_is_not_saved(goal, site) or _majority_moves_at_once(goal, site)
-    return is_not_saved(goal, planned, site) or _no_backups_are_made(goal, site) or _majority_moves_at_once(goal, site)
+    return (
+        is_not_saved(goal, planned, site)
+        or _no_backups_are_made(goal, site)
+        or _majority_moves_at_once(goal, site)
+        or _deliveries_have_stopped(goal, site)
+    )
 
 
 def before_first_backup(goal: Goal, planned: Plan) -> str:
@@ -74,6 +87,24 @@ def before_first_backup(goal: Goal, planned: Plan) -> str:
         "If the destination is lost, change dsm_recovery_backup and dsm_recovery_sources. "
         f"Repair what has failed, then: {Remedy(Action.OPEN, goal.host).text}"
     )
+
+
+def about_accepting(planned: Plan) -> list[str]:
+    """Return the warning that accepting the refusals of a plan leads to a wipe."""
+    against_wipes = [refusal for refusal in planned.refusals if refusal.wipes and not refusal.is_hard]
+    hosts = dict.fromkeys(refusal.step.host for refusal in against_wipes if refusal.step)
+    return [f"If you accept or confirm what follows, this run wipes {', '.join(hosts)}."] if hosts else []
+
+
+def _deliveries_have_stopped(goal: Goal, site: Site) -> str:
+    """Return the warning for people who ship, while the newest backup is too old and nothing waits."""
+    production = site.production_with_quorum()
+    if goal.kind != "ship" or not production or site.unshipped != ():
+        return ""
+    backups = [backup for backup in site.backups if backup.cluster == production.name]
+    if not backups or not all(backup.is_old for backup in backups):
+        return ""
+    return f"DSM has delivered no backup since {backups[-1].taken_text}. What to do: {Remedy(Action.CHECK_JOB).text}"
 
 
 def _production_is_alive(goal: Goal, site: Site) -> str:

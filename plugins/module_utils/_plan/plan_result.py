@@ -17,6 +17,7 @@ from .observed import observed
 from .observed_backups import Times
 from .observed_cluster import ThisRun
 from .overview import overview
+from .plan_notes import about_accepting
 from .plan_summary import for_the_summary
 from .plan_types import Goal, Plan, Refusal, Step
 from .planner import expected_after, plan
@@ -129,13 +130,15 @@ def _for_people(run: Run, planned: Plan) -> Data:
     if run.given.restore_needs_secrets:
         warnings.append(last_copies.warn_of_secrets(run.goal, planned, run.site))
     notes = [note for note in (*warnings, *planned.notes) if note]
+    wipes = about_accepting(planned)
     is_a_move = bool(run.goal.hosts and planned.steps)
     return {
         "notes": notes,
         "restore_notes": summary.restore_notes,
-        "refusal_notes": [note for note in (*warnings, *summary.restore_notes, *summary.notes) if note],
+        "refusal_notes": [note for note in (*warnings, *summary.restore_notes, *summary.notes, *wipes) if note],
         "outline": plan_wording.lines(planned._replace(refusals=()), run.site) if is_a_move else notes,
         "alarm": summary.alarm,
+        "warning": planned.warning,
         "lines": plan_wording.lines(planned, run.site),
         "answer": answer,
         "standing": list(summary.standing),

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from .._base.playbooks import command
+from .._base.playbooks import HOST, command
 from .._base.run_notes import Planned
 from . import move_wording, plan_notes, plan_wording
 from .copies import ENOUGH
@@ -16,14 +16,19 @@ from .plan_types import Goal, Plan
 from .remedies import Action, Remedy
 from .run_facts import Run
 from .site import Cluster, Site, Stage
-from .site_facts import current_recovery, production_works
-from .standing import data_of, hosts_of, standing
+from .site_facts import current_recovery, is_production_silent, list_guests, production_works
+from .standing import data_of, describe_guest, hosts_of, standing
 from .steps.host_steps import LIFT_ISOLATION
+from .steps.member_steps import JOIN_AS_GUEST, REMOVE
 from .steps.service_steps import REDIRECT
 
 #: The goals of a disaster or a move
 _ABOUT_CLIENTS = frozenset({"fail_over", "open", "expand", "abort", "declare", "move"})
 _WHAT_IS_LEFT = f"Next: see what is left until production is protected again: {command('report_readiness')}"
+_CARRY_ON = (
+    "If production is lost, carry on even if shipping fails. This shows which backup a failover restores: "
+    + command("fail_over", "--check", dsm_confirm=HOST)
+)
 
 
 def for_the_summary(run: Run, planned: Plan, answer: list[str]) -> Planned:
@@ -38,8 +43,8 @@ def for_the_summary(run: Run, planned: Plan, answer: list[str]) -> Planned:
     is_a_result = is_reached and not run.given.check_mode
     left_out = (*plan_notes.about_silent_hosts(site), *planned.restore_notes)
     return Planned(
-        standing=standing(site, run.log, run.given.store) if is_about_clients or goal.kind == "status" else [],
-        standing_meanwhile=_while_clients_are_let_in(goal, planned),
+        standing=_standing(run),
+        standing_meanwhile=_standing_meanwhile(goal, planned),
         alarm=move_wording.alarm(goal, site, planned) or plan_notes.before_first_backup(goal, planned),
         warning=planned.warning,
         loss="" if planned.refusals else plan_notes.is_not_saved(goal, planned, site),
@@ -53,9 +58,24 @@ def for_the_summary(run: Run, planned: Plan, answer: list[str]) -> Planned:
     )
 
 
-def _while_clients_are_let_in(goal: Goal, planned: Plan) -> list[str]:
-    lets_them_in = goal.kind == "open" and bool(planned.steps) and planned.steps[0].kind in (LIFT_ISOLATION, REDIRECT)
-    return [f"Some clients may reach {goal.host} already. Their redirection is not complete."] if lets_them_in else []
+def _standing(run: Run) -> list[str]:
+    """Return the state that the run leaves if it ends now. A shipment only tells it in a disaster."""
+    if run.goal.kind == "prepare":
+        return [describe_guest(host) for host in list_guests(run.site)]
+    if run.goal.kind == "ship" and is_production_silent(run.site):
+        return [*standing(run.site, run.log, run.given.store), _CARRY_ON]
+    is_told = run.goal.kind in _ABOUT_CLIENTS or run.goal.kind == "status"
+    return standing(run.site, run.log, run.given.store) if is_told else []
+
+
+def _standing_meanwhile(goal: Goal, planned: Plan) -> list[str]:
+    """Return the state that the run leaves if it ends during its next step, if that step changes it."""
+    step = planned.steps[0].kind if planned.steps else None
+    if goal.kind == "open" and step in (LIFT_ISOLATION, REDIRECT):
+        return [f"Some clients may reach {goal.host} already. Their redirection is not complete."]
+    if goal.kind == "prepare" and step in (JOIN_AS_GUEST, REMOVE):
+        return [f"{goal.host} may be a member of production, and count towards the quorum."]
+    return []
 
 
 # -- the result --------------------------------------------------------------------------------------------------------

@@ -62,6 +62,7 @@ class Action(enum.Enum):
     )
     ABORT_ON_SPARE = _RUN + "abort_recovery -e dsm_dr_host={hosts} -e dsm_confirm={hosts} " + ATTESTED
     BACK_UP = _RUN + "ship_backups -e dsm_backup_now=true"
+    CHECK_JOB = "check the backup job of DSM and its password on the delivery host, then start a backup: " + BACK_UP
     CONFIGURE_BACKUP = _RUN + "configure_backup"
     DECLARE = (
         "take {hosts} and the other nodes of its cluster out of the service name. Only if clients are to stay there, "
@@ -98,6 +99,10 @@ class Action(enum.Enum):
         _RUN + "prepare_dr_node -e dsm_confirm={hosts} " + ATTESTED
     )
     SAVE_FORMER = _RUN + "save_former_production"
+    SAVE_FORMER_APART = (
+        "start {hosts} where no client reaches the old site, and save it. Switch them off again before you repeat this "
+        "run: " + SAVE_FORMER
+    )
     SHIP = _RUN + "ship_backups"
     SHIP_FIRST = (f"copy it to the store: {_RUN}ship_backups. Then ", _AGAIN)
     SHIP_AND_KEEP = (
@@ -194,6 +199,7 @@ class Action(enum.Enum):
 
 
 _STARTS_HOSTS = (
+    Action.SAVE_FORMER_APART,
     Action.START,
     Action.START_APART,
     Action.START_FORMER,

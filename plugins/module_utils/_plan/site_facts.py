@@ -46,6 +46,20 @@ def production_works(site: Site) -> bool:
     return bool(site.production_with_quorum() or writing_out_of_reach(site))
 
 
+def is_production_silent(site: Site) -> bool:
+    """Return whether the records name a production, and neither SSH nor the API of any member responds."""
+    members = site.production().members
+    return bool(members) and not site.production_cluster() and members.isdisjoint(site.api_responds)
+
+
+def list_guests(site: Site) -> list[str]:
+    """Return the hosts that have joined a working production to be prepared, and have not left it again."""
+    production = site.production_with_quorum()
+    if not production:
+        return []
+    return [host for host in site.hosts_with(production.name) if site.nodes[host].name in production.guests]
+
+
 # -- recoveries --------------------------------------------------------------------------------------------------------
 
 

@@ -32,6 +32,11 @@ def standing(site: Site, log: EventLog, store: str) -> list[str]:
     return list(filter(None, lines))
 
 
+def describe_guest(host: str) -> str:
+    """Return the state in which an unfinished preparation leaves its host."""
+    return f"{host} is still a member of production, and counts towards the quorum."
+
+
 def hosts_of(nodes: t.Iterable[str], site: Site) -> str:
     """Return nodes as the inventory calls them, as far as they have told."""
     hosts = {node.name: host for host, node in reversed(site.nodes.items())}

@@ -105,6 +105,7 @@ class Surroundings:
             "labels": labels,
             "datacenters": wanted,
             "stores": dict(inventory.stores),
+            "has_shipped_all": self._site.unshipped == (),
             "delivers": self._production.makes_backups,
             "is_configured": self._is_configured(members),
             "to_enable_backups": self._to_enable_backups(self._production),

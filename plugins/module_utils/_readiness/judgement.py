@@ -17,6 +17,7 @@ from .._base.playbooks import YOUR_NAME, command, option, prepare, rehearse
 from .._plan.backups import certainty, newest_first, why_not_on
 from .._plan.observed import remembered
 from .._plan.observed_backups import Times
+from .._plan.remedies import Action, Remedy
 from .._plan.requests import rotation_problems
 from .._plan.site import Backup, Site
 from .._report.formatting import between, count, duration, when
@@ -188,9 +189,16 @@ def _clock_facts(known: Situation) -> list[Fact]:
     return [Fact("CLOCK_SKEW", known.cluster_id, AT_RISK, OBSERVED, message, remedy)]
 
 
+def _how_to_get_a_backup(known: Situation) -> str:
+    """Return the remedy for backups that are too old. Shipping only helps if one waits, or may."""
+    if known.surroundings.get("has_shipped_all"):
+        return f"No backup waits to be shipped, so {Remedy(Action.CHECK_JOB).text}"
+    return command("ship_backups")
+
+
 def _backup_facts(known: Situation, best: dr_nodes.Candidate | None, lost: int | None) -> list[Fact]:
     """Return facts about how much data a recovery would lose now, and about problems of the newest backup."""
-    ship = command("ship_backups")
+    ship = _how_to_get_a_backup(known)
     found = [
         Fact(problem.code, known.cluster_id, AT_RISK, OBSERVED, f"backups are late: {problem.message}", ship)
         for problem in known.late

@@ -24,7 +24,7 @@ from ..goal_facts import (
 from ..plan_types import DATA_LOSS, DELAY, Goal, Refusal, Risk, Step, joined
 from ..remedies import Action, Remedy, in_words
 from ..site import NO_MAJORITY, NOT_RESTORED, RECOVERING, RECOVERY, UNACCEPTED, Cluster, Node, Site, Stage
-from ..site_facts import reached_by_clients, writing_out_of_reach
+from ..site_facts import has_last_backup, reached_by_clients, writing_out_of_reach
 from .shared_refusals import allow_last_backup, bring_back, bring_back_former, keep_restored_by_hand
 
 
@@ -237,8 +237,17 @@ def last_writes_are_saved(goal: Goal, step: Step, site: Site) -> t.Iterator[Refu
         remedy = allow_last_backup(site)
     else:
         why = f"the former production has no majority for a last backup: {loss}"
-        remedy = bring_back_former(former, site)
+        remedy = _save_former(goal, former, site)
     yield Refusal("WRITES_MISSING", former.name, why, remedy, DATA_LOSS)
+
+
+def _save_former(goal: Goal, former: Cluster, site: Site) -> Remedy:
+    """Return how a former production gets a last backup. A failover cannot take it: it needs the other nodes off."""
+    remedy = bring_back_former(former, site)
+    if not goal.is_failover or remedy.action is not Action.START_FORMER:
+        return remedy
+    first = "if no client has reached it since, accept this. Otherwise " if has_last_backup(former, site) else ""
+    return remedy._replace(action=Action.SAVE_FORMER_APART, first=first)
 
 
 def _last_saved(former: Cluster, site: Site) -> str:

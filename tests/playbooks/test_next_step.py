@@ -1,0 +1,77 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""After an ordinary failure, the summary names the state, and its first command changes that state."""
+
+from __future__ import annotations
+
+from guide_site import SCP_PASSWORD, GuideSite
+from playbook_site import NODES, Played
+
+DAY = 86400
+STILL_A_MEMBER = "dr1 is still a member of production, and counts towards the quorum."
+
+
+def first_command(played: Played) -> str:
+    lines = (line.strip() for line in played.summary_lines)
+    return next(line for line in lines if line.startswith("ansible-playbook ")).replace("YOUR-NAME", "Ada")
+
+
+def test_a_failed_preparation_and_the_status_lead_the_guest_out_of_production(site: GuideSite) -> None:
+    site.world.hosts["landing"].scp_password = "expired"
+    failed = site.play("prepare_dr_node", dsm_confirm="dr1")
+    assert failed.code != 0 and failed.summary.startswith(STILL_A_MEMBER), failed.summary
+
+    site.world.hosts["landing"].scp_password = SCP_PASSWORD
+    status = site.play("cluster_status")
+    assert STILL_A_MEMBER in status.summary and "dsm_nodes" not in status.summary, status.summary
+    finished = site.paste(first_command(status))
+    assert finished.code == 0 and site.cluster_on("dr1") == "", finished.output
+    assert "still a member" not in finished.summary
+
+
+def test_shipping_and_readiness_name_a_backup_job_that_has_stopped(prepared: GuideSite) -> None:
+    prepared.wait(4 * DAY)
+    shipped = prepared.play("ship_backups")
+    assert shipped.code == 0 and "DSM has delivered no backup since" in shipped.summary, shipped.summary
+    report = prepared.play("report_readiness")
+    assert "check the backup job of DSM" in report.summary, report.summary
+    assert first_command(report) == first_command(shipped)
+
+    repaired = prepared.paste(first_command(report))
+    assert repaired.code == 0 and "New backups at the sources: 1 of" in repaired.summary, repaired.summary
+    assert "delivered no backup" not in repaired.summary
+
+
+def test_readiness_says_to_ship_while_a_backup_waits(prepared: GuideSite) -> None:
+    prepared.wait(4 * DAY)
+    prepared.deliver_scheduled("waiting")
+    assert first_command(prepared.play("report_readiness")).endswith(".ship_backups")
+
+
+def test_shipping_leads_on_to_the_failover_only_if_production_is_silent(prepared: GuideSite) -> None:
+    prepared.world.hosts["landing"].alive = False
+    assert "fail_over" not in prepared.play("ship_backups").summary
+
+    prepared.lose_production()
+    played = prepared.play("ship_backups")
+    assert played.code != 0 and played.summary.startswith("No cluster is seen to serve clients."), played.summary
+    assert first_command(played).endswith(".fail_over -e dsm_confirm=dr1 --check")
+
+
+def test_keys_of_a_saved_former_production_are_restored_with_its_other_nodes_off(prepared: GuideSite) -> None:
+    assert prepared.write("late key")
+    prepared.lose_production()
+    assert prepared.play("fail_over", dsm_confirm="dr1", dsm_open_service=True, dsm_accepted_by="Ada").code == 0
+    prepared.groups.update(dsm_nodes=["dr1"], dsm_home_nodes=list(NODES), dsm_dr_nodes=["dc1-n1"])
+    prepared.bring_production_back()
+    assert prepared.play("save_former_production").code == 0
+    pinned = max(path.name for path in prepared.file("store1", "/srv/dsm-store").glob("*/backups/0*"))
+    prepared.world.hosts["dc2-n1"].alive = prepared.world.hosts["dc3-n1"].alive = False
+
+    refused = prepared.play("fail_over", dsm_confirm="dc1-n1", dsm_backup_id=pinned, dsm_attested_by="Ada")
+    assert "this run wipes dc1-n1." in refused.summary and "no last backup yet" not in refused.summary, refused.summary
+    assert "if no client has reached it since, accept this" in refused.summary
+    (accepting,) = (line.strip() for line in refused.summary_lines if ".fail_over " in line)
+    assert prepared.paste(accepting).code == 0
+    assert "late key" in prepared.world.clusters[prepared.cluster_on("dc1-n1")].keys
+    assert prepared.served_by() == prepared.cluster_on("dr1")
