@@ -73,6 +73,7 @@ import glob
 import inspect
 import os
 import pwd
+import re
 import shlex
 import sys
 import typing as t
@@ -85,6 +86,8 @@ from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._sftp import c
 
 #: The copy of ``confined_server`` in ``.ssh``, which its user can read whatever the modes of other directories are
 SERVER = "kmsops-sftp.py"
+#: The options with which people limit a key further than ``restrict`` does
+_LIMITS = re.compile(rb'(?i)(?:^|[\s,])((?:from|expiry-time)="[^"]*")')
 
 
 def find_user(name: str) -> pwd.struct_passwd:
@@ -167,11 +170,18 @@ def compose_line(shell: Shell, server: str) -> bytes:
     return os.fsencode(line)
 
 
+def keep_limits(line: bytes, replaced: t.Iterable[bytes]) -> bytes:
+    """Return a line with the addresses and the expiry that people have given to the first one that it replaces."""
+    limits = next(filter(None, map(_LIMITS.findall, replaced)), [])
+    return b",".join([*limits, line])
+
+
 def is_replaced(line: bytes, shell: Shell) -> bool:
     """Return whether a line is an earlier form of this access. A temporary key leaves other uses of that key alone."""
     has_key = set(shell.params["public_key"].encode().split()[:2]) <= set(line.split())
     is_temporary = line.startswith((b"restrict,expiry-time=", b'restrict,command="internal-sftp" '))
-    return has_key and (is_temporary or bool(shell.params["readable"]))
+    is_comment = line.lstrip().startswith(b"#")
+    return has_key and not is_comment and (is_temporary or bool(shell.params["readable"]))
 
 
 def update_key(shell: Shell) -> bool:
@@ -181,6 +191,8 @@ def update_key(shell: Shell) -> bool:
     path, server = os.path.join(directory, "authorized_keys"), os.path.join(directory, SERVER)
     wanted = [compose_line(shell, server)] if shell.params["state"] == "present" else []
     before = read_lines(path)
+    if shell.params["readable"]:
+        wanted = [keep_limits(line, (old for old in before if is_replaced(old, shell))) for line in wanted]
     after = [line for line in before if line in wanted or not is_replaced(line, shell)]
     after += [line for line in wanted if line not in after]
     is_server_needed = any(SERVER.encode() in line for line in after)

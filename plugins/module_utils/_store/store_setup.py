@@ -41,7 +41,9 @@ _ACCOUNT = re.compile(r"[a-z_][a-z0-9_-]{0,31}")
 _DIRECTORY = re.compile(r"(/[A-Za-z0-9_][A-Za-z0-9._-]*){2,}")
 _PUBLIC_KEY = re.compile(r"(ssh-ed25519|ssh-rsa|ecdsa-sha2-[a-z0-9-]+|sk-[a-z0-9@.-]+) [A-Za-z0-9+/]+=*( [^\n]*)?$")
 #: The line of a store that may read all files of its user, and the key in it
-_UNCONFINED = re.compile(r'(?m)^restrict,command="internal-sftp -R" ([\w@.-]+ [\w+/=]+ kmsops pull from [\w.:-]+)$')
+_UNCONFINED = re.compile(
+    r'(?m)^[^#\n]*\bcommand="internal-sftp -R"[^\n]*? ([\w@.-]+ [\w+/=]+ kmsops pull from [\w.:-]+)[ \t\r]*$'
+)
 _INCLUDE = re.compile(r"(?mi)^\s*Include\s+(\S+\s+)*/etc/ssh/sshd_config\.d/\*\.conf")
 
 

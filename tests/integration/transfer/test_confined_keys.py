@@ -103,6 +103,15 @@ def test_a_store_is_replicated_and_repaired_with_confined_keys(site: Site, host:
     assert site.verdicts() == ["ok"]
 
 
+@pytest.mark.parametrize(("address", "is_let_in"), [("127.0.0.0/8", True), ("192.0.2.7,192.0.2.8", False)])
+def test_a_limit_that_people_have_put_on_a_key_stays(host: Host, tmp_path: Path, address: str, is_let_in: bool) -> None:
+    host.keys.write_text(f'restrict,from="{address}",command="internal-sftp -R" {host.public_key}\n')
+    assert host.grant(readable=tmp_path) and not host.grant(readable=tmp_path)
+    assert "internal-sftp" not in host.keys.read_text()
+    with contextlib.nullcontext() if is_let_in else pytest.raises(paramiko.AuthenticationException), host.log_in():
+        pass
+
+
 def test_the_key_of_another_store_reads_nothing_else_and_writes_nothing(host: Host, tmp_path: Path) -> None:
     store, secret = tmp_path / "store", tmp_path / "store-keys" / "secret"
     for file in (secret, store / "backup", store / ".ssh" / "key"):

@@ -137,6 +137,12 @@ CASES = {
     "a second store is let in": ({"second": True, "authorized_keys": of(""), "access": [{"changed": False}]}, [], []),
     "a second store has an outdated line": ({"second": True, "access": [{"changed": True}]}, ["let_in"], []),
     "another store reads all files": ({"keys_of_root": told(LINE)}, ["confine"], []),
+    "it does so from one address": (
+        {"keys_of_root": told(f'from="192.0.2.7" {LINE}'.replace(" ", ",", 1))},
+        ["confine"],
+        [],
+    ),
+    "its line is a comment": ({"keys_of_root": told(f"# {LINE}")}, [], []),
     "another team reads all files": ({"keys_of_root": told(LINE.replace("kmsops", "rsync"))}, [], []),
     "another store pulls deliveries as root": (
         {"keys_of_root": told(LINE), "deliveries": [{**LANDING, "name": "store", "user": "root"}]},
