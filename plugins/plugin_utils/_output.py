@@ -35,6 +35,11 @@ def is_of_the_collection(playbook: t.Any) -> bool:
     return os.path.dirname(os.path.realpath(file_of(playbook))) == _PLAYBOOKS
 
 
+def is_in_the_collection(path: str) -> bool:
+    """Return whether a file belongs to a playbook or a role of the collection."""
+    return os.path.realpath(path).startswith((f"{_PLAYBOOKS}/", f"{os.path.dirname(_PLAYBOOKS)}/roles/"))
+
+
 def is_steps() -> bool:
     """Return whether ``steps`` is the stdout callback."""
     return _stdout_callbacks()[:1] == [STEPS]

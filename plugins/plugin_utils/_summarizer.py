@@ -19,7 +19,7 @@ from ansible.parsing.splitter import parse_kv
 
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import summary, terminal
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.offers import offers_in
-from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.run_notes import Message, Planned, Run
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base.run_notes import Message, Part, Planned, Run
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils import _output
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._sign_of_life import SignOfLife
 from ansible_collections.kmsops.fortanix_dsm.plugins.plugin_utils._task_results import (
@@ -136,6 +136,8 @@ class Summarizer:
             if offers := offers_in(one):
                 self._run.offers[summary.plain(terminal.as_text(one["msg"]))] = offers
         self._note_response(result)
+        if ignore_errors:
+            self._note_ignored_failure(result)
         if PREFLIGHT in str(part(result, "task").get_path()):
             self._run.is_in_a_step = False
         if part(result, "task").action.endswith(KEEP_COPIES):
@@ -186,6 +188,16 @@ class Summarizer:
 
     def _say_alive(self, line: str) -> None:
         _output.tell(line)
+
+    def _note_ignored_failure(self, result: t.Any) -> None:
+        """Warn of a failure in a task file of the site. The collection's own tasks say what theirs mean."""
+        task = part(result, "task")
+        place = str(task.get_path())
+        if self._run.own_file or _output.is_in_the_collection(place):
+            return
+        said = summary.plain(message_of(part(result, "result")))
+        warning = f"The task '{task.get_name()}' has failed, and its file ignores that: {said}"
+        self._run.shown.setdefault(Message(Part.WARNING, place), {})[host_of(result)] = warning.split("\n")
 
     def _note_variables(self, given: t.Mapping[str, t.Any], loader: t.Any) -> None:
         """Note each ``-e`` option. ``given``: what Ansible has made of all of them."""

@@ -43,6 +43,9 @@ TASK_FILE = """
   no_log: true
 - kmsops.fortanix_dsm.show: {msg: "{{ dsm_step.settings.token }}"}
   no_log: true
+- name: Switch the second balancer
+  ansible.builtin.fail: {msg: It is busy.}
+  ignore_errors: true
 - block:
     - name: Log in
       ansible.builtin.fail: {msg: "{{ dsm_step.settings.token }}"}
@@ -111,6 +114,7 @@ def test_a_task_file_is_heard_and_its_failure_is_told_in_full(recovered: Site, s
     assert "Failed on localhost: Log in\n  no_log hides" in output
     assert "Failed on localhost: Ask the balancer\n  assertion: dsm_step.settings.pool == 'other'\n" in output
     assert "It has no such pool." in played.summary
+    assert "The task 'Switch the second balancer' has failed, and its file ignores that: It is busy." in played.summary
     assert SECRET not in output and "None" not in output
 
 
