@@ -132,6 +132,7 @@ def collect_planner_input(task_vars: Variables, settings: Settings, params: Vari
     recovery = _recovery_backups.of_plan(task_vars, settings, params["host"] or "", store, reports["cluster_info"])
     closed_secrets = _find_closed_secrets(params["host"] or "", settings)
     restore_needs_secrets = any("{secrets}" in str(given.get("dsm_restore_steps")) for given in known.values())
+    redirections = [given.get(AWAY_STEPS) for given in command_sources]
     return {
         "hosts": described,
         "reports": reports,
@@ -153,6 +154,7 @@ def collect_planner_input(task_vars: Variables, settings: Settings, params: Vari
             "recovery_directories": list(recovery.directories),
             "recovery_destination": recovery.destination,
             "recovery_pulls": list(recovery.pulls),
+            "redirections": sorted({site_tasks.digest_steps(steps) for steps in redirections if steps}),
         },
         "has_key": _is_set(CANARY, command_sources),
         "has_secrets": restore_needs_secrets and not closed_secrets,

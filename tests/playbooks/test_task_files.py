@@ -89,6 +89,11 @@ def test_a_rehearsal_tries_the_file_and_readiness_says_when_it_worked(prepared: 
     assert "the redirection failed when it was tried on" in readiness and "It last worked on" in readiness
     assert "has expired" not in readiness
 
+    prepared.variables["dsm_open_service_steps"] = [
+        {"tasks": "haproxy", "settings": {"hosts": ["lb"], "backend": "dsm"}}
+    ]
+    assert "Untried: the redirection of clients" in prepared.play("report_readiness").summary
+
 
 def test_people_are_told_what_to_change_and_the_repeated_run_goes_on(recovered: Site) -> None:
     recovered.variables["dsm_open_service_steps"] = [{"tasks": "by_hand", "settings": {"note": "Quote DR-1"}}]

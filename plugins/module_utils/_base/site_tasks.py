@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+import hashlib
+import json
 import typing as t
 
 from . import names
@@ -43,6 +45,7 @@ class Findings(t.TypedDict):
 
 
 _AWS_LOGIN = ("access_key", "secret_key", "session_token", "endpoint_url")
+_SECRET = ("key_secret", *_AWS_LOGIN)
 READY = {
     "nsupdate": Ready(
         ("server", "key_name", "key_secret"),
@@ -88,6 +91,20 @@ def kind_of(step: Given) -> t.Literal["command", "tasks", "hand"]:
 def with_tasks(steps: t.Any) -> list[Given]:
     """Return those steps of a variable that name a task file."""
     return [step for step in listed(steps) if step.get("tasks")]
+
+
+def digest_steps(steps: t.Any) -> str:
+    """Return a checksum that shows whether the steps of a variable have changed since they were tried.
+
+    Records are shared, so it leaves out all that may be secret: commands, keys, and the values for people's own files.
+    """
+    outline = []
+    for step in listed(steps):
+        name, settings = str(step.get("tasks") or ""), step.get("settings")
+        given = settings if isinstance(settings, t.Mapping) else {}
+        public = given.keys() - _SECRET if name in READY else ()
+        outline.append([name, {str(key): str(value) if key in public else "" for key, value in given.items()}])
+    return hashlib.sha256(json.dumps(outline, sort_keys=True).encode()).hexdigest()[:16]
 
 
 def has_commands(steps: t.Any) -> bool:

@@ -49,6 +49,7 @@ class InventoryInput(InventoryGroups):
     recovery_directories: list[str]
     recovery_destination: str
     recovery_pulls: list[str]
+    redirections: list[str]
 
 
 class People(t.TypedDict):

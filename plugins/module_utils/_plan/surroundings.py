@@ -34,6 +34,7 @@ class Inventory(t.NamedTuple):
     recovery_directories: t.Sequence[str] = ()  # on the store, to which a restored cluster would deliver
     recovery_destination: str = ""  # the account, host and directory that it would deliver to
     recovery_pulls: t.Sequence[str] = ()  # the same for its sources on other hosts than the store
+    redirections: t.Sequence[str] = ()  # checksums of dsm_open_service_steps, which may differ between hosts
 
 
 class Surroundings:
@@ -114,6 +115,7 @@ class Surroundings:
             "recovery_directories": list(inventory.recovery_directories) if self._site.store else [],
             "recovery_destination": inventory.recovery_destination,
             "recovery_pulls": list(inventory.recovery_pulls),
+            "redirections": list(inventory.redirections),
             "unsaved": sorted(name for cluster in former for name in cluster.up),
         }
 

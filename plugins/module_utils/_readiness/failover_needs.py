@@ -119,9 +119,13 @@ def _last_success(known: Situation, host: StandBy, step: str) -> str | None:
 
 def _redirection(known: Situation) -> Need:
     what = "The redirection of clients"
-    facts = [fact for fact in redirection.facts(known.drills) if fact.source != UNKNOWN]
+    checksums = known.surroundings.get("redirections", ())
+    facts = [fact for fact in redirection.facts(known.drills, checksums) if fact.source != UNKNOWN]
     if not facts:
-        return Need(what, UNTRIED, "A rehearsal tries task files. No run can try a command, or what people do.")
+        note = (
+            "No rehearsal has tried the present steps. It tries task files, but no command, and nothing that people do."
+        )
+        return Need(what, UNTRIED, note, None, "the redirection of clients")
     tries = (drill.get("redirection") or {} for drill in known.drills)
     worked_at = max((str(one["tried_at"]) for one in tries if one and not one["problem"]), default=None)
     if wrong := [fact for fact in facts if fact.state != GOOD]:

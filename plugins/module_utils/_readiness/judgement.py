@@ -133,7 +133,7 @@ def _facts(
     facts += [
         *_recovery_facts(known, recovery, opening),
         *_drill_facts(known),
-        *redirection.facts(known.drills),
+        *redirection.facts(known.drills, known.surroundings.get("redirections", ())),
         *delivery_tries.facts(known),
         *_site_facts(known),
         *_spare_facts(known, best),

@@ -19,12 +19,13 @@ Estimate = t.Tuple[t.Optional[int], t.Optional[int], str]
 _WORKED = "the task files that redirect clients run in check mode without an error"
 _FAILED = "that clients can be redirected: "
 _NO_TRY = "that clients can be redirected: the last rehearsal had no task file, and none can try a command or people"
+_CHANGED = "that clients can be redirected: dsm_open_service_steps has changed since the last rehearsal"
 
 
 def tried(drill: Result, now: float, problem: str, findings: Result) -> dict[str, t.Any]:
     """Return the record of a rehearsal with that try. Its result is about the keys, and stays as it is.
 
-    :param findings: as :class:`_base.site_tasks.Findings`, or empty
+    :param findings: as :class:`_base.site_tasks.Findings` with the ``checksums`` of the steps, or empty
     """
     problem = " ".join(problem.split()).rstrip(".")
     untried = [_not_tried(claim) for claim in findings.get("untried") or ()]
@@ -37,6 +38,7 @@ def tried(drill: Result, now: float, problem: str, findings: Result) -> dict[str
             "problem": problem,
             "warnings": list(findings.get("warnings") or ()),
             "untried": untried,
+            "checksums": list(findings.get("checksums") or ()),
             "ttl": int(findings.get("ttl") or 0),
         },
         "proved": proved if problem else [*proved, _WORKED],
@@ -44,19 +46,31 @@ def tried(drill: Result, now: float, problem: str, findings: Result) -> dict[str
     }
 
 
-def facts(drills: t.Sequence[Result]) -> list[Fact]:
-    """Return the facts about the try of the last rehearsal that has passed. Only a failure lowers the verdict.
+def facts(drills: t.Sequence[Result], checksums: t.Collection[str] = ()) -> list[Fact]:
+    """Return the facts about the last try of the present steps. Only a failure lowers the verdict.
 
     :param drills: oldest first
+    :param checksums: of the steps in the inventory; empty if they are unknown
     """
     passed = _passed_rehearsals(drills)
     if not passed:
         return []
-    last, node = passed[-1].get("redirection"), str(passed[-1]["node"])
-    if not last:
-        return [Fact("REDIRECTION", node, GOOD, UNKNOWN, _not_tried(_NO_TRY))]
+    relevant = [drill for drill in passed if _has_tried(drill, checksums, is_last=drill is passed[-1])]
+    if not relevant:
+        claim = _CHANGED if passed[-1].get("redirection") else _NO_TRY
+        return [Fact("REDIRECTION", str(passed[-1]["node"]), GOOD, UNKNOWN, _not_tried(claim))]
+    last, node = relevant[-1]["redirection"], str(relevant[-1]["node"])
     left_open = [*last.get("warnings", ()), *last.get("untried", ())]
-    return [_judge_try(passed), *(Fact("REDIRECTION", node, GOOD, UNKNOWN, message) for message in left_open)]
+    verdict = _judge_try(passed[: passed.index(relevant[-1]) + 1])
+    return [verdict, *(Fact("REDIRECTION", node, GOOD, UNKNOWN, message) for message in left_open)]
+
+
+def _has_tried(drill: Result, checksums: t.Collection[str], is_last: bool) -> bool:
+    """Return whether a rehearsal has tried these steps. Without checksums to compare, only the last one counts."""
+    if not drill.get("redirection"):
+        return False
+    recorded = set(drill["redirection"].get("checksums") or ())
+    return not recorded.isdisjoint(checksums) if recorded and checksums else is_last
 
 
 def _not_tried(claim: str) -> str:

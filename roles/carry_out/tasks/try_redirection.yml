@@ -10,7 +10,9 @@
     id: "{{ carry_out_reported.drill.id }}"
     state: redirected
     problem: "{{ __carry_out_trial_record | default('the run has ended while it tried that, perhaps because a host was unreachable.') }}"
-    findings: "{{ __carry_out_findings | default({}) | kmsops.fortanix_dsm._merge_findings }}"
+    findings: >-
+      {{ __carry_out_findings | default({}) | kmsops.fortanix_dsm._merge_findings
+         | combine({'checksums': carry_out_plan.around.facts.redirections | default([])}) }}
   delegate_to: "{{ __carry_out_store_host }}"
 
 - name: Try the redirection without moving a client

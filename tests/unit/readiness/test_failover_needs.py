@@ -83,7 +83,9 @@ def test_only_another_outcome_is_news() -> None:
 def test_a_record_of_an_earlier_release_counts_as_untried() -> None:
     report = judge()
     assert report["verdict"] == "ready" and need(report, "The delivery")["result"] == "untried"
-    assert "Untried: the delivery to dsm_recovery_backup." in readiness_wording.lines([report])
+    assert "Untried: the redirection of clients, the delivery to dsm_recovery_backup." in readiness_wording.lines(
+        [report]
+    )
     assert "no run can try it" in page.page(report).partition("What a failover needs")[2]
 
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._base import site_tasks
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness import judgement, redirection
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._readiness.situation import Situation
 from ansible_collections.kmsops.fortanix_dsm.plugins.module_utils._report import page
@@ -57,3 +58,19 @@ def test_a_record_of_an_earlier_release_still_counts() -> None:
     old = {**PASSED, "redirection": {"tried_at": "2027-01-15T07:10:00Z", "problem": ""}}
     assert [fact.source for fact in redirection.facts([old])] == ["proved"]
     assert judged(old)["recovery_time"]["high"] == 500
+
+
+def test_a_try_counts_for_as_long_as_the_steps_are_the_same() -> None:
+    failed = redirection.tried(PASSED, NOW, "refused", {"checksums": ["old"]})
+    assert [fact.state for fact in redirection.facts([failed, PASSED], ["old"])] == ["at_risk"]
+    (fact,) = redirection.facts([redirection.tried(PASSED, NOW, "", {"checksums": ["old"]})], ["new"])
+    assert fact.source == "unknown" and "has changed" in fact.message
+
+
+def test_the_checksum_of_steps_has_their_settings_but_no_secret() -> None:
+    def digest(tasks: str, **settings: Any) -> str:
+        return site_tasks.digest_steps([{"tasks": tasks, "settings": settings}])
+
+    assert digest("nsupdate", server="a", key_secret="1") == digest("nsupdate", key_secret="2", server="a")
+    assert digest("nsupdate", server="a") != digest("nsupdate", server="b")
+    assert digest("own.yml", token="1") == digest("own.yml", token="2") != digest("own.yml", tokn="1")
