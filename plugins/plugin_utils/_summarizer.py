@@ -196,7 +196,7 @@ class Summarizer:
         if self._run.own_file or _output.is_in_the_collection(place):
             return
         said = summary.plain(message_of(part(result, "result")))
-        warning = f"The task '{task.get_name()}' has failed, and its file ignores that: {said}"
+        warning = f"The task '{task.name or task.action}' has failed, and its file ignores that: {said}"
         self._run.shown.setdefault(Message(Part.WARNING, place), {})[host_of(result)] = warning.split("\n")
 
     def _note_variables(self, given: t.Mapping[str, t.Any], loader: t.Any) -> None:
