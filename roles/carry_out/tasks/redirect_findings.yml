@@ -10,6 +10,6 @@
 - name: Show what the redirection leaves open
   kmsops.fortanix_dsm.show:
     warning: "{{ __carry_out_all_findings.warnings }}"
-    outcome: "{{ __carry_out_all_findings.untried | map('regex_replace', '^(.+)$', 'Not tried: \\1.') | list }}"
+    msg: "{{ __carry_out_all_findings.untried | map('regex_replace', '^(.+)$', 'Not tried: \\1.') | list }}"
   vars:
     __carry_out_all_findings: "{{ __carry_out_findings | kmsops.fortanix_dsm._merge_findings }}"

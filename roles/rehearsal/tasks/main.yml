@@ -104,5 +104,5 @@
 
 - name: Show that the redirection is untried
   kmsops.fortanix_dsm.show:
-    outcome: "Not tried: that clients can be redirected. A rehearsal tries task files, but no command, and nothing that people do by hand."
+    msg: "Not tried: that clients can be redirected. A rehearsal tries task files, but no command, and nothing that people do by hand."
   when: carry_out_plan.around.redirection | length == 0 and not ansible_check_mode
