@@ -127,7 +127,7 @@ def test_without_dpkg_and_flock_the_commands_of_the_packages_are_enough(machine:
     packages = " ".join(re.findall(r"(?m)^FOR_\w+ := (.*)", makefile)).split()
     names = ["ssh", "ssh_keygen", "sftp", "sshd", "openssl", "gpg", "ip", "ps", "pgrep", "java"]
     names += ["chromium", "curl", "promtool", "git", "shellcheck", "gcc", "rclone"]
-    names += ["haproxy", "iptables", "lz4", "named", "nft", "zstd"]
+    names += ["haproxy", "iptables", "keepalived", "lz4", "named", "nft", "zstd"]
     done = machine("requirements/system", *packages, bare=True, **dict.fromkeys(names, "exit 0"))
     assert "gnupg" in packages
     assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
