@@ -184,34 +184,43 @@ def is_replaced(line: bytes, shell: Shell) -> bool:
     return has_key and not is_comment and (is_temporary or bool(shell.params["readable"]))
 
 
+def revise_lines(lines: list[bytes], shell: Shell, server: str) -> list[bytes]:
+    """Return the lines of ``authorized_keys`` with or without that of the store. All others stay."""
+    if shell.params["state"] == "absent":
+        return [line for line in lines if not is_replaced(line, shell)]
+    wanted = compose_line(shell, server)
+    if shell.params["readable"]:
+        wanted = keep_limits(wanted, (line for line in lines if is_replaced(line, shell)))
+    kept = [line for line in lines if line == wanted or not is_replaced(line, shell)]
+    return kept if wanted in kept else [*kept, wanted]
+
+
 def update_key(shell: Shell) -> bool:
-    """Add or remove the line of the store and its server, leave all other lines, and return whether that changes."""
+    """Add or remove the line of the store and its server, and return whether that changes anything."""
     user = find_user(shell.params["user"])
     directory = os.path.join(user.pw_dir, ".ssh")
     path, server = os.path.join(directory, "authorized_keys"), os.path.join(directory, SERVER)
-    wanted = [compose_line(shell, server)] if shell.params["state"] == "present" else []
     before = read_lines(path)
-    if shell.params["readable"]:
-        wanted = [keep_limits(line, (old for old in before if is_replaced(old, shell))) for line in wanted]
-    after = [line for line in before if line in wanted or not is_replaced(line, shell)]
-    after += [line for line in wanted if line not in after]
+    after = revise_lines(before, shell, server)
     is_server_needed = any(SERVER.encode() in line for line in after)
     source = inspect.getsource(confined_server).encode() if is_server_needed else None
     is_server_right = notes.read_file(server) == source
+    is_changed = after != before or not is_server_right
     if shell.check_mode:
-        return after != before or not is_server_right
-    if wanted:
+        return is_changed
+    if shell.params["state"] == "present":
         give_directory(directory, user)
-    if wanted and shell.params["staging"]:
-        give_directory(shell.params["staging"], user)
-        note_key_file(path)
+        if shell.params["staging"]:
+            give_directory(shell.params["staging"], user)
+            note_key_file(path)
+    # The server is there for as long as a line names it.
     if source and not is_server_right:
         files.write_atomic(server, source, owner=user.pw_uid)
     if after != before:
         files.write_atomic(os.path.realpath(path), join_lines(after), owner=user.pw_uid)
     if not source and not is_server_right:
         files.remove(server)
-    return after != before or not is_server_right
+    return is_changed
 
 
 def body(shell: Shell) -> Outcome:
