@@ -29,6 +29,7 @@ from site_playbook import watch
 
 #: Variables that the guide names for some sites only, or for jobs that a recovery does not need
 OPTIONAL = {
+    "dsm_isolation_allow",
     "dsm_audit_backup",
     "dsm_backup_max_age",
     "dsm_backup_source",
