@@ -44,5 +44,6 @@ build_ignore:
   - lab
   - molecule
   - requirements
+  - simulator
   - tests
   - "*.tar.gz"

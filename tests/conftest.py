@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Makes the collection and the lab's packages importable from a flat checkout in any directory.
+"""Makes the collection, the simulator and the lab's packages importable from a flat checkout in any directory.
 
 It also keeps tests away from the directory in which the collection notes the state of a node.
 """
@@ -35,6 +35,6 @@ _namespace("ansible_collections.kmsops", None)
 _namespace("ansible_collections.kmsops.fortanix_dsm", ROOT)
 _namespace("explore", ROOT / "tests" / "explore")
 _namespace("model", ROOT / "tests" / "model")
-for directory in (ROOT / "lab", ROOT / "lab" / "standin", ROOT / "tests" / "support"):
+for directory in (ROOT / "lab", ROOT / "lab" / "standin", ROOT / "tests" / "support", ROOT / "simulator"):
     sys.path.insert(0, str(directory))
 sys.addaudithook(_protect_node_state)

@@ -69,7 +69,7 @@ def run(site: Site, wrapper: Path, **variables: Any) -> tuple[Played, Path]:
     program.write_text(
         f"#!{sys.executable}\nimport os, sys\n"
         f"arguments = [*sys.argv[1:-1], os.path.abspath(sys.argv[-1])]\nos.chdir({str(site.top)!r})\n"
-        f"os.execv(sys.executable, [sys.executable, {str(ROOT / 'tests/support/site_playbook.py')!r}, *arguments])\n"
+        f"os.execv(sys.executable, [sys.executable, {str(ROOT / 'simulator/site_playbook.py')!r}, *arguments])\n"
     )
     program.chmod(0o755)
 

@@ -18,7 +18,7 @@ from guide_site import BACKUP, RECOVERY_PASSWORD, VAULT_PASSWORD
 from playbook_site import API_KEY, NODES, STORE, Played, Site, opened
 from tarballs import unpack_tarball
 
-SUPPORT = Path(__file__).resolve().parents[1] / "support"
+SIMULATOR = Path(__file__).resolve().parents[2] / "simulator"
 PASSWORD = "correct horse battery staple"
 CANARY = "canary-0f7a2b"
 KEY = f"-----BEGIN OPENSSH PRIVATE KEY-----\n{CANARY}\n-----END OPENSSH PRIVATE KEY-----\n"
@@ -118,7 +118,7 @@ if "ansible.cli.playbook" in sys.orig_argv:
     program = os.environ["DSM_KIT_OPENED"] + "/files" + os.getcwd() + "/firewall"
     if os.system(program) != 0:
         os._exit(99)
-    sys.path.append({str(SUPPORT)!r})
+    sys.path.append({str(SIMULATOR)!r})
     import site_playbook
 
     site_playbook.simulate()

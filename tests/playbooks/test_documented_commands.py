@@ -121,7 +121,7 @@ def test_after_ctrl_c_the_same_command_continues(site: Site) -> None:
     site.prepare()
     with subprocess.Popen(
         # Jobs in the background of a shell ignore SIGINT.
-        ["env", "--default-signal=INT", sys.executable, "-u", str(ROOT / "tests/support/site_playbook.py"), *words],
+        ["env", "--default-signal=INT", sys.executable, "-u", str(ROOT / "simulator/site_playbook.py"), *words],
         cwd=site.top,
         env=site.environment(),
         stdin=subprocess.DEVNULL,

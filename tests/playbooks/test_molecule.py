@@ -45,9 +45,7 @@ def set_up_project(site: GuideSite) -> None:
     for command, program in (("ansible-playbook", "site_playbook.py"), ("ansible", "site_adhoc.py")):
         script = site.top / "bin" / command
         real = f'[ "$1" != --version ] || exec {BIN}/{command} --version'
-        script.write_text(
-            f'#!/bin/sh\n{real}\ncd {site.top}\nexec {sys.executable} {ROOT}/tests/support/{program} "$@"\n'
-        )
+        script.write_text(f'#!/bin/sh\n{real}\ncd {site.top}\nexec {sys.executable} {ROOT}/simulator/{program} "$@"\n')
         script.chmod(0o755)
     (site.top / "ansible.cfg").write_text("[defaults]\nvault_password_file = vault-password\n")
     site.vault_is_open = False

@@ -26,7 +26,7 @@ MOST_SECONDS = 600.0
 #: Runs ``ansible-playbook`` on the simulated site, and records the variables of each run.
 PLAYBOOK = """#!/bin/sh
 { echo ---; cat ../env/extravars; } >>'%(top)s/started'
-cd '%(top)s' && exec '%(python)s' '%(support)s/site_playbook.py' "$@"
+cd '%(top)s' && exec '%(python)s' '%(simulator)s/site_playbook.py' "$@"
 """
 
 
@@ -40,7 +40,7 @@ def test_each_loss_of_quorum_starts_cluster_status_once(tmp_path: Path) -> None:
     site.prepare()
     command = tmp_path / "bin" / "ansible-playbook"
     command.parent.mkdir()
-    command.write_text(PLAYBOOK % {"top": site.top, "python": sys.executable, "support": ROOT / "tests" / "support"})
+    command.write_text(PLAYBOOK % {"top": site.top, "python": sys.executable, "simulator": ROOT / "simulator"})
     command.chmod(0o755)
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = free.getsockname()[1]

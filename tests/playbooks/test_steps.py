@@ -158,7 +158,7 @@ def test_json_stays_json_and_people_read_standard_error(site: Site) -> None:
     add_callback(site, "document", JSON)
     (site.top / "ansible.cfg").write_text("[defaults]\ncallback_plugins = callbacks\nstdout_callback = document\n")
     site.prepare()
-    program = Path(__file__).parents[1] / "support" / "site_playbook.py"
+    program = Path(__file__).parents[2] / "simulator" / "site_playbook.py"
     argv = [sys.executable, str(program), "-i", site.inventory, "kmsops.fortanix_dsm.simulate_quorum"]
     done = subprocess.run(
         argv, cwd=site.top, env=site.environment(), input="", capture_output=True, text=True, check=False

@@ -45,7 +45,7 @@ class HeldRun:
             self._process = subprocess.Popen(
                 [sys.executable, "-c", HELD_PLAYBOOK, module, str(theirs.fileno()), *arguments],
                 cwd=site.top,
-                env={**site.environment(), "PYTHONPATH": str(ROOT / "tests" / "support")},
+                env={**site.environment(), "PYTHONPATH": str(ROOT / "simulator")},
                 pass_fds=[theirs.fileno()],
                 stdin=subprocess.DEVNULL,
                 stdout=log,

@@ -33,7 +33,7 @@ REPLACED = {
 PROGRAMS = f"""
 kubectl() {{ echo {shlex.quote(SECRETS)}; }}
 ansible-vault() {{ {shlex.join([sys.executable, "-m", "ansible.cli.vault"])} "$@"; }}
-ansible() {{ {shlex.join([sys.executable, str(ROOT / "tests/support/site_adhoc.py")])} "$@"; }}
+ansible() {{ {shlex.join([sys.executable, str(ROOT / "simulator/site_adhoc.py")])} "$@"; }}
 """
 RECOVER = "env -i PATH=/usr/bin:/bin recovery-kit/recover.sh"
 OPEN_VAULT = f"--vault-password-file {PASSWORD_FILE}"
@@ -41,7 +41,7 @@ ON_THE_SIMULATED_SITE = f"""
 import sys
 
 if "ansible.cli.playbook" in sys.orig_argv:
-    sys.path.append({str(ROOT / "tests/support")!r})
+    sys.path.append({str(ROOT / "simulator")!r})
     import site_playbook
 
     site_playbook.simulate()

@@ -16,7 +16,7 @@ import pytest
 import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
-FOLDERS = (".ci", "awx", "bench", "lab", "molecule", "playbooks", "plugins", "requirements", "roles", "tests")
+FOLDERS = ".ci awx bench lab molecule playbooks plugins requirements roles simulator tests"
 
 
 def is_python_program(path: Path) -> bool:
@@ -30,7 +30,7 @@ def is_python_program(path: Path) -> bool:
 def test_ruff_reads_every_python_program() -> None:
     pytest.importorskip("ruff", reason="the environments of make compat have no linters")
     programs = set()
-    for folder in FOLDERS:
+    for folder in FOLDERS.split():
         programs.update(str(path) for path in (ROOT / folder).rglob("*") if is_python_program(path))
     command = [sys.executable, "-m", "ruff", "check", "--no-cache", "--show-files"]
     read = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout.splitlines()

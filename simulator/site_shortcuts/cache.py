@@ -15,7 +15,7 @@ from typing import Any
 
 from . import RELEASE
 
-DIRECTORY = Path(__file__).resolve().parents[3] / "build" / "site-cache" / f"{RELEASE}-{sys.hexversion:x}"
+DIRECTORY = Path(__file__).resolve().parents[2] / "build" / "site-cache" / f"{RELEASE}-{sys.hexversion:x}"
 
 
 class Cache:
