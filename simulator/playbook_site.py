@@ -274,6 +274,10 @@ class World:
     delivers_as_configured: bool = False
     #: number of the backups that runs have started, which gives them their names
     backups_started: int = 0
+    #: what DSM's backup job does: it ``works``, is ``off``, or delivers files that are ``empty``
+    backup_job: str = "works"
+    #: what the command that redirects clients does: it ``works``, ``fails``, or succeeds and is ``idle``
+    redirection: str = "works"
 
     def let_pass(self, seconds: float) -> None:
         """Let DSM go on starting. Only waiting counts, so that no story depends on the speed of this machine."""
@@ -329,9 +333,16 @@ class World:
             return False
         directory = top / "hosts" / there.name / scp["path"].strip("/")
         is_walled_off = node.isolated and there.production != node.production
-        if is_walled_off or not directory.is_dir():
+        if is_walled_off or not directory.is_dir() or there.free_bytes == 0:
             return False
-        deliver(cluster, node.release, directory / name, self.now() + there.clock_ahead)
+        job = self.backup_job if node.production else "works"
+        if job == "off":
+            return False
+        now = self.now() + there.clock_ahead
+        deliver(cluster, node.release, directory / name, now)
+        if job == "empty":
+            (directory / name).write_bytes(b"")
+            os.utime(directory / name, (now, now))
         return True
 
     def found(self) -> str:

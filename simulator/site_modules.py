@@ -697,6 +697,8 @@ def command(world: World, argv: Sequence[str]) -> str:
         node, datacenter = words[:2]
         next(one for one in world.clusters.values() if node in one.nodes).datacenters[node] = datacenter
         world.hosts[node].database = True
+    elif program == "lead" and world.redirection != "works":
+        return ""
     elif program == "lead":
         node = world.host_at(words[0])
         assert node, f"clients cannot be led to {words[0]}"
@@ -922,7 +924,7 @@ def execute(
             looks = args["argv"][1:2] == ["-"]
             said = built(args) if builds else looked(world, args) if looks else command(world, args["argv"])
             is_missing = "/missing" in args["argv"][-1] or ("sdkms-cluster" in args["argv"][-1] and not here.has_dsm)
-            complains = called == "complain"
+            complains = called == "complain" or (called == "lead" and world.redirection == "fails")
             return {
                 "cmd": args["argv"],
                 "invocation": {"module_args": args},

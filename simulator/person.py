@@ -1,0 +1,99 @@
+# SPDX-FileCopyrightText: The kmsops.fortanix_dsm contributors
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Does on the simulated site what a summary asks of a person, and nothing else.
+
+He does not know what has happened. So words that ask for something that would not help leave the site as it is.
+"""
+
+from __future__ import annotations
+
+import copy
+import re
+from collections.abc import Callable, Iterator
+from functools import partial
+
+import failures
+from guide_site import LANDING, GuideSite
+from playbook_site import NODES
+
+#: Yields what it does, in words. It gets the sentence that asks for that.
+Action = Callable[[GuideSite, str], Iterator[str]]
+
+
+def do_as_asked(site: GuideSite, text: str, lost: frozenset[str] = frozenset()) -> list[str]:
+    """Do what a text asks for, and return in words what has changed.
+
+    :param lost: hosts that nobody can start or repair
+    """
+    done: list[str] = []
+    for words, action in _REQUESTS:
+        for request in re.finditer(words, " ".join(text.split()), re.IGNORECASE):
+            asked = " ".join(word for word in request[0].split() if word.strip(",.:;") not in lost)
+            done += action(site, asked)
+    return done
+
+
+def _list_hosts(site: GuideSite, text: str) -> list[str]:
+    """Return the hosts that a text names, by name or by address."""
+    words = {word.strip(".") for word in re.findall(r"[\w.-]+", text)}
+    return [name for name, host in site.world.hosts.items() if {name, host.address} & words]
+
+
+def _change(site: GuideSite, change: failures.Change, told: str) -> Iterator[str]:
+    """Make a change, and yield its words if anything is different afterwards."""
+
+    def describe() -> object:
+        files = sorted((site.top / "hosts" / LANDING).rglob("*"))
+        return copy.deepcopy((site.world, site.variables, site.hostvars, getattr(site, "vault", None), files))
+
+    before = describe()
+    change(site)
+    if describe() != before:
+        yield told
+
+
+def _do(change: failures.Change, told: str) -> Action:
+    return lambda site, _asked: _change(site, change, told)
+
+
+def _do_to_hosts(change: Callable[[str, GuideSite], None], told: str) -> Action:
+    """Return an action on each host that the request names."""
+
+    def act(site: GuideSite, asked: str) -> Iterator[str]:
+        for name in _list_hosts(site, asked):
+            yield from _change(site, partial(change, name), told.format(name))
+
+    return act
+
+
+def _switch_off_production(site: GuideSite, _asked: str) -> Iterator[str]:
+    return _SWITCH_OFF(site, " ".join(NODES))
+
+
+def _install_release(site: GuideSite, asked: str) -> Iterator[str]:
+    release = asked.split()[2]
+    for name in _list_hosts(site, asked):
+        yield from _change(site, lambda site, name=name: site.upgrade(release, name), f"installed {release} on {name}")
+
+
+def _enter_serial(name: str, site: GuideSite) -> None:
+    site.enter_serial(name)
+
+
+_SWITCH_OFF = _do_to_hosts(failures.switch_off, "switched off {}")
+_HOSTS = r"(?:[\w.-]*\w(?:, | and )?)+"
+#: The words of a request, and what he does then
+_REQUESTS: tuple[tuple[str, Action], ...] = (
+    (r"ssh \S+ sudo poweroff", _SWITCH_OFF),
+    (r"switch (the )?old production off|the old production is off", _switch_off_production),
+    (rf"\bstart (or repair )?{_HOSTS}", _do_to_hosts(failures.switch_on, "started {}")),
+    (r"\bon \S+, see why its database is down", _do_to_hosts(failures.start_database, "repaired the database of {}")),
+    (rf"install DSM \S+ on {_HOSTS}", _install_release),
+    (r"repair the disk of \S+|free space on \S+", _do_to_hosts(failures.free_disk, "freed space on {}")),
+    (r"dsm_serial of \S+", _do_to_hosts(_enter_serial, "entered the serial number of {}")),
+    (r"check the backup job", _do(failures.repair_backup_job, "repaired the backup job")),
+    (r"repair its disk", _do(failures.free_store, "repaired the disk of the store")),
+    (r"check dsm_api_key|check the API key", _do(failures.enter_api_key, "put the new API key into the vault")),
+    (r"set dsm_api_ca", _do(failures.enter_authority, "entered the new CA")),
+    (r"when that is repaired", _do(failures.repair_redirection, "repaired the redirection")),
+)
