@@ -124,6 +124,12 @@ def damage_backup_job(site: GuideSite) -> None:
     site.world.backup_job = "empty"
 
 
+def delete_empty_backups(site: GuideSite) -> None:
+    for delivery in site.deliveries():
+        if not delivery.stat().st_size:
+            delivery.unlink()
+
+
 def change_delivery_password(site: GuideSite) -> None:
     site.world.hosts[LANDING].scp_password = "changed"
 

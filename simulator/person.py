@@ -43,8 +43,9 @@ def _change(site: GuideSite, change: failures.Change, told: str) -> Iterator[str
     """Make a change, and yield its words if anything is different afterwards."""
 
     def describe() -> object:
-        files = sorted((site.top / "hosts" / LANDING).rglob("*"))
-        return copy.deepcopy((site.world, site.variables, site.hostvars, getattr(site, "vault", None), files))
+        world, files = site.world, sorted(site.file(LANDING, "/").rglob("*"))
+        switches = (world.backup_job, world.redirection, world.store_read_only)
+        return copy.deepcopy((world.hosts, switches, site.variables, site.hostvars, getattr(site, "vault", {}), files))
 
     before = describe()
     change(site)
@@ -87,12 +88,15 @@ _REQUESTS: tuple[tuple[str, Action], ...] = (
     (r"ssh \S+ sudo poweroff", _SWITCH_OFF),
     (r"switch (the )?old production off|the old production is off", _switch_off_production),
     (rf"\bstart (or repair )?{_HOSTS}", _do_to_hosts(failures.switch_on, "started {}")),
+    (r"no response from [^:]+: [^:]+: start what is down", _do_to_hosts(failures.switch_on, "started {}")),
     (r"\bon \S+, see why its database is down", _do_to_hosts(failures.start_database, "repaired the database of {}")),
     (rf"install DSM \S+ on {_HOSTS}", _install_release),
     (r"repair the disk of \S+|free space on \S+", _do_to_hosts(failures.free_disk, "freed space on {}")),
     (r"dsm_serial of \S+", _do_to_hosts(_enter_serial, "entered the serial number of {}")),
     (r"check the backup job", _do(failures.repair_backup_job, "repaired the backup job")),
-    (r"repair its disk", _do(failures.free_store, "repaired the disk of the store")),
+    (r"delete the empty backup", _do(failures.delete_empty_backups, "deleted the empty backup")),
+    (r"check the path of the source", _do(failures.create_delivery_account, "created the directory for deliveries")),
+    (r"repair its disk|repair the disk of (the )?store", _do(failures.free_store, "repaired the disk of the store")),
     (r"check dsm_api_key|check the API key", _do(failures.enter_api_key, "put the new API key into the vault")),
     (r"set dsm_api_ca", _do(failures.enter_authority, "entered the new CA")),
     (r"when that is repaired", _do(failures.repair_redirection, "repaired the redirection")),

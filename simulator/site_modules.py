@@ -92,7 +92,7 @@ OWN = re.compile("/(data|etc|home|mnt|opt|root|run|srv|var)(/|$)")
 SHARED = (str(TOP), str(ROOT), sys.prefix, sys.base_prefix)
 OURS = sorted(path.stem for path in (ROOT / "plugins" / "modules").glob("*.py"))
 TABLES = "Keyspace: public\n\t\tTable: keys\n\t\tSpace used (live): 9\n\t\tMemtable data size: 0\n----------------\n"
-BUILTIN = ("copy", "file", "find", "lineinfile", "slurp", "stat", "tempfile")
+BUILTIN = ("copy", "file", "find", "lineinfile", "ping", "slurp", "stat", "tempfile")
 #: Replaces ``ssl.SSLContext``: a module that looks at an untrusted certificate gets an empty one.
 TLS_CONTEXT = mock.MagicMock(
     **{"return_value.wrap_socket.return_value.__enter__.return_value.getpeercert": lambda **_form: b""}
